@@ -117,7 +117,7 @@ public sealed class Replica
 
     /// <summary>
     /// How long the timer of this view runs before the replica gives its primary up: T, doubled each time it gave one
-    /// up since a request was executed, and never capped.
+    /// up since the last view in which a request was committed, and never capped.
     /// </summary>
     public TimeSpan ViewTimeout => _timer.Timeout;
 
@@ -475,13 +475,19 @@ public sealed class Replica
         _state.Ordered(slot.Digest);
         foreach (var request in slot.Batch.Requests)
             Execute(slot.Sequence, (Request)request.Message);
-        if (InView && slot.View == View && slot.Batch.Requests.Count > 0)
-        {
-            _timer.Reset();
-            _leftOnAdvice = 0;
-        }
+        if (slot.Batch.Requests.Count > 0)
+            NoteProgressIn(slot.View);
         if (_marks.IsCheckpoint(slot.Sequence))
             TakeCheckpoint(slot.Sequence);
+    }
+
+    // Also for a view that this replica has missed or left. Otherwise its timer would go on doubling while those of the
+    // others start again, and a later change of view that needs its vote would wait for minutes.
+    private void NoteProgressIn(long view)
+    {
+        _timer.Reset(viewsSince: Math.Max(0, View - view));
+        if (InView && view == View)
+            _leftOnAdvice = 0;
     }
 
     private void Execute(long sequence, Request request)

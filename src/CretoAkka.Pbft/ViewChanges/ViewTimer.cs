@@ -32,6 +32,13 @@ internal sealed class ViewTimer
     public void Double() =>
         Timeout = Timeout > TimeSpan.MaxValue / 2 ? TimeSpan.MaxValue : Timeout * 2;
 
-    /// <summary>A request was executed in the view: its primary works.</summary>
-    public void Reset() => Timeout = _first;
+    /// <summary>A view has committed a request, so the primaries before it no longer lengthen the timeout.</summary>
+    /// <param name="viewsSince">How many views this replica has moved on since. Each still doubles it.</param>
+    public void Reset(long viewsSince = 0)
+    {
+        var longest = Timeout;
+        Timeout = _first;
+        for (var view = 0; view < viewsSince && Timeout < longest; view++)
+            Double();
+    }
 }

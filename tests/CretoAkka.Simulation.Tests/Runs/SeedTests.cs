@@ -44,14 +44,24 @@ public sealed class SeedTests(ITestOutputHelper output)
     [Trait("Category", "Long")]
     public void No_run_of_other_seeds_breaks_a_rule_of_liveness() => RunOthers(RunMode.Liveness);
 
-    // Safety only. Seed 202612210073 in mode liveness stands still for over 180 s after wrong advice, where messages may
-    // take 5 s and one replica is half cut off.
     [LongFact]
     [Trait("Category", "Long")]
-    public void Wrong_advice_about_primaries_breaks_no_rule_of_safety_in_runs_of_other_seeds()
+    public void Wrong_advice_about_primaries_breaks_no_rule_in_runs_of_other_seeds()
     {
-        Run(RunMode.Safety, replicas: 4, FirstSeed, runs: 100, Misled);
-        Run(RunMode.Safety, replicas: 7, FirstSeed, runs: 100, Misled);
+        foreach (var mode in Enum.GetValues<RunMode>())
+        {
+            Run(mode, replicas: 4, FirstSeed, runs: 100, Misled);
+            Run(mode, replicas: 7, FirstSeed, runs: 40, Misled);
+        }
+    }
+
+    // In this run one replica learns of commits only by fetching them, and the others then need its vote.
+    [Fact]
+    public void A_replica_that_misses_many_views_does_not_make_the_group_wait_for_its_timer()
+    {
+        var settings = SeedSettings.Of(202612210073, replicas: 4, RunMode.Liveness);
+
+        Assert.Null(Simulator.Run(settings, Misled(settings)).Violation);
     }
 
     private void RunOthers(RunMode mode)
