@@ -1,6 +1,7 @@
 using System.Reflection;
 using Akka.Actor;
 using CretoAkka.Circuits;
+using CretoAkka.Payloads;
 using CretoAkka.Sessions;
 using static CretoAkka.Circuits.CircuitProtocol;
 

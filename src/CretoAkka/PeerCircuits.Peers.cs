@@ -1,6 +1,7 @@
 using Akka.Actor;
 using CretoAkka.Circuits;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Gates;
 using CretoAkka.Latency;
 using CretoAkka.Peers;
 using CretoAkka.Sessions;
@@ -106,7 +107,7 @@ public sealed partial class PeerCircuits
     /// </remarks>
     /// <param name="peer">The name of the peer.</param>
     /// <param name="hint">What the sign suggests.</param>
-    public void Hint(PeerId peer, PeerHint hint) => _peers.Find(peer)?.Actor.Tell(new RemoteSensor.Hinted(peer, hint));
+    public void Hint(PeerId peer, PeerHint hint) => _peers.Find(peer)?.Actor.Tell(new CircuitActor.Hinted(peer, hint));
 
     /// <summary>Returns a report on every peer, ordered by name.</summary>
     public IReadOnlyList<PeerReport> GetPeers() =>

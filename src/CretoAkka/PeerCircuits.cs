@@ -8,6 +8,7 @@ using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Diagnostics;
 using CretoAkka.Fallback;
+using CretoAkka.Gates;
 using CretoAkka.Latency;
 using CretoAkka.Metrics;
 using CretoAkka.Payloads;
@@ -209,7 +210,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
             new PayloadCodec(
                 system,
                 (int)(frame ?? DefaultFrameSize) - FrameOverhead,
-                MessageNames.TableOf(setup, settings.Session)),
+                MessageNames.TableOf(setup.Messages, setup.Application, settings.Session)),
             new TraitsTable(setup.Traits),
             new QueueBudget(settings.Fallback.MaxTotalBytes),
             address => setup.Connect?.Invoke(system, address)
@@ -227,7 +228,14 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
                 ? TimeSpan.Zero
                 : _budget!.Now.Membership?.TurnOf(peer.Value) ?? TimeSpan.Zero,
         };
-        return setup.RehearsesUpgrade ? NextVersion.Imitate(node) : node;
+        if (!setup.RehearsesUpgrade)
+            return node;
+        NextVersion.Imitate(system);
+        return node with
+        {
+            HighestVersion = NextVersion.Number,
+            Connect = address => new NextVersionTransport(node.Connect(address), node.Name),
+        };
     }
 
     private void Schedule(ExtendedActorSystem system, CircuitMeter? meter)

@@ -21,7 +21,7 @@ public sealed class PeerCircuitsProvider : ExtensionIdProvider<PeerCircuits>
     internal static PeerCircuits Make(ExtendedActorSystem system, string instance)
     {
         var setup = system.Settings.Setup.Get<PeerCircuitsSetup>().GetOrElse(new PeerCircuitsSetup());
-        return new PeerCircuits(system, new SettingsSource(system, setup, instance), setup, instance);
+        return new PeerCircuits(system, new SettingsSource(system, setup.Settings, instance), setup, instance);
     }
 }
 

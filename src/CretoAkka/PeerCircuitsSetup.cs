@@ -5,6 +5,7 @@ using CretoAkka.Authentication;
 using CretoAkka.Configuration;
 using CretoAkka.Payloads;
 using CretoAkka.Sessions;
+using CretoAkka.Wire;
 
 namespace CretoAkka;
 

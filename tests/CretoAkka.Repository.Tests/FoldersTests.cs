@@ -2,11 +2,10 @@ using System.Reflection;
 using ArchUnitNET.Fluent.Slices;
 using ArchUnitNET.Loader;
 using ArchUnitNET.xUnit;
-using static ArchUnitNET.Fluent.ArchRuleDefinition;
 
 namespace CretoAkka.Repository.Tests;
 
-/// <summary>The direction of the folders inside a project. A folder is a namespace.</summary>
+/// <summary>The direction of the folders inside a project.</summary>
 public sealed class FoldersTests
 {
     [Theory]
@@ -21,14 +20,38 @@ public sealed class FoldersTests
     public void No_folder_needs_one_that_needs_it(string project) =>
         SliceRuleDefinition.Slices().Matching($"{project}.(*)").Should().BeFreeOfCycles().Check(Load(project));
 
-    // The other folders of the library are parts of one circuit, which work together: the gate counts what a session
-    // reports, and the session asks the gate.
+    // From the bottom to the top. The facade is in no folder, and may use all of them.
+    private static readonly string[] Layers =
+    [
+        "Payloads", "Contracts", "Configuration", "Authentication", "Wire", "Metrics", "Diagnostics", "Gates",
+        "Latency", "Sessions", "Quorums", "Fallback", "Circuits", "Peers", "Calls", "",
+    ];
+
+    // By files, because the types in Contracts keep the namespaces in which they were released.
     [Fact]
-    public void Settings_payloads_and_keys_do_not_need_the_circuits() =>
-        Types().That().ResideInNamespaceMatching(@"^CretoAkka\.(Configuration|Payloads|Authentication)")
-            .Should().NotDependOnAny(Types().That().ResideInNamespaceMatching(
-                @"^CretoAkka\.(Calls|Circuits|Diagnostics|Fallback|Latency|Metrics|Peers|Quorums|Sessions|Wire)"))
-            .Check(Load("CretoAkka"));
+    public void A_folder_of_the_library_needs_only_those_below_it()
+    {
+        var folders = (
+            from path in Repository.FilesIn("src/CretoAkka", ".cs")
+            from type in new SourceFile(path, Repository.Read(path)).Types
+            select (type, path.Split('/') is [_, _, var folder, _, ..] ? folder : "")).Distinct().ToDictionary();
+        var uses = (
+            from type in Load("CretoAkka").Types
+            from dependency in type.Dependencies
+            from target in dependency.TargetGenericArguments.Select(a => a.Type).Append(dependency.Target)
+            let use = (User: Outermost(type.FullName), Used: Outermost(target.FullName))
+            where folders.ContainsKey(use.User) && folders.ContainsKey(use.Used)
+            select use).ToHashSet();
+
+        Assert.Equal(Layers.ToHashSet(), folders.Values.ToHashSet());
+        Assert.Contains(("CretoAkka.Circuits.CircuitActor", "CretoAkka.Gates.CircuitGate"), uses);
+        Expect.None(
+            from use in uses
+            where Array.IndexOf(Layers, folders[use.User]) < Array.IndexOf(Layers, folders[use.Used])
+            select $"{use.User} in '{folders[use.User]}' needs {use.Used} in '{folders[use.Used]}'.");
+    }
+
+    private static string Outermost(string type) => type.Split('+', '`', '&', '[')[0];
 
     private static ArchUnitNET.Domain.Architecture Load(string project) =>
         new ArchLoader().LoadAssemblies(Assembly.Load(project)).Build();

@@ -28,6 +28,12 @@ internal sealed class SourceFile(string path, string text)
     public bool HasGlobalType => !_tree.Members.Any(m => m is GlobalStatementSyntax)
         && _tree.Members.Any(m => m is BaseTypeDeclarationSyntax or DelegateDeclarationSyntax);
 
+    /// <summary>The full names of the types that it declares, without nested ones.</summary>
+    public IEnumerable<string> Types =>
+        from space in _tree.Members.OfType<BaseNamespaceDeclarationSyntax>()
+        from type in space.Members.OfType<BaseTypeDeclarationSyntax>()
+        select $"{space.Name}.{type.Identifier.Text}";
+
     /// <summary>The full names of the types that it declares as <c>partial</c>.</summary>
     public IEnumerable<string> PartialTypes => _tree.DescendantNodes()
         .OfType<TypeDeclarationSyntax>()

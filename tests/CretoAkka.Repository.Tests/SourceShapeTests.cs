@@ -26,8 +26,10 @@ public sealed class SourceShapeTests
         SourceShape.NinetiethPercentile(Sources.SelectMany(s => s.Methods).Select(m => m.Lines)),
         1, SourceShape.UsualMethodLines);
 
+    // The types in Contracts keep the namespaces in which they were released.
     [Fact]
-    public void Every_namespace_is_its_folder() => Expect.None(SourceShape.InAnotherNamespace(Sources));
+    public void Every_namespace_is_its_folder() => Expect.None(SourceShape.InAnotherNamespace(
+        Sources.Where(source => source.FolderNamespace != "CretoAkka.Contracts")));
 
     // Await.cs is where tests of real sockets and processes poll for a condition, with a bound. IdleCases.cs measures
     // what a node does while nothing happens.
@@ -73,7 +75,7 @@ public sealed class SourceShapeTests
     }
 
     [Theory]
-    [InlineData("src/CretoAkka/PeerId.cs", "namespace CretoAkka;", 0)]
+    [InlineData("src/CretoAkka/Contracts/PeerId.cs", "namespace CretoAkka;", 0)]
     [InlineData("src/CretoAkka/Peers/A.cs", "namespace CretoAkka.Peers; class A;", 0)]
     [InlineData("src/CretoAkka/Peers/A.cs", "namespace CretoAkka; class A;", 1)]
     [InlineData("src/CretoAkka.Core/A.cs", "namespace CretoAkka { class A; }", 1)]

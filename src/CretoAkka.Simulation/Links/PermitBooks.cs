@@ -1,8 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using CretoAkka.Calls;
-using CretoAkka.Circuits;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Links;
+using CretoAkka.Gates;
 using CretoAkka.Simulation.Engine;
 
 namespace CretoAkka.Simulation.Links;

@@ -1,7 +1,7 @@
-using CretoAkka.Circuits;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Quorums;
+using CretoAkka.Gates;
 using CretoAkka.Latency;
 using CretoAkka.Quorums;
 using CretoAkka.Sessions;

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
-using CretoAkka.Circuits;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Diagnostics;
+using CretoAkka.Gates;
 using CretoAkka.Metrics;
 using CretoAkka.Peers;
 

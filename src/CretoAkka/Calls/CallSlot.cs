@@ -1,8 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Tasks.Sources;
-using CretoAkka.Circuits;
 using CretoAkka.Core.Circuits;
-using CretoAkka.Diagnostics;
+using CretoAkka.Gates;
 
 namespace CretoAkka.Calls;
 

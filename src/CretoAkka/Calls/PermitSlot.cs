@@ -1,6 +1,5 @@
-using CretoAkka.Circuits;
 using CretoAkka.Core.Circuits;
-using CretoAkka.Diagnostics;
+using CretoAkka.Gates;
 using CretoAkka.Metrics;
 
 namespace CretoAkka.Calls;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
-using CretoAkka.Circuits;
+using CretoAkka.Gates;
+using CretoAkka.Peers;
 
 namespace CretoAkka.Calls;
 
@@ -11,7 +12,7 @@ namespace CretoAkka.Calls;
 /// Slots are reused. A slot that was unused for a while is removed: it may be left from a burst, from a thread that has
 /// ended, or from a call that was never awaited.
 /// </remarks>
-internal sealed class SlotTable(NodeClock clock, TimeSpan tick)
+internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
 {
     // A longer gap between two sweeps means that this process was paused, and not that its peers were silent.
     private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(250);
@@ -47,7 +48,7 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick)
         }
     }
 
-    /// <summary>Returns the gates of all peers that have a running permit.</summary>
+    /// <inheritdoc/>
     public HashSet<CircuitGate> Called() => Volatile.Read(ref _slots)
         .Where(static slot => slot is { IsRunning: true }).Select(static slot => slot!.Gate).ToHashSet();
 

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
-using CretoAkka.Sessions;
+using CretoAkka.Payloads;
 
 namespace CretoAkka.Circuits;
 

@@ -8,7 +8,7 @@ namespace CretoAkka.Configuration;
 /// Reads the settings of one instance of circuits from where the actor system has them: complete settings in code, or
 /// its configuration with the layers over it. Can be used again after a layer has changed. Not thread-safe.
 /// </summary>
-internal sealed class SettingsSource(ExtendedActorSystem system, PeerCircuitsSetup setup, string instance)
+internal sealed class SettingsSource(ExtendedActorSystem system, CretoSettings? inCode, string instance)
 {
     private HashSet<string> _warned = [];
 
@@ -16,7 +16,7 @@ internal sealed class SettingsSource(ExtendedActorSystem system, PeerCircuitsSet
     /// <exception cref="CretoConfigurationException">The settings are invalid.</exception>
     public CretoSettings Read()
     {
-        var isCode = setup.Settings is not null && instance.Length == 0;
+        var isCode = inCode is not null && instance.Length == 0;
         var settings = isCode ? Built() : Configured();
         var origin = isCode ? ConfigurationOrigin.Code : ConfigurationOrigin.Unknown;
         MembersCheck.Check(settings, settings.Node.Length > 0 ? settings.Node : system.Name, origin);
@@ -27,9 +27,9 @@ internal sealed class SettingsSource(ExtendedActorSystem system, PeerCircuitsSet
         system.Settings.Setup.Get<ConfigurationLayers>().GetOrElse(ConfigurationLayers.None);
 
     private CretoSettings Built() => Layers.IsEmpty
-        ? setup.Settings!
+        ? inCode!
         : throw new InvalidOperationException(
-            $"The circuits of '{system.Name}' have settings from {nameof(PeerCircuitsSetup)} and also options or files"
+            $"The circuits of '{system.Name}' have settings from PeerCircuitsSetup and also options or files"
             + $" from a host ({nameof(ConfigurationLayers)}). These cannot be combined: use one of them.");
 
     private CretoSettings Configured()

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using CretoAkka.Circuits;
 using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Diagnostics;
@@ -76,7 +75,7 @@ public static class CircuitTelemetry
     }
 
     /// <summary>Records a change of a circuit's state.</summary>
-    internal static void Change(CircuitTransition change)
+    internal static void Change(PeerId peer, CircuitState from, CircuitState to, TransitionCause cause)
     {
         if (!Source.HasListeners())
             return;
@@ -84,10 +83,10 @@ public static class CircuitTelemetry
         try
         {
             Source.StartActivity("circuit.transition")
-                ?.SetTag(PeerTag, change.Peer.Value)
-                .SetTag("creto.from", change.From.ToString())
-                .SetTag("creto.to", change.To.ToString())
-                .SetTag("creto.cause", change.Cause.ToString())
+                ?.SetTag(PeerTag, peer.Value)
+                .SetTag("creto.from", from.ToString())
+                .SetTag("creto.to", to.ToString())
+                .SetTag("creto.cause", cause.ToString())
                 .Stop();
         }
         catch (Exception e) when (e is not OutOfMemoryException)

@@ -1,6 +1,6 @@
-using CretoAkka.Circuits;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Latency;
+using CretoAkka.Gates;
 
 namespace CretoAkka.Fallback;
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using CretoAkka.Circuits;
+using CretoAkka.Gates;
 using CretoAkka.Metrics;
 using CretoAkka.Sessions;
 using static CretoAkka.Circuits.CircuitProtocol;

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using CretoAkka.Circuits;
+using CretoAkka.Gates;
 
 namespace CretoAkka.Latency;
 

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
-using CretoAkka.Circuits;
 using CretoAkka.Core.Latency;
+using CretoAkka.Gates;
 
 namespace CretoAkka.Latency;
 
@@ -28,7 +28,7 @@ internal sealed class PeerTimeouts
         if (gate.Settings.AdaptiveTimeout is not { } policy)
             return;
         var peer = new TrackedPeer(gate, new PeerTimeout(policy), _news);
-        _peers[gate.Peer] = gate.Latency.Reader = peer;
+        gate.Latency.Reader = _peers[gate.Peer] = peer;
         peer.HasNews(); // Samples may have come before.
     }
 
@@ -127,6 +127,7 @@ internal sealed class PeerTimeouts
 /// <param name="timeout">Its timeout.</param>
 /// <param name="news">The queue.</param>
 internal sealed class TrackedPeer(CircuitGate gate, PeerTimeout timeout, ConcurrentQueue<TrackedPeer> news)
+    : ISampleReader
 {
     private int _isQueued;
 
@@ -136,7 +137,7 @@ internal sealed class TrackedPeer(CircuitGate gate, PeerTimeout timeout, Concurr
     /// <summary>Its timeout. Only for the one reader.</summary>
     public PeerTimeout Timeout => timeout;
 
-    /// <summary>There is something to read. Thread-safe.</summary>
+    /// <inheritdoc/>
     public void HasNews()
     {
         if (Volatile.Read(ref _isQueued) == 0 && Interlocked.Exchange(ref _isQueued, 1) == 0)

@@ -1,5 +1,5 @@
-using CretoAkka.Circuits;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Gates;
 
 namespace CretoAkka.Peers;
 
@@ -61,4 +61,11 @@ internal sealed class FirstUsePeers
 
     private static TimeSpan LastUse(CircuitGate gate) =>
         gate.Latency.LastAnswer is { } answer && answer > gate.Circuit.EnteredAt ? answer : gate.Circuit.EnteredAt;
+}
+
+/// <summary>Knows which peers are being called, and so are not idle. Thread-safe.</summary>
+internal interface IRunningCalls
+{
+    /// <summary>Returns the gates of all peers that have a running permit.</summary>
+    HashSet<CircuitGate> Called();
 }

@@ -1,6 +1,6 @@
 using Akka.Actor;
-using CretoAkka.Circuits;
-using CretoAkka.Sessions;
+using CretoAkka.Gates;
+using CretoAkka.Wire;
 
 namespace CretoAkka.Peers;
 
@@ -36,9 +36,6 @@ internal sealed class InboundEntryPoint : MinimalActorRef
         var entryPoint = new InboundEntryPoint(system, name, find, supervisor);
         system.Provider.RegisterTempActor(entryPoint, entryPoint.Path);
     }
-
-    /// <summary>Returns the path of the entry point of a node.</summary>
-    public static ActorPath Of(Address node, string name) => new RootActorPath(node) / "temp" / name;
 
     /// <inheritdoc/>
     protected override void TellInternal(object message, IActorRef sender)

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
-using CretoAkka.Quorums;
+using CretoAkka.Gates;
 
 namespace CretoAkka.Peers;
 
@@ -31,7 +31,7 @@ internal sealed class NodeMemory(PeerTable peers, SharedBudget budget, IActorRef
 
     /// <summary>Starts the package that stores it, if the settings ask for that.</summary>
     /// <exception cref="CretoConfigurationException">The package is missing, or refuses the settings.</exception>
-    public static void Keep(PeerCircuits circuits, MemorySettings settings)
+    public static void Keep(IExtension circuits, MemorySettings settings)
     {
         if (!settings.IsOn)
             return;

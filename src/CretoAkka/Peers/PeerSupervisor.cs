@@ -3,8 +3,10 @@ using Akka.Event;
 using CretoAkka.Authentication;
 using CretoAkka.Circuits;
 using CretoAkka.Configuration;
+using CretoAkka.Gates;
 using CretoAkka.Quorums;
 using CretoAkka.Sessions;
+using CretoAkka.Wire;
 using static CretoAkka.Circuits.CircuitProtocol;
 using static CretoAkka.Peers.PeerProtocol;
 using static CretoAkka.Quorums.QuorumProtocol;
@@ -52,8 +54,8 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         Receive<CircuitActor.WithoutAddress>(Return);
         Receive<Broadcast>(m => commands.Broadcast(m.Payload, m.Traits));
         Receive<AdvanceWatermark>(peers.AdvanceWatermark);
-        Receive<Carry>(m => peers.Find(m.Message.Addressee)?.Actor.Tell(m));
-        Receive<RemoteSensor.Hinted>(m => peers.Find(m.Peer)?.Actor.Tell(m));
+        Receive<CircuitActor.Carry>(m => peers.Find(m.Message.Addressee)?.Actor.Tell(m));
+        Receive<CircuitActor.Hinted>(m => peers.Find(m.Peer)?.Actor.Tell(m));
         Receive<IPeerCommand>(Handle);
         Receive<ICommand>(Handle);
         var window = node.Settings.Quorum.LocalIsolationWindow;
@@ -88,11 +90,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     /// <summary>
     /// Ends the messages that are still queued, once all circuits have stopped, so that they are counted.
     /// </summary>
-    protected override void PostStop()
-    {
-        foreach (var gate in _peers.Gates)
-            gate.Link?.End(Core.Queues.PendingOutcome.ShutDown);
-    }
+    protected override void PostStop() => _peers.EndMessages();
 
     private void Handle(ICommand command)
     {
@@ -247,9 +245,6 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     /// <summary>This node seems to be isolated from its peers, or reaches them again.</summary>
     internal sealed record IsolationChanged(bool IsSuspected) : IPossiblyHarmful;
 
-    /// <summary>A peer asks this node to forward a message to another peer.</summary>
-    internal sealed record Carry(RelayedMessage Message) : IPossiblyHarmful;
-
     /// <summary>A child actor has stopped.</summary>
     internal sealed record ActorStopped(IActorRef Actor) : IPossiblyHarmful, IDeadLetterSuppression;
 
@@ -293,20 +288,4 @@ internal interface IPeerCommands
 
     /// <inheritdoc cref="PeerCircuits.ReportEvidence"/>
     CommandReply ReportEvidence(PeerId peer, EvidenceKind kind, object? proof = null);
-}
-
-/// <summary>
-/// The names of supervisors: <c>creto</c>, or <c>creto.bulk</c> for the instance <c>bulk</c>. Nodes find each other by
-/// them.
-/// </summary>
-internal static class SupervisorName
-{
-    private const string Alone = "creto";
-    private const string Prefix = $"{Alone}.";
-
-    /// <summary>Returns the name of an instance's supervisor; for the circuits without a name, <c>creto</c>.</summary>
-    public static string Of(string instance) => instance.Length == 0 ? Alone : Prefix + instance;
-
-    /// <summary>Returns whether an actor with this name below <c>/user</c> is the supervisor of an instance.</summary>
-    public static bool Is(string name) => name == Alone || name.StartsWith(Prefix, StringComparison.Ordinal);
 }

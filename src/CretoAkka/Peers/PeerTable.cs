@@ -3,17 +3,16 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Akka.Actor;
 using Akka.Event;
-using CretoAkka.Calls;
 using CretoAkka.Circuits;
 using CretoAkka.Configuration;
 using CretoAkka.Configuration.Hocon;
 using CretoAkka.Configuration.Values;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
+using CretoAkka.Gates;
 using CretoAkka.Latency;
 using CretoAkka.Metrics;
-using CretoAkka.Quorums;
-using CretoAkka.Sessions;
+using CretoAkka.Wire;
 using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Peers;
@@ -33,10 +32,11 @@ internal sealed class PeerTable
     private readonly NodeClock _clock;
     private readonly SharedBudget _budget;
     private readonly MetricsExport _export;
-    private readonly SlotTable _slots;
+    private readonly IRunningCalls _calls;
     private readonly ILoggingAdapter _log;
 
     // The lock protects all of these.
+    private readonly Dictionary<PeerId, KeptLink> _links = [];
     private readonly FirstUsePeers _unnamed = new();
     private readonly HashSet<PeerId> _ownSettings = [];
     private readonly HashSet<PeerId> _namedInCodeFirst = []; // And by the settings later.
@@ -54,10 +54,10 @@ internal sealed class PeerTable
         NodeClock clock,
         SharedBudget budget,
         MetricsExport export,
-        SlotTable slots,
+        IRunningCalls calls,
         ILoggingAdapter log)
     {
-        (_settings, _clock, _budget, _export, _slots, _log) = (settings, clock, budget, export, slots, log);
+        (_settings, _clock, _budget, _export, _calls, _log) = (settings, clock, budget, export, calls, log);
         _records = new PeerRecords(settings.Quorum.RetainRecord, settings.MaxPeers);
     }
 
@@ -190,6 +190,7 @@ internal sealed class PeerTable
                 return false;
             _unnamed.Remove(peer);
             _ownSettings.Remove(peer);
+            _links.Remove(peer);
             _namedInCodeFirst.Remove(peer);
             _records.Keep(peer, gate.Retire(), _clock.Now);
             _export.Remove(gate);
@@ -242,6 +243,16 @@ internal sealed class PeerTable
             if (ReferenceEquals(Find(gate.Peer), gate))
                 Start(gate);
         }
+    }
+
+    /// <summary>Ends the messages that are still queued. Call it only after all circuits have stopped.</summary>
+    public void EndMessages()
+    {
+        KeptLink[] links;
+        lock (_changing)
+            links = [.. _links.Values];
+        foreach (var kept in links)
+            kept.Link?.End(PendingOutcome.ShutDown);
     }
 
     /// <summary>Passes a watermark to every circuit, and keeps it for peers that are added later.</summary>
@@ -394,6 +405,7 @@ internal sealed class PeerTable
             if (!isNamed && !isConfigured)
                 _unnamed.Add(gate);
             _export.Add(gate);
+            _links[peer] = new KeptLink();
             Start(gate);
             if (gate.Address is { } address)
                 _context.Sensor.Tell(RemoteSensor.Located.Of(peer, address));
@@ -414,7 +426,8 @@ internal sealed class PeerTable
     private void Start(CircuitGate gate)
     {
         var name = CircuitName.Of(gate.Peer, ++_actors);
-        gate.Attach(ActorCreation.Create(_context.Supervisor, CircuitActor.Props(gate, _context), name));
+        var link = _links[gate.Peer];
+        gate.Attach(ActorCreation.Create(_context.Supervisor, CircuitActor.Props(gate, link, _context), name));
         foreach (var (lane, instance) in _watermarks)
             gate.Actor.Tell(new AdvanceWatermark(lane, instance));
     }
@@ -444,7 +457,7 @@ internal sealed class PeerTable
     }
 
     private CircuitGate? FindIdle() => _unnamed.FindIdle(
-        peer => _budget.Now.Membership is { } membership && membership.WeightOf(peer.Value) > 0, _slots.Called());
+        peer => _budget.Now.Membership is { } membership && membership.WeightOf(peer.Value) > 0, _calls.Called());
 
     private bool MakeRoom()
     {

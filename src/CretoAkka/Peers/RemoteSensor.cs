@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Remote;
 using CretoAkka.Circuits;
+using CretoAkka.Gates;
 
 namespace CretoAkka.Peers;
 
@@ -66,7 +67,7 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
         if (address is null)
             return;
         foreach (var peer in _book.At(address))
-            Context.Parent.Tell(new Hinted(peer, hint));
+            Context.Parent.Tell(new CircuitActor.Hinted(peer, hint));
     }
 
     private void Associate(Address address)
@@ -103,9 +104,6 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
     }
 
     private sealed record ConnectionAccepted(PeerId Peer) : IPossiblyHarmful;
-
-    /// <summary>Passes a hint about a peer to its circuit.</summary>
-    internal sealed record Hinted(PeerId Peer, PeerHint Hint) : IPossiblyHarmful;
 
     /// <summary>A peer was removed.</summary>
     internal sealed record Lost(PeerId Peer) : IPossiblyHarmful;

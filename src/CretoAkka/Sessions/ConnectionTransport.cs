@@ -1,7 +1,7 @@
 using System.Text;
 using Akka.Actor;
 using CretoAkka.Wire;
-using static CretoAkka.Sessions.SessionProtocol;
+using static CretoAkka.Wire.SessionProtocol;
 
 namespace CretoAkka.Sessions;
 

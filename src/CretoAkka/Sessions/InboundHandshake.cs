@@ -1,6 +1,6 @@
 using CretoAkka.Authentication;
 using CretoAkka.Wire;
-using static CretoAkka.Sessions.SessionProtocol;
+using static CretoAkka.Wire.SessionProtocol;
 
 namespace CretoAkka.Sessions;
 

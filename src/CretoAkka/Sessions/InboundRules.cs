@@ -4,6 +4,7 @@ using System.Text;
 using Akka.Actor;
 using Akka.Event;
 using CretoAkka.Configuration.Hocon;
+using CretoAkka.Payloads;
 using CretoAkka.Wire;
 
 namespace CretoAkka.Sessions;

@@ -3,10 +3,11 @@ using Akka.Actor;
 using CretoAkka.Authentication;
 using CretoAkka.Circuits;
 using CretoAkka.Core.Sessions;
+using CretoAkka.Gates;
 using CretoAkka.Metrics;
-using CretoAkka.Quorums;
+using CretoAkka.Payloads;
 using CretoAkka.Wire;
-using static CretoAkka.Sessions.SessionProtocol;
+using static CretoAkka.Wire.SessionProtocol;
 
 namespace CretoAkka.Sessions;
 
@@ -250,7 +251,7 @@ internal sealed class InboundSession(
     private static readonly TimeSpan BetweenReports = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LongestCredit = BetweenReports * 4;
 
-    private PrimaryWatch.Reported? _report;
+    private MemberReports.Reported? _report;
     private TimeSpan _nextReport;
 
     private void PassReportOn(TimeSpan now)

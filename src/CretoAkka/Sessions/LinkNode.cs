@@ -1,5 +1,7 @@
 using CretoAkka.Authentication;
 using CretoAkka.Configuration;
+using CretoAkka.Payloads;
+using CretoAkka.Wire;
 
 namespace CretoAkka.Sessions;
 

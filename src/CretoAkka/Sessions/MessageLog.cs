@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
-using CretoAkka.Circuits;
 using CretoAkka.Configuration.Hocon;
+using CretoAkka.Gates;
 using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Sessions;

@@ -1,15 +1,15 @@
 using System.Collections.Immutable;
 using CretoAkka.Authentication;
-using CretoAkka.Circuits;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Links;
 using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
+using CretoAkka.Gates;
 using CretoAkka.Metrics;
+using CretoAkka.Payloads;
 using CretoAkka.Peers;
-using CretoAkka.Quorums;
 using CretoAkka.Wire;
-using static CretoAkka.Sessions.SessionProtocol;
+using static CretoAkka.Wire.SessionProtocol;
 
 namespace CretoAkka.Sessions;
 
@@ -90,7 +90,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
     public void Hint(PeerHint hint, TimeSpan now) => _link.Hint(hint == PeerHint.MayBeBack, now);
 
     /// <summary>Handles what enough other members report about the peer.</summary>
-    public void Hear(PrimaryWatch.MembersAgree report, TimeSpan now)
+    public void Hear(MemberReports.MembersAgree report, TimeSpan now)
     {
         if (report.IsBack)
             _link.HearOfReturn(now);
@@ -254,7 +254,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
     private long _reports;
 
     /// <summary>Tells the peer which others this node cannot reach, past the queue and the circuit.</summary>
-    public void Report(PrimaryWatch.SendReport report)
+    public void Report(MemberReports.SendReport report)
     {
         if (!IsEstablished || _handshake?.Keys is not { } keys)
             return; // It is repeated as long as it matters.

@@ -4,11 +4,13 @@ using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Links;
 using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
+using CretoAkka.Gates;
 using CretoAkka.Metrics;
+using CretoAkka.Payloads;
 using CretoAkka.Peers;
-using CretoAkka.Quorums;
+using CretoAkka.Wire;
 using static CretoAkka.Circuits.CircuitProtocol;
-using static CretoAkka.Sessions.SessionProtocol;
+using static CretoAkka.Wire.SessionProtocol;
 
 namespace CretoAkka.Sessions;
 
@@ -138,10 +140,10 @@ internal sealed class PeerLink
     }
 
     /// <summary>Handles what enough other members report about the peer.</summary>
-    public void Hear(PrimaryWatch.MembersAgree report, TimeSpan now) => _session?.Hear(report, now);
+    public void Hear(MemberReports.MembersAgree report, TimeSpan now) => _session?.Hear(report, now);
 
     /// <summary>Tells the peer which others this node cannot reach.</summary>
-    public void Report(PrimaryWatch.SendReport report) => _session?.Report(report);
+    public void Report(MemberReports.SendReport report) => _session?.Report(report);
 
     /// <summary>Handles the confirmation that a target has processed a message of the peer.</summary>
     public void Confirm(long delivery, TimeSpan now) => _inbound.Confirm(delivery, now);

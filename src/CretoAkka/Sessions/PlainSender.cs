@@ -1,6 +1,8 @@
-using CretoAkka.Circuits;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
+using CretoAkka.Gates;
+using CretoAkka.Payloads;
+using CretoAkka.Wire;
 
 namespace CretoAkka.Sessions;
 

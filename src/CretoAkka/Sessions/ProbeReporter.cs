@@ -1,7 +1,7 @@
 using CretoAkka.Calls;
-using CretoAkka.Circuits;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Links;
+using CretoAkka.Gates;
 using CretoAkka.Metrics;
 
 namespace CretoAkka.Sessions;

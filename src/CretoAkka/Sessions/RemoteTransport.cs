@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Remote;
 using CretoAkka.Configuration.Hocon;
-using CretoAkka.Peers;
+using CretoAkka.Wire;
 
 namespace CretoAkka.Sessions;
 
@@ -65,7 +65,7 @@ internal sealed class RemoteTransport : IPeerTransport
             // Not an ActorSelection, which would serialize each frame twice. The entry point exists as long as its
             // actor system, while other actors come and go. The receiver remembers the actor that a path named last.
             _node = ((ExtendedActorSystem)_system).Provider.ResolveActorRef(
-                InboundEntryPoint.Of(_target.Address, _entryPoint));
+                SupervisorName.EntryPoint(_target.Address, _entryPoint));
             _plain = _system.ActorSelection(_target);
         }
         catch (RemoteTransportException e)

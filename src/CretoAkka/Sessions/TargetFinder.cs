@@ -1,5 +1,5 @@
 using Akka.Actor;
-using CretoAkka.Peers;
+using CretoAkka.Wire;
 
 namespace CretoAkka.Sessions;
 

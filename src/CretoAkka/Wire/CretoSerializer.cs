@@ -1,9 +1,8 @@
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Serialization;
-using CretoAkka.Sessions;
 using Google.Protobuf;
-using static CretoAkka.Sessions.SessionProtocol;
+using static CretoAkka.Wire.SessionProtocol;
 
 namespace CretoAkka.Wire;
 
@@ -28,8 +27,7 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
     private const string SealedPrimaryReportManifest = "PC";
 
     // Whether it writes messages like a node of the next wire version.
-    private readonly bool _isNext =
-        system?.Settings.Setup.Get<PeerCircuitsSetup>() is { HasValue: true, Value.RehearsesUpgrade: true };
+    private bool IsNext => NextVersion.IsImitatedBy(system);
 
     /// <inheritdoc/>
     public override int Identifier => Number;
@@ -46,7 +44,7 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
         Welcome => WelcomeManifest,
         Stranger => StrangerManifest,
         RelayedMessage => RelayManifest,
-        Unknown when _isNext => NextVersion.Manifest,
+        Unknown when IsNext => NextVersion.Manifest,
         _ => throw new ArgumentException($"{o.GetType()} is not a message of a session.", nameof(o)),
     };
 
@@ -61,7 +59,7 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
         Welcome m => Mine(WireMapping.ToWire(m)).ToByteArray(),
         Stranger m => Mine(WireMapping.ToWire(m)).ToByteArray(),
         RelayedMessage m => Mine(WireMapping.ToWire(m)).ToByteArray(),
-        Unknown m when _isNext => NextVersion.Write(m),
+        Unknown m when IsNext => NextVersion.Write(m),
         SealedFrame m => m.Bytes.ToArray(),
         SealedAcknowledged m => m.Bytes.ToArray(),
         PrimaryReport { Key: { } key } m => Sealing.Seal(Mine(WireMapping.ToWire(m)), key),
@@ -83,7 +81,7 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
         }
     }
 
-    private T Mine<T>(T message) where T : IMessage => _isNext ? NextVersion.Extend(message) : message;
+    private T Mine<T>(T message) where T : IMessage => IsNext ? NextVersion.Extend(message) : message;
 
     private static object Read(byte[] bytes, string manifest) => manifest switch
     {

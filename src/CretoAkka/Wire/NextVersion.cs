@@ -1,6 +1,5 @@
 using System.Text;
 using Akka.Actor;
-using CretoAkka.Sessions;
 using Google.Protobuf;
 
 namespace CretoAkka.Wire;
@@ -20,12 +19,11 @@ internal static class NextVersion
     // Field number 100 with a value of bytes.
     private static readonly byte[] Field = [0xA2, 0x06, 4, .. Encoding.ASCII.GetBytes("next")];
 
-    /// <summary>Makes the links of a node announce the next version, and send a message of an unknown kind.</summary>
-    public static LinkNode Imitate(LinkNode node) => node with
-    {
-        HighestVersion = Number,
-        Connect = address => new NextVersionTransport(node.Connect(address), node.Name),
-    };
+    /// <summary>Makes the serializers of an actor system write like the next version.</summary>
+    public static void Imitate(ActorSystem system) => system.RegisterExtension(new Rehearsal());
+
+    /// <summary>Returns whether an actor system imitates the next version.</summary>
+    public static bool IsImitatedBy(ActorSystem? system) => system?.HasExtension<Rehearsal>() == true;
 
     /// <summary>Adds a field that the current version does not know.</summary>
     public static T Extend<T>(T message)
@@ -38,6 +36,12 @@ internal static class NextVersion
     /// <summary>Writes a message of a kind that the current version does not know.</summary>
     public static byte[] Write(SessionProtocol.Unknown message) =>
         Extend(new Proto.Header { Version = Number, From = message.From }).ToByteArray();
+
+    // Akka creates serializers by their name and gives them only the actor system, so the mark is an extension of it.
+    private sealed class Rehearsal : ExtensionIdProvider<Rehearsal>, IExtension
+    {
+        public override Rehearsal CreateExtension(ExtendedActorSystem system) => this;
+    }
 }
 
 /// <summary>Sends, after each greeting, a message of a kind that the current version does not know.</summary>

@@ -1,6 +1,5 @@
 using System.Runtime.Serialization;
 using CretoAkka.Authentication;
-using CretoAkka.Sessions;
 using Google.Protobuf;
 
 namespace CretoAkka.Wire;

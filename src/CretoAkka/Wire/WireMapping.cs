@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using CretoAkka.Core.Sessions;
-using CretoAkka.Sessions;
+using CretoAkka.Payloads;
 using Google.Protobuf;
 using Google.Protobuf.Collections;
 
@@ -66,7 +66,7 @@ internal static class WireMapping
         Payload = ToWire(m.Payload),
     };
 
-    private static Proto.Payload ToWire(in SessionProtocol.Payload payload) => new()
+    private static Proto.Payload ToWire(in Payload payload) => new()
     {
         Number = payload.Number,
         Serializer = payload.Serializer,
@@ -130,9 +130,9 @@ internal static class WireMapping
         Abandoned = m.Abandoned,
     };
 
-    private static ImmutableArray<SessionProtocol.Payload> FromWire(RepeatedField<Proto.Payload> payloads)
+    private static ImmutableArray<Payload> FromWire(RepeatedField<Proto.Payload> payloads)
     {
-        var read = ImmutableArray.CreateBuilder<SessionProtocol.Payload>(payloads.Count);
+        var read = ImmutableArray.CreateBuilder<Payload>(payloads.Count);
         foreach (var payload in payloads)
             read.Add(FromWire(payload));
         return read.MoveToImmutable();
@@ -152,7 +152,7 @@ internal static class WireMapping
     public static RelayedMessage FromWire(Proto.Relay m) => new(
         m.Author, m.Id, m.Addressee, m.Payload is { } payload ? FromWire(payload) : default);
 
-    private static SessionProtocol.Payload FromWire(Proto.Payload p) =>
+    private static Payload FromWire(Proto.Payload p) =>
         new(p.Number, p.Serializer, p.Manifest, p.Data.Memory) { IsUnshared = true };
 
     public static SessionProtocol.Stranger FromWire(Proto.Stranger m) =>

@@ -2,7 +2,7 @@ using CretoAkka.Core.Circuits;
 using CretoAkka.Quorums;
 using CretoAkka.Tests.Support.Virtual;
 using static CretoAkka.Quorums.QuorumProtocol;
-using static CretoAkka.Sessions.SessionProtocol;
+using static CretoAkka.Wire.SessionProtocol;
 
 namespace CretoAkka.Tests.Authentication;
 

@@ -1,7 +1,7 @@
 using CretoAkka.Authentication;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Tests.Support.Virtual;
-using static CretoAkka.Sessions.SessionProtocol;
+using static CretoAkka.Wire.SessionProtocol;
 
 namespace CretoAkka.Tests.Authentication;
 

@@ -1,9 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
 using CretoAkka.Calls;
-using CretoAkka.Circuits;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Latency;
+using CretoAkka.Gates;
 using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Calls;

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using CretoAkka.Calls;
-using CretoAkka.Circuits;
+using CretoAkka.Gates;
 using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Calls;

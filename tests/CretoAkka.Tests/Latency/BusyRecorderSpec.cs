@@ -1,6 +1,6 @@
 using CretoAkka.Configuration;
 using CretoAkka.Core.Latency;
-using CretoAkka.Latency;
+using CretoAkka.Gates;
 
 namespace CretoAkka.Tests.Latency;
 

@@ -1,6 +1,6 @@
-using CretoAkka.Circuits;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Latency;
+using CretoAkka.Gates;
 using CretoAkka.Latency;
 using CretoAkka.Tests.Support;
 

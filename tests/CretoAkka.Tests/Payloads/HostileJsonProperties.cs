@@ -3,7 +3,6 @@ using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
 using CretoAkka.Payloads;
-using CretoAkka.Sessions;
 using CsCheck;
 
 namespace CretoAkka.Tests.Payloads;
@@ -83,7 +82,7 @@ public sealed class HostileJsonProperties : IDisposable
     {
         var bytes = Encoding.UTF8.GetBytes(json);
         Assert.True(bytes.Length <= FrameLimit, what);
-        var payload = new SessionProtocol.Payload(1, PayloadCodec.JsonMessage, typeof(Proposal).ToString(), bytes);
+        var payload = new Payload(1, PayloadCodec.JsonMessage, typeof(Proposal).ToString(), bytes);
         _codec.Read(payload);
 
         var before = GC.GetAllocatedBytesForCurrentThread();

@@ -5,9 +5,7 @@ using System.Text.Json.Serialization;
 using Akka.Actor;
 using Akka.Configuration;
 using CretoAkka.Payloads;
-using CretoAkka.Sessions;
 using CretoAkka.Tests.Support.Virtual;
-using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Payloads;
 

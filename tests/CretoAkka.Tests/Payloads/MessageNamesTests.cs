@@ -45,7 +45,8 @@ public sealed class MessageNamesTests
         Texts.Sentence($"creto.session.messages = {names}"), StringComparison.Ordinal);
 
     private static MessageTable Table(PeerCircuitsSetup setup, params ImmutableArray<string> names) =>
-        MessageNames.TableOf(setup, CretoSettings.Reference.Session with { Messages = names });
+        MessageNames.TableOf(
+            setup.Messages, setup.Application, CretoSettings.Reference.Session with { Messages = names });
 
     private sealed record OfTheApplication(int Value);
 }

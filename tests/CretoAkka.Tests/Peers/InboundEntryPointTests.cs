@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using Akka.Actor;
-using CretoAkka.Peers;
-using CretoAkka.Sessions;
+using CretoAkka.Payloads;
 using CretoAkka.Tests.Support;
+using CretoAkka.Wire;
 using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Tests.Peers;
@@ -67,9 +67,9 @@ public sealed class InboundEntryPointTests : CircuitTestKit
     private IActorRef DoorOf(string name)
     {
         var provider = ((ExtendedActorSystem)Sys).Provider;
-        return provider.ResolveActorRef(InboundEntryPoint.Of(provider.DefaultAddress, name));
+        return provider.ResolveActorRef(SupervisorName.EntryPoint(provider.DefaultAddress, name));
     }
 
     private static SessionProtocol.Frame FrameFrom(string name) => new(
-        name, Nonce: 5, To: 1, Lowest: 1, Marker: 0, Target: "/user/x", ImmutableArray<SessionProtocol.Payload>.Empty);
+        name, Nonce: 5, To: 1, Lowest: 1, Marker: 0, Target: "/user/x", ImmutableArray<Payload>.Empty);
 }

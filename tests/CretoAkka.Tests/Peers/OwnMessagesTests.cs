@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using CretoAkka.Circuits;
+using CretoAkka.Gates;
 using CretoAkka.Peers;
 using CretoAkka.Quorums;
 

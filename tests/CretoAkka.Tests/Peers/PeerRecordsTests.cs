@@ -1,5 +1,5 @@
-using CretoAkka.Circuits;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Gates;
 using CretoAkka.Peers;
 
 namespace CretoAkka.Tests.Peers;

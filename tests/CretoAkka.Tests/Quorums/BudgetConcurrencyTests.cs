@@ -1,9 +1,8 @@
 using System.Collections.Concurrent;
 using CretoAkka.Calls;
-using CretoAkka.Circuits;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Quorums;
-using CretoAkka.Quorums;
+using CretoAkka.Gates;
 using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Quorums;

@@ -1,6 +1,5 @@
-using CretoAkka.Circuits;
 using CretoAkka.Core.Quorums;
-using CretoAkka.Quorums;
+using CretoAkka.Gates;
 using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Quorums;

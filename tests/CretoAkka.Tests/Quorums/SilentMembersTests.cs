@@ -1,7 +1,7 @@
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Quorums;
-using CretoAkka.Quorums;
-using CretoAkka.Tests.Circuits;
+using CretoAkka.Gates;
+using CretoAkka.Tests.Gates;
 
 namespace CretoAkka.Tests.Quorums;
 

@@ -3,7 +3,7 @@ using Akka.Actor;
 using CretoAkka.Metrics;
 using CretoAkka.Tests.Support;
 using static CretoAkka.Circuits.CircuitProtocol;
-using static CretoAkka.Sessions.SessionProtocol;
+using static CretoAkka.Wire.SessionProtocol;
 
 namespace CretoAkka.Tests.Quorums;
 

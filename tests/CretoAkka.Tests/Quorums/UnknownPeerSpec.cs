@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using CretoAkka.Tests.Support;
 using static CretoAkka.Circuits.CircuitProtocol;
-using static CretoAkka.Sessions.SessionProtocol;
+using static CretoAkka.Wire.SessionProtocol;
 
 namespace CretoAkka.Tests.Quorums;
 

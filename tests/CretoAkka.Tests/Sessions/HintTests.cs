@@ -4,7 +4,7 @@ using Akka.Remote;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Peers;
 using CretoAkka.Tests.Support.Virtual;
-using static CretoAkka.Sessions.SessionProtocol;
+using static CretoAkka.Wire.SessionProtocol;
 
 namespace CretoAkka.Tests.Sessions;
 

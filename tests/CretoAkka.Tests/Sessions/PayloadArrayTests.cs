@@ -2,9 +2,9 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Serialization;
-using CretoAkka.Sessions;
+using CretoAkka.Payloads;
 using CretoAkka.Wire;
-using static CretoAkka.Sessions.SessionProtocol;
+using static CretoAkka.Wire.SessionProtocol;
 
 namespace CretoAkka.Tests.Sessions;
 

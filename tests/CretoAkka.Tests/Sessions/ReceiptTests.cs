@@ -1,6 +1,6 @@
 using Akka.Actor;
 using CretoAkka.Circuits;
-using CretoAkka.Sessions;
+using CretoAkka.Payloads;
 using CretoAkka.Tests.Support;
 using CretoAkka.Tests.Support.Virtual;
 using static CretoAkka.Circuits.CircuitProtocol;

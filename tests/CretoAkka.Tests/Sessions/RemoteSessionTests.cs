@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using CretoAkka.Authentication;
 using CretoAkka.Core.Circuits;
-using CretoAkka.Sessions;
+using CretoAkka.Payloads;
 using CretoAkka.Tests.Support;
 using static CretoAkka.Circuits.CircuitProtocol;
 

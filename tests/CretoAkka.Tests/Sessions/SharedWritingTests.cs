@@ -1,5 +1,5 @@
 using Akka.Actor;
-using CretoAkka.Sessions;
+using CretoAkka.Payloads;
 using CretoAkka.Tests.Support.Virtual;
 using static CretoAkka.Circuits.CircuitProtocol;
 

@@ -3,9 +3,10 @@ using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Metrics;
+using CretoAkka.Payloads;
 using CretoAkka.Tests.Support;
 using CretoAkka.Tests.Support.Virtual;
-using static CretoAkka.Sessions.SessionProtocol;
+using static CretoAkka.Wire.SessionProtocol;
 
 namespace CretoAkka.Tests.Sessions;
 

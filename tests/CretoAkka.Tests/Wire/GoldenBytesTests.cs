@@ -1,8 +1,7 @@
 using System.Runtime.Serialization;
 using CretoAkka.Core.Sessions;
-using CretoAkka.Sessions;
 using CretoAkka.Wire;
-using static CretoAkka.Sessions.SessionProtocol;
+using static CretoAkka.Wire.SessionProtocol;
 
 namespace CretoAkka.Tests.Wire;
 

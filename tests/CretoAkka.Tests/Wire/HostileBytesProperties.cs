@@ -2,10 +2,11 @@ using System.Collections.Immutable;
 using System.Runtime.Serialization;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Sessions;
+using CretoAkka.Payloads;
 using CretoAkka.Tests.Support.Virtual;
 using CretoAkka.Wire;
 using CsCheck;
-using static CretoAkka.Sessions.SessionProtocol;
+using static CretoAkka.Wire.SessionProtocol;
 
 namespace CretoAkka.Tests.Wire;
 

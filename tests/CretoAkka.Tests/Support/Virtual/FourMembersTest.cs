@@ -1,6 +1,6 @@
 using CretoAkka.Authentication;
 using CretoAkka.Configuration;
-using CretoAkka.Quorums;
+using CretoAkka.Sessions;
 
 namespace CretoAkka.Tests.Support.Virtual;
 
@@ -36,5 +36,5 @@ public abstract class FourMembersTest : VirtualNetworkTest
     /// <param name="failing">The members that it names. None: it withdraws what it reported.</param>
     private protected void Report(string author, string to, params string[] failing) =>
         Network.Nodes[author].Circuits.GetActor(to).Tell(
-            new PrimaryWatch.SendReport("a", 1, !failing.Contains("a"), [.. failing]), null);
+            new MemberReports.SendReport("a", 1, !failing.Contains("a"), [.. failing]), null);
 }

@@ -1,7 +1,7 @@
 using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Quorums;
-using CretoAkka.Sessions;
+using CretoAkka.Wire;
 
 namespace CretoAkka.Tests.Support.Virtual;
 

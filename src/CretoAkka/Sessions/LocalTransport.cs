@@ -1,33 +1,7 @@
 using Akka.Actor;
+using CretoAkka.Wire;
 
 namespace CretoAkka.Sessions;
-
-/// <summary>Sends the messages of one circuit to its peer. Used by that circuit only.</summary>
-internal interface IPeerTransport
-{
-    /// <summary>The path of the actor that receives the messages, on the node of the peer.</summary>
-    string Target { get; }
-
-    /// <summary>
-    /// Whether messages can leave now. Akka.Remote connects by itself, so its transport is always up.
-    /// </summary>
-    bool IsUp => true;
-
-    /// <summary>The number of the connection in use. It grows with each new one.</summary>
-    int Connection => 0;
-
-    /// <summary>Sends a session message to the circuits of the peer.</summary>
-    void Tell(SessionProtocol.IInbound message, IActorRef sender);
-
-    /// <summary>Sends a message directly to its target, without a session.</summary>
-    void TellPlain(object payload, IActorRef sender);
-
-    /// <summary>Changes the address of the peer.</summary>
-    void MoveTo(string address);
-
-    /// <summary>Resolves the address again, because the peer may be a new process at the same address.</summary>
-    void Resolve();
-}
 
 /// <summary>
 /// Sends to a peer that is an actor of this actor system, or whose reference the application maintains. Thread-safe.
@@ -46,6 +20,9 @@ internal sealed class LocalTransport(IActorRef target, bool onlyReportsCount) : 
 
     /// <inheritdoc/>
     public bool IsUp => _actor is not InternalActorRefBase { IsTerminated: true };
+
+    /// <inheritdoc/>
+    public bool CarriesSessions => false;
 
     /// <summary>Sends to another actor from now on.</summary>
     /// <returns>This transport.</returns>

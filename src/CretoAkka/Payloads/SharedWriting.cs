@@ -1,4 +1,4 @@
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Payloads;
 
 /// <summary>
 /// Serializes a message for several peers once, when the first of them needs it. A refusal is kept too. Thread-safe:

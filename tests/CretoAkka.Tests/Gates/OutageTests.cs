@@ -2,7 +2,7 @@ using CretoAkka.Calls;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Tests.Support;
 
-namespace CretoAkka.Tests.Circuits;
+namespace CretoAkka.Tests.Gates;
 
 public sealed class OutageTests : CircuitTestKit
 {

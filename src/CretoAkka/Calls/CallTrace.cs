@@ -1,9 +1,9 @@
 using System.Diagnostics;
-using CretoAkka.Calls;
-using CretoAkka.Circuits;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Diagnostics;
+using CretoAkka.Gates;
 
-namespace CretoAkka.Diagnostics;
+namespace CretoAkka.Calls;
 
 /// <summary>The trace that one call belongs to; <c>default</c> if nobody records traces or latencies.</summary>
 internal readonly struct CallTrace

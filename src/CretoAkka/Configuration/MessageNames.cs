@@ -1,8 +1,8 @@
 using System.Reflection;
-using CretoAkka.Configuration;
 using CretoAkka.Configuration.Keys;
+using CretoAkka.Payloads;
 
-namespace CretoAkka.Payloads;
+namespace CretoAkka.Configuration;
 
 /// <summary>
 /// Finds the assemblies and types that <c>creto.session.messages</c> names. Names from peers never get here.
@@ -14,14 +14,14 @@ internal static class MessageNames
     /// code, and those named in the settings.
     /// </summary>
     /// <exception cref="CretoConfigurationException">A name matches no assembly or type.</exception>
-    public static MessageTable TableOf(PeerCircuitsSetup setup, SessionSettings settings)
+    public static MessageTable TableOf(MessageTable registered, Assembly? application, SessionSettings settings)
     {
-        var table = setup.Application is { } application ? setup.Messages.With(application) : setup.Messages;
+        var table = application is null ? registered : registered.With(application);
         foreach (var name in settings.Messages)
         {
             if (Load(name) is { } assembly)
                 table = table.With(assembly);
-            else if (Find(name, setup.Application) is { } type)
+            else if (Find(name, application) is { } type)
                 table = table.With(type);
             else
                 throw new CretoConfigurationException(ConfigurationProblem.OfValue(

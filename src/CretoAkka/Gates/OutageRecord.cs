@@ -1,6 +1,6 @@
 using CretoAkka.Core.Circuits;
 
-namespace CretoAkka.Circuits;
+namespace CretoAkka.Gates;
 
 /// <summary>
 /// Recognizes the outages of one peer in the changes of its circuit: see <see cref="CircuitOutage"/>. Immutable.

@@ -3,7 +3,7 @@ using CretoAkka.Calls;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Tests.Support;
 
-namespace CretoAkka.Tests.Circuits;
+namespace CretoAkka.Tests.Gates;
 
 /// <summary>What can be asked of a gate or told to it.</summary>
 internal enum Act

@@ -1,11 +1,11 @@
 using CretoAkka.Calls;
-using CretoAkka.Circuits;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Gates;
 using CretoAkka.Tests.Support;
 using CsCheck;
 
-namespace CretoAkka.Tests.Circuits;
+namespace CretoAkka.Tests.Gates;
 
 /// <summary>The gate under many threads, against what can be said of any order of the same events.</summary>
 public class GateConcurrencyTests

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
-using CretoAkka.Circuits;
 using CretoAkka.Core.Quorums;
+using CretoAkka.Quorums;
 
-namespace CretoAkka.Quorums;
+namespace CretoAkka.Gates;
 
 /// <summary>
 /// The one budget of a node, which all its gates take from. Replaced by compare-and-swap, so that no two circuits ever

@@ -1,8 +1,9 @@
 using Akka.Event;
-using CretoAkka.Circuits;
 using CretoAkka.Diagnostics;
+using CretoAkka.Gates;
+using CretoAkka.Metrics;
 
-namespace CretoAkka.Metrics;
+namespace CretoAkka.Peers;
 
 /// <summary>
 /// Exports each peer to the .NET meter, and to one metrics system that the application can set. Used under the lock of

@@ -1,12 +1,11 @@
 using CretoAkka.Calls;
-using CretoAkka.Circuits;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Quorums;
-using CretoAkka.Quorums;
+using CretoAkka.Gates;
 using CretoAkka.Tests.Support;
 
-namespace CretoAkka.Tests.Circuits;
+namespace CretoAkka.Tests.Gates;
 
 /// <summary>Gates of n1, n2 and n3 on a clock that the test moves, and what they tell their actors.</summary>
 internal sealed class GateWorld

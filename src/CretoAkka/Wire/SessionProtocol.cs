@@ -2,8 +2,9 @@ using System.Collections.Immutable;
 using Akka.Event;
 using CretoAkka.Authentication;
 using CretoAkka.Core.Sessions;
+using CretoAkka.Payloads;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Wire;
 
 /// <summary>The messages between circuits on two nodes. Their content may be forged.</summary>
 internal static class SessionProtocol
@@ -28,7 +29,7 @@ internal static class SessionProtocol
     /// A message between nodes. If it arrives after its circuit has stopped, it is lost without a dead letter, as if it
     /// were lost on the network.
     /// </summary>
-    public interface ISessionMessage : IDeadLetterSuppression
+    public interface ISessionMessage : IDeadLetterSuppression, INotAPayload
     {
         /// <summary>The name that the sending node gives itself.</summary>
         string From { get; }
@@ -80,16 +81,6 @@ internal static class SessionProtocol
 
     /// <summary>A frame with an authentication code. Only the fields that identify its key are decoded.</summary>
     public sealed record SealedFrame(string From, ulong Nonce, ReadOnlyMemory<byte> Bytes) : IInbound;
-
-    /// <summary>One message, serialized.</summary>
-    public readonly record struct Payload(long Number, int Serializer, string Manifest, ReadOnlyMemory<byte> Data)
-    {
-        /// <summary>Whether the bytes came from the network, so that nobody else uses the same array.</summary>
-        public bool IsUnshared { get; init; }
-
-        /// <summary>The size that counts for windows. The sender calculates it in the same way.</summary>
-        public int Bytes => Data.Length + Manifest.Length;
-    }
 
     /// <summary>Acknowledges messages.</summary>
     public sealed record Acknowledged(string From, Acknowledgement Acknowledgement) : IAnswer

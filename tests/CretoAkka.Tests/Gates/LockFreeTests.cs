@@ -1,9 +1,9 @@
 using CretoAkka.Calls;
-using CretoAkka.Circuits;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Gates;
 using CretoAkka.Tests.Support;
 
-namespace CretoAkka.Tests.Circuits;
+namespace CretoAkka.Tests.Gates;
 
 /// <summary>A use of a closed circuit that succeeds waits for nobody and tells nobody.</summary>
 public class LockFreeTests

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace CretoAkka.Circuits;
+namespace CretoAkka.Gates;
 
 /// <summary>
 /// Counts the successes of one closed generation without a lock, until it is sealed. Thread-safe.

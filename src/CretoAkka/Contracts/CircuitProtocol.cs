@@ -5,7 +5,7 @@ using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
 using CretoAkka.Core.Quorums;
 using CretoAkka.Latency;
-using CretoAkka.Sessions;
+using CretoAkka.Payloads;
 
 namespace CretoAkka.Circuits;
 

@@ -1,4 +1,4 @@
-namespace CretoAkka.Circuits;
+namespace CretoAkka.Gates;
 
 /// <summary>Monotonic time since the node started. Thread-safe.</summary>
 /// <remarks>It starts at zero, so that rounding does not move deadlines.</remarks>

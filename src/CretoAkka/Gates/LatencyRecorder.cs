@@ -2,9 +2,10 @@ using System.Numerics;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Latency;
 using CretoAkka.Diagnostics;
+using CretoAkka.Latency;
 using CretoAkka.Metrics;
 
-namespace CretoAkka.Latency;
+namespace CretoAkka.Gates;
 
 /// <summary>
 /// Records the latencies of one peer from any thread, without a lock, and holds the timeout that applies now.
@@ -53,8 +54,8 @@ internal sealed class LatencyRecorder
     /// <summary>The .NET meter that also gets each latency; null: none.</summary>
     public PeerMeter? Meter { get; set; }
 
-    /// <summary>The peer whose timeout follows the samples; null: nobody reads them.</summary>
-    public TrackedPeer? Reader { get; set; }
+    /// <summary>Is notified of new samples; null: nobody reads them.</summary>
+    public ISampleReader? Reader { get; set; }
 
     /// <summary>Whether a metrics system or a listener of the meter receives latencies.</summary>
     public bool IsObserved => Metrics is not null || Meter is { IsEnabled: true };
@@ -199,4 +200,11 @@ internal sealed class SampleRing(int atLeast)
     private static int Units(TimeSpan latency) => (int)Math.Clamp(latency.Ticks / TicksPerUnit, 0, int.MaxValue);
 
     private ref int At(long number) => ref _samples[number & (_samples.Length - 1)];
+}
+
+/// <summary>Reads the samples of a <see cref="LatencyRecorder"/>.</summary>
+internal interface ISampleReader
+{
+    /// <summary>There are samples to read. Any thread may call this.</summary>
+    void HasNews();
 }

@@ -1,8 +1,7 @@
-using CretoAkka.Circuits;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Quorums;
 
-namespace CretoAkka.Quorums;
+namespace CretoAkka.Gates;
 
 /// <summary>Watches whether it is this node that is cut off. Thread-safe; takes no gate's lock.</summary>
 /// <param name="gates">All peers.</param>
@@ -93,28 +92,4 @@ internal sealed class PeerSigns
 
     private static TimeSpan? Read(ref long ticks) =>
         Volatile.Read(ref ticks) is var read and >= 0 ? TimeSpan.FromTicks(read) : null;
-}
-
-/// <summary>What is looked at again when the budget or this node's own reach changes. Thread-safe.</summary>
-internal sealed class QuorumWatch(
-    SharedBudget budget, LocalIsolation isolation, Func<PeerId, CircuitGate?> find, NodeClock clock)
-{
-    /// <summary>
-    /// Quarantines the peers that are proven faulty and found no place in the budget; those that find none again stay
-    /// suspected.
-    /// </summary>
-    public void QuarantineCharged()
-    {
-        foreach (var peer in budget.Charges.Peers)
-        {
-            if (find(peer) is { Circuit: { State: CircuitState.Closed, Mode: CircuitMode.Automatic } } gate)
-                gate.Quarantine();
-        }
-    }
-
-    /// <summary>Checks whether this node itself is cut off.</summary>
-    public void LookAtOurselves() => budget.LookAtOurselves(clock.Now);
-
-    /// <summary>This node was cut off: circuits that opened meanwhile may probe their peers at once.</summary>
-    public void Reconsider() => isolation.Reconsider();
 }

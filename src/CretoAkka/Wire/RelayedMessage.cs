@@ -1,5 +1,6 @@
+using CretoAkka.Payloads;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Wire;
 
 /// <summary>
 /// A message that another peer forwards to its addressee. The fields prove nothing: the application must sign the
@@ -11,7 +12,7 @@ namespace CretoAkka.Sessions;
 /// </param>
 /// <param name="Addressee">The node that the message is for.</param>
 /// <param name="Payload">The message, serialized.</param>
-internal sealed record RelayedMessage(string Author, ulong Id, string Addressee, SessionProtocol.Payload Payload);
+internal sealed record RelayedMessage(string Author, ulong Id, string Addressee, Payload Payload);
 
 /// <summary>
 /// Remembers the latest messages that one peer has forwarded to this node, so that none is delivered twice. Not

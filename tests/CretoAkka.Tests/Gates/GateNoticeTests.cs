@@ -1,12 +1,12 @@
 using CretoAkka.Calls;
-using CretoAkka.Circuits;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Quorums;
+using CretoAkka.Gates;
 using CretoAkka.Metrics;
 using CretoAkka.Quorums;
 using CretoAkka.Tests.Support;
 
-namespace CretoAkka.Tests.Circuits;
+namespace CretoAkka.Tests.Gates;
 
 /// <summary>What a gate counts and tells, each with one thread and a clock that stands still.</summary>
 public class GateNoticeTests

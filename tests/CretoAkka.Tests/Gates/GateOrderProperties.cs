@@ -1,10 +1,10 @@
 using CretoAkka.Calls;
-using CretoAkka.Circuits;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Gates;
 using CretoAkka.Tests.Support;
 using CsCheck;
 
-namespace CretoAkka.Tests.Circuits;
+namespace CretoAkka.Tests.Gates;
 
 /// <summary>
 /// The gate, which counts successes without a lock, against its twin, which is told every outcome: in one thread it is

@@ -1,6 +1,6 @@
-using CretoAkka.Circuits;
+using CretoAkka.Gates;
 
-namespace CretoAkka.Tests.Circuits;
+namespace CretoAkka.Tests.Gates;
 
 public class GenerationCounterTests
 {

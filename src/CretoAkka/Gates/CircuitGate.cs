@@ -6,12 +6,11 @@ using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
 using CretoAkka.Core.Quorums;
-using CretoAkka.Latency;
 using CretoAkka.Metrics;
 using CretoAkka.Quorums;
-using CretoAkka.Sessions;
+using CretoAkka.Wire;
 
-namespace CretoAkka.Circuits;
+namespace CretoAkka.Gates;
 
 /// <summary>
 /// One peer's decisions. Every input is handled in the same way: lock, apply elapsed time, fold in the successes
@@ -97,7 +96,7 @@ internal sealed class CircuitGate
     public bool TakesMessages => Address is not null || OwnTransport is not null;
 
     /// <summary>Whether messages to the peer are numbered and acknowledged.</summary>
-    public bool HasSession => Settings.Session && OwnTransport is not LocalTransport;
+    public bool HasSession => Settings.Session && OwnTransport is not { CarriesSessions: false };
 
     /// <summary>The peer's latencies and the timeout that follows them.</summary>
     public LatencyRecorder Latency { get; }
@@ -804,9 +803,6 @@ internal sealed class CircuitGate
     /// <summary>The state that the actor has announced: the gate may be further already.</summary>
     public CircuitState Announced { get; set; }
 
-    /// <summary>The peer's queue and sessions; null before the first message. Only the actor uses them.</summary>
-    public PeerLink? Link { get; set; }
-
     /// <summary>Who subscribed to the actor's transitions.</summary>
     public ImmutableHashSet<IActorRef> Subscribers { get; set; } = [];
 
@@ -820,7 +816,7 @@ internal sealed class CircuitGate
             var now = Enter();
             Volatile.Write(ref _actor, actor);
             var missed = Announced == _circuit.State ? null : TransitionFrom(Announced, _circuit, now);
-            actor.Tell(new CircuitActor.Begin(missed), ActorRefs.NoSender);
+            actor.Tell(new ActorAttached(missed), ActorRefs.NoSender);
         }
     }
 
@@ -999,50 +995,3 @@ internal sealed class CircuitCounters
 /// <param name="Average">How badly it had done.</param>
 /// <param name="Outage">The outage that it was in.</param>
 internal sealed record CircuitRecord(Circuit Circuit, OutcomeAverage Average, OutageRecord Outage);
-
-/// <summary>What a gate tells its actor, in the order in which it happened.</summary>
-internal interface IGateNotice : IPossiblyHarmful
-{
-    /// <summary>Whose gate.</summary>
-    PeerId Peer { get; }
-}
-
-/// <summary>One change of state or mode, as the gate saw it.</summary>
-internal sealed record CircuitTransition(
-    PeerId Peer,
-    CircuitState From,
-    CircuitState To,
-    TransitionCause Cause,
-    FailureCause LastFailure,
-    CircuitStats Stats) : IGateNotice;
-
-/// <summary>In ObserveOnly: the trip that would have been.</summary>
-internal sealed record TripNotTaken(PeerId Peer, TransitionCause Cause, CircuitStats Stats) : IGateNotice;
-
-/// <summary>No more of the membership may be cut off: the circuit stays closed.</summary>
-/// <param name="Peer">Whose gate.</param>
-/// <param name="Cause">Why it would have opened; None: by hand or on evidence.</param>
-/// <param name="Refusal">Why it may not.</param>
-/// <param name="Stats">What it has seen.</param>
-internal sealed record TripRefused(PeerId Peer, TransitionCause Cause, IsolationRefusal Refusal, CircuitStats Stats)
-    : IGateNotice;
-
-/// <summary>The gate obeys other settings.</summary>
-internal sealed record SettingsFollowed(
-    CircuitGate Gate, PeerSettings Before, PeerSettings After, bool IsOneOfMany) : IGateNotice
-{
-    /// <inheritdoc/>
-    public PeerId Peer => Gate.Peer;
-}
-
-/// <summary>The peer is proven faulty and closed again by itself: it may be cut off at once.</summary>
-internal sealed record EvidenceStands(PeerId Peer) : IGateNotice;
-
-/// <summary>An operator has reset the circuit: earlier trips no longer lengthen anything.</summary>
-internal sealed record TripsForgotten(PeerId Peer) : IGateNotice;
-
-/// <summary>The application reported a success of a peer without a session, while its circuit was open.</summary>
-internal sealed record SuccessWhileOpen(PeerId Peer) : IGateNotice;
-
-/// <summary>The moment at which time alone changes the circuit has moved.</summary>
-internal sealed record DeadlineMoved(PeerId Peer) : IGateNotice;

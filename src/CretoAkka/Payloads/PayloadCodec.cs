@@ -6,9 +6,8 @@ using System.Text.Json.Serialization.Metadata;
 using Akka.Actor;
 using Akka.Dispatch.SysMsg;
 using Akka.Serialization;
-using CretoAkka.Payloads;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Payloads;
 
 /// <summary>
 /// Writes and reads the application's messages: by the serializer that the actor system binds to their type, or as JSON
@@ -105,12 +104,12 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, int maxBytes, Mes
     }
 
     /// <summary>Reads a message; null if this node cannot read it, or if no peer may send it.</summary>
-    public object? Read(in SessionProtocol.Payload payload) => Read(payload, out _);
+    public object? Read(in Payload payload) => Read(payload, out _);
 
     /// <summary>
     /// Reads a message, or returns the reason as a clause. The reason may quote text from a malicious peer.
     /// </summary>
-    public object? Read(in SessionProtocol.Payload payload, out string? refusal)
+    public object? Read(in Payload payload, out string? refusal)
     {
         refusal = null;
         if (IsRefused(payload.Serializer))
@@ -136,7 +135,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, int maxBytes, Mes
         return null;
     }
 
-    private object? ReadJson(in SessionProtocol.Payload payload, out string? refusal)
+    private object? ReadJson(in Payload payload, out string? refusal)
     {
         if (_known.Messages.Find(payload.Manifest) is not { } type)
         {
@@ -195,7 +194,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, int maxBytes, Mes
     }
 
     // Copies the bytes if others share them, because a serializer may keep the array that it reads.
-    private static byte[] ArrayOf(in SessionProtocol.Payload payload) =>
+    private static byte[] ArrayOf(in Payload payload) =>
         payload.IsUnshared
         && MemoryMarshal.TryGetArray(payload.Data, out var bytes)
         && bytes.Array is { } whole
@@ -224,7 +223,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, int maxBytes, Mes
     /// </summary>
     // A peer must not be able to stop an actor, or to reach others through it.
     public static bool IsForActorsThemselves(object message) =>
-        message is IPossiblyHarmful or IAutoReceivedMessage or ISystemMessage or SessionProtocol.ISessionMessage;
+        message is IPossiblyHarmful or IAutoReceivedMessage or ISystemMessage or INotAPayload;
 
     private sealed record KnownTypes(MessageTable Messages, ConcurrentDictionary<Type, Format> Formats);
 
@@ -237,20 +236,4 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, int maxBytes, Mes
 
         public string? Refusal { get; init; }
     }
-}
-
-/// <summary>A message to a peer, serialized once.</summary>
-/// <param name="Serializer">The number of its serializer.</param>
-/// <param name="Manifest">The manifest, which names its type.</param>
-/// <param name="Data">The serialized message.</param>
-/// <param name="Message">The message itself, for peers without a session and for reports about its outcome.</param>
-internal sealed record Outgoing(int Serializer, string Manifest, ReadOnlyMemory<byte> Data, object Message)
-{
-    /// <summary>The size that counts for queues, windows and frames.</summary>
-    public int Bytes { get; private init; } = Data.Length + Manifest.Length;
-
-    /// <summary>
-    /// Wraps a message that is not serialized, because it need not wait or stays on this node.
-    /// </summary>
-    public static Outgoing Unwritten(object payload, int size) => new(0, "", default, payload) { Bytes = size };
 }

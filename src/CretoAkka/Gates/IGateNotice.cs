@@ -1,0 +1,57 @@
+using Akka.Actor;
+using CretoAkka.Configuration;
+using CretoAkka.Core.Circuits;
+using CretoAkka.Core.Quorums;
+
+namespace CretoAkka.Gates;
+
+/// <summary>A change that a gate reports to its actor. Notices arrive in the order of the changes.</summary>
+internal interface IGateNotice : IPossiblyHarmful
+{
+    /// <summary>The peer of the gate.</summary>
+    PeerId Peer { get; }
+}
+
+/// <summary>One change of state or mode, as the gate saw it.</summary>
+internal sealed record CircuitTransition(
+    PeerId Peer,
+    CircuitState From,
+    CircuitState To,
+    TransitionCause Cause,
+    FailureCause LastFailure,
+    CircuitStats Stats) : IGateNotice;
+
+/// <summary>The circuit would have opened, but its mode is ObserveOnly.</summary>
+internal sealed record TripNotTaken(PeerId Peer, TransitionCause Cause, CircuitStats Stats) : IGateNotice;
+
+/// <summary>No more of the membership may be cut off: the circuit stays closed.</summary>
+/// <param name="Peer">The peer of the gate.</param>
+/// <param name="Cause">Why it would have opened; None: an operator command or evidence.</param>
+/// <param name="Refusal">Why it may not.</param>
+/// <param name="Stats">The counters of the circuit.</param>
+internal sealed record TripRefused(PeerId Peer, TransitionCause Cause, IsolationRefusal Refusal, CircuitStats Stats)
+    : IGateNotice;
+
+/// <summary>The gate has applied new settings.</summary>
+internal sealed record SettingsFollowed(
+    CircuitGate Gate, PeerSettings Before, PeerSettings After, bool IsOneOfMany) : IGateNotice
+{
+    /// <inheritdoc/>
+    public PeerId Peer => Gate.Peer;
+}
+
+/// <summary>The peer is proven faulty and closed again by itself: it may be cut off at once.</summary>
+internal sealed record EvidenceStands(PeerId Peer) : IGateNotice;
+
+/// <summary>An operator has reset the circuit: earlier trips no longer lengthen anything.</summary>
+internal sealed record TripsForgotten(PeerId Peer) : IGateNotice;
+
+/// <summary>The application reported a success of a peer without a session, while its circuit was open.</summary>
+internal sealed record SuccessWhileOpen(PeerId Peer) : IGateNotice;
+
+/// <summary>The moment at which time alone changes the circuit has moved.</summary>
+internal sealed record DeadlineMoved(PeerId Peer) : IGateNotice;
+
+/// <summary>The first message to an actor: the gate refers to it now.</summary>
+/// <param name="Missed">The transition that the previous actor did not announce; null: there is none.</param>
+internal sealed record ActorAttached(CircuitTransition? Missed) : IPossiblyHarmful;

@@ -1,0 +1,30 @@
+namespace CretoAkka.Payloads;
+
+/// <summary>One message, serialized.</summary>
+internal readonly record struct Payload(long Number, int Serializer, string Manifest, ReadOnlyMemory<byte> Data)
+{
+    /// <summary>Whether the bytes came from the network, so that nobody else uses the same array.</summary>
+    public bool IsUnshared { get; init; }
+
+    /// <summary>The size that counts for windows. The sender calculates it in the same way.</summary>
+    public int Bytes => Data.Length + Manifest.Length;
+}
+
+/// <summary>A message to a peer, serialized once.</summary>
+/// <param name="Serializer">The number of its serializer.</param>
+/// <param name="Manifest">The manifest, which names its type.</param>
+/// <param name="Data">The serialized message.</param>
+/// <param name="Message">The message itself, for peers without a session and for reports about its outcome.</param>
+internal sealed record Outgoing(int Serializer, string Manifest, ReadOnlyMemory<byte> Data, object Message)
+{
+    /// <summary>The size that counts for queues, windows and frames.</summary>
+    public int Bytes { get; private init; } = Data.Length + Manifest.Length;
+
+    /// <summary>
+    /// Wraps a message that is not serialized, because it need not wait or stays on this node.
+    /// </summary>
+    public static Outgoing Unwritten(object payload, int size) => new(0, "", default, payload) { Bytes = size };
+}
+
+/// <summary>Marks the library's own messages, which neither the application nor a peer may send as a payload.</summary>
+internal interface INotAPayload;

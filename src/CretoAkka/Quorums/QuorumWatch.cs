@@ -1,0 +1,28 @@
+using CretoAkka.Core.Circuits;
+using CretoAkka.Gates;
+
+namespace CretoAkka.Quorums;
+
+/// <summary>Checks the circuits again when the budget or this node's own reach changes. Thread-safe.</summary>
+internal sealed class QuorumWatch(
+    SharedBudget budget, LocalIsolation isolation, Func<PeerId, CircuitGate?> find, NodeClock clock)
+{
+    /// <summary>
+    /// Quarantines the peers that are proven faulty and found no place in the budget; those that find none again stay
+    /// suspected.
+    /// </summary>
+    public void QuarantineCharged()
+    {
+        foreach (var peer in budget.Charges.Peers)
+        {
+            if (find(peer) is { Circuit: { State: CircuitState.Closed, Mode: CircuitMode.Automatic } } gate)
+                gate.Quarantine();
+        }
+    }
+
+    /// <summary>Checks whether this node itself is cut off.</summary>
+    public void LookAtOurselves() => budget.LookAtOurselves(clock.Now);
+
+    /// <summary>This node was cut off: circuits that opened meanwhile may probe their peers at once.</summary>
+    public void Reconsider() => isolation.Reconsider();
+}
