@@ -485,9 +485,15 @@ public sealed class Replica
     // others start again, and a later change of view that needs its vote would wait for minutes.
     private void NoteProgressIn(long view)
     {
+        var before = _timer.Timeout;
         _timer.Reset(viewsSince: Math.Max(0, View - view));
         if (InView && view == View)
             _leftOnAdvice = 0;
+        else if (_timer.Timeout < before)
+        {
+            _timer.Stop(); // UpdateTimer starts it again, with the shorter time.
+            _awaited = null;
+        }
     }
 
     private void Execute(long sequence, Request request)

@@ -1,7 +1,7 @@
 namespace CretoAkka.Pbft.ViewChanges;
 
 /// <summary>
-/// How long to wait before the primary is given up: T, doubled each time one is given up, until a request is executed.
+/// How long to wait before the primary is given up: T, doubled for each one given up since a view last committed.
 /// Never capped, for whatever the bound, a network slower than it would see view after view and no progress; only the
 /// arithmetic saturates.
 /// </summary>

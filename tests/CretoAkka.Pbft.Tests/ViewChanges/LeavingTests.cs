@@ -147,17 +147,17 @@ public sealed class LeavingTests : IDisposable
         .OfType<ReplicaOutput.ViewChangeStarted>().Select(v => v.View);
 
     [Theory]
-    [InlineData(0, 32)]
-    [InlineData(3, 4)]
-    [InlineData(4, 2)]
-    [InlineData(5, 1)]
-    [InlineData(9, 1)]
+    [InlineData(1, 0, 32)]
+    [InlineData(5, 0, 2)] // It skipped four views, and a commit never lengthens the timer.
+    [InlineData(1, 3, 4)]
+    [InlineData(1, 4, 2)]
+    [InlineData(1, 5, 1)]
+    [InlineData(1, 9, 1)]
     public void The_view_timer_doubles_only_for_views_after_the_last_that_committed_even_if_it_missed_that(
-        long committedIn, int seconds)
+        int firstJoined, long committedIn, int seconds)
     {
-        for (var view = 1; view <= 5; view++)
+        for (var view = firstJoined; view <= 5; view++)
             _bench.Deliver(_bench.ViewChange("node-1", view), _bench.ViewChange("node-4", view));
-        Assert.Equal(32 * Second, _bench.Replica.ViewTimeout);
         var request = _bench.Put("a", "1");
         var commits = Bench.Names(4).Except([_bench.Self]).Select(name => _bench.Commit(name, 1, request, committedIn));
 
@@ -166,6 +166,7 @@ public sealed class LeavingTests : IDisposable
         _bench.Deliver(_bench.Committed("node-2", new(committedIn, 1, new([request]), _bench.Vouchers(commits))));
 
         Assert.Equal((1, seconds * Second), (_bench.Replica.Executed, _bench.Replica.ViewTimeout));
+        Assert.Equal([6], Left((seconds + 0.1) * Second));
     }
 
     [Fact]
