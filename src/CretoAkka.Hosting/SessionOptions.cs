@@ -91,6 +91,12 @@ public sealed class SessionWindowOptions
     /// <summary>The maximum number of messages: 1 to 65,536, default 2,048. Key <c>messages</c>.</summary>
     public int? Messages { get; set; }
 
-    /// <summary>The maximum size in bytes: 1 KiB to 64 MiB, default 128 KiB. Key <c>bytes</c>.</summary>
+    /// <summary>The size before the window has grown: 1 KiB to 64 MiB, default 128 KiB. Key <c>bytes</c>.</summary>
     public long? Bytes { get; set; }
+
+    /// <summary>
+    /// The size up to which the window grows while the peer acknowledges quickly: up to 64 MiB. The default, 0, means
+    /// 512 KiB if <see cref="Bytes"/> has its default, and otherwise no growth. Key <c>max-bytes</c>.
+    /// </summary>
+    public long? MaxBytes { get; set; }
 }

@@ -272,6 +272,8 @@ internal sealed class VirtualTransport(VirtualNetwork network, string from, stri
 
     public string Target => "/" + string.Join('/', _target.Elements);
 
+    public bool PrefersFragments => true; // As over Akka.Remote.
+
     public void Tell(SessionProtocol.IInbound message, IActorRef sender) =>
         network.Send(from, _target.Address.System, message, sender);
 

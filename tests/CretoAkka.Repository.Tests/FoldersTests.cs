@@ -23,11 +23,11 @@ public sealed class FoldersTests
     // From the bottom to the top. The facade is in no folder, and may use all of them.
     private static readonly string[] Layers =
     [
-        "Payloads", "Contracts", "Configuration", "Authentication", "Wire", "Metrics", "Diagnostics", "Gates",
-        "Latency", "Sessions", "Quorums", "Fallback", "Circuits", "Peers", "Calls", "",
+        "Names", "Payloads", "Configuration", "Contracts", "Authentication", "Wire", "Metrics", "Diagnostics",
+        "Gates", "Latency", "Sessions", "Quorums", "Fallback", "Circuits", "Peers", "Calls", "",
     ];
 
-    // By files, because the types in Contracts keep the namespaces in which they were released.
+    // By files, because the types in Names and Contracts keep the namespaces in which they were released.
     [Fact]
     public void A_folder_of_the_library_needs_only_those_below_it()
     {

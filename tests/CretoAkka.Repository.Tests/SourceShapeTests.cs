@@ -26,10 +26,11 @@ public sealed class SourceShapeTests
         SourceShape.NinetiethPercentile(Sources.SelectMany(s => s.Methods).Select(m => m.Lines)),
         1, SourceShape.UsualMethodLines);
 
-    // The types in Contracts keep the namespaces in which they were released.
+    // The types in Names and Contracts, and two that HOCON names, keep the namespaces in which they were released.
     [Fact]
     public void Every_namespace_is_its_folder() => Expect.None(SourceShape.InAnotherNamespace(
-        Sources.Where(source => source.FolderNamespace != "CretoAkka.Contracts")));
+        Sources.Where(source => source.FolderNamespace is not ("CretoAkka.Names" or "CretoAkka.Contracts")
+            && source.Path is not ("src/CretoAkka/Wire/SessionProtocol.cs" or "src/CretoAkka/Wire/RelayedMessage.cs"))));
 
     // Await.cs is where tests of real sockets and processes poll for a condition, with a bound. IdleCases.cs measures
     // what a node does while nothing happens.
@@ -75,7 +76,7 @@ public sealed class SourceShapeTests
     }
 
     [Theory]
-    [InlineData("src/CretoAkka/Contracts/PeerId.cs", "namespace CretoAkka;", 0)]
+    [InlineData("src/CretoAkka/PeerCircuits.cs", "namespace CretoAkka;", 0)]
     [InlineData("src/CretoAkka/Peers/A.cs", "namespace CretoAkka.Peers; class A;", 0)]
     [InlineData("src/CretoAkka/Peers/A.cs", "namespace CretoAkka; class A;", 1)]
     [InlineData("src/CretoAkka.Core/A.cs", "namespace CretoAkka { class A; }", 1)]

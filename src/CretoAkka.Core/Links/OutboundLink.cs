@@ -80,7 +80,7 @@ public sealed class OutboundLink<TItem, TPermit>
         && _transport.IsUp
         && _pace.NextAt == TimeSpan.Zero
         && _sender.OutstandingMessages + _queue.Count <= Numbers.WindowMessages
-        && (_sender.OutstandingBytes + _queue.Bytes <= Numbers.WindowBytes
+        && (_sender.OutstandingBytes + _queue.Bytes <= _sender.WindowBytes
             || _sender.OutstandingMessages + _queue.Count == 1);
 
     private SessionPolicy Numbers => _policy.Session;
@@ -458,7 +458,7 @@ public sealed class OutboundLink<TItem, TPermit>
         var messages = Math.Min(waiting.Waiting, Numbers.FrameMessages);
         var bytes = Math.Min(waiting.WaitingBytes * messages / waiting.Waiting, Numbers.FrameBytes);
         return IsCutShort(messages, _sender!.RoomMessages, Numbers.WindowMessages)
-            || IsCutShort(bytes, _sender.RoomBytes, Numbers.WindowBytes);
+            || IsCutShort(bytes, _sender.RoomBytes, _sender.WindowBytes);
     }
 
     private static bool IsCutShort(long frame, int room, int window) => room < frame && room < window / 4;

@@ -17,6 +17,12 @@ public sealed record SessionPolicy
     /// </summary>
     public int WindowBytes { get; init; } = 128 * 1024;
 
+    /// <summary>
+    /// The size up to which the window grows from <see cref="WindowBytes"/>. It grows to what the peer acknowledged in
+    /// the last 100 ms, or in two round trips if these take longer. The default, 0, keeps the window fixed.
+    /// </summary>
+    public int WindowMaxBytes { get; init; }
+
     /// <summary>The shortest time to wait for the acknowledgement of a marker.</summary>
     public TimeSpan MinTimeout { get; init; } = TimeSpan.FromMilliseconds(500);
 

@@ -36,6 +36,7 @@ public sealed class SessionSender<TItem>
     private readonly ulong _nonce;
     private readonly SendWindow<TItem> _window;
     private readonly MarkerLog _markers = new();
+    private AdaptiveWindow _size;
     private long _sendsSinceMarker;
 
     // When the last marker was due, or when it was sent if that was at quite another time. So a late wake-up delays one
@@ -85,9 +86,12 @@ public sealed class SessionSender<TItem>
 
     /// <summary>
     /// The number of further bytes for which the window has room. Negative while a message that is larger than the
-    /// window is outstanding.
+    /// window is outstanding, or after the window has shrunk.
     /// </summary>
-    public int RoomBytes => _policy.WindowBytes - _window.Bytes;
+    public int RoomBytes => WindowBytes - _window.Bytes;
+
+    /// <summary>The number of bytes that may be unacknowledged now.</summary>
+    internal int WindowBytes => _size.Bytes(_policy);
 
     /// <summary>
     /// The lowest outstanding number, or the next number if nothing is outstanding. Every frame must contain it.
@@ -111,7 +115,7 @@ public sealed class SessionSender<TItem>
     public bool HasRoom(int bytes) =>
         _window.Count < _policy.WindowMessages
         && _window.HasNumber
-        && (_window.Count == 0 || bytes <= _policy.WindowBytes - _window.Bytes);
+        && (_window.Count == 0 || bytes <= WindowBytes - _window.Bytes);
 
     /// <summary>Records that a message is sent.</summary>
     /// <param name="item">The message.</param>
@@ -165,6 +169,7 @@ public sealed class SessionSender<TItem>
         _beat = isApart ? now : now - late;
         var number = _markers.Add(now, now + timeout, _sendsSinceMarker, _window.Last);
         _sendsSinceMarker = 0;
+        _size.Marked(number, _window.Bytes, _policy);
         return number;
     }
 
@@ -192,8 +197,13 @@ public sealed class SessionSender<TItem>
 
         Incarnation = acknowledgement.Incarnation;
         var settling = new Settlement<TItem>(_policy, _window, _markers, acknowledgement);
+        var outstanding = _window.Bytes;
         settling.Run();
-        return settling.Result(now, expired);
+        var result = settling.Result(now, expired);
+        if (result.Settled is [.., var latest])
+            _size.Measured(latest);
+        _size.Acknowledged(outstanding - _window.Bytes, now);
+        return result;
     }
 
     /// <summary>Records that a lost message is sent again, with the same number.</summary>

@@ -26,6 +26,7 @@ internal sealed record LinkSettings
         FirstMarkers = 10,
         WindowMessages = 64,
         WindowBytes = 64 * 1024,
+        WindowMaxBytes = 128 * 1024,
         KeepAlive = TimeSpan.FromSeconds(2),
         AckDelay = TimeSpan.FromMilliseconds(100),
     };

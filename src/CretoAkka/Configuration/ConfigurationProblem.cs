@@ -102,7 +102,7 @@ public static class ConfigurationReport
         var width = lines.Select(l => l.Assignment.Length).Where(length => length <= 80).DefaultIfEmpty().Max();
         var text = new StringBuilder();
         foreach (var (assignment, origin) in lines)
-            text.Append(assignment.PadRight(width)).Append("  # ").Append(HoconText.Line($"{origin}")).Append('\n');
+            text.Append(assignment.PadRight(width)).Append("  # ").Append(Printable.Line($"{origin}")).Append('\n');
         return text.ToString();
     }
 
@@ -114,12 +114,12 @@ public static class ConfigurationReport
     public static string Check(string file, ImmutableArray<ConfigurationProblem> problems)
     {
         if (problems.IsEmpty)
-            return $"{HoconText.Line(file)}: no problems.\n";
+            return $"{Printable.Line(file)}: no problems.\n";
         var text = new StringBuilder();
         foreach (var problem in problems)
             text.Append(problem.Sentence).Append('\n');
         var noun = problems.Length == 1 ? "problem" : "problems";
-        text.Append(CultureInfo.InvariantCulture, $"{HoconText.Line(file)}: {problems.Length} {noun}.").Append('\n');
+        text.Append(CultureInfo.InvariantCulture, $"{Printable.Line(file)}: {problems.Length} {noun}.").Append('\n');
         return text.ToString();
     }
 }

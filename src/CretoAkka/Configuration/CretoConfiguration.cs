@@ -130,7 +130,7 @@ public sealed class CretoConfiguration
         if (instance.Length == 0)
             return reader.Settings;
         return reader.Instances.GetValueOrDefault(instance) ?? throw new ArgumentException(
-            $"There is no instance {HoconText.Quote(instance)}; expected one of those that creto.instances names:"
+            $"There is no instance {Printable.Quote(instance)}; expected one of those that creto.instances names:"
             + $" {string.Join(", ", reader.Instances.Keys.Order(StringComparer.Ordinal).DefaultIfEmpty("none"))}.",
             nameof(instance));
     }

@@ -183,9 +183,15 @@ public sealed record SessionSettings
     public required int WindowMessages { get; init; }
 
     /// <summary>
-    /// The maximum size in bytes of messages to one peer that are sent but not acknowledged. Key <c>window.bytes</c>.
+    /// How many bytes to one peer may be unacknowledged before the window has grown. Key <c>window.bytes</c>.
     /// </summary>
     public required long WindowBytes { get; init; }
+
+    /// <summary>
+    /// The size up to which the window grows from <see cref="WindowBytes"/> while the peer acknowledges quickly. 0:
+    /// 512 KiB if <see cref="WindowBytes"/> has its default, otherwise no growth. Key <c>window.max-bytes</c>.
+    /// </summary>
+    public long WindowMaxBytes { get; init; }
 
     /// <summary>The shortest time to wait for an acknowledgement. Key <c>min-timeout</c>.</summary>
     public required TimeSpan MinTimeout { get; init; }

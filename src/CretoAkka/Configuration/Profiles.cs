@@ -23,7 +23,7 @@ internal static class Profiles
     public static ObjectExpression Read(string name) => Find(name, under: []) ?? throw new CretoConfigurationException(
         ConfigurationProblem.OfText(
             ConfigurationOrigin.Unknown,
-            $"there is no profile {HoconText.Quote(name)}; expected one of {string.Join(", ", Names)}",
+            $"there is no profile {Printable.Quote(name)}; expected one of {string.Join(", ", Names)}",
             found: null));
 
     /// <summary>Reads a profile as a part of another file; null: there is no such profile.</summary>

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using CretoAkka.Circuits;
 using CretoAkka.Gates;
 using CretoAkka.Metrics;
 using CretoAkka.Sessions;

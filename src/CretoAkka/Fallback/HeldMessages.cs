@@ -1,10 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
-using CretoAkka.Circuits;
 using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Sessions;
-using CretoAkka.Wire;
 using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Fallback;

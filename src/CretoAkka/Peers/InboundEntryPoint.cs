@@ -1,6 +1,6 @@
 using Akka.Actor;
 using CretoAkka.Gates;
-using CretoAkka.Wire;
+using CretoAkka.Sessions;
 
 namespace CretoAkka.Peers;
 

@@ -6,7 +6,6 @@ using CretoAkka.Configuration;
 using CretoAkka.Gates;
 using CretoAkka.Quorums;
 using CretoAkka.Sessions;
-using CretoAkka.Wire;
 using static CretoAkka.Circuits.CircuitProtocol;
 using static CretoAkka.Peers.PeerProtocol;
 using static CretoAkka.Quorums.QuorumProtocol;

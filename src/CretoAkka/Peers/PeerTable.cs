@@ -5,7 +5,6 @@ using Akka.Actor;
 using Akka.Event;
 using CretoAkka.Circuits;
 using CretoAkka.Configuration;
-using CretoAkka.Configuration.Hocon;
 using CretoAkka.Configuration.Values;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
@@ -173,7 +172,7 @@ internal sealed class PeerTable
         {
             if (gate.Address is { } address)
                 throw new ArgumentException(
-                    $"Peer '{gate.Peer}' has an address, {HoconText.Line(address)}: remove the peer first.",
+                    $"Peer '{gate.Peer}' has an address, {Printable.Line(address)}: remove the peer first.",
                     nameof(gate));
             gate.OwnTransport = change(gate.OwnTransport);
             gate.Actor.Tell(CircuitActor.ConnectionChanged.Instance);

@@ -6,7 +6,7 @@ using CretoAkka.Core.Quorums;
 using CretoAkka.Gates;
 using CretoAkka.Sessions;
 using static CretoAkka.Sessions.MemberReports;
-using static CretoAkka.Wire.SessionProtocol.PrimaryReport;
+using static CretoAkka.Sessions.SessionProtocol.PrimaryReport;
 
 namespace CretoAkka.Quorums;
 

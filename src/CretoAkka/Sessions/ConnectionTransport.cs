@@ -1,7 +1,7 @@
 using System.Text;
 using Akka.Actor;
 using CretoAkka.Wire;
-using static CretoAkka.Wire.SessionProtocol;
+using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Sessions;
 
@@ -103,11 +103,10 @@ internal sealed class ConnectionTransport : IPeerTransport
 
     private byte[] Write(ISessionMessage message)
     {
-        var (manifest, body) = (_serializer.Manifest(message), _serializer.ToBinary(message));
-        var frame = new byte[1 + manifest.Length + body.Length];
+        var manifest = _serializer.Manifest(message);
+        var frame = _serializer.Write(message, room: 1 + manifest.Length);
         frame[0] = (byte)manifest.Length;
         Encoding.ASCII.GetBytes(manifest, frame.AsSpan(1));
-        body.CopyTo(frame, 1 + manifest.Length);
         return frame;
     }
 
@@ -119,7 +118,7 @@ internal sealed class ConnectionTransport : IPeerTransport
         try
         {
             var manifest = Encoding.ASCII.GetString(frame.Slice(1, frame[0]));
-            return _serializer.FromBinary(frame[(1 + frame[0])..].ToArray(), manifest) as ISessionMessage;
+            return _serializer.ReadBorrowed(frame[(1 + frame[0])..], manifest) as ISessionMessage;
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {

@@ -3,7 +3,6 @@ using System.Globalization;
 using System.Text;
 using Akka.Actor;
 using Akka.Event;
-using CretoAkka.Configuration.Hocon;
 using CretoAkka.Payloads;
 using CretoAkka.Wire;
 
@@ -45,8 +44,8 @@ internal sealed class InboundRules(ExtendedActorSystem system)
         if (_said.Count < MostReasons && _said.TryAdd(reason, true))
             Logging.GetLogger(system, typeof(RemoteFilter)).Warning(
                 "Refused a message from {Address}. Others like it are refused without a log entry: {Reason}",
-                HoconText.Line($"{from}"),
-                HoconText.Line(reason));
+                Printable.Line($"{from}"),
+                Printable.Line(reason));
         return false;
     }
 

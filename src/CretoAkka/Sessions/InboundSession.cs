@@ -7,7 +7,7 @@ using CretoAkka.Gates;
 using CretoAkka.Metrics;
 using CretoAkka.Payloads;
 using CretoAkka.Wire;
-using static CretoAkka.Wire.SessionProtocol;
+using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Sessions;
 
@@ -28,8 +28,9 @@ internal sealed class InboundSession(
     private IActorRef _sender = ActorRefs.Nobody;
     private Unprocessed? _unprocessed;
 
-    // Created when the first part arrives, because most sessions have none.
+    // Created when the first part or fragment arrives, because most sessions have none.
     private PartJoiner? _parts;
+    private Fragments? _fragments;
 
     // The numbers of earlier sessions. A delayed hello of one of them must not end the current session.
     private readonly Queue<ulong> _past = new(MostPast);
@@ -110,7 +111,7 @@ internal sealed class InboundSession(
             Leave(_nonce);
         _nonce = nonce;
         _receiver = new SessionReceiver(policy, nonce, node.Incarnation);
-        _parts = null;
+        (_parts, _fragments) = (null, null);
         _unprocessed = node.Settings.Session.AcknowledgeProcessed
             ? new Unprocessed(_unprocessed?.Next ?? 1, policy.Span)
             : null;
@@ -144,6 +145,8 @@ internal sealed class InboundSession(
         {
             if (frame.Part is { } part)
                 DeliverPart(payload, part, target, now);
+            else if (frame.Fragment is { } fragment)
+                DeliverFragment(payload, fragment, target, now);
             else
                 Deliver(payload, target, frame.IsBulk, now);
         }
@@ -187,17 +190,34 @@ internal sealed class InboundSession(
             _receiver.Undeliverable(payload.Number);
         }
         else if (!_parts.TryAdd(payload.Number, part, payload.Data.Span, out var whole))
-        {
-            _receiver.Unreadable(payload.Number);
-            anomalies.Note(SessionAnomaly.UnreadablePayload);
-            node.MessageLog.NotRead(gate.Peer, payload.Manifest, WhyNotJoined);
-        }
+            RefuseToJoin(payload);
         else if (whole is not null)
             HandOn(payload with { Data = whole, IsUnshared = true }, target);
     }
 
-    private string WhyNotJoined => string.Create(CultureInfo.InvariantCulture,
-        $"its parts are out of order, or longer than {node.Codec.MaxBytes} bytes in total");
+    private void DeliverFragment(in Payload payload, Fragment fragment, IActorRef? target, TimeSpan now)
+    {
+        if (!IsNew(payload))
+            return; // A copy of an earlier fragment must not displace the message that is being joined.
+        if (!Fragments.IsValid(payload, fragment, node.Codec.MaxBytes))
+        {
+            _receiver!.Accept(payload.Number, payload.Bytes, now);
+            RefuseToJoin(payload);
+        }
+        else if ((_fragments ??= new()).Join(payload, fragment) is { } whole)
+            Deliver(whole, target, isBulk: false, now);
+    }
+
+    private bool IsNew(in Payload payload) =>
+        _receiver!.IsNew(payload.Number) && _unprocessed?.IsOpen(payload.Number) != true;
+
+    private void RefuseToJoin(in Payload payload)
+    {
+        _receiver!.Unreadable(payload.Number);
+        anomalies.Note(SessionAnomaly.UnreadablePayload);
+        node.MessageLog.NotRead(gate.Peer, payload.Manifest, string.Create(CultureInfo.InvariantCulture,
+            $"its parts do not fit together, or are longer than {node.Codec.MaxBytes} bytes in total"));
+    }
 
     private void Mark(long marker, TimeSpan now)
     {
@@ -323,9 +343,11 @@ internal sealed class InboundSession(
     {
         if (frame.Marker > _highestMarker)
             return true;
+        if (frame.Fragment is not null)
+            return false; // Its number stays new until the last fragment, however often it is repeated.
         foreach (var payload in frame.Payloads)
         {
-            if (_receiver!.IsNew(payload.Number) && !(_unprocessed?.IsOpen(payload.Number) ?? false))
+            if (IsNew(payload))
                 return true;
         }
         return false;

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Event;
-using CretoAkka.Configuration.Hocon;
 using CretoAkka.Gates;
 using static CretoAkka.Circuits.CircuitProtocol;
 
@@ -194,7 +193,7 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
     }
 
     private static string Quote(string text) =>
-        HoconText.Line(text.Length > LongestQuote ? text[..LongestQuote] : text);
+        Printable.Line(text.Length > LongestQuote ? text[..LongestQuote] : text);
 
     private sealed class Said
     {

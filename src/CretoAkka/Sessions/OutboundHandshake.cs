@@ -1,6 +1,6 @@
 using CretoAkka.Authentication;
 using CretoAkka.Wire;
-using static CretoAkka.Wire.SessionProtocol;
+using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Sessions;
 

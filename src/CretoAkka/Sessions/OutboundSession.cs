@@ -9,7 +9,7 @@ using CretoAkka.Metrics;
 using CretoAkka.Payloads;
 using CretoAkka.Peers;
 using CretoAkka.Wire;
-using static CretoAkka.Wire.SessionProtocol;
+using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Sessions;
 
@@ -139,7 +139,13 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
             Abandoned = frame.Abandoned,
             Key = _handshake?.Keys?.Frames,
         };
-        _transport.Tell(written, _gate.Actor);
+        if (Fragments.AreNeededFor(written) && Version >= 3 && _transport.PrefersFragments)
+        {
+            foreach (var fragment in Fragments.Split(written))
+                _transport.Tell(fragment, _gate.Actor);
+        }
+        else
+            _transport.Tell(written, _gate.Actor);
     }
 
     void IPeerWay<Outgoing>.Left()

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using CretoAkka.Circuits;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Links;
 using CretoAkka.Core.Queues;
@@ -10,7 +9,7 @@ using CretoAkka.Payloads;
 using CretoAkka.Peers;
 using CretoAkka.Wire;
 using static CretoAkka.Circuits.CircuitProtocol;
-using static CretoAkka.Wire.SessionProtocol;
+using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Sessions;
 
@@ -19,6 +18,8 @@ namespace CretoAkka.Sessions;
 /// </summary>
 internal sealed class PeerLink
 {
+    private const int DefaultMaxWindow = 512 * 1024;
+
     private readonly CircuitGate _gate;
     private readonly LinkNode _node;
     private SessionPolicy _policy;
@@ -30,6 +31,7 @@ internal sealed class PeerLink
     private OutboundSession? _session;
     private PlainSender? _plain;
     private long _counted;
+    private MessageStats _shown = MessageStats.Nothing;
 
     // The senders that want to know the outcome of their messages.
     private Dictionary<Pending<Outgoing>, IActorRef>? _receipts;
@@ -186,11 +188,22 @@ internal sealed class PeerLink
 
     private void Show()
     {
-        var before = _gate.MessageStats;
-        var stats = _gate.MessageStats = Stats();
-        if (stats.IsBusy != before.IsBusy)
-            _node.Publish(new CircuitProtocol.PeerBusy(_gate.Peer, stats.IsBusy));
+        if (IsShown)
+            return;
+        var wasBusy = _shown.IsBusy;
+        _gate.MessageStats = _shown = Stats();
+        if (_shown.IsBusy != wasBusy)
+            _node.Publish(new PeerBusy(_gate.Peer, _shown.IsBusy));
     }
+
+    // Received frames and idle markers change no number. The totals follow from those of the classes.
+    private bool IsShown => _shown.Outstanding == (_session?.Outstanding ?? 0)
+        && _shown.IsEstablished == (_session?.IsEstablished ?? false)
+        && _shown.Trickled == (_session?.Trickled ?? 0)
+        && _shown.Normal == _queue.Stats(MessageClass.Normal)
+        && _shown.Critical == _queue.Stats(MessageClass.Critical)
+        && _shown.Bulk == _queue.Stats(MessageClass.Bulk)
+        && _shown.Anomalies.Sum == _anomalies.Counts.Sum;
 
     private MessageStats Stats() => new(
         _queue.Count,
@@ -212,10 +225,13 @@ internal sealed class PeerLink
     private static SessionPolicy PolicyOf(CircuitGate gate, LinkNode node)
     {
         var session = node.Settings.Session;
+        // A size that the user chose may be meant as a bound, so it grows only if the user asks for that too.
+        var isDefaultWindow = session.WindowMaxBytes == 0 && session.WindowBytes == SessionPolicy.Default.WindowBytes;
         return SessionPolicy.Default with
         {
             WindowMessages = session.WindowMessages,
             WindowBytes = (int)session.WindowBytes,
+            WindowMaxBytes = isDefaultWindow ? DefaultMaxWindow : (int)session.WindowMaxBytes,
             MinTimeout = session.MinTimeout,
             MaxTimeout = gate.Settings.AdaptiveTimeout?.MaxTimeout ?? gate.Settings.RequestTimeout,
             MarkersPerTimeout = gate.Settings.Circuit.FailureThreshold,

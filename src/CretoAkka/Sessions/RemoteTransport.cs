@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Remote;
-using CretoAkka.Configuration.Hocon;
 using CretoAkka.Wire;
 
 namespace CretoAkka.Sessions;
@@ -31,7 +30,10 @@ internal sealed class RemoteTransport : IPeerTransport
     }
 
     /// <inheritdoc/>
-    public string Target => "/" + string.Join('/', _target.Elements);
+    public string Target { get; private set; } = "";
+
+    /// <inheritdoc/>
+    public bool PrefersFragments => true;
 
     /// <inheritdoc/>
     public void Tell(SessionProtocol.IInbound message, IActorRef sender) => _node.Tell(message, sender);
@@ -44,6 +46,7 @@ internal sealed class RemoteTransport : IPeerTransport
     public void MoveTo(string address)
     {
         _target = Parse(address);
+        Target = "/" + string.Join('/', _target.Elements);
         Resolve();
     }
 
@@ -54,7 +57,7 @@ internal sealed class RemoteTransport : IPeerTransport
     public static ActorPath Parse(string address) => ActorPath.TryParse(address, out var path)
         ? path
         : throw new ArgumentException(
-            $"'{HoconText.Line(address)}' is not the path of an actor, such as akka.tcp://name@host:port/user/replica.",
+            $"'{Printable.Line(address)}' is not the path of an actor, such as akka.tcp://name@host:port/user/replica.",
             nameof(address));
 
     /// <inheritdoc/>
@@ -73,7 +76,7 @@ internal sealed class RemoteTransport : IPeerTransport
             // Akka.Remote does not support the protocol of the address, so nothing reaches this peer. The operator must
             // learn the reason: akka.tcp and akka.ssl.tcp are different protocols.
             Logging.GetLogger(_system, typeof(RemoteTransport)).Error(
-                "Messages do not reach {Address}: {Reason}", HoconText.Line($"{_target}"), HoconText.Line(e.Message));
+                "Messages do not reach {Address}: {Reason}", Printable.Line($"{_target}"), Printable.Line(e.Message));
             (_node, _plain) = (_system.DeadLetters, _system.ActorSelection(_system.DeadLetters.Path));
         }
     }

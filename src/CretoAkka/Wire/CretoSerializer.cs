@@ -1,8 +1,10 @@
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Serialization;
+using CretoAkka.Authentication;
+using CretoAkka.Sessions;
 using Google.Protobuf;
-using static CretoAkka.Wire.SessionProtocol;
+using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Wire;
 
@@ -49,21 +51,22 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
     };
 
     /// <inheritdoc/>
-    public override byte[] ToBinary(object obj) => obj switch
+    public override byte[] ToBinary(object obj) => Write(obj, 0);
+
+    /// <summary>Writes a message. The caller must fill the first <paramref name="room"/> bytes.</summary>
+    public byte[] Write(object obj, int room) => obj switch
     {
-        Frame { Key: { } key } m => Sealing.Seal(Mine(WireMapping.ToWire(m)), key),
-        Frame m => Mine(WireMapping.ToWire(m)).ToByteArray(),
-        Acknowledged { Key: { } key } m => Sealing.Seal(Mine(WireMapping.ToWire(m)), key),
-        Acknowledged m => Mine(WireMapping.ToWire(m)).ToByteArray(),
-        Hello m => Mine(WireMapping.ToWire(m)).ToByteArray(),
-        Welcome m => Mine(WireMapping.ToWire(m)).ToByteArray(),
-        Stranger m => Mine(WireMapping.ToWire(m)).ToByteArray(),
-        RelayedMessage m => Mine(WireMapping.ToWire(m)).ToByteArray(),
-        Unknown m when IsNext => NextVersion.Write(m),
-        SealedFrame m => m.Bytes.ToArray(),
-        SealedAcknowledged m => m.Bytes.ToArray(),
-        PrimaryReport { Key: { } key } m => Sealing.Seal(Mine(WireMapping.ToWire(m)), key),
-        SealedPrimaryReport m => m.Bytes.ToArray(),
+        Frame m => Encode(WireMapping.ToWire(m), room, m.Key),
+        Acknowledged m => Encode(WireMapping.ToWire(m), room, m.Key),
+        Hello m => Encode(WireMapping.ToWire(m), room),
+        Welcome m => Encode(WireMapping.ToWire(m), room),
+        Stranger m => Encode(WireMapping.ToWire(m), room),
+        RelayedMessage m => Encode(WireMapping.ToWire(m), room),
+        Unknown m when IsNext => Encode(NextVersion.HeaderOf(m), room),
+        SealedFrame m => [.. new byte[room], .. m.Bytes.Span],
+        SealedAcknowledged m => [.. new byte[room], .. m.Bytes.Span],
+        PrimaryReport { Key: { } key } m => Encode(WireMapping.ToWire(m), room, key),
+        SealedPrimaryReport m => [.. new byte[room], .. m.Bytes.Span],
         _ => throw new ArgumentException($"{obj.GetType()} is not a message of a session.", nameof(obj)),
     };
 
@@ -81,7 +84,22 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
         }
     }
 
-    private T Mine<T>(T message) where T : IMessage => IsNext ? NextVersion.Extend(message) : message;
+    /// <summary>Reads a message from a buffer that the caller uses again. Of a frame it copies only payloads.</summary>
+    public object ReadBorrowed(ReadOnlySpan<byte> bytes, string manifest) => manifest == FrameManifest
+        ? WireMapping.FromWire(Proto.Frame.Parser.ParseFrom(bytes))
+        : FromBinary(bytes.ToArray(), manifest);
+
+    private byte[] Encode(IMessage message, int room, SessionKey? key = null)
+    {
+        if (IsNext)
+            NextVersion.Extend(message);
+        var size = message.CalculateSize();
+        var bytes = GC.AllocateUninitializedArray<byte>(room + size + (key is null ? 0 : Sealing.Trailer));
+        message.WriteTo(bytes.AsSpan(room, size));
+        if (key is not null)
+            Sealing.Seal(bytes.AsSpan(room), key);
+        return bytes;
+    }
 
     private static object Read(byte[] bytes, string manifest) => manifest switch
     {

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using CretoAkka.Sessions;
 
 namespace CretoAkka.Wire;
 
@@ -15,6 +16,9 @@ internal interface IPeerTransport
 
     /// <summary>Whether circuits at the other end can acknowledge messages.</summary>
     bool CarriesSessions => true;
+
+    /// <summary>Whether large messages travel faster as <see cref="Fragments"/>.</summary>
+    bool PrefersFragments => false;
 
     /// <summary>The number of the connection in use. It grows with each new one.</summary>
     int Connection => 0;

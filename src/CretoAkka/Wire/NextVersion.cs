@@ -1,5 +1,6 @@
 using System.Text;
 using Akka.Actor;
+using CretoAkka.Sessions;
 using Google.Protobuf;
 
 namespace CretoAkka.Wire;
@@ -26,16 +27,11 @@ internal static class NextVersion
     public static bool IsImitatedBy(ActorSystem? system) => system?.HasExtension<Rehearsal>() == true;
 
     /// <summary>Adds a field that the current version does not know.</summary>
-    public static T Extend<T>(T message)
-        where T : IMessage
-    {
-        message.MergeFrom(Field);
-        return message;
-    }
+    public static void Extend(IMessage message) => message.MergeFrom(Field);
 
-    /// <summary>Writes a message of a kind that the current version does not know.</summary>
-    public static byte[] Write(SessionProtocol.Unknown message) =>
-        Extend(new Proto.Header { Version = Number, From = message.From }).ToByteArray();
+    /// <summary>Returns a message of a kind that the current version does not know.</summary>
+    public static Proto.Header HeaderOf(SessionProtocol.Unknown message) =>
+        new() { Version = Number, From = message.From };
 
     // Akka creates serializers by their name and gives them only the actor system, so the mark is an extension of it.
     private sealed class Rehearsal : ExtensionIdProvider<Rehearsal>, IExtension
@@ -54,6 +50,9 @@ internal sealed class NextVersionTransport(IPeerTransport transport, string node
 
     /// <inheritdoc/>
     public bool IsUp => transport.IsUp;
+
+    /// <inheritdoc/>
+    public bool PrefersFragments => transport.PrefersFragments;
 
     /// <inheritdoc/>
     public int Connection => transport.Connection;

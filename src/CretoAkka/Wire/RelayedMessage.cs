@@ -1,6 +1,7 @@
 using CretoAkka.Payloads;
 
-namespace CretoAkka.Wire;
+// Not the folder's namespace: Akka's serialization-bindings name this type, also in the files of users.
+namespace CretoAkka.Sessions;
 
 /// <summary>
 /// A message that another peer forwards to its addressee. The fields prove nothing: the application must sign the

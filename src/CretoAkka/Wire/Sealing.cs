@@ -1,5 +1,6 @@
 using System.Runtime.Serialization;
 using CretoAkka.Authentication;
+using CretoAkka.Sessions;
 using Google.Protobuf;
 
 namespace CretoAkka.Wire;
@@ -12,20 +13,19 @@ internal static class Sealing
 {
     // The tag of field 15 with a value of bytes. One byte with the length follows.
     private const byte Field = (15 << 3) | 2;
-    private const int Trailer = 2 + SessionKey.CodeLength;
+
+    /// <summary>The number of bytes that the code adds to a message.</summary>
+    public const int Trailer = 2 + SessionKey.CodeLength;
 
     private static readonly MessageParser<Proto.SealedHeader> Headers =
         Proto.SealedHeader.Parser.WithDiscardUnknownFields(true);
 
-    /// <summary>Writes a message followed by its code.</summary>
-    public static byte[] Seal(IMessage message, SessionKey key)
+    /// <summary>Fills the last <see cref="Trailer"/> bytes with the code of the message before them.</summary>
+    public static void Seal(Span<byte> bytes, SessionKey key)
     {
-        var bytes = new byte[message.CalculateSize() + Trailer];
-        message.WriteTo(bytes.AsSpan(..^Trailer));
         bytes[^Trailer] = Field;
         bytes[^(Trailer - 1)] = SessionKey.CodeLength;
-        key.Code(bytes.AsSpan(..^Trailer), bytes.AsSpan(^SessionKey.CodeLength..));
-        return bytes;
+        key.Code(bytes[..^Trailer], bytes[^SessionKey.CodeLength..]);
     }
 
     /// <summary>Reads the sender and the session number, which identify the key. Decodes nothing else.</summary>

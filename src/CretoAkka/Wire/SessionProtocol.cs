@@ -4,7 +4,8 @@ using CretoAkka.Authentication;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Payloads;
 
-namespace CretoAkka.Wire;
+// Not the folder's namespace: Akka's serialization-bindings name this type, also in the files of users.
+namespace CretoAkka.Sessions;
 
 /// <summary>The messages between circuits on two nodes. Their content may be forged.</summary>
 internal static class SessionProtocol
@@ -14,9 +15,10 @@ internal static class SessionProtocol
 
     /// <summary>
     /// The highest wire version that this node supports. From version 2 on, a node reads messages without a serializer
-    /// of their own, reports the messages that it could not read, and joins bulk messages that arrive in parts.
+    /// of their own, reports the messages that it could not read, and joins bulk messages that arrive in parts. From
+    /// version 3 on, it joins fragments.
     /// </summary>
-    public const int WireVersion = 2;
+    public const int WireVersion = 3;
 
     /// <summary>Returns the highest wire version that this node has in common with another.</summary>
     /// <param name="lowest">The lowest version that the other node supports.</param>
@@ -77,7 +79,13 @@ internal static class SessionProtocol
 
         /// <summary>The first number of a bulk message whose remaining parts will not follow; 0: none.</summary>
         public long Abandoned { get; init; }
+
+        /// <summary>The fragment of a large message that the frame carries; null: it carries whole messages.</summary>
+        public Fragment? Fragment { get; init; }
     }
+
+    /// <summary>The position of a fragment in its message, and the size of that message, in bytes.</summary>
+    public sealed record Fragment(int Offset, int Total);
 
     /// <summary>A frame with an authentication code. Only the fields that identify its key are decoded.</summary>
     public sealed record SealedFrame(string From, ulong Nonce, ReadOnlyMemory<byte> Bytes) : IInbound;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Payloads;
+using CretoAkka.Sessions;
 using Google.Protobuf;
 using Google.Protobuf.Collections;
 
@@ -51,6 +52,7 @@ internal static class WireMapping
             Bulk = m.IsBulk,
             Part = m.Part is { } part ? new() { First = part.First, Index = part.Index, Count = part.Count } : null,
             Abandoned = m.Abandoned,
+            Fragment = m.Fragment is var (offset, total) ? new() { Offset = offset, Total = total } : null,
         };
         foreach (var payload in m.Payloads)
             frame.Payloads.Add(ToWire(payload));
@@ -128,6 +130,7 @@ internal static class WireMapping
         IsBulk = m.Bulk,
         Part = m.Part is { } part ? new(part.First, part.Index, part.Count) : null,
         Abandoned = m.Abandoned,
+        Fragment = m.Fragment is { } fragment ? new(fragment.Offset, fragment.Total) : null,
     };
 
     private static ImmutableArray<Payload> FromWire(RepeatedField<Proto.Payload> payloads)

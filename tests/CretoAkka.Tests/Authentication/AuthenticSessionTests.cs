@@ -1,7 +1,7 @@
 using CretoAkka.Core.Circuits;
 using CretoAkka.Tests.Support;
 using CretoAkka.Tests.Support.Virtual;
-using static CretoAkka.Wire.SessionProtocol;
+using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Authentication;
 

@@ -2,7 +2,7 @@ using CretoAkka.Core.Circuits;
 using CretoAkka.Quorums;
 using CretoAkka.Tests.Support.Virtual;
 using static CretoAkka.Quorums.QuorumProtocol;
-using static CretoAkka.Wire.SessionProtocol;
+using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Authentication;
 

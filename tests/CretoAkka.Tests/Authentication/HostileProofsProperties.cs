@@ -1,7 +1,7 @@
 using System.Runtime.Serialization;
 using CretoAkka.Tests.Support.Virtual;
 using CsCheck;
-using static CretoAkka.Wire.SessionProtocol;
+using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Authentication;
 

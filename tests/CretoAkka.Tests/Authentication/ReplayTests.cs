@@ -3,7 +3,7 @@ using CretoAkka.Core.Circuits;
 using CretoAkka.Tests.Support;
 using CretoAkka.Tests.Support.Virtual;
 using static CretoAkka.Circuits.CircuitProtocol;
-using static CretoAkka.Wire.SessionProtocol;
+using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Authentication;
 
@@ -31,6 +31,18 @@ public sealed class ReplayTests : AuthenticNetworkTest
         Assert.Equal((0L, CircuitState.Closed), (b.Circuits.GetStats(A).Failures, b.Circuits.GetState(A)));
         Assert.Equal(before.Failures, a.Circuits.GetStats(B).Failures);
         Assert.Equal(sent, b.Circuits.GetMessages(A).Ledger.Delivered);
+    }
+
+    [Fact]
+    public void Fragments_that_are_repeated_deliver_their_message_once()
+    {
+        var (a, b, _) = AcquaintedAgain(openedThen: false);
+        Network.Wire("b", "a").Carries = static message => [message, message];
+        b.Circuits.Send(A, new byte[100_000]);
+        Network.Pass(Ms(300));
+
+        Assert.Equal(100_000, ((byte[])Assert.Single(a.Received.Messages)).Length);
+        Assert.Equal(1, b.Circuits.GetMessages(A).Ledger.Delivered);
     }
 
     [Fact]

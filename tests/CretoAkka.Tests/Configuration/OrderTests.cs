@@ -13,6 +13,7 @@ public sealed class OrderTests
         { "circuit-breaker.slow-calls { min-outcomes = 101 }", "window" },
         { "circuit-breaker { timeout = 6m, backoff.factor = 2 }", "backoff.max" },
         { "circuit-breaker.timeout = 900ms", "probe-interval" },
+        { "session.window.max-bytes = 64KiB", "creto.session.window.bytes" },
         { "session.min-timeout = 31s", "max-timeout" },
         { "circuit-breaker.fallback.max-queue-bytes = 65MiB", "max-total-bytes" },
         { "session.keep-alive = 3s, quorum.members.a = 1", "creto.quorum.local-isolation-window (reference.conf:" },

@@ -1,6 +1,5 @@
 using Akka.Configuration;
 using CretoAkka.Configuration;
-using CretoAkka.Configuration.Hocon;
 
 namespace CretoAkka.Tests.Configuration;
 
@@ -18,7 +17,7 @@ public sealed class PeerSectionTests
     [Trait("Decision", "D22")]
     public void Any_name_may_be_a_peers(string name)
     {
-        var settings = Texts.Read($$"""creto.circuit-breaker.peers { {{HoconText.Quote(name)}} { timeout = 7s } }""");
+        var settings = Texts.Read($$"""creto.circuit-breaker.peers { {{Printable.Quote(name)}} { timeout = 7s } }""");
 
         var (peer, own) = Assert.Single(settings.Peers);
         Assert.Equal(name, peer.Value);
@@ -30,7 +29,7 @@ public sealed class PeerSectionTests
     [Trait("Decision", "D22")]
     public void A_hostile_name_is_shown_on_one_line_that_reads_back_the_same(string name)
     {
-        var configuration = Texts.Over($$"""creto.circuit-breaker.peers.{{HoconText.Quote(name)}}.timeout = 7s""");
+        var configuration = Texts.Over($$"""creto.circuit-breaker.peers.{{Printable.Quote(name)}}.timeout = 7s""");
 
         var shown = ConfigurationReport.Show(configuration.Effective());
 
@@ -127,7 +126,7 @@ public sealed class PeerSectionTests
     public void A_hostile_name_survives_Akkas_own_parser(string name)
     {
         var config = ConfigurationFactory.ParseString(
-            $$"""creto.circuit-breaker.peers { {{HoconText.Quote(name)}} { timeout = 7s } }""");
+            $$"""creto.circuit-breaker.peers { {{Printable.Quote(name)}} { timeout = 7s } }""");
 
         Assert.Equal(TimeSpan.FromSeconds(7), CretoSettings.From(config).For(name).Circuit.OpenTimeout);
     }

@@ -93,7 +93,7 @@ public sealed class QuorumSectionTests
     [Trait("Decision", "D22")]
     public void Any_name_may_be_a_members_and_is_shown_with_its_place_as_it_reads_back(string name)
     {
-        var configuration = Texts.Over($$"""creto.quorum.members { {{HoconText.Quote(name)}} = 7 }""");
+        var configuration = Texts.Over($$"""creto.quorum.members { {{Printable.Quote(name)}} = 7 }""");
         var settings = configuration.ToSettings();
 
         var (member, weight) = Assert.Single(settings.Quorum.Members);
@@ -113,7 +113,7 @@ public sealed class QuorumSectionTests
     public void A_members_name_survives_Akkas_own_parser(string name)
     {
         var config = ConfigurationFactory.ParseString(
-            $$"""creto { node = {{HoconText.Quote(name)}}, quorum.members { {{HoconText.Quote(name)}} = 3 } }""");
+            $$"""creto { node = {{Printable.Quote(name)}}, quorum.members { {{Printable.Quote(name)}} = 3 } }""");
 
         Assert.Equal(3, CretoSettings.From(config).Quorum.Members[name]);
     }

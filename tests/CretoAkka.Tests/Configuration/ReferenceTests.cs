@@ -51,6 +51,7 @@ public sealed class ReferenceTests
         { "session.enabled", "off" },
         { "session.window.messages", "2047" },
         { "session.window.bytes", "129KiB" },
+        { "session.window.max-bytes", "1MiB" },
         { "session.min-timeout", "501ms" },
         { "session.keep-alive", "2s" },
         { "session.probe-interval", "2s" },

@@ -1,8 +1,8 @@
 using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Sessions;
 using CretoAkka.Tests.Support;
 using CretoAkka.Tests.Support.Virtual;
-using CretoAkka.Wire;
 using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Tests.Observation;

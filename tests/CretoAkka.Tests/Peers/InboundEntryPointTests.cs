@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using CretoAkka.Payloads;
+using CretoAkka.Sessions;
 using CretoAkka.Tests.Support;
 using CretoAkka.Wire;
 using static CretoAkka.Circuits.CircuitProtocol;

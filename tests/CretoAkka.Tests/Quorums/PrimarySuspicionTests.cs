@@ -1,7 +1,7 @@
 using CretoAkka.Core.Circuits;
 using CretoAkka.Quorums;
+using CretoAkka.Sessions;
 using CretoAkka.Tests.Support.Virtual;
-using CretoAkka.Wire;
 using static CretoAkka.Quorums.QuorumProtocol;
 
 namespace CretoAkka.Tests.Quorums;

@@ -3,7 +3,7 @@ using Akka.Actor;
 using CretoAkka.Metrics;
 using CretoAkka.Tests.Support;
 using static CretoAkka.Circuits.CircuitProtocol;
-using static CretoAkka.Wire.SessionProtocol;
+using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Quorums;
 

@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using CretoAkka.Tests.Support;
 using static CretoAkka.Circuits.CircuitProtocol;
-using static CretoAkka.Wire.SessionProtocol;
+using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Quorums;
 

@@ -1,7 +1,7 @@
 using CretoAkka.Core.Queues;
+using CretoAkka.Sessions;
 using CretoAkka.Tests.Support;
 using CretoAkka.Tests.Support.Virtual;
-using CretoAkka.Wire;
 using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Tests.Relays;

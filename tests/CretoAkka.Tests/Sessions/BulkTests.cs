@@ -3,7 +3,7 @@ using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
 using CretoAkka.Tests.Support.Virtual;
 using static CretoAkka.Circuits.CircuitProtocol;
-using static CretoAkka.Wire.SessionProtocol;
+using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Sessions;
 

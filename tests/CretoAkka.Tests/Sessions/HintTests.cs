@@ -4,7 +4,7 @@ using Akka.Remote;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Peers;
 using CretoAkka.Tests.Support.Virtual;
-using static CretoAkka.Wire.SessionProtocol;
+using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Sessions;
 

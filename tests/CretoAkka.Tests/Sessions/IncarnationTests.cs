@@ -4,7 +4,7 @@ using CretoAkka.Core.Latency;
 using CretoAkka.Core.Queues;
 using CretoAkka.Tests.Support;
 using CretoAkka.Tests.Support.Virtual;
-using static CretoAkka.Wire.SessionProtocol;
+using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Sessions;
 

@@ -4,7 +4,7 @@ using Akka.Configuration;
 using Akka.Serialization;
 using CretoAkka.Payloads;
 using CretoAkka.Wire;
-using static CretoAkka.Wire.SessionProtocol;
+using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Sessions;
 

@@ -6,7 +6,7 @@ using CretoAkka.Metrics;
 using CretoAkka.Payloads;
 using CretoAkka.Tests.Support;
 using CretoAkka.Tests.Support.Virtual;
-using static CretoAkka.Wire.SessionProtocol;
+using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Sessions;
 
@@ -119,7 +119,7 @@ public sealed class TransferTests : VirtualNetworkTest
         Assert.Equal(2, Transfers().Count);
         Assert.Equal(1, b.Circuits.GetMessages(A).Anomalies[SessionAnomaly.UnreadablePayload]);
         Assert.Equal(1, a.Circuits.GetMessages(B).Bulk.Ledger.Exhausted);
-        Assert.Contains("its parts are out of order", Assert.Single(b.Warnings), StringComparison.Ordinal);
+        Assert.Contains("its parts do not fit together", Assert.Single(b.Warnings), StringComparison.Ordinal);
         Assert.Contains("b cannot read it", Assert.Single(a.Warnings), StringComparison.Ordinal);
         Assert.Equal(CircuitState.Closed, a.Circuits.GetState(B));
     }

@@ -3,7 +3,7 @@ using CretoAkka.Core.Circuits;
 using CretoAkka.Tests.Support;
 using CretoAkka.Tests.Support.Virtual;
 using static CretoAkka.Circuits.CircuitProtocol;
-using static CretoAkka.Wire.SessionProtocol;
+using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Sessions;
 
@@ -75,6 +75,38 @@ public sealed class WindowTests : VirtualNetworkTest
         Network.Wire("b", "a").Loses = static _ => false;
         Network.Pass(Ms(2000));
         Assert.Equal(count, a.Circuits.GetMessages(B).Ledger.Delivered);
+    }
+
+    [Theory]
+    [InlineData(WindowBytes, 0, 52)]
+    [InlineData(WindowBytes, WindowBytes, 13)]
+    [InlineData(100_000, 0, 10)]
+    [InlineData(100_000, 200_000, 20)]
+    [Trait("Decision", "D15")]
+    public void The_window_of_a_fast_peer_grows_to_its_bound_but_a_chosen_size_only_on_request(
+        int bytes, int maxBytes, int messages)
+    {
+        var settings = With(s => s with { WindowBytes = bytes, WindowMaxBytes = maxBytes });
+        var (a, b) = Joined(settings: settings with { Fallback = settings.Fallback with { MaxQueueBytes = 4 << 20 } });
+        Network.Wire("b", "a").Delay = static _ => Ms(10);
+        for (var i = 0; i < 200; i++)
+            a.Circuits.Send(B, new byte[10_000]);
+        var most = 0;
+        Network.PassUntil(
+            () => b.Received.Messages.Count == 200, 2 * T, () => most = Math.Max(most, a.Circuits.GetMessages(B).Outstanding));
+
+        Assert.InRange(most, messages - 4, messages);
+    }
+
+    [Fact]
+    [Trait("Decision", "D18")]
+    public void An_idle_session_makes_no_new_statistics()
+    {
+        var (a, _) = Joined();
+        var before = a.Circuits.GetMessages(B);
+        Network.Pass(Ms(2000));
+
+        Assert.Same(before, a.Circuits.GetMessages(B));
     }
 
     [Fact]

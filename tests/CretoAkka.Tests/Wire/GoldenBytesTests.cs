@@ -1,7 +1,8 @@
 using System.Runtime.Serialization;
 using CretoAkka.Core.Sessions;
+using CretoAkka.Sessions;
 using CretoAkka.Wire;
-using static CretoAkka.Wire.SessionProtocol;
+using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Wire;
 
@@ -39,6 +40,15 @@ public class GoldenBytesTests
         ["frame after a message that was given up"] = (new Frame("a", 5, 3, 9, 4, "/user/r", []) { Abandoned = 8 }, "F",
             "0801" + "120161" + "190500000000000000" + "2009" + "2804" + "32072F757365722F72"
             + "410300000000000000" + "5808"),
+        ["frame with a fragment"] = (
+            new Frame("a", 5, 3, 9, 0, "/user/r", [new(9, 17, "M", new byte[] { 0xAB })])
+            {
+                Fragment = new(65_536, 65_537),
+            },
+            "F",
+            "0801" + "120161" + "190500000000000000" + "2009" + "32072F757365722F72"
+            + "3A0A" + "0809" + "1011" + "1A014D" + "2201AB" + "410300000000000000"
+            + "6208" + "08808004" + "10818004"),
         ["acknowledged"] = (
             new Acknowledged("b", new Acknowledgement(5, 3, 4, 20, [new(2, 3), new(7, 7)], [new(9, 9)])),
             "A",

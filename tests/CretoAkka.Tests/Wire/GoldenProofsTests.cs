@@ -3,7 +3,7 @@ using System.Text;
 using CretoAkka.Authentication;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Wire;
-using static CretoAkka.Wire.SessionProtocol;
+using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Wire;
 

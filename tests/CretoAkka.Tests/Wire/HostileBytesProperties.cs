@@ -6,7 +6,7 @@ using CretoAkka.Payloads;
 using CretoAkka.Tests.Support.Virtual;
 using CretoAkka.Wire;
 using CsCheck;
-using static CretoAkka.Wire.SessionProtocol;
+using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Wire;
 

@@ -38,7 +38,7 @@ internal static class AkkaHocon
 
     private static ConfigurationProblem Misread(string name, ConfigurationOrigin origin) => ConfigurationProblem.OfText(
         origin,
-        $"Akka's parser misreads ${{?{HoconText.Line(name)}}}: the settings after it may be lost; read the file with"
+        $"Akka's parser misreads ${{?{Printable.Line(name)}}}: the settings after it may be lost; read the file with"
         + $" {nameof(CretoConfiguration)}.{nameof(CretoConfiguration.WithFile)}, or AddCretoHoconFile in a host",
         found: null);
 

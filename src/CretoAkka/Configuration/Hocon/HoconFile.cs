@@ -50,7 +50,7 @@ internal sealed class HoconFile
     {
         var full = FullPath(path, at);
         if (including.Contains(full))
-            throw Refuse(at, $"{HoconText.Quote(path)} includes itself");
+            throw Refuse(at, $"{Printable.Quote(path)} includes itself");
         if (including.Count() >= DeepestInclusion)
             throw Refuse(at, $"at most {DeepestInclusion} files may include each other in a row");
         Count(at);
@@ -94,7 +94,7 @@ internal sealed class HoconFile
         nothing.Files.Add(FullPath(path, at));
         nothing.Warnings.Add(ConfigurationProblem.OfText(
             at,
-            $"there is no file {HoconText.Quote(path)}, so nothing is included; write include required(...) to make"
+            $"there is no file {Printable.Quote(path)}, so nothing is included; write include required(...) to make"
             + " that an error",
             found: null));
         return nothing;
@@ -103,7 +103,7 @@ internal sealed class HoconFile
     private static ObjectExpression IncludeProfile(
         string file, bool isRequired, ImmutableArray<string> under, ConfigurationOrigin at) =>
         Profiles.Find(file, under)
-        ?? throw Refuse(at, $"only a file can include a file, here {HoconText.Quote(file)}");
+        ?? throw Refuse(at, $"only a file can include a file, here {Printable.Quote(file)}");
 
     private static string ReadText(string full, string path, ConfigurationOrigin at)
     {
@@ -114,21 +114,21 @@ internal sealed class HoconFile
             var bytes = new byte[Math.Min(stream.CanSeek ? stream.Length : MostBytes, MostBytes) + 1];
             var length = stream.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
             if (length > MostBytes)
-                throw Refuse(at, $"{HoconText.Quote(path)} is longer than {MostBytes} bytes");
+                throw Refuse(at, $"{Printable.Quote(path)} is longer than {MostBytes} bytes");
             return Decode(bytes.AsSpan(0, length));
         }
         catch (DecoderFallbackException)
         {
             throw Refuse(
-                at, $"{HoconText.Quote(path)} is neither UTF-8 text, nor UTF-16 text with its byte order mark");
+                at, $"{Printable.Quote(path)} is neither UTF-8 text, nor UTF-16 text with its byte order mark");
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
-            throw Refuse(at, $"there is no file {HoconText.Quote(path)}");
+            throw Refuse(at, $"there is no file {Printable.Quote(path)}");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or NotSupportedException)
         {
-            throw Refuse(at, $"the file {HoconText.Quote(path)} cannot be read ({e.GetType().Name})");
+            throw Refuse(at, $"the file {Printable.Quote(path)} cannot be read ({e.GetType().Name})");
         }
     }
 
@@ -153,7 +153,7 @@ internal sealed class HoconFile
         }
         catch (Exception e) when (e is ArgumentException or PathTooLongException or NotSupportedException)
         {
-            throw Refuse(at, $"{HoconText.Quote(path)} is not the name of a file");
+            throw Refuse(at, $"{Printable.Quote(path)} is not the name of a file");
         }
     }
 

@@ -474,7 +474,7 @@ internal sealed class TextCursor(string text, string source)
     {
         if (AtEnd)
             return "the end of the text";
-        return Current == '\n' ? "the end of the line" : HoconText.Quote(Current.ToString());
+        return Current == '\n' ? "the end of the line" : Printable.Quote(Current.ToString());
     }
 
     public CretoConfigurationException Expected(string what) =>

@@ -6,6 +6,7 @@ using CretoAkka.Core.Quorums;
 namespace CretoAkka.Configuration.Keys;
 
 /// <summary>All keys of <c>creto</c> except those in a peer's own section.</summary>
+/// <remarks>To add one, follow "Add a setting" in docs/contributing.md.</remarks>
 internal static class CretoKeys
 {
     public const string Root = "creto";
@@ -31,6 +32,14 @@ internal static class CretoKeys
     public static readonly SettingKey<CretoDraft> MaxTotalBytes =
         Key("circuit-breaker.fallback.max-total-bytes", QueueBytes,
             d => d.Fallback.MaxTotalBytes, (d, v) => d.With(d.Fallback with { MaxTotalBytes = v }));
+
+    public static readonly SettingKey<CretoDraft> WindowBytes =
+        Key("session.window.bytes", new ByteSize(1L << 10, 64L << 20),
+            d => d.Session.WindowBytes, (d, v) => d.With(d.Session with { WindowBytes = v }));
+
+    public static readonly SettingKey<CretoDraft> WindowMaxBytes =
+        Key("session.window.max-bytes", new ByteSize(0, 64L << 20),
+            d => d.Session.WindowMaxBytes, (d, v) => d.With(d.Session with { WindowMaxBytes = v }));
 
     public static readonly SettingKey<CretoDraft> SessionMinTimeout = Key("session.min-timeout", Ranges.Time,
         d => d.Session.MinTimeout, (d, v) => d.With(d.Session with { MinTimeout = v }));
@@ -64,8 +73,8 @@ internal static class CretoKeys
             d => d.Default.Settings.Session, (d, v) => d.WithSession(v)),
         Key("session.window.messages", new WholeNumber<int>(1, 65_536),
             d => d.Session.WindowMessages, (d, v) => d.With(d.Session with { WindowMessages = v })),
-        Key("session.window.bytes", new ByteSize(1L << 10, 64L << 20),
-            d => d.Session.WindowBytes, (d, v) => d.With(d.Session with { WindowBytes = v })),
+        WindowBytes,
+        WindowMaxBytes,
         SessionMinTimeout,
         KeepAlive,
         ProbeInterval,

@@ -192,7 +192,7 @@ internal sealed class SectionReader<TDraft>(SettingKeyTable<TDraft> table, strin
         while (node is ObjectNode { Fields: { IsEmpty: false } fields }
             && fields.First() is var (key, inner) && !IsKnown(key))
             (rest, node) = ($"{rest}.{key}", inner);
-        return prefix[..name] + HoconText.Quote(prefix[name..] + rest);
+        return prefix[..name] + Printable.Quote(prefix[name..] + rest);
     }
 
     private bool HasKnownKey(ConfigurationNode node) =>

@@ -2,7 +2,7 @@ using CretoAkka.Authentication;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Latency;
 using CretoAkka.Wire;
-using static CretoAkka.Wire.SessionProtocol;
+using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Support.Virtual;
 

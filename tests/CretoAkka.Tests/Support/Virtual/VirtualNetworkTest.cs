@@ -1,7 +1,7 @@
 using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Quorums;
-using CretoAkka.Wire;
+using CretoAkka.Sessions;
 
 namespace CretoAkka.Tests.Support.Virtual;
 

@@ -1,5 +1,4 @@
 using System.Runtime.Serialization;
-using CretoAkka.Configuration.Hocon;
 
 namespace CretoAkka;
 
@@ -55,7 +54,7 @@ public readonly record struct PeerId
     /// line or change the text direction is quoted and escaped; any other is returned unchanged. <see cref="Value"/> is
     /// never escaped.
     /// </summary>
-    public override string ToString() => HoconText.Line(Value);
+    public override string ToString() => Printable.Line(Value);
 
     private static int HashOf(string value) => value.GetHashCode(StringComparison.Ordinal);
 }

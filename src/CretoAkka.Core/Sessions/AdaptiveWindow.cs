@@ -1,0 +1,56 @@
+namespace CretoAkka.Core.Sessions;
+
+/// <summary>
+/// Decides how many bytes may be unacknowledged: as many as the peer acknowledged in the last period. A fast link is
+/// then kept full, and little waits in a slow link or for a peer that hangs. Mutable and not thread-safe.
+/// </summary>
+/// <remarks>
+/// A period lasts 100 ms, or two round trips if that is longer. While only the window limits the sender, a period
+/// therefore sees at least two windows acknowledged, and the window grows.
+/// </remarks>
+internal struct AdaptiveWindow
+{
+    private static readonly TimeSpan ShortestPeriod = TimeSpan.FromMilliseconds(100);
+
+    private TimeSpan _roundTrip;
+    private TimeSpan _periodStart;
+    private long _acknowledged;
+    private long _acknowledgedBefore;
+
+    // The marker that measures the round trip, because it left behind few bytes; 0: there is none.
+    private long _timedMarker;
+
+    /// <summary>Returns the size of the window, within the bounds of a policy.</summary>
+    public readonly int Bytes(SessionPolicy policy) => (int)Math.Max(
+        policy.WindowBytes, Math.Min(policy.WindowMaxBytes, Math.Max(_acknowledged, _acknowledgedBefore)));
+
+    /// <summary>Records that a marker is sent while so many bytes are unacknowledged.</summary>
+    public void Marked(long marker, int outstanding, SessionPolicy policy)
+    {
+        if (_timedMarker == 0 && outstanding <= policy.WindowBytes / 4)
+            _timedMarker = marker;
+    }
+
+    /// <summary>Learns the round trip from a marker that was acknowledged.</summary>
+    public void Measured(in SettledMarker marker)
+    {
+        // Time in the session's own queue must not lengthen the period, which would lengthen that queue again.
+        if (marker is { Outcome: not MarkerOutcome.Late, Latency: { } latency }
+            && (marker.Number == _timedMarker || latency < _roundTrip))
+            _roundTrip = latency;
+        if (marker.Number >= _timedMarker)
+            _timedMarker = 0;
+    }
+
+    /// <summary>Records that the peer acknowledged so many more bytes, which may be none.</summary>
+    public void Acknowledged(int bytes, TimeSpan now)
+    {
+        _acknowledged += bytes;
+        var period = Math.Max(ShortestPeriod.Ticks, 2 * _roundTrip.Ticks);
+        var elapsed = (now - _periodStart).Ticks;
+        if (elapsed < period)
+            return;
+        _acknowledgedBefore = (long)((double)_acknowledged * period / elapsed);
+        (_periodStart, _acknowledged) = (now, 0);
+    }
+}

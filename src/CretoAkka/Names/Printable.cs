@@ -1,0 +1,35 @@
+using System.Globalization;
+using System.Text;
+
+namespace CretoAkka;
+
+/// <summary>Makes names and other text from outside safe to print in a log or on a terminal.</summary>
+internal static class Printable
+{
+    /// <summary>Formats a text in quotes. Characters that could control a terminal are escaped.</summary>
+    public static string Quote(string text)
+    {
+        var quoted = new StringBuilder("\"", text.Length + 2);
+        foreach (var c in text)
+        {
+            if (c is '"' or '\\')
+                quoted.Append('\\').Append(c);
+            else if (c == ' ' || IsVisible(c))
+                quoted.Append(c);
+            else
+                quoted.Append(CultureInfo.InvariantCulture, $"\\u{(int)c:x4}");
+        }
+        return quoted.Append('"').ToString();
+    }
+
+    /// <summary>Returns the text without quotes if it is safe on one line, otherwise with quotes.</summary>
+    public static string Line(string text) =>
+        text.All(c => c == ' ' || IsVisible(c)) ? text : Quote(text);
+
+    // Escapes control and format characters (some of them reverse the writing direction), unpaired surrogates, and
+    // separators, because a line break would end the error message.
+    private static bool IsVisible(char c) => char.GetUnicodeCategory(c) is not (
+        UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.Surrogate or UnicodeCategory.PrivateUse
+        or UnicodeCategory.OtherNotAssigned or UnicodeCategory.SpaceSeparator or UnicodeCategory.LineSeparator
+        or UnicodeCategory.ParagraphSeparator);
+}

@@ -1,0 +1,13 @@
+using Akka.Actor;
+
+namespace CretoAkka.Sessions;
+
+/// <summary>Tells which senders can get more than one reply.</summary>
+internal static class Receipts
+{
+    /// <summary>
+    /// Whether a sender can get several replies. The sender of an <c>Ask</c> is a temporary reference under
+    /// <c>/temp</c> that accepts one; a second would be a dead letter.
+    /// </summary>
+    public static bool TakesSeveral(this IActorRef sender) => !sender.IsNobody() && sender.Path.Parent.Name != "temp";
+}

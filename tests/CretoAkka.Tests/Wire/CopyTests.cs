@@ -1,0 +1,60 @@
+using CretoAkka.Payloads;
+using CretoAkka.Wire;
+using static CretoAkka.Sessions.SessionProtocol;
+
+namespace CretoAkka.Tests.Wire;
+
+/// <summary>How often the bytes of a message are copied, measured by what is allocated.</summary>
+[Trait("Decision", "D18")]
+public sealed class CopyTests
+{
+    private const int Bytes = 3 * Fragments.Size;
+
+    private static readonly CretoSerializer Serializer = new(null);
+    private static readonly Frame Large = new("a", 1, 2, 1, Marker: 7, "/user/b", [new(1, 4, "", new byte[Bytes])]);
+
+    [Fact]
+    public void A_frame_is_written_with_one_copy_even_behind_a_prefix() =>
+        Assert.Equal(1, Copies(() => Serializer.Write(Large, room: 2)));
+
+    [Fact]
+    public void A_frame_is_read_with_one_copy_and_keeps_nothing_of_a_borrowed_buffer()
+    {
+        var bytes = Serializer.ToBinary(Large);
+        Assert.Equal(1, Copies(() => Serializer.FromBinary(bytes, "F")));
+        Assert.Equal(1, Copies(() => Serializer.ReadBorrowed(bytes, "F")));
+
+        var read = (Frame)Serializer.ReadBorrowed(bytes, "F");
+        Array.Fill(bytes, byte.MaxValue);
+        Assert.False(read.Payloads[0].Data.Span.Contains(byte.MaxValue));
+    }
+
+    [Fact]
+    public void A_frame_is_split_without_a_copy_and_joined_with_one()
+    {
+        var fragments = Fragments.Split(Large).ToList();
+
+        Assert.Equal([0, 0, 7], fragments.Select(frame => frame.Marker));
+        Assert.Equal(0, Copies(() => Fragments.Split(Large).ToList()));
+        Assert.Equal(1, Copies(() => Join(fragments)));
+        Assert.Equal(0, Copies(() => Join(fragments[..2]))); // The size that a peer announces costs nothing.
+    }
+
+    [Fact]
+    public void No_fragment_reaches_the_large_object_heap() =>
+        Assert.All(Fragments.Split(Large), frame => Assert.InRange(Serializer.ToBinary(frame).Length, 1, 80_000));
+
+    private static List<Payload?> Join(List<Frame> frames)
+    {
+        var fragments = new Fragments();
+        return frames.ConvertAll(frame => fragments.Join(frame.Payloads[0], frame.Fragment!));
+    }
+
+    private static double Copies(Func<object> work)
+    {
+        work(); // The first call also initializes types.
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        work();
+        return Math.Round((double)(GC.GetAllocatedBytesForCurrentThread() - before) / Bytes, 1);
+    }
+}
