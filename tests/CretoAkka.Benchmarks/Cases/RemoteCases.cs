@@ -9,99 +9,149 @@ internal sealed class RemoteCases : IAsyncDisposable
 {
     // A third of what waits for one peer at most: nothing overflows.
     private const int Ahead = 300;
-    private const int Small = 100;
-    private const int Large = 1_000;
-    private const int Huge = 10_000;
-    private const int HugeAhead = 30;
-    private const string WhyLarge =
-        "Akka.Remote allocates eleven bytes for each one of a message, and sharing a frame saves none of that: batches "
-        + "that are acknowledged, and have no session, are beyond the bound themselves (P5e).";
+    private const string WhyCopies =
+        "Sharing a frame takes one more copy on each node: batches that have no session miss the bound too.";
 
-    private const string WhyWindow =
-        "No more than 128 KiB are unacknowledged, for that is what a peer that hung hears late: batches within that "
-        + "window, and with no session, are beyond the bound themselves (P5g).";
+    private const string WhyMailboxes =
+        "Acknowledgements need an actor on each node: without a session they miss the bound too.";
 
     private const int MostLooks = 100_000;
 
     private readonly RemotePair _default;
     private readonly RemotePair _protobuf;
+    private readonly RemotePair _socket = RemotePair.StartWithSocket(Ahead);
 
     private RemoteCases(RemotePair @default, RemotePair protobuf) => (_default, _protobuf) = (@default, protobuf);
 
     public static async Task<RemoteCases> Start() =>
         new(await RemotePair.Start(isSerialized: false, Ahead), await RemotePair.Start(isSerialized: true, Ahead));
 
-    public IEnumerable<Comparison> All()
-    {
-        var (small, large, huge) = (Proposal.Of(Small), Proposal.Of(Large), Proposal.Of(Huge));
-        foreach (var comparison in SmallOnes(small).Concat(LargeOnes(large)))
-            yield return comparison;
-        yield return new Comparison(
-            "P5h", "10000 bytes to another node, acknowledged", Session(huge, HugeAhead),
-            Bare("Akka.Remote, the same serializer", _protobuf, huge, HugeAhead), null)
-        {
-            Check = Settled,
-        };
-        yield return new Comparison(
-            "P5d", "one message at a time to another node", OneByOne("through a session", () => Send(small)),
-            OneByOne("Akka.Remote, the same serializer", () => _protobuf.Target.Tell(small, ActorRefs.NoSender)), 1.2);
-    }
+    public IEnumerable<Comparison> All() =>
+        new[] { Of100Bytes(), Of1KB(), Of10KB(), Of70KB(), Of100KB(), OneAtATime() }.SelectMany(InTheSameRounds);
 
-    private IEnumerable<Comparison> SmallOnes(Proposal small)
+    // A row and the row that proves its limit then meet the same disturbances.
+    private static IEnumerable<Comparison> InTheSameRounds(Comparison[] rows) =>
+        rows.Select((row, index) => row with { SharesRounds = index > 0, RoundsFactor = 3 });
+
+    private Comparison[] Of100Bytes()
     {
         const string What = "100 bytes to another node, acknowledged";
-        var session = Session(small);
-        yield return new Comparison("P5", What, session, ByDefault(small), 0.2) { Check = Settled };
-        yield return new Comparison("P5a", What, session, BySame(small), 0.5) { SharesRounds = true };
+        var message = Proposal.Of(100);
+        var session = Session(message);
+        return
+        [
+            new("P5", What, session, ByDefault(message), 0.2) { Check = Settled },
+            new("P5a", What, session, BySame(message), 0.5),
+        ];
     }
 
-    // In the same rounds, so that what limits a row is measured as that is.
-    private IEnumerable<Comparison> LargeOnes(Proposal large)
+    private Comparison[] Of1KB()
     {
-        const string What = "1000 bytes to another node, acknowledged";
-        var (session, byDefault, bySame) = (Session(large), ByDefault(large), BySame(large));
-        var (batches, bounded) = (Batches(_protobuf.Packer, large), Batches(_protobuf.BoundedPacker, large));
-        Comparison[] all =
+        const string What = "1 KB to another node, acknowledged";
+        var message = Proposal.Of(1_000);
+        var (session, bare, batches) = (Session(message), BySame(message), Batches(message));
+        return
         [
-            new("P5b", What, session, byDefault, 0.2) { Limit = WhyWindow, LimitedBy = "P5g", Check = Settled },
-            new("P5c", What, session, bySame, 0.5) { Limit = WhyLarge, LimitedBy = "P5e", SharesRounds = true },
-            new("P5e", "1000 bytes in batches, acknowledged, no session", batches, bySame, null) { SharesRounds = true },
-            new("P5f", What, session, batches, 2) { SharesRounds = true },
-            new("P5g", "1000 bytes in batches within a session's window, no session", bounded, byDefault, null)
-            {
-                SharesRounds = true,
-            },
+            new("P5b", What, session, ByDefault(message), 0.2) { Check = Settled },
+            new("P5c", What, session, bare, 0.7) { Limit = WhyCopies, LimitedBy = "P5e" },
+            new("P5e", "1 KB in batches, acknowledged, no session", batches, bare, null),
+            new("P5f", What, session, batches, 1.3),
+            new("P5k", "1 KB through a session over a socket", OverSocket(message, Ahead), bare, 0.7),
         ];
-        return all.Select(comparison => comparison with { RoundsFactor = 3 });
+    }
+
+    private Comparison[] Of10KB()
+    {
+        const int Few = Ahead / 10;
+        var message = Proposal.Of(10_000);
+        var (session, bare, batches) = (Session(message, Few), BySame(message, Few), Batches(message, Few));
+        return
+        [
+            new("P5h", "10 KB to another node, acknowledged", session, bare, 1.0)
+            {
+                Limit = WhyCopies,
+                LimitedBy = "P5g",
+                Check = Settled,
+            },
+            new("P5g", "10 KB in batches, acknowledged, no session", batches, bare, null),
+            new("P5o", "10 KB to another node, acknowledged", session, batches, 1.3),
+            new("P5l", "10 KB through a session over a socket", OverSocket(message, Few), bare, 1.0),
+        ];
+    }
+
+    // The worst size: too large to share a frame, and too small to gain from fragments.
+    private Comparison[] Of70KB()
+    {
+        const int Few = Ahead / 70;
+        var message = Proposal.Of(70_000);
+        return [new("P5q", "70 KB to another node, acknowledged", Session(message, Few), BySame(message, Few), null)];
+    }
+
+    private Comparison[] Of100KB()
+    {
+        const int Few = Ahead / 100;
+        var message = Proposal.Of(100_000);
+        var (session, bare) = (Session(message, Few), BySame(message, Few));
+        return
+        [
+            new("P5i", "100 KB to another node, acknowledged", session, bare, 1.0) { Check = Settled },
+            new("P5m", "100 KB through a session over a socket", OverSocket(message, Few), bare, 1.0),
+        ];
+    }
+
+    private Comparison[] OneAtATime()
+    {
+        var message = Proposal.Of(100);
+        var bare = OneByOne("Akka.Remote, the same serializer", () => _protobuf.Target.Tell(message, ActorRefs.NoSender));
+        var session = OneByOne("through a session", () => Send(message));
+        var socket = OneByOne("over a socket", () => _socket.Circuits.Send(_socket.Peer, message), _socket);
+        var batches = OneByOne("without a session", () => _protobuf.Packer.Tell(message, ActorRefs.NoSender));
+        return
+        [
+            new("P5d", "one message at a time to another node", session, bare, 1.1)
+            {
+                Limit = WhyMailboxes,
+                LimitedBy = "P5j",
+            },
+            new("P5j", "the same, acknowledged, no session", batches, bare, null),
+            new("P5p", "one message at a time to another node", session, batches, 1.3),
+            new("P5n", "the same, through a session over a socket", socket, bare, 1.1),
+        ];
     }
 
     public async ValueTask DisposeAsync()
     {
         await _default.DisposeAsync();
         await _protobuf.DisposeAsync();
+        await _socket.DisposeAsync();
     }
 
     private Work ByDefault(Proposal message) => Bare("Akka.Remote, default serializer", _default, message);
 
-    private Work BySame(Proposal message) => Bare("Akka.Remote, the same serializer", _protobuf, message);
+    private Work BySame(Proposal message, int? ahead = null) =>
+        Bare("Akka.Remote, the same serializer", _protobuf, message, ahead);
 
     private void Send(Proposal message) => _protobuf.Circuits.Send(_protobuf.Peer, message);
 
     private Work Session(Proposal message, int? ahead = null) => Work.Async(
         "through a session", times => _protobuf.Arrivals.Pump(times, _ => Send(message), ahead));
 
+    private Work OverSocket(Proposal message, int ahead) => Work.Async(
+        "over a socket",
+        times => _socket.Arrivals.Pump(times, _ => _socket.Circuits.Send(_socket.Peer, message), ahead));
+
     private static Work Bare(string name, RemotePair pair, Proposal message, int? ahead = null) => Work.Async(
         name, times => pair.Arrivals.Pump(times, _ => pair.Target.Tell(message, ActorRefs.NoSender), ahead));
 
     // What a session over Akka.Remote takes at the least, by Akka's serializers.
-    private Work Batches(IActorRef packer, Proposal message) => Work.Async(
+    private Work Batches(Proposal message, int? ahead = null) => Work.Async(
         "batches without a session",
-        times => _protobuf.Arrivals.Pump(times, _ => packer.Tell(message, ActorRefs.NoSender)));
+        times => _protobuf.Arrivals.Pump(times, _ => _protobuf.Packer.Tell(message, ActorRefs.NoSender), ahead));
 
-    private Work OneByOne(string name, Action send) => Work.Async(name, async times =>
+    private Work OneByOne(string name, Action send, RemotePair? pair = null) => Work.Async(name, async times =>
     {
         for (var i = 0; i < times; i++)
-            await _protobuf.Arrivals.Pump(1, _ => send());
+            await (pair ?? _protobuf).Arrivals.Pump(1, _ => send());
     });
 
     // All that was accepted was delivered, and its peer has said so.

@@ -93,6 +93,6 @@ internal static class RatioCommand
         /// <summary>Whether it asks for a row: by its name, by its group's, or for all.</summary>
         public bool Takes(string id) => Only.Length == 0 || Only == id || Only == id.TrimEnd(Letters);
 
-        private static readonly char[] Letters = [.. "abcdefgh"];
+        private static readonly char[] Letters = [.. "abcdefghijklmnopqrstuvwxyz"];
     }
 }

@@ -1,84 +1,80 @@
 using Akka.Actor;
+using Akka.Serialization;
 
 namespace CretoAkka.Benchmarks.Remote;
 
 /// <summary>
-/// Messages that share one of Akka.Remote's, each written by its own serializer. With <see cref="Packer"/> and
-/// <see cref="Unpacker"/> the least that acknowledged messages over Akka.Remote take: no number, nothing kept, nothing
-/// sent again. Immutable.
+/// Serialized messages that share one message of Akka.Remote. <see cref="Packer"/> and <see cref="Unpacker"/> do only
+/// what is needed to be able to repeat a lost message: write it, keep it, and have it acknowledged. They have no
+/// circuit, queue, window, numbers or timers.
 /// </summary>
-internal sealed record Batch(IReadOnlyList<Proposal> Messages)
+internal sealed record Batch(IReadOnlyList<byte[]> Messages)
 {
-    // As much as shares a frame of a session.
+    // The same numbers as in a session.
     private const int MostMessages = 128;
     private const int MostBytes = 32 * 1024;
+    private const int AckEvery = 32;
 
-    /// <summary>Packs what it is told in one run of its mailbox.</summary>
-    /// <param name="unpacker">Where it goes.</param>
-    /// <param name="window">Bytes that may be unacknowledged at once; the rest waits.</param>
-    internal sealed class Packer(IActorRef unpacker, int window) : UntypedActor
+    /// <summary>Packs what it is told in one run of its mailbox, and keeps it until it is acknowledged.</summary>
+    internal sealed class Packer(IActorRef unpacker) : UntypedActor
     {
-        private readonly Queue<Proposal> _waiting = [];
-        private int _waitingBytes;
-        private int _unacknowledged;
+        private readonly Serialization _serialization = Context.System.Serialization;
+        private readonly Queue<byte[]> _waiting = [];
+        private readonly Queue<byte[]> _unacknowledged = [];
 
         protected override void OnReceive(object message)
         {
             switch (message)
             {
-                case Proposal proposal:
-                    if (_waiting.Count == 0)
-                        Self.Tell(Flush.Instance);
-                    _waiting.Enqueue(proposal);
-                    _waitingBytes += proposal.Data.Length;
+                case Flush:
+                    while (_waiting.Count > 0)
+                        unpacker.Tell(new Batch(Pack()));
                     break;
                 case int acknowledged:
-                    var isFull = IsCutShort;
-                    _unacknowledged -= acknowledged;
-                    if (isFull)
-                        Leave();
+                    for (var i = 0; i < acknowledged; i++)
+                        _unacknowledged.Dequeue();
                     break;
                 default:
-                    Leave();
+                    if (_waiting.Count == 0)
+                        Self.Tell(Flush.Instance);
+                    _waiting.Enqueue(_serialization.Serialize(message));
                     break;
             }
         }
 
-        private void Leave()
+        private List<byte[]> Pack()
         {
-            while (_waiting.Count > 0 && !IsCutShort)
-                unpacker.Tell(new Batch(Pack()));
-        }
-
-        // In the last quarter of its window a session begins no such frame either.
-        private bool IsCutShort =>
-            window - _unacknowledged < Math.Min(Math.Min(_waitingBytes, MostBytes), window / 4);
-
-        private List<Proposal> Pack()
-        {
-            List<Proposal> packed = [];
+            List<byte[]> packed = [];
             for (var bytes = 0; packed.Count < MostMessages && _waiting.TryPeek(out var next); packed.Add(next))
             {
-                if (bytes > 0 && bytes + next.Data.Length > MostBytes)
+                if (bytes > 0 && bytes + next.Length > MostBytes)
                     break;
-                bytes += next.Data.Length;
-                _waiting.Dequeue();
+                bytes += next.Length;
+                _unacknowledged.Enqueue(_waiting.Dequeue());
             }
-            var leaving = packed.Sum(message => message.Data.Length);
-            (_unacknowledged, _waitingBytes) = (_unacknowledged + leaving, _waitingBytes - leaving);
             return packed;
         }
     }
 
-    /// <summary>Hands each message to a target, and acknowledges them together.</summary>
+    /// <summary>Hands each message to a target, and acknowledges as seldom as a session.</summary>
     internal sealed class Unpacker(IActorRef target) : UntypedActor
     {
+        private readonly Serialization _serialization = Context.System.Serialization;
+        private int _messages;
+        private int _bytes;
+
         protected override void OnReceive(object message)
         {
-            var batch = (Batch)message;
-            foreach (var one in batch.Messages)
-                target.Tell(one, ActorRefs.NoSender);
-            Sender.Tell(batch.Messages.Sum(message => message.Data.Length));
+            foreach (var one in ((Batch)message).Messages)
+            {
+                var read = _serialization.Deserialize(one, ProposalSerializer.Number, ProposalSerializer.ProposalManifest);
+                target.Tell(read, ActorRefs.NoSender);
+                (_messages, _bytes) = (_messages + 1, _bytes + one.Length);
+            }
+            if (_messages < AckEvery && _bytes < MostBytes)
+                return;
+            Sender.Tell(_messages, ActorRefs.NoSender);
+            (_messages, _bytes) = (0, 0);
         }
     }
 

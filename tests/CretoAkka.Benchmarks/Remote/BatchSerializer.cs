@@ -7,15 +7,13 @@ namespace CretoAkka.Benchmarks.Remote;
 /// <summary>Writes and reads a <see cref="Batch"/>: a length before each message, and one copy on either side.</summary>
 internal sealed class BatchSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
-    private readonly ProposalSerializer _each = new(system);
-
     public override int Identifier => 90_002;
 
     public override string Manifest(object o) => "B";
 
     public override byte[] ToBinary(object obj)
     {
-        byte[][] messages = [.. ((Batch)obj).Messages.Select(_each.ToBinary)];
+        var messages = ((Batch)obj).Messages;
         var bytes = new byte[messages.Sum(message => message.Length + sizeof(int))];
         var rest = bytes.AsSpan();
         foreach (var message in messages)
@@ -29,11 +27,11 @@ internal sealed class BatchSerializer(ExtendedActorSystem system) : SerializerWi
 
     public override object FromBinary(byte[] bytes, string manifest)
     {
-        List<Proposal> messages = [];
+        List<byte[]> messages = [];
         for (var rest = bytes.AsSpan(); rest.Length > 0;)
         {
             var end = sizeof(int) + BinaryPrimitives.ReadInt32LittleEndian(rest);
-            messages.Add((Proposal)_each.FromBinary(rest[sizeof(int)..end].ToArray(), ProposalSerializer.ProposalManifest));
+            messages.Add(rest[sizeof(int)..end].ToArray());
             rest = rest[end..];
         }
         return new Batch(messages);

@@ -8,9 +8,10 @@ namespace CretoAkka.Benchmarks.Remote;
 /// <summary>Writes and reads a <see cref="Proposal"/>, for both sides of a comparison alike.</summary>
 internal sealed class ProposalSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
+    public const int Number = 90_001;
     public const string ProposalManifest = "P";
 
-    public override int Identifier => 90_001;
+    public override int Identifier => Number;
 
     public override string Manifest(object o) => ProposalManifest;
 

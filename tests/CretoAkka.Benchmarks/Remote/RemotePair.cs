@@ -27,6 +27,7 @@ internal sealed class RemotePair : IAsyncDisposable
 
     private readonly ActorSystem _sender;
     private readonly ActorSystem _receiver;
+    private readonly List<SocketConnection> _sockets = [];
 
     private RemotePair(bool isSerialized, Arrivals arrivals)
     {
@@ -52,9 +53,6 @@ internal sealed class RemotePair : IAsyncDisposable
     /// <summary>A sender's actor that packs what it is told into batches for the one that counts.</summary>
     public IActorRef Packer { get; private set; } = ActorRefs.Nobody;
 
-    /// <summary>The same, with no more on its way than a session has.</summary>
-    public IActorRef BoundedPacker { get; private set; } = ActorRefs.Nobody;
-
     /// <summary>Starts both, and waits until they have found each other.</summary>
     /// <param name="isSerialized">Whether proposals have a serializer of their own, or Akka's default.</param>
     /// <param name="ahead">Messages that may be on their way at once, twice.</param>
@@ -66,10 +64,17 @@ internal sealed class RemotePair : IAsyncDisposable
         var unpacker = pair._receiver.ActorOf(Props.Create(() => new Batch.Unpacker(counter)), "unpacker");
         pair.Target = await pair.Reach(counter.Path.ToStringWithAddress(address));
         var reached = await pair.Reach(unpacker.Path.ToStringWithAddress(address));
-        pair.Packer = pair._sender.ActorOf(Props.Create(() => new Batch.Packer(reached, int.MaxValue)), "packer");
-        var window = (int)pair.Circuits.Settings.Session.WindowBytes;
-        pair.BoundedPacker = pair._sender.ActorOf(Props.Create(() => new Batch.Packer(reached, window)), "bounded");
+        pair.Packer = pair._sender.ActorOf(Props.Create(() => new Batch.Packer(reached)), "packer");
         pair.Circuits.AddPeer(pair.Peer, counter.Path.ToStringWithAddress(address));
+        return pair;
+    }
+
+    /// <summary>Starts both, with a session over a socket of their own instead of Akka.Remote.</summary>
+    public static RemotePair StartWithSocket(int ahead)
+    {
+        var pair = new RemotePair(isSerialized: true, new Arrivals(ahead));
+        pair._receiver.ActorOf(pair.Arrivals.Receiver(), "counter");
+        pair._sockets.AddRange(SocketConnection.Join(pair.Circuits, PeerCircuits.Get(pair._receiver), "/user/counter"));
         return pair;
     }
 
@@ -77,6 +82,8 @@ internal sealed class RemotePair : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        _sockets.ForEach(socket => socket.Dispose());
+        _receiver.EventStream.SetLogLevel((Akka.Event.LogLevel)int.MaxValue); // Akka logs the sender's end as an error.
         await _sender.Terminate();
         await _receiver.Terminate();
     }
