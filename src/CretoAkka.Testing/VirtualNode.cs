@@ -40,8 +40,11 @@ public sealed class VirtualNode : IDisposable
         """;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly string[] Dispatching =
+        ["akka.actor.default-dispatcher", "akka.actor.internal-dispatcher", "akka.actor.deployment"];
 
     private readonly RecordingRef _logged;
+    private RunningActors? _running;
     private TimeSpan _lag;
 
     internal VirtualNode(
@@ -50,6 +53,10 @@ public sealed class VirtualNode : IDisposable
     {
         var time = new VirtualTime();
         Name = name;
+        // An actor of the test may wait for a task, or run on a dispatcher that does not count.
+        var isCounted = replica is null && !Dispatching.Any(config.HasPath);
+        if (isCounted)
+            config = config.WithFallback(RunningActors.Hocon);
         System = ActorSystem.Create(name, ActorSystemSetup.Create(
             BootstrapSetup.Create().WithConfig(config.WithFallback(ConfigurationFactory.ParseString(Quiet))),
             new PeerCircuitsSetup
@@ -61,6 +68,7 @@ public sealed class VirtualNode : IDisposable
             }));
         time.Follow(System);
         Time = time;
+        _running = isCounted ? RunningActors.Of(System.Settings) : null;
         Events = Record(typeof(CircuitProtocol.IEvent), e => network.Record(name, e));
         DeadLetters = Record(typeof(DeadLetter));
         _logged = Record(typeof(LogEvent));
@@ -143,9 +151,15 @@ public sealed class VirtualNode : IDisposable
         return fired;
     }
 
-    /// <summary>Sends every actor a message that it answers.</summary>
+    /// <summary>Sends every actor a message that it answers, unless all are known to be idle.</summary>
     /// <returns>Call it to wait for the answers.</returns>
-    internal Action Ask() => IsDead ? static () => { } : SettleBarrier.Ask(Circuits, [Replica]);
+    internal Action Ask()
+    {
+        if (IsDead || _running?.WaitForNone() == true)
+            return static () => { };
+        _running = null;
+        return SettleBarrier.Ask(Circuits, [Replica]);
+    }
 
     private RecordingRef Record(Type type, Action<object>? taken = null)
     {

@@ -33,6 +33,18 @@ public sealed class VirtualNetworkTests : IDisposable
     }
 
     [Fact]
+    public void Settling_waits_for_a_long_chain_of_messages_inside_a_node()
+    {
+        var countdown = Akka.Actor.Dsl.ActExtensions.ActorOf(A.System, actor => actor.Receive<int>(
+            (left, context) => (left == 0 ? A.Replica : context.Self).Tell(left - 1)));
+
+        countdown.Tell(10_000);
+        _network.Settle();
+
+        Assert.Equal([-1], A.Received.Messages);
+    }
+
+    [Fact]
     public void A_node_that_stands_still_is_cut_off_and_gets_what_waited_for_it_when_it_goes_on()
     {
         _network.Nodes["d"].IsPaused = true;

@@ -69,6 +69,7 @@ public sealed class RequestCallTests : IAsyncLifetime
     {
         await SubmitAsync();
         _links.End(succeeds: false);
+        await Await.ThatAsync(() => _links.Requests.Count() == 2, "it is passed on");
 
         for (var i = 0; i < 3; i++)
             _backup.Tell(new ProtocolFrame(Bytes(_request)));
@@ -125,7 +126,6 @@ public sealed class RequestCallTests : IAsyncLifetime
     {
         private readonly ConcurrentQueue<string> _said = [];
 
-        // Who ends it has told the replica so when it goes on.
         private readonly TaskCompletionSource<bool> _call = new();
 
         public IEnumerable<string> Requests => _said.Where(said => said.EndsWith(" Request", StringComparison.Ordinal));

@@ -4,10 +4,14 @@ namespace CretoAkka.Simulation.Tests.Runs;
 
 public sealed class RepeatTests
 {
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 20)];
+    [Fact]
+    public void The_same_number_gives_the_same_run() => Assert.All(Enumerable.Range(1, 4), RunTwice);
 
-    [Theory, MemberData(nameof(Seeds))]
-    public void The_same_number_gives_the_same_run(int seed)
+    [LongFact]
+    [Trait("Category", "Long")]
+    public void Other_numbers_give_the_same_run_too() => Assert.All(Enumerable.Range(5, 16), RunTwice);
+
+    private static void RunTwice(int seed)
     {
         var settings = SeedSettings.Of((ulong)seed, replicas: 4, RunMode.Safety);
         var first = Simulator.Run(settings, Simulator.ScheduleOf(settings));

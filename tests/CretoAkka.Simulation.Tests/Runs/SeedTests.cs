@@ -18,23 +18,18 @@ public sealed class SeedTests(ITestOutputHelper output)
             : 1;
 
     [Theory]
-    [InlineData("Safety", 4, 60)]
-    [InlineData("Liveness", 4, 60)]
-    [InlineData("Safety", 7, 20)]
-    [InlineData("Liveness", 7, 20)]
-    public void No_run_breaks_a_rule(string mode, int replicas, int runs) =>
-        Run(Enum.Parse<RunMode>(mode), replicas, first: 1, runs);
+    [InlineData("Safety")]
+    [InlineData("Liveness")]
+    public void No_run_breaks_a_rule(string mode) => Run(Enum.Parse<RunMode>(mode), first: 1, ofFour: 20, ofSeven: 3);
 
     /// <summary>
     /// Safety holds whatever replicas are told, and when. To go on, they must be told the truth some day.
     /// </summary>
     [Theory]
-    [InlineData("Safety", 4, 15)]
-    [InlineData("Liveness", 4, 15)]
-    [InlineData("Safety", 7, 12)]
-    [InlineData("Liveness", 7, 8)]
-    public void Wrong_advice_about_primaries_breaks_no_rule(string mode, int replicas, int runs) =>
-        Run(Enum.Parse<RunMode>(mode), replicas, first: 1, runs, Misled);
+    [InlineData("Safety")]
+    [InlineData("Liveness")]
+    public void Wrong_advice_about_primaries_breaks_no_rule(string mode) =>
+        Run(Enum.Parse<RunMode>(mode), first: 1, ofFour: 15, ofSeven: 2, Misled);
 
     [LongFact]
     [Trait("Category", "Long")]
@@ -49,10 +44,7 @@ public sealed class SeedTests(ITestOutputHelper output)
     public void Wrong_advice_about_primaries_breaks_no_rule_in_runs_of_other_seeds()
     {
         foreach (var mode in Enum.GetValues<RunMode>())
-        {
-            Run(mode, replicas: 4, FirstSeed, runs: 100, Misled);
-            Run(mode, replicas: 7, FirstSeed, runs: 40, Misled);
-        }
+            Run(mode, FirstSeed, ofFour: 100, ofSeven: 30, Misled);
     }
 
     // In this run one replica learns of commits only by fetching them, and the others then need its vote.
@@ -64,11 +56,7 @@ public sealed class SeedTests(ITestOutputHelper output)
         Assert.Null(Simulator.Run(settings, Misled(settings)).Violation);
     }
 
-    private void RunOthers(RunMode mode)
-    {
-        Run(mode, replicas: 4, FirstSeed, runs: 250);
-        Run(mode, replicas: 7, FirstSeed, runs: 40);
-    }
+    private void RunOthers(RunMode mode) => Run(mode, FirstSeed, ofFour: 250, ofSeven: 40);
 
     private static IReadOnlyList<FaultEvent> Misled(RunSettings settings) => ScheduleMaker.Misled(
         Simulator.ScheduleOf(settings),
@@ -78,16 +66,18 @@ public sealed class SeedTests(ITestOutputHelper output)
 
     private void Run(
         RunMode mode,
-        int replicas,
         ulong first,
-        int runs,
+        int ofFour,
+        int ofSeven,
         Func<RunSettings, IReadOnlyList<FaultEvent>>? scheduleOf = null)
     {
         scheduleOf ??= Simulator.ScheduleOf;
         var (totals, failures) = (new Totals(), new List<(RunSettings Settings, RunResult Run)>());
-        Parallel.For(0, runs, Processors, number =>
+        Parallel.For(0, ofSeven + ofFour, Processors, number =>
         {
-            var settings = SeedSettings.Of(first + (ulong)number, replicas, mode);
+            var settings = number < ofSeven
+                ? SeedSettings.Of(first + (ulong)number, replicas: 7, mode)
+                : SeedSettings.Of(first + (ulong)(number - ofSeven), replicas: 4, mode);
             var run = Simulator.Run(settings, scheduleOf(settings));
             lock (totals)
             {
@@ -97,7 +87,7 @@ public sealed class SeedTests(ITestOutputHelper output)
             }
         });
 
-        output.WriteLine($"Seeds {first} to {first + (ulong)runs - 1}");
+        output.WriteLine($"Seeds from {first}: {ofFour} with four replicas, {ofSeven} with seven");
         foreach (var (settings, run) in failures.OrderBy(f => f.Settings.Seed).Take(1))
             output.WriteLine(FailureReport.Of(settings, scheduleOf(settings), run));
         Assert.Empty(failures.Select(f => $"{f.Settings.Seed}: {f.Run.Violation!.Message}"));

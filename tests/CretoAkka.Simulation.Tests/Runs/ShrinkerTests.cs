@@ -10,7 +10,7 @@ public sealed class ShrinkerTests
     [Fact]
     public void What_has_no_part_in_a_failure_is_left_out()
     {
-        var settings = new RunSettings { Seed = 3, Mode = RunMode.Liveness };
+        var settings = new RunSettings { Seed = 3, Mode = RunMode.Liveness, Duration = TimeSpan.FromSeconds(210) };
         var cut = new FaultEvent(TimeSpan.FromSeconds(20), null, FaultKind.Cut, []);
         FaultEvent[] schedule =
         [
