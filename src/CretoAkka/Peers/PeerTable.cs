@@ -36,6 +36,7 @@ internal sealed class PeerTable
 
     // The lock protects all of these.
     private readonly Dictionary<PeerId, KeptLink> _links = [];
+    private readonly Dictionary<IActorRef, CircuitGate> _byActor = []; // Asked once for each peer that is removed.
     private readonly FirstUsePeers _unnamed = new();
     private readonly HashSet<PeerId> _ownSettings = [];
     private readonly HashSet<PeerId> _namedInCodeFirst = []; // And by the settings later.
@@ -190,6 +191,7 @@ internal sealed class PeerTable
             _unnamed.Remove(peer);
             _ownSettings.Remove(peer);
             _links.Remove(peer);
+            _byActor.Remove(gate.Actor);
             _namedInCodeFirst.Remove(peer);
             _records.Keep(peer, gate.Retire(), _clock.Now);
             _export.Remove(gate);
@@ -230,7 +232,11 @@ internal sealed class PeerTable
     }
 
     /// <summary>Returns the gate that an actor belongs to; null if the peer was removed or has another actor.</summary>
-    public CircuitGate? FindBy(IActorRef actor) => Gates.FirstOrDefault(gate => gate.Actor.Equals(actor));
+    public CircuitGate? FindBy(IActorRef actor)
+    {
+        lock (_changing)
+            return _byActor.GetValueOrDefault(actor);
+    }
 
     /// <summary>
     /// Starts a new actor for a circuit whose actor has stopped. It continues where the first one stopped.
@@ -426,7 +432,9 @@ internal sealed class PeerTable
     {
         var name = CircuitName.Of(gate.Peer, ++_actors);
         var link = _links[gate.Peer];
+        _byActor.Remove(gate.Actor);
         gate.Attach(ActorCreation.Create(_context.Supervisor, CircuitActor.Props(gate, link, _context), name));
+        _byActor[gate.Actor] = gate;
         foreach (var (lane, instance) in _watermarks)
             gate.Actor.Tell(new AdvanceWatermark(lane, instance));
     }
