@@ -179,6 +179,26 @@ public class PeerTimeoutTests
     }
 
     [Fact]
+    public void At_the_end_of_a_period_only_its_own_samples_stay()
+    {
+        Answer(30, Ms(50));
+        _peer.Expire(TimeSpan.Zero);
+        Answer(20, Ms(50));
+        _peer.Expire(TimeSpan.FromSeconds(10) - Ms(1));
+        Assert.Equal(50, _peer.Window.Count);
+        _peer.Expire(TimeSpan.FromSeconds(10));
+        Assert.Equal(20, _peer.Window.Count);
+    }
+
+    [Fact]
+    public void A_peer_without_samples_gets_a_new_base_timeout_even_if_the_window_changes_too()
+    {
+        _peer.Follow(Policy with { BaseTimeout = TimeSpan.FromSeconds(3), MaxSamples = 50 });
+
+        Assert.Equal(TimeSpan.FromSeconds(3), _peer.Recompute(TimeSpan.FromSeconds(10)));
+    }
+
+    [Fact]
     public void The_samples_that_a_timeout_needs_stay_however_old_they_are()
     {
         Answer(100, Ms(150));

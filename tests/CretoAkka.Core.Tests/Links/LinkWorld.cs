@@ -62,6 +62,9 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
     /// <summary>Whether the peer joins parts.</summary>
     protected bool JoinsParts { get; set; }
 
+    /// <summary>Whether there is a connection.</summary>
+    public bool IsUp { get; protected set; } = true;
+
     /// <summary>How long other nodes go first.</summary>
     protected TimeSpan Turn { get; set; }
 

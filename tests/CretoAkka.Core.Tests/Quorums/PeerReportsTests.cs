@@ -98,6 +98,42 @@ public class PeerReportsTests
     }
 
     [Fact]
+    public void A_report_that_has_lapsed_is_news_when_it_comes_again_and_cannot_be_withdrawn()
+    {
+        var reports = _none.Take("n2", ["n1"], Until, Now).Next.Take("n3", ["n1"], Seconds(9), Now).Next;
+
+        Assert.Equal(["n1"], reports.Take("n2", ["n1"], Seconds(9), Until).Failing);
+        Assert.False(reports.Take("n2", [], Seconds(9), Until).Next.Take("n3", [], Seconds(9), Until).Next.IsBack("n1", Until));
+    }
+
+    [Fact]
+    public void A_withdrawal_outlasts_the_next_report_of_its_author()
+    {
+        var reports = _none;
+        foreach (var author in (string[])["n2", "n3"])
+            reports = reports.Take(author, ["n1"], Until, Now).Next.Take(author, [], Until, Now).Next;
+
+        Assert.True(reports.Take("n2", [], Until, Now).Next.IsBack("n1", Now));
+    }
+
+    [Fact]
+    public void Reports_about_strangers_are_not_kept_and_a_missing_list_is_refused()
+    {
+        Assert.Empty(_none.Take("n2", ["x"], Until, Now).Next.Take("n3", ["x"], Until, Now).Failing);
+        Assert.Throws<ArgumentNullException>("failing", () => _none.Take("n2", null!, Until, Now));
+    }
+
+    [Fact]
+    public void Three_reports_are_enough_among_seven_members()
+    {
+        var two = PeerReports.None.Under(BudgetOf.Members(7))
+            .Take("n2", ["n1"], Until, Now).Next.Take("n3", ["n1"], Until, Now);
+
+        Assert.Empty(two.Failing);
+        Assert.Equal(["n1"], two.Next.Take("n4", ["n1"], Until, Now).Failing);
+    }
+
+    [Fact]
     public void Without_members_no_report_counts_and_a_new_membership_begins_without_reports()
     {
         Assert.Same(PeerReports.None, PeerReports.None.Take("n2", ["n1"], Until, Now).Next);

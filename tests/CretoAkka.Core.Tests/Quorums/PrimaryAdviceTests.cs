@@ -91,6 +91,13 @@ public class PrimaryAdviceTests
         Assert.False(alone.Stands(Seconds(1)));
     }
 
+    [Fact]
+    public void Repeating_what_is_known_returns_the_same_advice()
+    {
+        Assert.Same(Standing, Standing.Suspect(true));
+        Assert.Same(Standing, Standing.Take("n2", Report));
+    }
+
     [Theory]
     [InlineData(2, 1)]
     [InlineData(3, 1)]

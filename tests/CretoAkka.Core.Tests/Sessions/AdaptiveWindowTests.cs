@@ -94,6 +94,15 @@ public sealed class AdaptiveWindowTests
     }
 
     [Fact]
+    public void A_period_ends_after_exactly_100_ms()
+    {
+        for (_ms = 50; _ms <= 300; _ms += 50)
+            _sender.Take(new(1, 1, 0, _sender.Add(0, _ms <= 200 ? 50_000 : 0), [], []), Now);
+
+        Assert.Equal(Least, Window);
+    }
+
+    [Fact]
     public void A_repeated_acknowledgement_does_not_enlarge_the_window()
     {
         _sender.Add(0, 30_000);

@@ -65,6 +65,15 @@ public sealed class PartJoinerTests
     }
 
     [Fact]
+    public void An_abandoned_message_cannot_begin_again()
+    {
+        var joiner = new PartJoiner(100);
+        joiner.Abandon(5);
+
+        Assert.False(joiner.TryAdd(5, new(5, 0, 2), [1], out _));
+    }
+
+    [Fact]
     public void Whatever_comes_no_more_is_held_than_a_message_may_have_and_only_whole_messages_come_out() =>
         Gen.Select(Gen.Long[1, 4], WildIndex, WildIndex, Gen.Int[0, 60], Gen.Int[0, 9]).Array[200].Sample(parts =>
         {

@@ -153,6 +153,18 @@ public class SessionWindowTests : SenderWorld
     }
 
     [Fact]
+    public void Messages_that_leave_one_at_a_time_reuse_the_memory_of_the_window()
+    {
+        var sender = new SessionSender<int>(SessionPolicy.Default, nonce: 1);
+        sender.GiveUp(sender.Add(0, 1));
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        for (var i = 0; i < 500; i++)
+            sender.GiveUp(sender.Add(0, 1));
+
+        Assert.Equal(before, GC.GetAllocatedBytesForCurrentThread());
+    }
+
+    [Fact]
     public void A_number_that_was_never_sent_cannot_be_given_up()
     {
         Send(1);
