@@ -93,11 +93,12 @@ public sealed class ReconnectionTests : LinkWorld
         BeginPace();
         IsUp = true;
         Advance();
+        Pass(T / 20);
         Assert.InRange(Sent.Count(), 1, 499);
         Link.Reconnected(Now);
         Advance();
 
-        Assert.True(Link.NextDue(Now) > T / 10);
+        Assert.True(Link.NextDue(Now) - Now > T / 10);
     }
 
     [Fact]
