@@ -33,12 +33,16 @@ public sealed class SamplesTests
         {
             await killed.SaysAsync("node-2 Open: ");
             await Await.ThatAsync(
-                () => Directory.EnumerateFiles(memory, "snapshot-*").Any(), "the circuit is stored");
+                () => Directory.EnumerateFiles(memory, "snapshot-*").Any(HasTheCircuit), "the circuit is stored");
         }
 
         await using var next = SampleProcess.Start("BareNode", file);
 
-        await next.SaysAsync("Cause = Recalled");
+        await next.SaysAsync("Open because of Recalled"); // The event may come before the sample has subscribed.
+
+        // An earlier snapshot may be empty, and the store writes each to a temporary file first.
+        static bool HasTheCircuit(string snapshot) => Path.GetExtension(snapshot) != ".tmp"
+            && File.ReadAllText(snapshot).Contains("node-2", StringComparison.Ordinal);
     }
 
     [Fact]
