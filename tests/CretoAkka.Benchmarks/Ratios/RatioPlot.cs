@@ -29,6 +29,7 @@ internal static class RatioPlot
     private static IntervalBarSeries Intervals(RatioResult[] rows)
     {
         var series = new IntervalBarSeries { FillColor = OxyColors.LightSteelBlue, StrokeThickness = 0 };
+        series.LabelFormatString = null; // OxyPlot cannot format its own default.
         foreach (var row in rows)
             series.Items.Add(new IntervalBarItem(OfBound(row.Low, row), OfBound(row.High, row)));
         return series;
