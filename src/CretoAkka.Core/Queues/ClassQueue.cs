@@ -34,6 +34,10 @@ internal sealed class ClassQueue<TItem>(
 
     public int Waiting => _keyed.Count + _unkeyed.Count;
 
+    public long Bytes => _bytes;
+
+    public bool IsBusy => _isBusy;
+
     public bool Fits(int bytes) => bytes <= policy.MaxBytes;
 
     /// <summary>Accepts a new message. The oldest other messages make room for it.</summary>

@@ -23,7 +23,7 @@ namespace CretoAkka.Core.Queues;
 /// </para>
 /// <para>
 /// Operations are O(1) on average, plus the messages that they end or take out. A message that arrives or returns out
-/// of the order of instances, expiries or positions costs O(log n) instead. <see cref="Steps"/> counts this.
+/// of the order of instances, expiries or positions costs O(log n), amortized. <see cref="Steps"/> counts this.
 /// </para>
 /// <para>Mutable and not thread-safe.</para>
 /// </remarks>
@@ -73,13 +73,13 @@ public sealed class OutboundQueue<TItem>
     public int Count => _critical.Waiting + _normal.Waiting + _bulk.Waiting;
 
     /// <summary>The number of bytes that wait.</summary>
-    public long Bytes => _critical.Stats.WaitingBytes + _normal.Stats.WaitingBytes + _bulk.Stats.WaitingBytes;
+    public long Bytes => _critical.Bytes + _normal.Bytes + _bulk.Bytes;
 
     /// <summary>
     /// Whether senders should slow down: a class has exceeded <see cref="OutboundPolicy.BusyAbove"/> and has not yet
     /// fallen to <see cref="OutboundPolicy.CalmBelow"/>.
     /// </summary>
-    public bool IsBusy => _critical.Stats.IsBusy || _normal.Stats.IsBusy || _bulk.Stats.IsBusy;
+    public bool IsBusy => _critical.IsBusy || _normal.IsBusy || _bulk.IsBusy;
 
     /// <summary>The time before which <see cref="Expire"/> ends nothing; null if no message waits.</summary>
     public TimeSpan? NextExpiry => Count == 0 ? null
@@ -177,8 +177,9 @@ public sealed class OutboundQueue<TItem>
         message = Head;
         if (message is null)
             return false;
-        Send(message);
-        UpdateBusy();
+        var queue = _classes[message.Label.Class.Index];
+        queue.Send(message);
+        queue.UpdateBusy();
         return true;
     }
 
@@ -268,8 +269,9 @@ public sealed class OutboundQueue<TItem>
     {
         if (message.State == PendingState.Ended)
             return false;
-        _classes[message.Label.Class.Index].End(message, outcome);
-        UpdateBusy();
+        var queue = _classes[message.Label.Class.Index];
+        queue.End(message, outcome);
+        queue.UpdateBusy();
         return true;
     }
 

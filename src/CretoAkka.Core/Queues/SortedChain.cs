@@ -2,17 +2,21 @@ namespace CretoAkka.Core.Queues;
 
 /// <summary>
 /// Values ordered by rank. Adding at either end, removing, and reading the first value are O(1). Adding elsewhere is
-/// O(log n). Both are averages over the random priorities of the tree.
+/// O(log n). Both are amortized, and averages over the random priorities of the tree.
 /// </summary>
 /// <remarks>
 /// A linked list holds the order, and a treap over the same nodes finds a position in it. A heap would need less
 /// memory. But then every message would cost O(log n), not only the few that arrive out of order, and so would every
-/// message of a purge.
+/// message of a purge. Links that are added at the end enter the treap only when a search must pass them, so a chain
+/// that is used as a plain queue builds no tree.
 /// </remarks>
 internal sealed class SortedChain<TValue>(StepCount steps)
 {
     private Link? _root;
     private ulong _added;
+
+    // This link and all after it are not in the tree yet; null: all are.
+    private Link? _unindexed;
 
     public Link? First { get; private set; }
 
@@ -25,25 +29,35 @@ internal sealed class SortedChain<TValue>(StepCount steps)
     /// </summary>
     public void Add(Link link, Rank rank)
     {
-        (link.Rank, link.Dice, link.Chain) = (rank, Roll(), this);
+        (link.Rank, link.Chain) = (rank, this);
         Count++;
-        if (Last is null)
-            _root = First = Last = link;
-        else if (Last.Rank < rank)
-            AddBelow(Last, link, isLeft: false);
-        else if (rank < First!.Rank)
-            AddBelow(First, link, isLeft: true);
+        steps.Value++;
+        if (Last is null || Last.Rank < rank)
+        {
+            Thread(Last, link, null);
+            _unindexed ??= link;
+            return;
+        }
+        for (; _unindexed is not null && _unindexed.Rank < rank; _unindexed = _unindexed.Next)
+            Index(_unindexed, _unindexed.Previous);
+        var parent = _root is null ? null : rank < First!.Rank ? First : ParentFor(rank);
+        if (parent is null)
+            Thread(null, link, First);
+        else if (rank < parent.Rank)
+            Thread(parent.Previous, link, parent);
         else
-            Search(link);
-        while (link.Parent is { } parent && parent.Dice < link.Dice)
-            Raise(link);
+            Thread(parent, link, parent.Next);
+        Index(link, parent);
     }
 
     public void Remove(Link link)
     {
         while (link.Left is not null || link.Right is not null)
             Raise(link.Right is null || link.Left?.Dice > link.Right.Dice ? link.Left! : link.Right);
-        Replace(link, null);
+        if (link.Parent is not null || link == _root)
+            Replace(link, null);
+        else if (link == _unindexed)
+            _unindexed = link.Next;
         if (link.Previous is null)
             First = link.Next;
         else
@@ -57,36 +71,27 @@ internal sealed class SortedChain<TValue>(StepCount steps)
         steps.Value++;
     }
 
-    private void Search(Link link)
+    private Link ParentFor(Rank rank)
     {
-        for (var at = _root!; ;)
-        {
+        var at = _root!;
+        for (; (rank < at.Rank ? at.Left : at.Right) is { } below; at = below)
             steps.Value++;
-            var isLeft = link.Rank < at.Rank;
-            if ((isLeft ? at.Left : at.Right) is { } below)
-            {
-                at = below;
-                continue;
-            }
-            AddBelow(at, link, isLeft);
-            return;
-        }
+        return at;
     }
 
-    private void AddBelow(Link parent, Link link, bool isLeft)
+    // Adds a link to the tree as a leaf, and raises it to its priority.
+    private void Index(Link link, Link? parent)
     {
-        link.Parent = parent;
-        if (isLeft)
-        {
+        (link.Parent, link.Dice) = (parent, Roll());
+        if (parent is null)
+            _root = link;
+        else if (link.Rank < parent.Rank)
             parent.Left = link;
-            Thread(parent.Previous, link, parent);
-        }
         else
-        {
             parent.Right = link;
-            Thread(parent, link, parent.Next);
-        }
         steps.Value++;
+        while (link.Parent?.Dice < link.Dice)
+            Raise(link);
     }
 
     private void Thread(Link? before, Link link, Link? after)
@@ -132,7 +137,7 @@ internal sealed class SortedChain<TValue>(StepCount steps)
             parent.Right = by;
     }
 
-    // The same history gives the same priorities: each is a hash (SplitMix64) of the number of links added before.
+    // The same history gives the same priorities: each is a hash (SplitMix64) of the number of links indexed so far.
     private ulong Roll()
     {
         var mix = unchecked(++_added * 0x9E3779B97F4A7C15);

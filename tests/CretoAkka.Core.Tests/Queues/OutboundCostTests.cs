@@ -134,7 +134,7 @@ public class OutboundCostTests
         _queue.ExpireInFlight(TimeSpan.FromSeconds(8));
         _queue.Expire(TimeSpan.FromSeconds(4));
 
-        Assert.Equal(38_873, _queue.Steps);
+        Assert.Equal(37_603, _queue.Steps);
     }
 
     private long Ask() => _queue.Count + _queue.Bytes + _queue.Ledger.Pending
