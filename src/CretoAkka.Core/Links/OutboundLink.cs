@@ -248,12 +248,13 @@ public sealed class OutboundLink<TItem, TPermit>
     private List<LinkFrame<TItem>>? Fill(TimeSpan now, int most)
     {
         List<LinkFrame<TItem>>? frames = null;
+        var size = _state == CircuitState.Closed ? _sender!.FrameBytes : Numbers.FrameBytes;
         _bulkLeaves = false;
         while ((frames?.Count ?? 0) < most && !_bulkLeaves)
         {
             var bytes = 0;
             _filling.Clear();
-            while (_filling.Count < MostInFrame && TryNext(now, ref bytes, out var next))
+            while (_filling.Count < MostInFrame && TryNext(now, size, ref bytes, out var next))
                 _filling.Add(next);
             if (_filling.Count == 0)
                 break;
@@ -267,20 +268,20 @@ public sealed class OutboundLink<TItem, TPermit>
         ? Numbers.FrameMessages
         : Math.Min(Numbers.FrameMessages, Numbers.AckEvery);
 
-    private bool TryNext(TimeSpan now, ref int bytesInFrame, out Numbered<TItem> next)
+    private bool TryNext(TimeSpan now, int frameBytes, ref int bytesInFrame, out Numbered<TItem> next)
     {
         if (!_transport.IsUp)
         {
             next = default;
             return false;
         }
-        if (TryLost(now, Numbers.FrameBytes, ref bytesInFrame, out next))
+        if (TryLost(now, frameBytes, ref bytesInFrame, out next))
             return true;
         if (_lost.Count > 0 || _asking || !_pace.Allows(now) || _bulkLeaves)
             return false;
         if (TryLostBulk(now, bytesInFrame, out next) || TryNextPart(ref bytesInFrame, out next))
             return true;
-        if ((_filling.Count == 0 && IsHeldBack()) || !TryWaiting(Numbers.FrameBytes, ref bytesInFrame, out next))
+        if ((_filling.Count == 0 && IsHeldBack(frameBytes)) || !TryWaiting(frameBytes, ref bytesInFrame, out next))
             return false;
 
         _pace.Take();
@@ -450,13 +451,13 @@ public sealed class OutboundLink<TItem, TPermit>
     // small one. So no frame begins in the last quarter of the window if the remaining room would make it shorter (as
     // in TCP: RFC 1122, 4.2.3.4). The next acknowledgement makes room. A lost bulk message is the exception: it must be
     // sent again before it makes room. Critical messages never wait for this, and a bulk message is a frame of its own.
-    private bool IsHeldBack()
+    private bool IsHeldBack(int frameBytes)
     {
         if (Head is not { Label.Class: MessageClass.Normal } || _lostBulk is not null)
             return false;
         var waiting = _queue.Stats(MessageClass.Normal);
         var messages = Math.Min(waiting.Waiting, Numbers.FrameMessages);
-        var bytes = Math.Min(waiting.WaitingBytes * messages / waiting.Waiting, Numbers.FrameBytes);
+        var bytes = Math.Min(waiting.WaitingBytes * messages / waiting.Waiting, frameBytes);
         return IsCutShort(messages, _sender!.RoomMessages, Numbers.WindowMessages)
             || IsCutShort(bytes, _sender.RoomBytes, _sender.WindowBytes);
     }

@@ -77,8 +77,14 @@ public sealed record SessionPolicy
     /// </summary>
     public int FrameMessages { get; init; } = 128;
 
-    /// <summary>The number of bytes in a frame. A larger message gets a frame of its own.</summary>
+    /// <summary>The initial number of bytes in a frame. A larger message gets a frame of its own.</summary>
     public int FrameBytes { get; init; } = 32 * 1024;
+
+    /// <summary>
+    /// The number of bytes up to which a frame grows, by the same factor as the window. A fast link then needs fewer
+    /// frames and acknowledgements. Frames do not grow if this is not above <see cref="FrameBytes"/>.
+    /// </summary>
+    public int FrameMaxBytes { get; init; }
 
     /// <summary>
     /// The time within which a receiver acknowledges a message: <see cref="AckDelay"/>, or a quarter of

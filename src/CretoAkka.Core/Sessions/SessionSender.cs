@@ -93,6 +93,11 @@ public sealed class SessionSender<TItem>
     /// <summary>The number of bytes that may be unacknowledged now.</summary>
     internal int WindowBytes => _size.Bytes(_policy);
 
+    /// <summary>The number of bytes that a frame may have now.</summary>
+    internal int FrameBytes => (int)Math.Max(
+        _policy.FrameBytes,
+        Math.Min(_policy.FrameMaxBytes, (long)_policy.FrameBytes * WindowBytes / Math.Max(1, _policy.WindowBytes)));
+
     /// <summary>
     /// The lowest outstanding number, or the next number if nothing is outstanding. Every frame must contain it.
     /// </summary>

@@ -3,7 +3,7 @@ namespace CretoAkka.Payloads;
 /// <summary>One message, serialized.</summary>
 internal readonly record struct Payload(long Number, int Serializer, string Manifest, ReadOnlyMemory<byte> Data)
 {
-    /// <summary>Whether the bytes came from the network, so that nobody else uses the same array.</summary>
+    /// <summary>Whether nobody else uses the array, so that a serializer may keep it.</summary>
     public bool IsUnshared { get; init; }
 
     /// <summary>The size that counts for windows. The sender calculates it in the same way.</summary>

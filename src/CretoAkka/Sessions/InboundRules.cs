@@ -129,7 +129,7 @@ internal sealed class InboundRules(ExtendedActorSystem system)
         var isRead = TryFind(payload, fields);
         content = payload[fields[1]];
         var at = 0;
-        isRead &= TryReadNumber(payload[fields[2]], ref at, out var number);
+        isRead &= ProtobufFields.TryReadNumber(payload[fields[2]], ref at, out var number);
         serializer = unchecked((int)number);
         return isRead;
     }
@@ -142,51 +142,16 @@ internal sealed class InboundRules(ExtendedActorSystem system)
         fields.Clear();
         for (var at = 0; at < message.Length;)
         {
-            if (!TryReadNumber(message, ref at, out var tag)
-                || !TryReadLength(message, (int)tag & 7, ref at, out var length)
-                || length > message.Length - at)
+            if (!ProtobufFields.TryRead(message, ref at, out var tag, out var value))
                 return false;
-            var field = (uint)tag >> 3;
+            var field = tag >> 3;
             if (field < fields.Length)
             {
                 if (!IsAbsent(fields[(int)field]))
                     return false;
-                fields[(int)field] = at..(at + length);
+                fields[(int)field] = value;
             }
-            at += length;
         }
         return true;
-    }
-
-    private static bool TryReadLength(ReadOnlySpan<byte> message, int wireType, ref int at, out int length)
-    {
-        length = wireType switch { 1 => 8, 5 => 4, _ => 0 };
-        switch (wireType)
-        {
-            case 0:
-                var end = at;
-                var isNumber = TryReadNumber(message, ref end, out _);
-                length = end - at;
-                return isNumber;
-            case 2:
-                var isLength = TryReadNumber(message, ref at, out var bytes) && bytes <= int.MaxValue;
-                length = isLength ? (int)bytes : 0;
-                return isLength;
-            default:
-                return wireType is 1 or 5;
-        }
-    }
-
-    private static bool TryReadNumber(ReadOnlySpan<byte> message, ref int at, out ulong number)
-    {
-        number = 0;
-        for (var shift = 0; shift < 70 && at < message.Length; shift += 7)
-        {
-            var next = message[at++];
-            number |= (ulong)(next & 0x7f) << shift;
-            if (next < 0x80)
-                return true;
-        }
-        return false;
     }
 }

@@ -101,8 +101,11 @@ internal sealed class InboundSession(
         if (_receiver is null || hello.Nonce != _nonce)
             Begin(hello.Nonce, sender);
         var version = CommonVersion(hello.LowestVersion, hello.HighestVersion)!.Value;
-        sender.Tell(new Welcome(node.Name, hello.Nonce, node.Incarnation, hello.Ping, version), gate.Actor);
+        Answer(new Welcome(node.Name, hello.Nonce, node.Incarnation, hello.Ping, version), sender);
     }
+
+    private void Answer(Welcome welcome, IActorRef to) =>
+        to.Tell(welcome with { MaxBytes = node.Codec.MaxBytes }, gate.Actor);
 
     private void Begin(ulong nonce, IActorRef sender)
     {
@@ -252,7 +255,7 @@ internal sealed class InboundSession(
             case Hello { Proof: not null } m:
                 if (_handshake!.Answer(m) is not { } welcome)
                     return Drop(AuthenticationFailure.Forged);
-                sender.Tell(welcome, gate.Actor);
+                Answer(welcome, sender);
                 return true;
             case SealedFrame m when _handshake!.Knows(m.Nonce):
                 return _handshake.IsSealed(m) ? Unseal(m, sender, now) : Drop(AuthenticationFailure.Forged);

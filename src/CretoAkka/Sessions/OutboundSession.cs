@@ -19,11 +19,15 @@ namespace CretoAkka.Sessions;
 /// </summary>
 internal sealed class OutboundSession : IPeerWay<Outgoing>
 {
+    // With all headers, a frame of this size stays out of the large object heap, see Fragments.
+    private const int LargestFrame = 76 * 1024;
+
     private readonly CircuitGate _gate;
     private readonly LinkNode _node;
     private readonly IPeerTransport _transport;
     private readonly AnomalyLog _anomalies;
     private readonly OutboundLink<Outgoing, Admission> _link;
+    private SessionPolicy _policy;
     private int _connection;
 
     public OutboundSession(
@@ -37,7 +41,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
         AnomalyLog anomalies)
     {
         (_gate, _node, _transport, _anomalies) = (gate, node, transport, anomalies);
-        _connection = transport.Connection;
+        (_policy, _connection) = (policy.Session, transport.Connection);
         _link = new(new ProbeReporter(gate, newIncarnation), this, queue, pace, policy);
     }
 
@@ -62,7 +66,8 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
     public bool HasRoomForAll => _link.HasRoomForAll;
 
     /// <summary>Applies a new policy. The window keeps its size.</summary>
-    public void Follow(SessionPolicy changed) => _link.Follow(changed);
+    public void Follow(SessionPolicy changed) =>
+        _link.Follow(_policy = changed with { FrameMaxBytes = _policy.FrameMaxBytes });
 
     /// <summary>Sends and expires what is due.</summary>
     public void Advance(TimeSpan now)
@@ -229,7 +234,15 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
         if (!_link.Welcome(m.Ping, m.Incarnation, fits, now))
             _anomalies.Note(SessionAnomaly.WrongNonce);
         else if (IsEstablished)
-            Version = m.Version;
+            Agree(m);
+    }
+
+    // Frames grow only to what both nodes can carry. Own connections are promised frames of the first size.
+    private void Agree(Welcome welcome)
+    {
+        Version = welcome.Version;
+        var most = _gate.OwnTransport is null ? Math.Min(LargestFrame, _node.Codec.MaxBytes) : 0;
+        _link.Follow(_policy = _policy with { FrameMaxBytes = Math.Min(most, welcome.MaxBytes) });
     }
 
     private static bool IsSpoken(int version) => version is >= LowestVersion and <= WireVersion;

@@ -56,7 +56,7 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
     /// <summary>Writes a message. The caller must fill the first <paramref name="room"/> bytes.</summary>
     public byte[] Write(object obj, int room) => obj switch
     {
-        Frame m => Encode(WireMapping.ToWire(m), room, m.Key),
+        Frame m => Encode(m, room),
         Acknowledged m => Encode(WireMapping.ToWire(m), room, m.Key),
         Hello m => Encode(WireMapping.ToWire(m), room),
         Welcome m => Encode(WireMapping.ToWire(m), room),
@@ -86,16 +86,33 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
 
     /// <summary>Reads a message from a buffer that the caller uses again. Of a frame it copies only payloads.</summary>
     public object ReadBorrowed(ReadOnlySpan<byte> bytes, string manifest) => manifest == FrameManifest
-        ? WireMapping.FromWire(Proto.Frame.Parser.ParseFrom(bytes))
+        ? FrameCodec.ReadBorrowed(bytes) ?? throw InvalidFrame()
         : FromBinary(bytes.ToArray(), manifest);
+
+    private static SerializationException InvalidFrame() =>
+        new("A message of a session cannot be read: a field of the frame is cut off or invalid.");
+
+    private byte[] Encode(Frame frame, int room)
+    {
+        var extra = IsNext ? NextVersion.Field : [];
+        return Finish(FrameCodec.Write(frame, room, TrailerSize(extra, frame.Key)), room, extra, frame.Key);
+    }
 
     private byte[] Encode(IMessage message, int room, SessionKey? key = null)
     {
-        if (IsNext)
-            NextVersion.Extend(message);
+        var extra = IsNext ? NextVersion.Field : [];
         var size = message.CalculateSize();
-        var bytes = GC.AllocateUninitializedArray<byte>(room + size + (key is null ? 0 : Sealing.Trailer));
+        var bytes = GC.AllocateUninitializedArray<byte>(room + size + TrailerSize(extra, key));
         message.WriteTo(bytes.AsSpan(room, size));
+        return Finish(bytes, room, extra, key);
+    }
+
+    private static int TrailerSize(ReadOnlySpan<byte> extra, SessionKey? key) =>
+        extra.Length + (key is null ? 0 : Sealing.Trailer);
+
+    private static byte[] Finish(byte[] bytes, int room, ReadOnlySpan<byte> extra, SessionKey? key)
+    {
+        extra.CopyTo(bytes.AsSpan(^TrailerSize(extra, key)));
         if (key is not null)
             Sealing.Seal(bytes.AsSpan(room), key);
         return bytes;
@@ -103,7 +120,7 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
 
     private static object Read(byte[] bytes, string manifest) => manifest switch
     {
-        FrameManifest => WireMapping.FromWire(Proto.Frame.Parser.ParseFrom(bytes)),
+        FrameManifest => FrameCodec.Read(bytes) ?? throw InvalidFrame(),
         AcknowledgedManifest => WireMapping.FromWire(Proto.Acknowledgement.Parser.ParseFrom(bytes)),
         HelloManifest => WireMapping.FromWire(Proto.Hello.Parser.ParseFrom(bytes)),
         WelcomeManifest => WireMapping.FromWire(Proto.Welcome.Parser.ParseFrom(bytes)),

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using CretoAkka.Payloads;
 using static CretoAkka.Sessions.SessionProtocol;
 
@@ -65,7 +66,9 @@ internal sealed class Fragments
         }
         if (message != _message || fragment.Offset / Size != _received.Count)
             return null; // It came twice, or an earlier one was lost.
-        _received.Add(payload.Data);
+        // A peer could pad its frames, so that each fragment keeps a much larger array alive.
+        var isPadded = MemoryMarshal.TryGetArray(payload.Data, out var frame) && frame.Array!.Length > LargestWhole;
+        _received.Add(isPadded ? payload.Data.ToArray() : payload.Data);
         if (fragment.Offset + payload.Data.Length < fragment.Total)
             return null;
 

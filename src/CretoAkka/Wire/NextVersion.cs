@@ -1,7 +1,5 @@
-using System.Text;
 using Akka.Actor;
 using CretoAkka.Sessions;
-using Google.Protobuf;
 
 namespace CretoAkka.Wire;
 
@@ -17,17 +15,14 @@ internal static class NextVersion
     /// <summary>The manifest of the unknown kind of message.</summary>
     public const string Manifest = "next";
 
-    // Field number 100 with a value of bytes.
-    private static readonly byte[] Field = [0xA2, 0x06, 4, .. Encoding.ASCII.GetBytes("next")];
+    /// <summary>A field that the current version does not know: number 100, with the bytes of "next".</summary>
+    public static ReadOnlySpan<byte> Field => [0xA2, 0x06, 4, (byte)'n', (byte)'e', (byte)'x', (byte)'t'];
 
     /// <summary>Makes the serializers of an actor system write like the next version.</summary>
     public static void Imitate(ActorSystem system) => system.RegisterExtension(new Rehearsal());
 
     /// <summary>Returns whether an actor system imitates the next version.</summary>
     public static bool IsImitatedBy(ActorSystem? system) => system?.HasExtension<Rehearsal>() == true;
-
-    /// <summary>Adds a field that the current version does not know.</summary>
-    public static void Extend(IMessage message) => message.MergeFrom(Field);
 
     /// <summary>Returns a message of a kind that the current version does not know.</summary>
     public static Proto.Header HeaderOf(SessionProtocol.Unknown message) =>

@@ -47,17 +47,8 @@ internal static class Sealing
     /// <returns>
     /// The frame; null if the bytes are not a frame, although the sender wrote a valid code for them.
     /// </returns>
-    public static SessionProtocol.Frame? Frame(SessionProtocol.SealedFrame message)
-    {
-        try
-        {
-            return WireMapping.FromWire(Proto.Frame.Parser.ParseFrom(message.Bytes.Span[..^Trailer]));
-        }
-        catch (InvalidProtocolBufferException)
-        {
-            return null;
-        }
-    }
+    public static SessionProtocol.Frame? Frame(SessionProtocol.SealedFrame message) =>
+        FrameCodec.Read(message.Bytes[..^Trailer]);
 
     /// <summary>Decodes a report about a primary whose code is valid.</summary>
     /// <returns>The report; null if the bytes are none, although the sender wrote a valid code for them.</returns>

@@ -54,6 +54,9 @@ internal static class SessionProtocol
     /// <summary>The answer to a <see cref="Hello"/>.</summary>
     public sealed record Welcome(string From, ulong Nonce, long Incarnation, long Ping, int Version) : IAnswer
     {
+        /// <summary>How many bytes of messages the receiver can take in one frame; 0: it does not say.</summary>
+        public int MaxBytes { get; init; }
+
         /// <summary>The receiver's signature; null: the message is not authenticated.</summary>
         public Proof? Proof { get; init; }
     }

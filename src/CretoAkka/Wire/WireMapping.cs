@@ -34,13 +34,14 @@ internal static class WireMapping
         Nonce = m.Nonce,
         Incarnation = m.Incarnation,
         Ping = m.Ping,
+        MaxBytes = m.MaxBytes,
         Key = ToWire(m.Proof?.Key),
         Signature = ToWire(m.Proof?.Signature),
     };
 
-    public static Proto.Frame ToWire(SessionProtocol.Frame m)
-    {
-        var frame = new Proto.Frame
+    /// <summary>Returns the fields of a frame that come before its payloads, and those that come after.</summary>
+    public static (Proto.Frame Head, Proto.Frame Tail) AroundPayloads(SessionProtocol.Frame m) => (
+        new()
         {
             Version = Version,
             From = m.From,
@@ -48,16 +49,15 @@ internal static class WireMapping
             Lowest = m.Lowest,
             Marker = m.Marker,
             Target = m.Target,
+        },
+        new()
+        {
             To = m.To,
             Bulk = m.IsBulk,
             Part = m.Part is { } part ? new() { First = part.First, Index = part.Index, Count = part.Count } : null,
             Abandoned = m.Abandoned,
             Fragment = m.Fragment is var (offset, total) ? new() { Offset = offset, Total = total } : null,
-        };
-        foreach (var payload in m.Payloads)
-            frame.Payloads.Add(ToWire(payload));
-        return frame;
-    }
+        });
 
     public static Proto.Relay ToWire(RelayedMessage m) => new()
     {
@@ -88,9 +88,9 @@ internal static class WireMapping
             Marker = ack.Marker,
             Highest = ack.Highest,
         };
-        wire.Missing.AddRange(ack.Missing.Select(ToWire));
-        wire.Undeliverable.AddRange(ack.Undeliverable.Select(ToWire));
-        wire.Unreadable.AddRange(ack.Unreadable.Select(ToWire));
+        Add(ack.Missing, wire.Missing);
+        Add(ack.Undeliverable, wire.Undeliverable);
+        Add(ack.Unreadable, wire.Unreadable);
         return wire;
     }
 
@@ -122,24 +122,20 @@ internal static class WireMapping
         };
 
     public static SessionProtocol.Welcome FromWire(Proto.Welcome m) =>
-        new(m.From, m.Nonce, m.Incarnation, m.Ping, VersionOf(m.Version)) { Proof = ProofOf(m.Key, m.Signature) };
+        new(m.From, m.Nonce, m.Incarnation, m.Ping, VersionOf(m.Version))
+        {
+            MaxBytes = m.MaxBytes,
+            Proof = ProofOf(m.Key, m.Signature),
+        };
 
-    public static SessionProtocol.Frame FromWire(Proto.Frame m) => new(
-        m.From, m.Nonce, m.To, m.Lowest, m.Marker, m.Target, FromWire(m.Payloads))
+    public static SessionProtocol.Frame FromWire(Proto.Frame m, ImmutableArray<Payload> payloads) => new(
+        m.From, m.Nonce, m.To, m.Lowest, m.Marker, m.Target, payloads)
     {
         IsBulk = m.Bulk,
         Part = m.Part is { } part ? new(part.First, part.Index, part.Count) : null,
         Abandoned = m.Abandoned,
         Fragment = m.Fragment is { } fragment ? new(fragment.Offset, fragment.Total) : null,
     };
-
-    private static ImmutableArray<Payload> FromWire(RepeatedField<Proto.Payload> payloads)
-    {
-        var read = ImmutableArray.CreateBuilder<Payload>(payloads.Count);
-        foreach (var payload in payloads)
-            read.Add(FromWire(payload));
-        return read.MoveToImmutable();
-    }
 
     public static SessionProtocol.Acknowledged FromWire(Proto.Acknowledgement m) => new(
         m.From,
@@ -173,8 +169,12 @@ internal static class WireMapping
             ? null
             : new(key.Memory, signature.Memory);
 
-    private static Proto.Range ToWire(NumberRange range) => new() { First = range.First, Last = range.Last };
+    private static void Add(ImmutableArray<NumberRange> ranges, RepeatedField<Proto.Range> to)
+    {
+        foreach (var range in ranges)
+            to.Add(new Proto.Range { First = range.First, Last = range.Last });
+    }
 
     private static ImmutableArray<NumberRange> FromWire(RepeatedField<Proto.Range> ranges) =>
-        [.. ranges.Select(r => new NumberRange(r.First, r.Last))];
+        ranges.Count == 0 ? [] : [.. ranges.Select(r => new NumberRange(r.First, r.Last))];
 }

@@ -26,7 +26,7 @@ internal static class RatioCommand
         foreach (var group in RatioCases.All.Where(g => options.Only.Length == 0 || g.Ids.Any(options.Concerns)))
         {
             await using var cases = await group.Start();
-            foreach (var together in ByRounds(cases.All.Where(c => options.Takes(c.Id))))
+            foreach (var together in ByRounds(Chosen([.. cases.All], options)))
             {
                 var measured = await harness.Measure(together);
                 results.AddRange(measured);
@@ -38,6 +38,10 @@ internal static class RatioCommand
             await RatioReport.Write(results, folder);
         return results.Exists(result => result.IsMissed(results)) ? 1 : 0;
     }
+
+    // A row is measured together with the one that may prove its limit.
+    private static IEnumerable<Comparison> Chosen(List<Comparison> all, Options options) => all.Where(row =>
+        options.Takes(row.Id) || all.Exists(other => other.LimitedBy == row.Id && options.Takes(other.Id)));
 
     private static IEnumerable<List<Comparison>> ByRounds(IEnumerable<Comparison> all)
     {

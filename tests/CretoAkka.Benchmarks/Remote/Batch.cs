@@ -10,9 +10,10 @@ namespace CretoAkka.Benchmarks.Remote;
 /// </summary>
 internal sealed record Batch(IReadOnlyList<byte[]> Messages)
 {
-    // The same numbers as in a session.
+    // The same numbers as in a session over a fast link.
     private const int MostMessages = 128;
-    private const int MostBytes = 32 * 1024;
+    private const int MostBytes = 76 * 1024;
+    private const int AckAfterBytes = 32 * 1024;
     private const int AckEvery = 32;
 
     /// <summary>Packs what it is told in one run of its mailbox, and keeps it until it is acknowledged.</summary>
@@ -71,7 +72,7 @@ internal sealed record Batch(IReadOnlyList<byte[]> Messages)
                 target.Tell(read, ActorRefs.NoSender);
                 (_messages, _bytes) = (_messages + 1, _bytes + one.Length);
             }
-            if (_messages < AckEvery && _bytes < MostBytes)
+            if (_messages < AckEvery && _bytes < AckAfterBytes)
                 return;
             Sender.Tell(_messages, ActorRefs.NoSender);
             (_messages, _bytes) = (0, 0);

@@ -23,10 +23,14 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
     private TimeSpan _markersEvery;
     private CircuitState _followed = CircuitState.Closed;
 
-    protected LinkWorld(int windowMessages = 2048, int windowBytes = 128 * 1024, TimeSpan? probeInterval = null)
+    protected LinkWorld(
+        int windowMessages = 2048,
+        int windowBytes = 128 * 1024,
+        TimeSpan? probeInterval = null,
+        SessionPolicy? session = null)
     {
         var policy = new LinkPolicy(
-            SessionPolicy.Default with
+            (session ?? SessionPolicy.Default) with
             {
                 MinTimeout = T,
                 MaxTimeout = T,

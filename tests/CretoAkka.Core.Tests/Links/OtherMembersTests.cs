@@ -44,6 +44,17 @@ public sealed class OtherMembersTests : LinkWorld
     }
 
     [Fact]
+    public void Reports_that_a_peer_is_back_bring_no_ping_forward_while_its_circuit_is_closed()
+    {
+        Advance();
+        var due = Link.NextDue(Now);
+
+        Link.HearOfReturn(Now);
+
+        Assert.Equal(due, Link.NextDue(Now));
+    }
+
+    [Fact]
     public void Reports_alone_never_open_a_circuit()
     {
         BeIdle();

@@ -34,6 +34,16 @@ public sealed class ConnectionTests : IDisposable
     }
 
     [Fact]
+    public void Frames_stay_within_32_KiB_however_fast_the_peer_is()
+    {
+        for (var i = 0; i < 100; i++)
+            _a.Circuits.Send("b", new byte[10_000]);
+        PassUntil(() => _a.Circuits.GetMessages("b").Ledger.Delivered == 100);
+
+        Assert.InRange(_toB.Largest, 30_000, 32 * 1024);
+    }
+
+    [Fact]
     public void What_waits_while_there_is_no_connection_leaves_over_the_next_one_in_order()
     {
         Send(0, 10);
@@ -218,11 +228,13 @@ public sealed class ConnectionTests : IDisposable
 
         public ReadOnlyMemory<byte> Last { get; private set; }
 
+        public int Largest { get; private set; }
+
         public void Send(ReadOnlyMemory<byte> frame)
         {
             if (Throws)
                 throw new IOException("The pipe is broken.");
-            Last = frame;
+            (Last, Largest) = (frame, Math.Max(Largest, frame.Length));
             if (!IsCut)
                 to.Receive(from, frame.Span);
         }

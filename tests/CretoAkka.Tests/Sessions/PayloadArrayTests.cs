@@ -27,7 +27,7 @@ public sealed class PayloadArrayTests : IDisposable
     public void Dispose() => _system.Dispose();
 
     [Fact]
-    public void What_did_not_come_over_a_wire_is_copied()
+    public void A_shared_array_is_copied()
     {
         var bytes = new byte[] { 1, 2, 3 };
 
@@ -38,7 +38,7 @@ public sealed class PayloadArrayTests : IDisposable
     }
 
     [Fact]
-    public void What_came_over_a_wire_is_not()
+    public void An_unshared_array_is_not()
     {
         var bytes = new byte[] { 1, 2, 3 };
 
@@ -54,7 +54,7 @@ public sealed class PayloadArrayTests : IDisposable
     }
 
     [Fact]
-    public void Each_message_of_a_frame_that_is_read_has_an_array_of_its_own()
+    public void Each_message_of_a_frame_reaches_its_serializer_in_an_array_of_its_own()
     {
         var sent = ImmutableArray.Create(
             new Payload(1, Kept, "", new byte[] { 1 }), new Payload(2, Kept, "", new byte[] { 1 }));
@@ -64,7 +64,6 @@ public sealed class PayloadArrayTests : IDisposable
         var read = (Frame)serializer.FromBinary(serializer.ToBinary(frame), serializer.Manifest(frame));
 
         Assert.All(sent, payload => Assert.False(payload.IsUnshared));
-        Assert.All(read.Payloads, payload => Assert.True(payload.IsUnshared));
         Assert.NotSame(Read(read.Payloads[0]), Read(read.Payloads[1]));
         Assert.NotSame(Read(sent[0]), Read(read.Payloads[0]));
     }

@@ -10,7 +10,7 @@ namespace CretoAkka.Tests.Sessions;
 /// <summary>How much is on its way at once, and what is not held back by that.</summary>
 public sealed class WindowTests : VirtualNetworkTest
 {
-    private const int FrameBytes = 32 * 1024;
+    private const int LargestFrame = 76 * 1024;
     private const int WindowBytes = 128 * 1024;
 
     [Theory]
@@ -20,7 +20,7 @@ public sealed class WindowTests : VirtualNetworkTest
     [InlineData(20_000)]
     [InlineData(40_000)]
     [Trait("Decision", "D18")]
-    public void A_frame_carries_at_most_128_messages_and_32_KiB_and_a_larger_message_alone(int size)
+    public void A_frame_carries_at_most_128_messages_and_76_KiB_and_a_larger_message_alone(int size)
     {
         var (a, b) = Joined();
         CutUntilOpen(a); // so that there is more to send than one
@@ -35,7 +35,7 @@ public sealed class WindowTests : VirtualNetworkTest
         Assert.All(frames, payloads =>
         {
             Assert.InRange(payloads.Length, 1, 128);
-            Assert.True(payloads.Length == 1 || payloads.Sum(p => p.Data.Length + p.Manifest.Length) <= FrameBytes);
+            Assert.True(payloads.Length == 1 || payloads.Sum(p => p.Data.Length + p.Manifest.Length) <= LargestFrame);
         });
         Assert.Contains(frames, payloads => payloads.Length > 1);
     }
@@ -50,6 +50,27 @@ public sealed class WindowTests : VirtualNetworkTest
         Network.PassUntil(() => b.Received.Messages.Count == 400, OpenTimeout);
 
         Assert.Equal(128, Network.LogOf<Frame>("a").Max(f => f.What.Payloads.Length));
+    }
+
+    [Theory]
+    [InlineData(null, 7)]
+    [InlineData(int.MaxValue, 7)]
+    [InlineData(50_000, 5)]
+    [InlineData(0, 3)] // an older node
+    [InlineData(-1, 3)]
+    [Trait("Decision", "D18")]
+    public void Frames_to_a_fast_peer_grow_to_76_KiB_or_to_what_it_says_that_it_takes(int? said, int messages)
+    {
+        Network.Wire("b", "a").Carries = m => [m is Welcome w ? w with { MaxBytes = said ?? w.MaxBytes } : m];
+        var (a, b) = Joined();
+        var frames = 0;
+        Network.Wire("a", "b").Loses = m => m is Frame { Payloads.Length: > 1 } && ++frames == 12;
+        for (var i = 0; i < 100; i++)
+            a.Circuits.Send(B, new byte[10_000]);
+        Network.PassUntil(() => a.Circuits.GetMessages(B).Ledger.Delivered == 100, OpenTimeout);
+
+        Assert.Equal(messages, Network.LogOf<Frame>("a").Max(f => f.What.Payloads.Length));
+        Assert.Equal(100, b.Received.Messages.Count);
     }
 
     [Theory]

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using CretoAkka.Payloads;
 using CretoAkka.Wire;
 using static CretoAkka.Sessions.SessionProtocol;
@@ -18,26 +19,47 @@ public sealed class CopyTests
         Assert.Equal(1, Copies(() => Serializer.Write(Large, room: 2)));
 
     [Fact]
-    public void A_frame_is_read_with_one_copy_and_keeps_nothing_of_a_borrowed_buffer()
+    public void A_frame_is_read_without_a_copy_unless_its_buffer_is_borrowed()
     {
         var bytes = Serializer.ToBinary(Large);
-        Assert.Equal(1, Copies(() => Serializer.FromBinary(bytes, "F")));
+        Assert.Equal(0, Copies(() => Serializer.FromBinary(bytes, "F")));
         Assert.Equal(1, Copies(() => Serializer.ReadBorrowed(bytes, "F")));
 
         var read = (Frame)Serializer.ReadBorrowed(bytes, "F");
         Array.Fill(bytes, byte.MaxValue);
         Assert.False(read.Payloads[0].Data.Span.Contains(byte.MaxValue));
+        Assert.True(read.Payloads[0].IsUnshared);
     }
 
     [Fact]
     public void A_frame_is_split_without_a_copy_and_joined_with_one()
     {
-        var fragments = Fragments.Split(Large).ToList();
+        var fragments = Fragments.Split(Large)
+            .Select(frame => (Frame)Serializer.FromBinary(Serializer.ToBinary(frame), "F"))
+            .ToList();
 
         Assert.Equal([0, 0, 7], fragments.Select(frame => frame.Marker));
         Assert.Equal(0, Copies(() => Fragments.Split(Large).ToList()));
         Assert.Equal(1, Copies(() => Join(fragments)));
         Assert.Equal(0, Copies(() => Join(fragments[..2]))); // The size that a peer announces costs nothing.
+    }
+
+    [Fact]
+    public void A_fragment_does_not_keep_a_padded_frame_alive()
+    {
+        var padded = Fragments.Split(Large).Take(1).ToList(); // It is a third of its array.
+
+        Assert.Equal(0.3, Copies(() => Join(padded)));
+    }
+
+    [Fact]
+    public void No_object_is_created_for_each_message_of_a_frame()
+    {
+        var full = Large with { Payloads = [.. Enumerable.Repeat(new Payload(1, 4, "vote", new byte[100]), 128)] };
+        var bytes = Serializer.ToBinary(full);
+
+        Assert.InRange(Allocated(() => Serializer.ToBinary(full)) - bytes.Length, 0, 1_000);
+        Assert.InRange(Allocated(() => Serializer.FromBinary(bytes, "F")) - (128 * Unsafe.SizeOf<Payload>()), 0, 1_000);
     }
 
     [Fact]
@@ -50,11 +72,13 @@ public sealed class CopyTests
         return frames.ConvertAll(frame => fragments.Join(frame.Payloads[0], frame.Fragment!));
     }
 
-    private static double Copies(Func<object> work)
+    private static double Copies(Func<object> work) => Math.Round((double)Allocated(work) / Bytes, 1);
+
+    private static long Allocated(Func<object> work)
     {
         work(); // The first call also initializes types.
         var before = GC.GetAllocatedBytesForCurrentThread();
         work();
-        return Math.Round((double)(GC.GetAllocatedBytesForCurrentThread() - before) / Bytes, 1);
+        return GC.GetAllocatedBytesForCurrentThread() - before;
     }
 }

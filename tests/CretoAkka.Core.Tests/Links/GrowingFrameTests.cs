@@ -1,0 +1,66 @@
+using CretoAkka.Core.Circuits;
+using CretoAkka.Core.Sessions;
+
+namespace CretoAkka.Core.Tests.Links;
+
+/// <summary>Frames that hold 4 messages at first and 10 at most, in a window that holds 16 at first.</summary>
+[Trait("Decision", "D18")]
+public sealed class GrowingFrameTests() : LinkWorld(
+    windowBytes: 160,
+    session: SessionPolicy.Default with { WindowMaxBytes = 640, FrameBytes = 40, FrameMaxBytes = 100 })
+{
+    private int _sent;
+
+    [Theory]
+    [InlineData(1, 4)]
+    [InlineData(2, 8)]
+    [InlineData(4, 10)]
+    public void A_frame_grows_by_the_same_factor_as_the_window_up_to_its_limit(int windows, int messages)
+    {
+        Deliver(windows);
+
+        Assert.Equal(messages, SendWindow());
+    }
+
+    [Fact]
+    public void A_frame_shrinks_when_the_peer_gets_slow()
+    {
+        Deliver(windows: 4);
+        Pass(T / 2);
+        Acknowledge(Highest);
+
+        Assert.Equal(4, SendWindow());
+    }
+
+    [Fact]
+    public void A_probe_carries_no_more_than_a_frame_of_the_first_size()
+    {
+        Deliver(windows: 4);
+        Step(CircuitInput.Quarantine());
+        Command(CircuitInput.ReleaseQuarantine());
+        Send(Enumerable.Range(0, 16).Select(i => $"waiting {i}"));
+
+        Answer();
+
+        Assert.Equal(4, Frames[^1].Messages.Length);
+    }
+
+    private void Deliver(int windows)
+    {
+        Advance();
+        Welcome();
+        for (var i = 0; i < windows; i++)
+        {
+            SendWindow();
+            Acknowledge(Highest);
+        }
+    }
+
+    // Returns the number of messages in the first frame.
+    private int SendWindow()
+    {
+        var before = Frames.Count;
+        Send(Enumerable.Range(0, 16).Select(_ => $"{++_sent}"));
+        return Frames[before].Messages.Length;
+    }
+}

@@ -1,0 +1,91 @@
+using CretoAkka.Wire;
+using Google.Protobuf;
+using Proto = CretoAkka.Wire.Proto;
+
+namespace CretoAkka.Tests.Wire;
+
+/// <summary>Compares the codec of frames with the code that is generated from creto.proto.</summary>
+[Trait("Decision", "D18")]
+public sealed class FrameCodecTests
+{
+    private static readonly MessageParser<Proto.Frame> Generated = Proto.Frame.Parser.WithDiscardUnknownFields(true);
+
+    private readonly Random _random = new(18);
+
+    [Fact]
+    public void A_frame_of_the_generated_code_is_read_and_written_to_the_same_bytes()
+    {
+        for (var i = 0; i < 2_000; i++)
+        {
+            var bytes = AnyFrame();
+
+            Assert.Equal(bytes, FrameCodec.Write(FrameCodec.Read(bytes)!, 0, 0));
+            Assert.Equal(bytes, FrameCodec.Write(FrameCodec.ReadBorrowed(bytes)!, before: 2, after: 3)[2..^3]);
+        }
+    }
+
+    [Fact]
+    public void Fields_may_repeat_come_in_any_order_and_be_unknown()
+    {
+        byte[] payload = [0x22, 1, 7, 0x08, 1, .. NextVersion.Field, 0x08, 2];
+        for (var i = 0; i < 200; i++)
+            AssertSameMeaning([0x3A, (byte)payload.Length, .. payload, .. AnyFrame(), .. NextVersion.Field, .. AnyFrame()]);
+    }
+
+    [Fact]
+    public void A_damaged_frame_is_refused_or_means_the_same_as_to_the_generated_code()
+    {
+        var refused = 0;
+        for (var i = 0; i < 10_000; i++)
+        {
+            var bytes = AnyFrame();
+            bytes[_random.Next(bytes.Length)] = (byte)_random.Next();
+            if (i % 4 == 0)
+                bytes = bytes[.._random.Next(bytes.Length)];
+
+            if (FrameCodec.Read(bytes) is null)
+                refused++;
+            else
+                AssertSameMeaning(bytes);
+        }
+        Assert.InRange(refused, 1_000, 9_000);
+    }
+
+    private static void AssertSameMeaning(byte[] bytes)
+    {
+        var expected = Generated.ParseFrom(bytes);
+        (expected.Version, expected.Code) = (1, ByteString.Empty); // A frame that was read keeps neither.
+
+        Assert.Equal(expected, Generated.ParseFrom(FrameCodec.Write(FrameCodec.Read(bytes)!, 0, 0)));
+    }
+
+    private byte[] AnyFrame() => new Proto.Frame
+    {
+        Version = 1,
+        From = AnyText(),
+        Nonce = (ulong)AnyNumber(),
+        Lowest = AnyNumber(),
+        Marker = AnyNumber(),
+        Target = AnyText(),
+        Payloads = { Enumerable.Range(0, _random.Next(4)).Select(_ => AnyPayload()) },
+        To = AnyNumber(),
+        Bulk = OneOf(false, true),
+        Part = OneOf(null, new Proto.Part { First = AnyNumber(), Index = 1, Count = 2 }),
+        Abandoned = AnyNumber(),
+        Fragment = OneOf(null, new Proto.Fragment { Offset = (int)AnyNumber(), Total = 3 }),
+    }.ToByteArray();
+
+    private Proto.Payload AnyPayload() => new()
+    {
+        Number = AnyNumber(),
+        Serializer = (int)AnyNumber(),
+        Manifest = AnyText(),
+        Data = ByteString.CopyFrom(_random.GetItems<byte>([0, 0x08, 0x3A, 0xFF], OneOf(0, 1, 5, 127, 128))),
+    };
+
+    private long AnyNumber() => OneOf(0, 1, -5, 127, 128, int.MaxValue, long.MinValue, _random.NextInt64());
+
+    private string AnyText() => OneOf("", "a", "b", "vote", "\u00e9\u20ac");
+
+    private T OneOf<T>(params ReadOnlySpan<T> values) => values[_random.Next(values.Length)];
+}
