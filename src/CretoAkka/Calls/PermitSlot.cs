@@ -151,7 +151,7 @@ internal abstract class PermitSlot(SlotTable table)
             Measure(outcome, cause, now);
         var deadline = new TimeSpan(_deadline); // The first: it is not voided.
         if (outcome == Outcome.Success && _timing != CallTiming.Untimed && Gate.IsSlow(now - _startedAt))
-            return Gate.CompleteSlow(_admission, deadline);
+            return Gate.CompleteSlow(_admission);
         return Gate.Complete(_admission, outcome, cause, deadline, _place);
     }
 

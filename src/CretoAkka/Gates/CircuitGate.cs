@@ -73,7 +73,7 @@ internal sealed class CircuitGate
         _slow = settings.SlowCalls is { } slow ? new OutcomeWindow(slow.Rate) : null;
         _sessionRule = sessionRule;
         _circuit = Circuit.Create(_policy, Seed(peer), clock.Now);
-        _published = new(_circuit, new GenerationCounter());
+        _published = new(_circuit);
         Latency = new LatencyRecorder(settings);
     }
 
@@ -229,7 +229,15 @@ internal sealed class CircuitGate
         return hash;
     }
 
-    private sealed record Published(Circuit Circuit, GenerationCounter Counter);
+    // One for each generation. State and mode do not change within it, so readers may see any of its circuits.
+    private sealed class Published(Circuit circuit)
+    {
+        private volatile Circuit _circuit = circuit;
+
+        public Circuit Circuit { get => _circuit; set => _circuit = value; }
+
+        public GenerationCounter Counter { get; } = new();
+    }
 
     // Admission and refusal. Without the lock for a closed circuit, and for an open one until its deadline.
 
@@ -247,8 +255,9 @@ internal sealed class CircuitGate
     public bool TryAdmitFreely(out Admission admission)
     {
         var published = _published;
-        admission = new(published.Circuit.Generation, published.Counter);
-        return published.Circuit.State == CircuitState.Closed;
+        var circuit = published.Circuit;
+        admission = new(circuit.Generation, published.Counter);
+        return circuit.State == CircuitState.Closed;
     }
 
     /// <summary>Asks to use the peer.</summary>
@@ -351,8 +360,7 @@ internal sealed class CircuitGate
 
     /// <summary>An admitted use succeeded, but it took too long.</summary>
     /// <param name="admission">What it was bound to.</param>
-    /// <param name="deadline">The use's deadline.</param>
-    public CompletionReply CompleteSlow(in Admission admission, TimeSpan deadline)
+    public CompletionReply CompleteSlow(in Admission admission)
     {
         lock (_lock)
         {
@@ -367,8 +375,6 @@ internal sealed class CircuitGate
                     _slowUnfolded++;
                 return CountSuccess(counter, place: null);
             }
-            if (isCurrent)
-                _probeDeadlines?.Remove(deadline);
             var failure = CircuitInput.Fail(admission.Generation, FailureCause.Slow);
             return Settle(_circuit.Step(failure, now, _policy), Outcome.Failure, FailureCause.Slow, now);
         }
@@ -906,10 +912,7 @@ internal sealed class CircuitGate
         _slowUnfolded = 0;
         var next = _circuit.Step(CircuitInput.Succeed(_circuit.Generation), now, _policy).Next;
         if (!ReferenceEquals(next, _circuit))
-        {
-            _circuit = next;
-            _published = new(next, _published.Counter);
-        }
+            _published.Circuit = _circuit = next;
         return seen;
     }
 
@@ -924,7 +927,7 @@ internal sealed class CircuitGate
         _circuit = after;
         _outage = _outage.After(before, after, step.Observed, now);
         if (before.Generation == after.Generation)
-            _published = new(after, _published.Counter);
+            _published.Circuit = after;
         else
             Leave(before, after, now, renewed);
         Account(before, after, now);
@@ -953,7 +956,7 @@ internal sealed class CircuitGate
                 Signs.Tripped(now);
         }
 
-        _published = new(after, new GenerationCounter());
+        _published = new(after);
         if (after is { State: CircuitState.Closed, Mode: CircuitMode.Automatic } && IsCharged)
             Tell(new EvidenceStands(Peer));
         if (before.State != after.State)

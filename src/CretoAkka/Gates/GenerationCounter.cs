@@ -58,7 +58,7 @@ internal sealed class GenerationCounter
             _spread ??= new Padded[Processors.Places];
     }
 
-    /// <summary>Seals the tally if nothing was counted beyond <paramref name="seen"/>.</summary>
+    /// <summary>Seals the counter if nothing was counted beyond <paramref name="seen"/>.</summary>
     public bool TrySeal(long seen)
     {
         Seal();
@@ -68,7 +68,7 @@ internal sealed class GenerationCounter
         return false;
     }
 
-    /// <summary>Seals the tally whatever it holds; once.</summary>
+    /// <summary>Seals the counter whatever it holds; once.</summary>
     public void Seal()
     {
         if (_isSealed)
@@ -98,7 +98,7 @@ internal sealed class GenerationCounter
 
         public long Increment() => Interlocked.Increment(ref _count);
 
-        public long Count(bool isSealed) => isSealed ? _held : Interlocked.Read(ref _count);
+        public long Count(bool isSealed) => isSealed ? _held : Volatile.Read(ref _count);
 
         public void Seal() => _held = Interlocked.Or(ref _count, SealedBit);
 

@@ -72,6 +72,13 @@ internal sealed class GateWorld
             : null;
     }
 
+    /// <summary>Admits a call, which the test completes itself.</summary>
+    public Admission Admit(string name, TimeSpan? timeout = null)
+    {
+        Assert.True(this[name].TryAdmit(this[name].Now, timeout ?? TestSettings.RequestTimeout, out var admission));
+        return admission;
+    }
+
     private static string Text(IGateNotice notice) => notice switch
     {
         CircuitTransition t => $"{t.Peer}: {t.From} to {t.To}, {t.Cause}, {t.LastFailure}",
@@ -81,6 +88,7 @@ internal sealed class GateWorld
         SettingsFollowed => $"{notice.Peer}: other settings",
         DeadlineMoved => $"{notice.Peer}: deadline",
         TripsForgotten => $"{notice.Peer}: trips forgotten",
+        SuccessWhileOpen => $"{notice.Peer}: success while open",
         _ => throw new ArgumentOutOfRangeException(nameof(notice)),
     };
 }

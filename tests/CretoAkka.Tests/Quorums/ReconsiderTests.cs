@@ -42,13 +42,17 @@ public sealed class ReconsiderTests
         Assert.True(MayProbe(_gates[0]));
     }
 
-    [Fact]
-    public void A_circuit_that_opened_in_an_isolation_may_probe_though_the_next_isolation_has_begun()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_circuit_that_opened_in_an_isolation_may_probe_though_the_next_isolation_has_begun(bool hasEnded)
     {
         Isolate();
         _gates[0].ReportFailure(null);
         End();
         Isolate(); // The supervisor has not handled the end of the first yet.
+        if (hasEnded)
+            End();
 
         _isolation.Reconsider();
 

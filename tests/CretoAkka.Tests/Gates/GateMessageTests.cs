@@ -1,0 +1,54 @@
+using CretoAkka.Core.Queues;
+using CretoAkka.Metrics;
+using CretoAkka.Tests.Support;
+
+namespace CretoAkka.Tests.Gates;
+
+/// <summary>What a gate records about messages, and about reports that the peer has answered them.</summary>
+public sealed class GateMessageTests
+{
+    private const string Address = "akka://other/user/target";
+
+    [Theory]
+    [Trait("Decision", "D8")]
+    [InlineData(true, Address, false, true)]
+    [InlineData(false, Address, false, false)]
+    [InlineData(true, null, false, false)]
+    [InlineData(true, Address, true, false)]
+    public void The_actor_hears_of_a_success_only_if_its_circuit_is_open_and_it_sends_without_a_session(
+        bool isOpen, string? address, bool hasSession, bool hears)
+    {
+        var world = new GateWorld(TestSettings.Peer with { Address = address, Session = hasSession });
+        world.Fail("n1", isOpen ? 3 : 0);
+
+        world["n1"].ReportSuccess();
+
+        Assert.Equal(hears, world.Notices().Contains("n1: success while open", StringComparer.Ordinal));
+    }
+
+    [Fact]
+    [Trait("Decision", "D8")]
+    public void A_reported_success_is_an_answer_with_or_without_a_latency()
+    {
+        var world = new GateWorld();
+
+        world["n1"].ReportSuccess();
+        world["n2"].ReportSuccess(TestSettings.RequestTimeout);
+
+        Assert.Equal([TimeSpan.Zero, TimeSpan.Zero, null], world.Gates.Select(gate => gate.Latency.LastAnswer));
+    }
+
+    [Fact]
+    [Trait("Decision", "D22")]
+    public void Messages_that_skip_the_queue_or_pass_an_open_circuit_are_counted()
+    {
+        var gate = new GateWorld()["n1"];
+        gate.MessageStats = gate.MessageStats with { Trickled = 5 };
+
+        gate.Passed(MessageClass.Bulk);
+        gate.Passed(MessageClass.Bulk);
+
+        Assert.Equal(2, gate.Facts().Messages.Bulk.Ledger.Accepted);
+        Assert.Equal(5, gate.Facts().Fallbacks[FallbackKind.Trickled]);
+    }
+}

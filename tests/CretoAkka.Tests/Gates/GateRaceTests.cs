@@ -1,0 +1,64 @@
+using CretoAkka.Calls;
+using CretoAkka.Core.Circuits;
+using CretoAkka.Gates;
+using CretoAkka.Tests.Support;
+
+namespace CretoAkka.Tests.Gates;
+
+/// <summary>What other threads can do between two steps of a gate or its budget, done here by one thread.</summary>
+[Trait("Decision", "D12")]
+public sealed class GateRaceTests
+{
+    [Fact]
+    public void A_success_while_a_trip_takes_its_place_prevents_the_trip_and_frees_the_place()
+    {
+        Action? meanwhile = null;
+        var isolation = new LocalIsolation(
+            () =>
+            {
+                meanwhile?.Invoke(); // The budget looks at all gates before it grants a place.
+                return [];
+            },
+            TestSettings.OpenTimeout,
+            _ => { });
+        var budget = new SharedBudget(new(null, TestSettings.OpenTimeout), _ => null, isolation);
+        budget.Declare(GateWorld.Members);
+        var gate = new CircuitGate("n1", TestSettings.Peer, new(new ManualTime()), null, budget: budget);
+        Assert.True(gate.TryAdmitFreely(out var admission));
+        meanwhile = () => gate.Complete(admission, Outcome.Success, default, default);
+
+        for (var i = 0; i < 3; i++)
+            gate.ReportFailure(null);
+
+        Assert.Equal((CircuitState.Closed, 1), (gate.Circuit.State, gate.Stats().ConsecutiveFailures));
+        Assert.False(budget.Now.TryGet("n1", out _));
+    }
+
+    [Fact]
+    public void A_success_after_an_operator_has_opened_the_circuit_is_stale()
+    {
+        var world = new GateWorld();
+        var admission = world.Admit("n1");
+        world["n1"].ForceOpen(null, isOverride: false);
+
+        Assert.Equal(CompletionReply.Stale, world["n1"].Complete(admission, Outcome.Success, default, default));
+    }
+
+    [Fact]
+    public void A_peer_that_was_quarantined_after_its_eviction_was_planned_keeps_its_place()
+    {
+        var world = new GateWorld(hasBudget: true);
+        world.Fail("n1");
+        Assert.True(world.Budget!.Now.TryGet("n1", out var planned));
+        world["n1"].Quarantine();
+
+        Assert.False(world["n1"].TryGiveWay(planned));
+        world.Budget.GiveBack(planned);
+
+        Assert.True(world.Budget.Now.TryGet("n1", out var held));
+        Assert.False(world["n1"].TryGiveWay(held));
+        Assert.Equal((0, 1), (world.Freed, world["n1"].Stats().Trips));
+        world.Budget.GiveBack(held);
+        Assert.Equal(1, world.Freed);
+    }
+}
