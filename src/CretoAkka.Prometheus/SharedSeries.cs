@@ -90,40 +90,40 @@ internal sealed class PeerFactsReader(Values values, Func<PeerFacts> facts)
 
     // Created only when a counter restarts, which is rare.
     private double[]? _before;
-    private double[]? _last;
-    private bool _final;
+    private double[]? _final;
+
+    // The counters of the last reading that were above 0. Most never are, so this takes less memory than all values.
+    private readonly List<(int Place, double Value)> _counted = [];
 
     public double[] Read()
     {
         // The values are read inside the lock. Otherwise two scrapes could store them in the wrong order, which would
         // look like a circuit that restarted.
         lock (_lock)
-        {
-            if (!_final)
-                Take(values.Of(facts()));
-            return _before is null ? _last! : values.Raise(_last!, _before);
-        }
+            return _final ?? Take(values.Of(facts()));
     }
 
     /// <summary>Reads the values a last time. Later calls return the same values.</summary>
     public double[] Finish()
     {
         lock (_lock)
-        {
-            var last = Read();
-            _final = true;
-            return last;
-        }
+            return _final = Read();
     }
 
     // If a counter is lower than before, it has restarted.
-    private void Take(double[] now)
+    private double[] Take(double[] now)
     {
-        for (var i = 0; _last is not null && i < now.Length; i++)
+        foreach (var (place, last) in _counted)
         {
-            if (values.IsCounter(i) && now[i] < _last[i])
-                (_before ??= values.None())[i] += _last[i];
+            if (now[place] < last)
+                (_before ??= values.None())[place] += last;
         }
-        _last = now;
+        _counted.Clear();
+        for (var i = 0; i < now.Length; i++)
+        {
+            if (now[i] > 0 && values.IsCounter(i))
+                _counted.Add((i, now[i]));
+        }
+        return _before is null ? now : values.Raise(now, _before);
     }
 }

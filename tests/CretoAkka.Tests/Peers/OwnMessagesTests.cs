@@ -11,8 +11,8 @@ namespace CretoAkka.Tests.Peers;
 [Trait("Decision", "D18")]
 public sealed class OwnMessagesTests
 {
-    // What is no message: data that an actor keeps.
-    private static readonly string[] Kept = ["Tracked"];
+    // Not messages: an actor's data and its producer.
+    private static readonly string[] Kept = ["Tracked", "Producer"];
 
     public static TheoryData<Type> Types => [.. typeof(PeerCircuits).Assembly.GetTypes()
         .Where(type => !type.IsAbstract && !type.IsDefined(typeof(CompilerGeneratedAttribute), false))
