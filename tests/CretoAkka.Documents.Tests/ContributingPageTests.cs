@@ -42,7 +42,8 @@ public sealed partial class ContributingPageTests
         var declaration = new Regex(
             $@"\b(class|struct|interface|enum|record)\s+{type}\b", RegexOptions.ExplicitCapture,
             TimeSpan.FromMilliseconds(PatienceMilliseconds));
-        return Sources.Any(source => declaration.IsMatch(source) && (member is null || Word(member).IsMatch(source)));
+        return Sources.Where(source => source.Contains($" {type}", StringComparison.Ordinal))
+            .Any(source => declaration.IsMatch(source) && (member is null || Word(member).IsMatch(source)));
     }
 
     private static Regex Word(string word) => new(

@@ -16,7 +16,9 @@ internal static class Await
         while (!condition())
         {
             Assert.True(Stopwatch.GetElapsedTime(started) < (limit ?? Limit), $"It never came to pass that {what}.");
-            await Task.Delay(Pause);
+            // The longer it takes, the less often it is checked: each check takes time from what is awaited.
+            var share = Stopwatch.GetElapsedTime(started) / 10;
+            await Task.Delay(TimeSpan.FromTicks(Math.Clamp(share.Ticks, Pause.Ticks, LongPause.Ticks)));
         }
     }
 

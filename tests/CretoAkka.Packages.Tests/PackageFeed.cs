@@ -78,12 +78,12 @@ public sealed class PackageFeed : IAsyncLifetime
             <Project>
               <ItemGroup><All Include="{WorkingCopy.Root}/src/*/*.csproj" /></ItemGroup>
               <Target Name="Pack">
-                <MSBuild Projects="@(All)" Targets="Pack" BuildInParallel="true"
+                <MSBuild Projects="@(All)" Targets="Pack"
                   Properties="NoBuild=true;Configuration={Configuration};PackageOutputPath={Folder}" />
               </Target>
             </Project>
             """);
-        await Command.DotNetAsync(WorkingCopy.Root, "msbuild", all, "-t:Pack", "-nologo", "-v:q", "-m:2");
+        await Command.DotNetAsync(WorkingCopy.Root, "msbuild", all, "-t:Pack", "-nologo", "-v:q");
     }
 
     private static bool IsOfSources(string file) =>

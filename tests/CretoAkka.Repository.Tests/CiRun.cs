@@ -36,7 +36,7 @@ internal sealed class CiRun : IDisposable
         Tool("apt-get", "exit 0");
         User(id: 0);
         Tool("promtool", "exit 0");
-        Tool("chromium", "exit 0");
+        Tool("chromium-headless-shell", "exit 0");
     }
 
     /// <summary>What stand-ins were called, each with its arguments.</summary>

@@ -62,7 +62,7 @@ public sealed class CiRunTests
 
         Assert.Equal(0, status);
         Assert.Equal("36 passed, 0 failed, 0 skipped", lines[^1]);
-        Assert.Contains("dotnet test -c Release --no-build -m:1 --filter Category=Long", machine.Calls);
+        Assert.Contains("dotnet test -c Release --no-build --filter Category=Long", machine.Calls);
         Assert.Contains(lines, line => line.Contains(" and CRETO_SEED=20", StringComparison.Ordinal));
     }
 
@@ -80,7 +80,7 @@ public sealed class CiRunTests
 
     [BashTheory]
     [InlineData("promtool", " prometheus")]
-    [InlineData("chromium", " chromium fonts-liberation")]
+    [InlineData("chromium-headless-shell", " chromium-headless-shell fonts-liberation")]
     public async Task Root_installs_what_is_missing(string tool, string packages)
     {
         using var machine = new CiRun().Runner(0, One).Without(tool);
@@ -96,12 +96,12 @@ public sealed class CiRunTests
     [BashFact]
     public async Task Root_installs_all_that_is_missing_at_once()
     {
-        using var machine = new CiRun().Runner(0, One).Without("promtool").Without("chromium");
+        using var machine = new CiRun().Runner(0, One).Without("promtool").Without("chromium-headless-shell");
 
         await machine.Run();
 
         Assert.Single(machine.Calls, c => c.StartsWith("apt-get install", StringComparison.Ordinal)
-            && c.EndsWith(" prometheus chromium fonts-liberation", StringComparison.Ordinal));
+            && c.EndsWith(" prometheus chromium-headless-shell fonts-liberation", StringComparison.Ordinal));
     }
 
     [BashFact]

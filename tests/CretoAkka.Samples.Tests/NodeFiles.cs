@@ -9,6 +9,9 @@ namespace CretoAkka.Samples.Tests;
 /// <summary>Files of nodes on this machine, in a folder of their own, on ports that were free.</summary>
 internal sealed class NodeFiles : IDisposable
 {
+    /// <summary>Settings with which the circuit to a peer that never answers opens within two seconds.</summary>
+    public const string OpensSoon = "creto.circuit-breaker.adaptive-timeout.base-timeout = 1s";
+
     private static readonly ConcurrentDictionary<int, bool> Given = new();
 
     private readonly Dictionary<string, int> _ports = [];

@@ -8,7 +8,7 @@ public sealed class SamplesTests
     public async Task Bare_nodes_of_hocon_alone_tell_each_other_and_end_by_ctrl_c()
     {
         using var files = new NodeFiles();
-        await using var one = SampleProcess.Start("BareNode", files.Write("node-1", "node-2"));
+        await using var one = SampleProcess.Start("BareNode", files.Write("node-1", "node-2", NodeFiles.OpensSoon));
         await one.SaysAsync("node-2 Open: 0 delivered"); // It runs first, and alone.
         await using var two = SampleProcess.Start("BareNode", files.Write("node-2", "node-1"));
 
@@ -28,7 +28,9 @@ public sealed class SamplesTests
         using var files = new NodeFiles();
         var memory = Path.Combine(files.Folder, "memory");
         var file = files.Write(
-            "node-1", "node-2", $"creto {{ circuit-breaker.timeout = 10m, memory.directory = \"{memory}\" }}");
+            "node-1",
+            "node-2",
+            $"{NodeFiles.OpensSoon}\ncreto {{ circuit-breaker.timeout = 10m, memory.directory = \"{memory}\" }}");
         await using (var killed = SampleProcess.Start("BareNode", file))
         {
             await killed.SaysAsync("node-2 Open: ");

@@ -33,7 +33,7 @@ internal abstract class SimulationProgress : IDisposable
     private sealed class Lines(TextWriter output, int runs) : SimulationProgress
     {
         private const int Parts = 10;
-        private int _shown;
+        private int _shown = -1; // The first run is shown too: the first tenth can take minutes.
 
         /// <inheritdoc/>
         public override void Show(Totals totals, TimeSpan took)

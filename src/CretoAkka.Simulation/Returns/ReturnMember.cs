@@ -20,7 +20,7 @@ internal sealed class ReturnMember : Process, IEndpoint, ILinkHost
     private readonly ReturnWorld _world;
     private readonly int _index;
     private readonly Dice _dice;
-    private readonly SortedDictionary<int, Side> _sides = [];
+    private readonly Dictionary<int, Side> _sides = [];
     private readonly Membership _membership;
     private ProcessCircuits? _circuits;
     private PeerReports _reports = PeerReports.None;

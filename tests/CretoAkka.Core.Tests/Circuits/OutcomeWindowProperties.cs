@@ -32,8 +32,8 @@ public class OutcomeWindowProperties
                 if (successes == 0)
                 {
                     var trips = twin.Fail(now);
-                    Assert.Equal(trips, window.WouldTrip(now));
-                    Assert.Equal((trips, trips), (window.Fail(now), single.Fail(now)));
+                    FastAssert.Equal(trips, window.WouldTrip(now));
+                    FastAssert.Equal((trips, trips), (window.Fail(now), single.Fail(now)));
                     if (trips)
                         Clear(window, single, twin);
                 }
@@ -43,8 +43,8 @@ public class OutcomeWindowProperties
                     single.Succeed(1, now);
                     twin.Succeed(now);
                 }
-                Assert.Equal(twin.Counts, (window.Count, window.Failures));
-                Assert.Equal(twin.Counts, (single.Count, single.Failures));
+                FastAssert.Equal(twin.Counts, (window.Count, window.Failures));
+                FastAssert.Equal(twin.Counts, (single.Count, single.Failures));
             }
         }, iter: RandomRuns.Of(3_000));
 

@@ -77,7 +77,7 @@ public class OutboundQueueModel
         var bytes = (a * 7 + b) % 31 * (c % 11 == 0 ? 3 : 1);
         var position = _twin.Enqueue(bytes, label, _now);
         var result = _queue.Enqueue(_real.Count + 1, bytes, label, _now);
-        Assert.Equal((position is null, position ?? 0), (result.IsTooLarge, result.Position));
+        FastAssert.Equal((position is null, position ?? 0), (result.IsTooLarge, result.Position));
         if (result.Message is { } message)
             _real.Add(message.Item, message);
         Tell(result.Ended);
@@ -89,13 +89,13 @@ public class OutboundQueueModel
         if (_twin.InFlight.Count() >= 10)
             return;
         _queue.TryDequeue(out var message);
-        Assert.Equal(_twin.Dequeue()?.Number, message?.Item);
+        FastAssert.Equal(_twin.Dequeue()?.Number, message?.Item);
     }
 
     private void Trickle(int a, int b)
     {
         var (bytes, messages) = (a, b % 4 == 0 ? 2 : int.MaxValue);
-        Assert.Equal(_twin.Trickle(bytes, messages).Select(m => m.Number),
+        FastAssert.Equal(_twin.Trickle(bytes, messages).Select(m => m.Number),
             _queue.TakeTrickle(bytes, messages).Select(m => m.Item));
     }
 
@@ -161,7 +161,7 @@ public class OutboundQueueModel
         while (_twin.Dequeue() is { } next)
         {
             Assert.True(_queue.TryDequeue(out var message));
-            Assert.Equal(next.Number, message.Item);
+            FastAssert.Equal(next.Number, message.Item);
             Assert.True(_queue.End(message, PendingOutcome.Delivered));
             _told.Add((next.Number, PendingOutcome.Delivered));
             _twin.End(next, PendingOutcome.Delivered);
@@ -169,7 +169,7 @@ public class OutboundQueueModel
         }
         EndAll((int)PendingOutcome.ShutDown);
         AssertSame();
-        Assert.Equal(_real.Count, _ended.Count);
+        FastAssert.Equal(_real.Count, _ended.Count);
     }
 
     private void Tell(IReadOnlyList<Ended<int>> ended)
@@ -182,7 +182,7 @@ public class OutboundQueueModel
     {
         _twin.Settle();
         if (!_twin.Ended.SequenceEqual(_told))
-            Assert.Equal(_twin.Ended, _told);
+            FastAssert.Equal(_twin.Ended, _told);
         foreach (var (number, _) in _told)
             Assert.True(_ended.Add(number), "a message ended twice");
         _told.Clear();
@@ -190,9 +190,9 @@ public class OutboundQueueModel
         AssertSame(MessageClass.Critical);
         AssertSame(MessageClass.Normal);
         AssertSame(MessageClass.Bulk);
-        Assert.Equal(_twin.Head?.Number, _queue.Head?.Item);
-        Assert.Equal(_twin.NextExpiry, _queue.NextExpiry);
-        Assert.Equal(_twin.RefusedLanes, _queue.RefusedLanes);
+        FastAssert.Equal(_twin.Head?.Number, _queue.Head?.Item);
+        FastAssert.Equal(_twin.NextExpiry, _queue.NextExpiry);
+        FastAssert.Equal(_twin.RefusedLanes, _queue.RefusedLanes);
     }
 
     // And, whatever the twin says: within the bounds, and every message somewhere.
@@ -200,7 +200,7 @@ public class OutboundQueueModel
     {
         var stats = _queue.Stats(of);
         if (_twin.Stats(of) != stats)
-            Assert.Equal(_twin.Stats(of), stats);
+            FastAssert.Equal(_twin.Stats(of), stats);
         Assert.True(stats.Ledger.Balances);
         Assert.True(stats.Waiting <= 6 && stats.WaitingBytes <= 60);
     }

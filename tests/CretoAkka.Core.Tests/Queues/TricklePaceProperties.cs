@@ -46,11 +46,11 @@ public class TricklePaceProperties
         {
             var foretold = _pace.NextAt(Now);
             var isDue = Allowance > 0;
-            Assert.Equal(isDue, foretold == Now);
+            FastAssert.Equal(isDue, foretold == Now);
             Tick();
-            Assert.Equal(Allowance, _pace.Allowance(Now));
+            FastAssert.Equal(Allowance, _pace.Allowance(Now));
             if (!isDue)
-                Assert.Equal(Allowance > 0, foretold <= Now);
+                FastAssert.Equal(Allowance > 0, foretold <= Now);
         }
     }
 
@@ -80,7 +80,7 @@ public class TricklePaceProperties
             case 2: Hear(); _pace = _pace.Heard(); break;
             default: Send(size); break;
         }
-        Assert.Equal(Allowance, _pace.Allowance(Now));
+        FastAssert.Equal(Allowance, _pace.Allowance(Now));
     }
 
     private void Acknowledge(long frame)

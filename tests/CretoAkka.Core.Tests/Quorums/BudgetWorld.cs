@@ -39,8 +39,8 @@ internal sealed class BudgetWorld(Membership membership)
         foreach (var evicted in plan.Evictions)
             Return(evicted.Peer);
         if (!plan.IsGranted)
-            Assert.Equal(before, Used());
-        Assert.Equal(plan.IsGranted, Budget.TryTake(request, _now, out var next));
+            FastAssert.Equal(before, Used());
+        FastAssert.Equal(plan.IsGranted, Budget.TryTake(request, _now, out var next));
         if (next is null)
             return;
         Budget = next;
@@ -110,8 +110,8 @@ internal sealed class BudgetWorld(Membership membership)
 
     private void AssertSame()
     {
-        Assert.Equal(_cut.Keys.Order(), Budget.Holders.Select(h => h.Peer).Order());
-        Assert.Equal(Used(), Budget.Used);
+        FastAssert.Equal(_cut.Keys.Order(), Budget.Holders.Select(h => h.Peer).Order());
+        FastAssert.Equal(Used(), Budget.Used);
         var closed = _membership.Rule.Total - Used();
         if (closed >= _membership.Rule.Quorum)
             _shrunk = false;

@@ -31,7 +31,7 @@ public class SessionReceiverModel
         {
             var number = twin._lowest + offset;
             if (kind < 6)
-                Assert.Equal(twin.Accept(number, 2 * window), receiver.Accept(number, 0, Now));
+                FastAssert.Equal(twin.Accept(number, 2 * window), receiver.Accept(number, 0, Now));
             else if (kind < 8)
                 twin.Refuse(number, isUnreadable: kind == 7, receiver);
             else
@@ -77,14 +77,14 @@ public class SessionReceiverModel
 
         // As far as it goes, it tells exactly what is so.
         var told = Numbers(_lowest, ack.Highest);
-        Assert.Equal(told.Where(n => !_received.Contains(n)), Numbers(ack.Missing));
-        Assert.Equal(told.Where(_undeliverable.Contains), Numbers(ack.Undeliverable));
+        FastAssert.Equal(told.Where(n => !_received.Contains(n)), Numbers(ack.Missing));
+        FastAssert.Equal(told.Where(_undeliverable.Contains), Numbers(ack.Undeliverable));
 
         // Those that could not be read are named as far as their own list reaches.
         var unreadable = told.Where(_unreadable.Contains).ToList();
         Assert.InRange(ack.Unreadable.Length, 0, most);
         var named = ack.Unreadable.Length < most ? unreadable.Count : (int)ack.Unreadable.Sum(range => range.Count);
-        Assert.Equal(unreadable.Take(named), Numbers(ack.Unreadable));
+        FastAssert.Equal(unreadable.Take(named), Numbers(ack.Unreadable));
 
         // And it goes as far as its lists reach.
         var full = ack.Missing.Length == most || ack.Undeliverable.Length == most;

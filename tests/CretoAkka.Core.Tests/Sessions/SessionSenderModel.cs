@@ -55,17 +55,17 @@ public class SessionSenderModel
     {
         var room = _outstanding.Count < 12 && _sent + 1 < Lowest() + 24
             && (_outstanding.Count == 0 || _outstanding.Values.Sum(o => o.Bytes) + bytes <= 60);
-        Assert.Equal(room, _sender.HasRoom(bytes));
+        FastAssert.Equal(room, _sender.HasRoom(bytes));
         if (!room)
             return;
-        Assert.Equal(++_sent, _sender.Add(_sent, bytes));
+        FastAssert.Equal(++_sent, _sender.Add(_sent, bytes));
         _outstanding.Add(_sent, (bytes, 0, false));
         _diary.Add(_sent);
     }
 
     private void Mark()
     {
-        Assert.Equal(++_marked, _sender.Mark(_now, T));
+        FastAssert.Equal(++_marked, _sender.Mark(_now, T));
         _markers.Add(_marked, (_now + T, false, 0));
         _diary.Add(-_marked);
     }
@@ -95,20 +95,20 @@ public class SessionSenderModel
         bool IsMissing(long n) => missing.Exists(r => r.First <= n && n <= r.Last);
 
         var delivered = _outstanding.Keys.Where(n => n <= highest && !IsMissing(n)).ToList();
-        Assert.Equal(delivered, result.Delivered);
+        FastAssert.Equal(delivered, result.Delivered);
         delivered.ForEach(n => _outstanding.Remove(n));
 
         var lost = _outstanding
             .Where(o => !o.Value.Lost && (IsMissing(o.Key) || (o.Key > highest && !cut)))
             .Where(o => MarkerAfter(o.Key) <= marker)
             .Select(o => o.Key).ToList();
-        Assert.Equal(lost.Select(n => new LostMessage<long>(n, n, _outstanding[n].Retries)), result.Lost);
+        FastAssert.Equal(lost.Select(n => new LostMessage<long>(n, n, _outstanding[n].Retries)), result.Lost);
         lost.ForEach(Lose);
 
         // Exactly 10% is the boundary; three ranges cut it short, and then what it shows is judged.
         var shown = missing.Sum(r => r.Count) * 10 > highest - missing.FirstOrDefault().First + 1;
         var settled = _markers.Where(m => m.Key <= marker).ToList();
-        Assert.Equal(settled.Select(m => (m.Key, m.Value.Expired ? MarkerOutcome.Late
+        FastAssert.Equal(settled.Select(m => (m.Key, m.Value.Expired ? MarkerOutcome.Late
             : (cut ? shown : m.Value.Missing * 10 > SendsBefore(m.Key)) ? MarkerOutcome.Loss : MarkerOutcome.Success)),
             result.Settled.Select(s => (s.Number, s.Outcome)));
         settled.ForEach(m => _markers.Remove(m.Key));
@@ -126,7 +126,7 @@ public class SessionSenderModel
     {
         var number = Math.Max(_sent - pick % 16, 0);
         var due = _outstanding.TryGetValue(number, out var message) && message.Lost;
-        Assert.Equal(due, _sender.Resend(number));
+        FastAssert.Equal(due, _sender.Resend(number));
         if (!due)
             return;
         _outstanding[number] = message with { Retries = message.Retries + 1, Lost = false };
@@ -134,12 +134,12 @@ public class SessionSenderModel
     }
 
     private void GiveUp(int pick) =>
-        Assert.Equal(_outstanding.Remove(_sent - pick % 16), _sender.GiveUp(_sent - pick % 16));
+        FastAssert.Equal(_outstanding.Remove(_sent - pick % 16), _sender.GiveUp(_sent - pick % 16));
 
     private void AssertExpired(IReadOnlyList<ExpiredMarker> expired)
     {
         var due = _markers.Where(m => !m.Value.Expired && m.Value.Deadline <= _now).Select(m => m.Key).ToList();
-        Assert.Equal(due, expired.Select(e => e.Number));
+        FastAssert.Equal(due, expired.Select(e => e.Number));
         due.ForEach(m => _markers[m] = _markers[m] with { Expired = true });
     }
 
@@ -160,8 +160,8 @@ public class SessionSenderModel
     private void AssertSame()
     {
         var waiting = _markers.Values.Where(m => !m.Expired).Select(m => (TimeSpan?)m.Deadline).ToList();
-        Assert.Equal((waiting.Count, waiting.Min()), (_sender.Markers, _sender.NextDeadline));
-        Assert.Equal(
+        FastAssert.Equal((waiting.Count, waiting.Min()), (_sender.Markers, _sender.NextDeadline));
+        FastAssert.Equal(
             (_outstanding.Count, _outstanding.Values.Sum(o => o.Bytes), Lowest(), _sent),
             (_sender.OutstandingMessages, _sender.OutstandingBytes, _sender.Lowest, _sender.Highest));
     }

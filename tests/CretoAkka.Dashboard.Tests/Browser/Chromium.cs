@@ -2,14 +2,14 @@ using Microsoft.Playwright;
 
 namespace CretoAkka.Dashboard.Tests.Browser;
 
-/// <summary>A test that needs a browser, which Debian's package <c>chromium</c> brings.</summary>
+/// <summary>A test that needs a browser, which Debian's package <c>chromium-headless-shell</c> brings.</summary>
 /// <remarks>Skipped, with the reason, where it is absent; not where CI=true, which promises that it is there.</remarks>
 internal sealed class ChromiumFactAttribute : FactAttribute
 {
     public ChromiumFactAttribute()
     {
         if (Chromium.Path is null && Environment.GetEnvironmentVariable("CI") != "true")
-            Skip = "chromium is not on PATH (Debian: apt-get install chromium fonts-liberation).";
+            Skip = "chromium is not on PATH (Debian: apt-get install chromium-headless-shell fonts-liberation).";
     }
 }
 
@@ -23,10 +23,12 @@ public sealed class Chromium : IAsyncLifetime
     private IPlaywright? _playwright;
     private IBrowser? _browser;
 
-    internal static string? Path { get; } = (Environment.GetEnvironmentVariable("PATH") ?? "")
+    // The full browser also renders its own toolbars for each window, even where nobody sees them.
+    internal static string? Path { get; } = Find("chromium-headless-shell") ?? Find("chromium") ?? Find("chromium.exe");
+
+    private static string? Find(string program) => (Environment.GetEnvironmentVariable("PATH") ?? "")
         .Split(System.IO.Path.PathSeparator)
-        .SelectMany(folder => (string[])
-            [System.IO.Path.Combine(folder, "chromium"), System.IO.Path.Combine(folder, "chromium.exe")])
+        .Select(folder => System.IO.Path.Combine(folder, program))
         .FirstOrDefault(File.Exists);
 
     public async Task InitializeAsync()

@@ -79,16 +79,10 @@ internal sealed class CircuitPage : IAsyncDisposable
             .map((e) => `${e.tagName}.${e.className}#${e.id}`).slice(0, 12).join(" ")
         """);
 
-    /// <summary>
-    /// Keeps a picture: in the folder that a variable names, otherwise in a temporary one.
-    /// </summary>
-    public Task PictureAsync(string name)
-    {
-        var folder = Environment.GetEnvironmentVariable(Folder) is { Length: > 0 } asked
-            ? asked
-            : Path.Combine(Path.GetTempPath(), "creto-screenshots");
-        return Page.ScreenshotAsync(new() { Path = Path.Combine(folder, name + ".png"), FullPage = true });
-    }
+    /// <summary>Saves a picture, if a variable names a folder for it.</summary>
+    public Task PictureAsync(string name) => Environment.GetEnvironmentVariable(Folder) is { Length: > 0 } folder
+        ? Page.ScreenshotAsync(new() { Path = Path.Combine(folder, name + ".png"), FullPage = true })
+        : Task.CompletedTask;
 
     public ValueTask DisposeAsync() => _context.DisposeAsync();
 

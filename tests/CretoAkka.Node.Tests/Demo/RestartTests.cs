@@ -99,7 +99,7 @@ public sealed class RestartTests(RunningNodes nodes) : IClassFixture<RunningNode
     private async Task NobodyCommitsWithTwoVotersAsync()
     {
         nodes.Cluster.Network.Freeze("node-3");
-        await Assert.ThrowsAsync<TimeoutException>(() => nodes.PutAsync("node-1", "needs three votes", "1"));
+        await Assert.ThrowsAsync<TimeoutException>(() => nodes.PutOnceAsync("node-1", "needs three votes", "1"));
         nodes.Cluster.Network.Thaw("node-3");
         await nodes.PutAsync("node-1", "has three votes", "1");
     }

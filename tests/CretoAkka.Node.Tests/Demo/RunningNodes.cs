@@ -44,7 +44,24 @@ public sealed class RunningNodes : IAsyncLifetime
     internal Uri Url(string node, string path) =>
         new(_servers.Urls[Cluster.Nodes.IndexOf(this[node])] + path);
 
-    internal Task PutAsync(string through, string key, string value) =>
+    /// <summary>Writes a value, and repeats that if a busy machine takes longer than a client waits.</summary>
+    internal Task PutAsync(string through, string key, string value) => Await.ThatAsync(
+        async () =>
+        {
+            try
+            {
+                await PutOnceAsync(through, key, value);
+                return true;
+            }
+            catch (TimeoutException)
+            {
+                return false;
+            }
+        },
+        $"{key} is stored",
+        Await.Limit);
+
+    internal Task PutOnceAsync(string through, string key, string value) =>
         this[through].PutAsync(key, Encoding.UTF8.GetBytes(value), CancellationToken.None);
 
     /// <summary>Waits until all nodes have executed the same, and says where they are.</summary>

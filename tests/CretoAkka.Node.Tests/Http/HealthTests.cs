@@ -68,7 +68,7 @@ public sealed class HealthTests(RunningNodes nodes) : IClassFixture<RunningNodes
     }
 
     [Fact]
-    public async Task A_node_whose_replica_is_gone_is_not_ready()
+    public async Task A_node_whose_replica_is_gone_is_not_ready_and_not_live_either_once_its_actor_system_ends()
     {
         var node = nodes[Cluster.Victim];
         node.System!.Actors.ActorSelection("/user/replica").Tell(Kill.Instance);
@@ -78,16 +78,7 @@ public sealed class HealthTests(RunningNodes nodes) : IClassFixture<RunningNodes
             node.Name, HttpStatusCode.OK, "live",
             HttpStatusCode.ServiceUnavailable, "the replica of node-4 does not answer.");
 
-        await nodes.Cluster.KillAsync(node);
-        await nodes.Cluster.RestartAsync(node);
-        await RecoverAsync(node.Name);
-    }
-
-    [Fact]
-    public async Task A_node_whose_actor_system_has_ended_by_itself_is_neither_live_nor_ready()
-    {
-        var node = nodes[Cluster.Victim];
-        await node.System!.AbortAsync();
+        await node.System.AbortAsync();
         const string down = "node-4 is down.";
         await SaysAsync(node.Name, HttpStatusCode.ServiceUnavailable, down, HttpStatusCode.ServiceUnavailable, down);
 

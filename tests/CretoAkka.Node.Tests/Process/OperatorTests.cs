@@ -18,7 +18,8 @@ public sealed class OperatorTests
         Assert.Equal(["error: interrupted."], simulation.Error);
     }
 
-    [SignalFact]
+    [LongSignalFact]
+    [Trait("Category", "Long")]
     public async Task Ctrl_C_ends_an_experiment_with_a_sentence()
     {
         await using var experiment = NodeProcess.Start("experiment", "hung-peer", "--quick");

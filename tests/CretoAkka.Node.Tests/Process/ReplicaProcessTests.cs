@@ -145,7 +145,8 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
         Assert.Equal("node-2", JsonDocument.Parse(replica).RootElement.GetProperty("primary").GetString());
     }
 
-    [SignalFact]
+    [LongSignalFact]
+    [Trait("Category", "Long")]
     public async Task With_the_cluster_as_a_sensor_a_replica_that_dies_comes_back_and_all_end_as_told()
     {
         _group.UseCluster();

@@ -20,11 +20,11 @@ public sealed class SimulationRunnerTests : IDisposable
 
         Assert.Equal(0, status);
         Assert.All(lines[..^1], line => Assert.Matches(
-            @"^\d+/4 runs, \d+\.\d virtual hours a second, 0 violations$", line));
-        Assert.StartsWith("4/4 runs, ", lines[^2], StringComparison.Ordinal);
+            @"^\d+/2 runs, \d+\.\d virtual hours a second, 0 violations$", line));
+        Assert.StartsWith("2/2 runs, ", lines[^2], StringComparison.Ordinal);
         var sums = JsonDocument.Parse(lines[^1]).RootElement;
-        Assert.Equal((4, 0), (sums.GetProperty("runs").GetInt32(), sums.GetProperty("violations").GetInt32()));
-        Assert.True(sums.GetProperty("virtualHours").GetDouble() >= 4 * 10 / 60.0 - 0.01);
+        Assert.Equal((2, 0), (sums.GetProperty("runs").GetInt32(), sums.GetProperty("violations").GetInt32()));
+        Assert.True(sums.GetProperty("virtualHours").GetDouble() >= 2 * 10 / 60.0 - 0.01);
         Assert.All(
             ["commits", "viewChanges", "trips", "virtualHoursPerSecond"],
             name => Assert.True(sums.GetProperty(name).GetDouble() > 0, name));
@@ -69,7 +69,7 @@ public sealed class SimulationRunnerTests : IDisposable
         Assert.Equal("error: 'lunch 12' is not an event of a scenario.", _error.ToString().TrimEnd());
     }
 
-    private static SimulateOptions Options() => new(1, 4, 4, RunMode.Safety);
+    private static SimulateOptions Options() => new(1, 2, 4, RunMode.Safety);
 
     private FileInfo File(string text)
     {

@@ -16,9 +16,18 @@ internal sealed class FastVerifier : IVerifier
 {
     public static readonly FastVerifier Instance = new();
 
+    // Setting up a key takes longer than using it.
+    [ThreadStatic]
+    private static Dictionary<string, IncrementalHash>? _keys;
+
     public bool Verify(string signer, ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature) =>
         signature.SequenceEqual(Tag(signer, message));
 
-    internal static byte[] Tag(string id, ReadOnlySpan<byte> message) =>
-        HMACSHA256.HashData(Encoding.UTF8.GetBytes(id), message)[..8];
+    internal static byte[] Tag(string id, ReadOnlySpan<byte> message)
+    {
+        if (!(_keys ??= []).TryGetValue(id, out var hmac))
+            _keys[id] = hmac = IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, Encoding.UTF8.GetBytes(id));
+        hmac.AppendData(message);
+        return hmac.GetHashAndReset()[..8];
+    }
 }

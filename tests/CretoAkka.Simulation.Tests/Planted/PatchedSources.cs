@@ -50,13 +50,17 @@ internal static class PatchedSources
     private static CSharpCompilation Plant(PlantedBug bug, CSharpCompilation project)
     {
         var path = Path.Combine(Root, "src", bug.File);
-        var tree = project.SyntaxTrees.Single(t => t.FilePath == path);
-        var text = tree.GetText().ToString();
+        return project.ReplaceSyntaxTree(project.SyntaxTrees.Single(t => t.FilePath == path), Parse(path, Patch(bug)));
+    }
+
+    /// <summary>Returns the file with the bug. Fails unless the text to replace occurs exactly once.</summary>
+    public static string Patch(PlantedBug bug)
+    {
+        var text = File.ReadAllText(Path.Combine(Root, "src", bug.File));
         var at = text.IndexOf(bug.Original, StringComparison.Ordinal);
         Assert.True(at >= 0, $"{bug.File} has no '{bug.Original}'");
         Assert.Equal(at, text.LastIndexOf(bug.Original, StringComparison.Ordinal));
-        var planted = text.Replace(bug.Original, bug.Planted, StringComparison.Ordinal);
-        return project.ReplaceSyntaxTree(tree, Parse(path, planted));
+        return text.Replace(bug.Original, bug.Planted, StringComparison.Ordinal);
     }
 
     private static byte[] Emit(CSharpCompilation compilation)

@@ -7,17 +7,17 @@ public sealed class PlantedBugTests(ITestOutputHelper output)
 {
     private const int Most = 100;
 
-    public static TheoryData<PlantedBug> Bugs =>
+    private static PlantedBug[] Bugs =>
     [
         new("a stale permit is counted", "CretoAkka.Core/Circuits/Circuit.cs",
             "            when input.Generation != Generation => new(this, CircuitReply.Stale)",
-            "            when input.Generation > Generation => new(this, CircuitReply.Stale)", firstRun: 6),
+            "            when input.Generation > Generation => new(this, CircuitReply.Stale)", FirstRun: 6),
         new("the budget is checked before counting", "CretoAkka.Core/Quorums/IsolationBudget.cs",
             "Used + weight - limit", "Used - limit"),
         new("a circuit opens without a place in the budget", "CretoAkka/Gates/CircuitGate.cs",
             "if (!Leaves(step) || _retired || _budget is null)", "if (!Leaves(step) || _retired || _budget is not null)"),
         new("a gate counts a stale permit for the circuit as it is now", "CretoAkka/Gates/CircuitGate.cs",
-            "var generation = admission.Generation;", "var generation = _circuit.Generation;", firstRun: 11),
+            "var generation = admission.Generation;", "var generation = _circuit.Generation;", FirstRun: 11),
         new("a queue is drained last in, first out", "CretoAkka.Core/Queues/ClassQueue.cs",
             "Head => _unkeyed.First is not { } unkeyed ? _keyed.First?.Value",
             "Head => _unkeyed.Last is not { } unkeyed ? _keyed.Last?.Value"),
@@ -28,16 +28,16 @@ public sealed class PlantedBugTests(ITestOutputHelper output)
         new("Q - 1 for Q", "CretoAkka.Pbft/Groups/ReplicaGroup.cs",
             "(Size + MaxFaulty + 2) / 2", "(Size + MaxFaulty) / 2"),
         new("votes for any digest are counted", "CretoAkka.Pbft/Replication/Slot.cs",
-            "is SlotMessage message && message.Digest == digest)", "is SlotMessage)", firstRun: 10),
+            "is SlotMessage message && message.Digest == digest)", "is SlotMessage)", FirstRun: 10),
         new("the view timer is capped", "CretoAkka.Pbft/ViewChanges/ViewTimer.cs",
             "Timeout = Timeout > TimeSpan.MaxValue / 2 ? TimeSpan.MaxValue : Timeout * 2;", "Timeout = _first * 2;",
-            liveness: true, firstRun: 42),
+            Liveness: true, FirstRun: 42),
         new("the new view is not recomputed", "CretoAkka.Pbft/Replication/Replica.cs",
             "_plan = NewViewPlan.Of(changes.Select(change => (ViewChange)change.Message));",
             "_plan = NewViewPlan.First;"),
         new("the reply cache is dropped", "CretoAkka.Pbft/Replication/Replica.cs",
             "            Repeat(signed, request);", "            Reject(signed, RejectReason.StaleRequest);",
-            liveness: true, firstRun: 5),
+            Liveness: true, FirstRun: 5),
         new("a vote leaves before it is on disk", "CretoAkka.Pbft/Replication/Replica.cs",
             "votes.Add(_self, signed);\n        Emit(new ReplicaOutput.Broadcast(signed));",
             "votes.Add(_self, signed);\n        _outputs.Insert(0, new ReplicaOutput.Broadcast(signed));"),
@@ -47,11 +47,15 @@ public sealed class PlantedBugTests(ITestOutputHelper output)
             "message.Sequence > _log.Last ", "message.Sequence > _log.Last + 1 "),
     ];
 
-    [Theory, MemberData(nameof(Bugs))]
-    public void A_planted_bug_is_found(PlantedBug bug)
+    [Fact]
+    public void Each_bug_replaces_a_text_that_occurs_once() => Assert.All(Bugs, bug => PatchedSources.Patch(bug));
+
+    [LongFact]
+    [Trait("Category", "Long")]
+    public void Each_planted_bug_is_found() => Assert.All(Bugs, bug =>
     {
         var found = PatchedSources.Hunt(bug, replicas: 4, Most);
         output.WriteLine($"{bug}: {found}");
         Assert.NotNull(found);
-    }
+    });
 }

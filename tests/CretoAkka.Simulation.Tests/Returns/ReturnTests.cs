@@ -14,10 +14,18 @@ public sealed class ReturnTests
     [InlineData(4, true)]
     [InlineData(16, false)]
     [InlineData(16, true)]
-    [InlineData(64, false)]
-    [InlineData(64, true)]
     public void A_member_that_is_back_is_asked_less_in_its_first_second_and_all_take_it_back_within_two(
-        int members, bool restarts)
+        int members, bool restarts) => AssertTurnsHelp(members, restarts);
+
+    [LongFact]
+    [Trait("Category", "Long")]
+    public void Turns_also_help_among_64_members()
+    {
+        AssertTurnsHelp(64, restarts: false);
+        AssertTurnsHelp(64, restarts: true);
+    }
+
+    private static void AssertTurnsHelp(int members, bool restarts)
     {
         var before = ReturnTable.Average(members, restarts, areReportsUsed: false);
         var after = ReturnTable.Average(members, restarts, areReportsUsed: true);

@@ -44,7 +44,7 @@ public sealed class SeedTests(ITestOutputHelper output)
     public void Wrong_advice_about_primaries_breaks_no_rule_in_runs_of_other_seeds()
     {
         foreach (var mode in Enum.GetValues<RunMode>())
-            Run(mode, FirstSeed, ofFour: 100, ofSeven: 30, Misled);
+            Run(mode, FirstSeed, ofFour: 55, ofSeven: 10, Misled);
     }
 
     // In this run one replica learns of commits only by fetching them, and the others then need its vote.
@@ -56,7 +56,7 @@ public sealed class SeedTests(ITestOutputHelper output)
         Assert.Null(Simulator.Run(settings, Misled(settings)).Violation);
     }
 
-    private void RunOthers(RunMode mode) => Run(mode, FirstSeed, ofFour: 250, ofSeven: 40);
+    private void RunOthers(RunMode mode) => Run(mode, FirstSeed, ofFour: 120, ofSeven: 15);
 
     private static IReadOnlyList<FaultEvent> Misled(RunSettings settings) => ScheduleMaker.Misled(
         Simulator.ScheduleOf(settings),

@@ -6,7 +6,7 @@ namespace CretoAkka.Simulation.Tests.Scenarios;
 /// <summary>Each scenario is a trap: a replica that makes the mistake it is about breaks a rule there.</summary>
 public sealed class TrapTests(ITestOutputHelper output)
 {
-    public static TheoryData<string, PlantedBug> Traps => new()
+    private static Dictionary<string, PlantedBug> Traps => new()
     {
         {
             "timing-deadlock",
@@ -47,16 +47,20 @@ public sealed class TrapTests(ITestOutputHelper output)
         },
     };
 
-    [Theory, MemberData(nameof(Traps))]
-    public void Who_makes_the_mistake_is_caught(string name, PlantedBug bug)
+    [LongFact]
+    [Trait("Category", "Long")]
+    public void Who_makes_the_mistake_is_caught() => Assert.All(Traps, trap =>
     {
-        var broken = PatchedSources.Run(bug, ScenarioTests.TextOf(name));
-        output.WriteLine($"{name}, {bug}: {broken}");
+        var broken = PatchedSources.Run(trap.Value, ScenarioTests.TextOf(trap.Key));
+        output.WriteLine($"{trap}: {broken}");
         Assert.NotNull(broken);
-    }
+    });
 
     [Fact]
-    public void Every_scenario_has_its_mistake() => Assert.Equal(First(ScenarioTests.Names), First(Traps).Order());
+    public void Each_mistake_replaces_a_text_that_occurs_once() =>
+        Assert.All(Traps.Values, bug => PatchedSources.Patch(bug));
 
-    private static IEnumerable<string> First(IEnumerable<object[]> rows) => rows.Select(row => (string)row[0]);
+    [Fact]
+    public void Every_scenario_has_its_mistake() =>
+        Assert.Equal(((IEnumerable<object[]>)ScenarioTests.Names).Select(row => (string)row[0]), Traps.Keys.Order());
 }

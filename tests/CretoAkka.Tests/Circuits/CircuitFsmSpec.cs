@@ -183,13 +183,13 @@ public sealed class CircuitFsmSpec : CircuitTestKit
 
         subscriber.Fails = true; // A circuit's actor watches its subscribers as it starts.
         Circuits.GetActor(Node2).Tell(PoisonPill.Instance);
-        AwaitCondition(() => subscriber.Failures > 0, TimeSpan.FromSeconds(20));
+        AwaitCondition(() => subscriber.Failures > 0, TimeSpan.FromSeconds(20), TimeSpan.FromMilliseconds(10));
         subscriber.Fails = false;
         AwaitCondition(() =>
         {
             Pass(TimeSpan.FromMilliseconds(100));
             return IsThere(Node2);
-        }, TimeSpan.FromSeconds(20));
+        }, TimeSpan.FromSeconds(20), TimeSpan.FromMilliseconds(10));
 
         Assert.Equal(waiting, Circuits.GetMessages(Node2).Queued);
         Circuits.ForceClose(Node2);

@@ -48,7 +48,8 @@ public sealed class RemoteInstancesTests : RemoteNetworkTest
     [Fact]
     public void A_node_without_the_instance_is_silent_to_it()
     {
-        var (a, b) = (Node("a", more: Bulk("a")), Node("b"));
+        const string opensSoon = "\ncreto.instances.bulk.circuit-breaker.adaptive-timeout.base-timeout = 1s";
+        var (a, b) = (Node("a", more: Bulk("a") + opensSoon), Node("b"));
         var near = PeerCircuits.Get(a.System, "bulk");
         var target = CreateTestProbe(b, "target");
         near.AddPeer("b", b.AddressOf("target"));

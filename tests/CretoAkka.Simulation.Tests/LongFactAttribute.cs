@@ -1,4 +1,4 @@
-namespace CretoAkka.Simulation.Tests.Runs;
+namespace CretoAkka.Simulation.Tests;
 
 /// <summary>
 /// A test that takes minutes. It runs where CRETO_LONG_TESTS is 1, and bears the trait <c>Category=Long</c>, by which
