@@ -170,6 +170,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         }
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static TimeSpan TimeoutOf(CircuitGate gate, CallOptions? options) =>
         options?.Timeout ?? gate.Latency.Timeout;
 

@@ -26,6 +26,10 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     private int _version;
     private bool _abandoned;
 
+    // Whether the slot is in use but still in its thread's cache. A call that ends without waiting then need not look
+    // up that cache again. True only until the operation returns, and used only by that thread meanwhile.
+    private bool _isLent;
+
     private CallSlot(SlotTable table)
         : base(table)
     {
@@ -40,9 +44,9 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     [MethodImpl(MethodImplOptions.AggressiveInlining)] // Measured: 2 of 100 ns of a call.
     public static CallSlot<T> Rent(SlotTable table)
     {
-        if (_cached is { } cached && ReferenceEquals(cached.Table, table))
+        if (_cached is { _isLent: false } cached && ReferenceEquals(cached.Table, table))
         {
-            _cached = null;
+            cached._isLent = true;
             return cached;
         }
         return table.TryTake<CallSlot<T>>(out var pooled) ? pooled : new CallSlot<T>(table);
@@ -178,7 +182,17 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         Abandon(new OperationCanceledException("The actor system has terminated."));
 
     // The caller gets the end of the call through this source, now or later.
-    private ValueTask<T> Pending() => new(this, _source.Version);
+    private ValueTask<T> Pending()
+    {
+        LeaveCache();
+        return new(this, _source.Version);
+    }
+
+    private void LeaveCache()
+    {
+        if (_isLent)
+            (_cached, _isLent) = (null, false);
+    }
 
     // How the end of the operation reaches the caller and the circuit.
 
@@ -328,13 +342,23 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         _options = null;
         if (!_cancellation.TryReset())
         {
+            LeaveCache();
             Table.Remove(this);
-            return;
         }
-        // A thread may serve two nodes in turn. The other node's slot goes back to that node's table.
+        else if (_isLent)
+            _isLent = false;
+        else
+            EnterCache();
+    }
+
+    private void EnterCache()
+    {
         var displaced = _cached;
         _cached = this;
-        displaced?.Table.GiveBack(displaced);
+        if (displaced is { _isLent: true })
+            displaced._isLent = false; // Its operation made this call. It returns by itself.
+        else
+            displaced?.Table.GiveBack(displaced); // A thread may serve two nodes in turn.
     }
 }
 

@@ -252,6 +252,7 @@ internal sealed class CircuitGate
 
     /// <summary>Asks to use the peer without the time. Succeeds only while its circuit is closed.</summary>
     /// <param name="admission">What its outcome is bound to.</param>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryAdmitFreely(out Admission admission)
     {
         var published = _published;
@@ -612,9 +613,10 @@ internal sealed class CircuitGate
     /// <summary>A message went straight to its target. By the circuit's actor.</summary>
     public void Passed(MessageClass of)
     {
-        var passed = _passed ?? new long[MessageStats.Classes];
+        // The field is written only once: senders read this gate, and each write would take it from their caches.
+        if (_passed is not { } passed)
+            Volatile.Write(ref _passed, passed = new long[MessageStats.Classes]);
         Volatile.Write(ref passed[of - MessageClass.Critical], passed[of - MessageClass.Critical] + 1);
-        Volatile.Write(ref _passed, passed);
     }
 
     // Before the circuit leaves Closed, the node's isolation budget must have room for it. All of this runs under the
