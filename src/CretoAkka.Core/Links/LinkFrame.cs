@@ -24,6 +24,9 @@ public sealed record LinkFrame<TItem>(
     /// receiver removes what it has of that message. 0 if no message was given up since another one began.
     /// </summary>
     public long Abandoned { get; init; }
+
+    /// <summary>Whether another frame follows at once, so that the receiver may acknowledge both together.</summary>
+    public bool IsFollowed { get; init; }
 }
 
 /// <summary>A message with its number in the session.</summary>

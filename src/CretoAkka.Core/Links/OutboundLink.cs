@@ -217,8 +217,13 @@ public sealed class OutboundLink<TItem, TPermit>
             Mark(frames ??= new(1), permit!, now);
         if (frames is null)
             return;
-        foreach (var frame in frames)
-            _transport.Tell(frame);
+        for (var i = 1; i <= frames.Count; i++)
+        {
+            // A frame with a single message may be of any size, so its acknowledgement never waits.
+            var frame = frames[i - 1];
+            var isFollowed = i < frames.Count && frame.Messages.Length > 1 && i % _sender!.FramesPerAck != 0;
+            _transport.Tell(isFollowed ? frame with { IsFollowed = true } : frame);
+        }
     }
 
     private bool TryAskMarker(TimeSpan now, [MaybeNullWhen(false)] out TPermit permit)

@@ -135,11 +135,14 @@ internal struct Settlement<TItem>(
     private void Receive(long number)
     {
         var isReturned = _undeliverable.Covers(number);
-        var list = isReturned ? _returned ??= [] : _delivered ??= [];
+        var list = isReturned ? _returned ??= [] : _delivered ??= new(MostDeliveredFrom(number));
         list.Add(window.Remove(number));
         if (isReturned && _unreadable.Covers(number))
             (_unread ??= []).Add(list[^1]);
     }
+
+    private readonly int MostDeliveredFrom(long number) =>
+        (int)Math.Min(window.Count, acknowledgement.Highest - number + 1);
 
     // The message may also be missing because the acknowledgement is old, or left before the message arrived. Only a
     // marker that was sent after the message proves that the message should have arrived.

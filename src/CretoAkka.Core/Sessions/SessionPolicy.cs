@@ -56,7 +56,8 @@ public sealed record SessionPolicy
 
     /// <summary>
     /// The number of messages after which a receiver sends an acknowledgement at once. At least 1. If a quarter of
-    /// <see cref="WindowMessages"/> is less, that number applies.
+    /// <see cref="WindowMessages"/> is less, that number applies. The acknowledgement may wait for the next frame if
+    /// <see cref="Links.LinkFrame{TItem}.IsFollowed"/> announces one.
     /// </summary>
     public int AckEvery { get; init; } = 32;
 

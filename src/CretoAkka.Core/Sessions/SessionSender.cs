@@ -98,6 +98,11 @@ public sealed class SessionSender<TItem>
         _policy.FrameBytes,
         Math.Min(_policy.FrameMaxBytes, (long)_policy.FrameBytes * WindowBytes / Math.Max(1, _policy.WindowBytes)));
 
+    /// <summary>How many frames that leave together share an acknowledgement: half a window on a fast link.</summary>
+    internal int FramesPerAck => FrameBytes > _policy.FrameBytes
+        ? Math.Max(1, Math.Min(WindowBytes / FrameBytes, _policy.WindowMessages / _policy.FrameMessages) / 2)
+        : 1;
+
     /// <summary>
     /// The lowest outstanding number, or the next number if nothing is outstanding. Every frame must contain it.
     /// </summary>

@@ -28,6 +28,9 @@ internal sealed class InboundSession(
     private IActorRef _sender = ActorRefs.Nobody;
     private Unprocessed? _unprocessed;
 
+    // Until when the acknowledgement waits for a frame that the peer has announced; null: it does not wait.
+    private TimeSpan? _heldUntil;
+
     // Created when the first part or fragment arrives, because most sessions have none.
     private PartJoiner? _parts;
     private Fragments? _fragments;
@@ -36,8 +39,9 @@ internal sealed class InboundSession(
     private readonly Queue<ulong> _past = new(MostPast);
 
     /// <summary>When <see cref="Advance"/> has something to do next; null: not before a message comes.</summary>
-    public TimeSpan? NextDue =>
-        _report is null || _receiver?.AckDueAt <= _nextReport ? _receiver?.AckDueAt : _nextReport;
+    public TimeSpan? NextDue => _report is null || AckDueAt <= _nextReport ? AckDueAt : _nextReport;
+
+    private TimeSpan? AckDueAt => _heldUntil ?? _receiver?.AckDueAt;
 
     /// <summary>Handles a message of the peer.</summary>
     /// <returns>Whether the message shows that the peer is alive, as far as this node can verify it.</returns>
@@ -79,10 +83,11 @@ internal sealed class InboundSession(
     public void Advance(TimeSpan now)
     {
         PassReportOn(now);
-        if (!(_receiver?.AckDueAt <= now))
+        if (!(AckDueAt <= now))
             return;
+        _heldUntil = null;
         var key = _handshake?.Keys?.Acknowledgements;
-        var acknowledged = new Acknowledged(node.Name, _receiver.TakeAck()) { Key = key };
+        var acknowledged = new Acknowledged(node.Name, _receiver!.TakeAck()) { Key = key };
         _sender.Tell(acknowledged, gate.Actor);
         if (!_copied.IsNobody())
             _copied.Tell(acknowledged, gate.Actor);
@@ -114,7 +119,7 @@ internal sealed class InboundSession(
             Leave(_nonce);
         _nonce = nonce;
         _receiver = new SessionReceiver(policy, nonce, node.Incarnation);
-        (_parts, _fragments) = (null, null);
+        (_parts, _fragments, _heldUntil) = (null, null, null);
         _unprocessed = node.Settings.Session.AcknowledgeProcessed
             ? new Unprocessed(_unprocessed?.Next ?? 1, policy.Span)
             : null;
@@ -141,6 +146,8 @@ internal sealed class InboundSession(
 
     private void Deliver(Frame frame, TimeSpan now)
     {
+        var mayWait = frame is { IsFollowed: true, Marker: 0 } && _unprocessed is null;
+        _heldUntil = mayWait ? AckDueAt ?? now + policy.AckWithin : null;
         _receiver!.Advance(frame.Lowest);
         _parts?.Abandon(frame.Abandoned);
         var target = targets.Find(frame.Target);

@@ -142,6 +142,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
             IsBulk = frame.IsBulk,
             Part = frame.Part,
             Abandoned = frame.Abandoned,
+            IsFollowed = frame.IsFollowed,
             Key = _handshake?.Keys?.Frames,
         };
         if (Fragments.AreNeededFor(written) && Version >= 3 && _transport.PrefersFragments)

@@ -322,7 +322,7 @@ internal sealed class PeerLink
     /// </summary>
     /// <returns>Whether it was sent. If not, call <see cref="Send"/>.</returns>
     public bool TrySendDirectly(object payload, MessageTraits traits) =>
-        !PayloadCodec.IsForActorsThemselves(payload) && _plain?.TrySendDirectly(payload, traits) == true;
+        _plain is not null && !PayloadCodec.IsForActorsThemselves(payload) && _plain.TrySendDirectly(payload, traits);
 
     /// <summary>Accepts a message into the queue; <see cref="Advance"/> sends it.</summary>
     /// <param name="payload">The message.</param>

@@ -83,6 +83,9 @@ internal static class SessionProtocol
         /// <summary>The first number of a bulk message whose remaining parts will not follow; 0: none.</summary>
         public long Abandoned { get; init; }
 
+        /// <summary>Whether another frame follows at once, so that one acknowledgement may cover both.</summary>
+        public bool IsFollowed { get; init; }
+
         /// <summary>The fragment of a large message that the frame carries; null: it carries whole messages.</summary>
         public Fragment? Fragment { get; init; }
     }

@@ -56,6 +56,7 @@ internal static class WireMapping
             Bulk = m.IsBulk,
             Part = m.Part is { } part ? new() { First = part.First, Index = part.Index, Count = part.Count } : null,
             Abandoned = m.Abandoned,
+            Followed = m.IsFollowed,
             Fragment = m.Fragment is var (offset, total) ? new() { Offset = offset, Total = total } : null,
         });
 
@@ -134,6 +135,7 @@ internal static class WireMapping
         IsBulk = m.Bulk,
         Part = m.Part is { } part ? new(part.First, part.Index, part.Count) : null,
         Abandoned = m.Abandoned,
+        IsFollowed = m.Followed,
         Fragment = m.Fragment is { } fragment ? new(fragment.Offset, fragment.Total) : null,
     };
 

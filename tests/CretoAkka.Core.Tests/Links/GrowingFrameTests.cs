@@ -22,6 +22,32 @@ public sealed class GrowingFrameTests() : LinkWorld(
         Assert.Equal(messages, SendWindow());
     }
 
+    [Theory]
+    [InlineData(1, "....")]
+    [InlineData(2, "+.+.")]
+    [InlineData(4, "++.+.")]
+    public void On_a_fast_link_frames_that_leave_together_ask_for_an_acknowledgement_after_half_a_window_and_at_the_end(
+        int windows, string followed)
+    {
+        Deliver(windows);
+        Frames.Clear();
+
+        Send(Enumerable.Range(0, 50).Select(i => $"burst {i}"));
+
+        Assert.Equal(followed, string.Concat(Frames.Select(frame => frame.IsFollowed ? '+' : '.')));
+    }
+
+    [Fact]
+    public void Large_messages_do_not_share_an_acknowledgement()
+    {
+        Deliver(windows: 4);
+        Frames.Clear();
+
+        Send(["one", "two"], bytes: 300);
+
+        Assert.Equal([false, false], Frames.Select(frame => frame.IsFollowed));
+    }
+
     [Fact]
     public void A_frame_shrinks_when_the_peer_gets_slow()
     {

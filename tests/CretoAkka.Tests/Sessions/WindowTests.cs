@@ -74,6 +74,38 @@ public sealed class WindowTests : VirtualNetworkTest
     }
 
     [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 0)]
+    [Trait("Decision", "D18")]
+    public void An_acknowledgement_waits_for_an_announced_frame_but_only_for_50_ms(bool isFollowed, int atOnce)
+    {
+        var (a, _) = Joined();
+        Network.Wire("a", "b").Carries = m => [m is Frame f ? f with { IsFollowed = isFollowed, Marker = 0 } : m];
+
+        a.Circuits.Send(B, new byte[40_000]);
+
+        Network.Pass(Ms(30));
+        Assert.Equal(atOnce, a.Circuits.GetMessages(B).Ledger.Delivered);
+        Network.Pass(Ms(50));
+        Assert.Equal(1, a.Circuits.GetMessages(B).Ledger.Delivered);
+    }
+
+    [Fact]
+    [Trait("Decision", "D18")]
+    public void The_announced_frame_releases_the_acknowledgement_of_both()
+    {
+        var (a, _) = Joined();
+        Network.Wire("a", "b").Carries = m =>
+            [m is Frame f ? f with { IsFollowed = f.Payloads is [{ Data.Length: 40_000 }], Marker = 0 } : m];
+
+        a.Circuits.Send(B, new byte[40_000]);
+        a.Circuits.Send(B, new byte[1]);
+        Network.Pass(Ms(30));
+
+        Assert.Equal(2, a.Circuits.GetMessages(B).Ledger.Delivered);
+    }
+
+    [Theory]
     [InlineData(3000, 10, 2048 - 127, 2048)] // what would not fill a frame waits
     [InlineData(900, 1000, 131 - 31, 131)]
     [Trait("Decision", "D15")]

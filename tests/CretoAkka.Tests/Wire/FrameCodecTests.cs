@@ -69,6 +69,7 @@ public sealed class FrameCodecTests
         Target = AnyText(),
         Payloads = { Enumerable.Range(0, _random.Next(4)).Select(_ => AnyPayload()) },
         To = AnyNumber(),
+        Followed = OneOf(false, true),
         Bulk = OneOf(false, true),
         Part = OneOf(null, new Proto.Part { First = AnyNumber(), Index = 1, Count = 2 }),
         Abandoned = AnyNumber(),
