@@ -55,7 +55,7 @@ internal sealed class CallCases(MeasuredNode node)
     private void Ours(PeerId peer, int times)
     {
         for (var i = 0; i < times; i++)
-            Operations.Result(_circuits.ExecuteAsync(peer, Operations.AtOnce, i));
+            Operations.Result(_circuits.ExecuteAsync(peer, static (s, ct) => Operations.AtOnce(s, ct), i));
         _count.Add(peer, times);
     }
 

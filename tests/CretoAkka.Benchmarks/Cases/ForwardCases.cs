@@ -9,32 +9,44 @@ internal sealed class ForwardCases
     // Long enough that no actor of either runs out of messages while others have some.
     private const int Chunk = 5_000;
 
+    // Each round takes other actors: with a single route, the ratio differs by a third from one process to the next.
+    private const int Routes = 21;
+
     private static readonly object Message = new();
 
-    private readonly PeerId _peer = "local";
     private readonly Arrivals _ours = new(Chunk);
     private readonly Arrivals _theirs = new(Chunk);
     private readonly PeerCircuits _circuits;
-    private readonly IActorRef _forwarder;
+    private readonly PeerId[] _peers = new PeerId[Routes];
+    private readonly IActorRef[] _forwarders = new IActorRef[Routes];
+    private int _ourRounds;
+    private int _theirRounds;
 
     public ForwardCases(MeasuredNode node)
     {
         _circuits = node.Circuits;
-        _circuits.AddPeer(_peer, node.System.ActorOf(_ours.Receiver()));
-        var target = node.System.ActorOf(_theirs.Receiver());
-        _forwarder = node.System.ActorOf(Props.Create(() => new Forwarder(target)));
+        for (var i = 0; i < Routes; i++)
+        {
+            _circuits.AddPeer(_peers[i] = $"local-{i}", node.System.ActorOf(_ours.Receiver()));
+            var target = node.System.ActorOf(_theirs.Receiver());
+            _forwarders[i] = node.System.ActorOf(Props.Create(() => new Forwarder(target)));
+        }
     }
 
     public IEnumerable<Comparison> All()
     {
         yield return new Comparison(
             "P4", "message through a circuit to a local target",
-            Work.Processor("PeerCircuits.Send", times => _ours.Pump(times, _ => _circuits.Send(_peer, Message))),
-            Work.Processor("a forwarding actor", times => _theirs.Pump(times, _ => _forwarder.Tell(Message))), 1.25)
+            Work.Processor("PeerCircuits.Send", times => Send(times, _peers[_ourRounds++ % Routes])),
+            Work.Processor("a forwarding actor", times => Tell(times, _forwarders[_theirRounds++ % Routes])), 1.25)
         {
             BytesBound = 0,
         };
     }
+
+    private Task Send(int times, PeerId peer) => _ours.Pump(times, _ => _circuits.Send(peer, Message));
+
+    private Task Tell(int times, IActorRef forwarder) => _theirs.Pump(times, _ => forwarder.Tell(Message));
 
     private sealed class Forwarder(IActorRef target) : UntypedActor
     {

@@ -11,10 +11,12 @@ internal static class Operations
     /// <summary>Fails at once; its exception was thrown before, and is not thrown again.</summary>
     public static ValueTask<int> Fail(int _, CancellationToken token) => new(Failed);
 
-    /// <summary>The failure of a failed task, looked at without throwing it.</summary>
-    public static Exception Failure(in ValueTask<int> task) => task.IsFaulted
-        ? task.AsTask().Exception!
-        : throw new InvalidOperationException("An operation that fails at once did not.");
+    /// <summary>Checks that a task has failed. Reading its exception would take as long as the call.</summary>
+    public static void Failure(in ValueTask<int> task)
+    {
+        if (!task.IsFaulted)
+            throw new InvalidOperationException("An operation that fails at once did not.");
+    }
 
     /// <summary>Completes on another turn of the thread pool.</summary>
     public static async ValueTask<int> Later(int state, CancellationToken _)

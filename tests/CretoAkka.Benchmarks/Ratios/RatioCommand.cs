@@ -20,10 +20,26 @@ internal static class RatioCommand
             return 2;
         }
 
+        Console.WriteLine(RatioReport.Heading);
+        var results = options.Only.Length == 0 ? await MeasureAll(options.Rounds) : await Measure(options);
+        if (options.Out is { } folder)
+            await RatioReport.Write(results, folder);
+        return results.Exists(result => result.IsMissed(results)) ? 1 : 0;
+    }
+
+    private static async Task<List<RatioResult>> MeasureAll(int rounds)
+    {
+        var results = new List<RatioResult>();
+        foreach (var id in RatioCases.All.SelectMany(group => group.Ids).Distinct(StringComparer.Ordinal))
+            results.AddRange(await GroupProcess.Measure(id, rounds));
+        return results;
+    }
+
+    private static async Task<List<RatioResult>> Measure(Options options)
+    {
         var harness = new Interleaved(options.Rounds);
         var results = new List<RatioResult>();
-        Console.WriteLine(RatioReport.Heading);
-        foreach (var group in RatioCases.All.Where(g => options.Only.Length == 0 || g.Ids.Any(options.Concerns)))
+        foreach (var group in RatioCases.All.Where(g => g.Ids.Any(options.Concerns)))
         {
             await using var cases = await group.Start();
             foreach (var together in ByRounds(Chosen([.. cases.All], options)))
@@ -34,9 +50,7 @@ internal static class RatioCommand
                     Console.WriteLine(RatioReport.Line(result, results));
             }
         }
-        if (options.Out is { } folder)
-            await RatioReport.Write(results, folder);
-        return results.Exists(result => result.IsMissed(results)) ? 1 : 0;
+        return results;
     }
 
     // A row is measured together with the one that may prove its limit.
@@ -94,8 +108,8 @@ internal static class RatioCommand
         /// <summary>Whether it asks for the group P1, or for P1a of it.</summary>
         public bool Concerns(string group) => Only.TrimEnd(Letters) == group;
 
-        /// <summary>Whether it asks for a row: by its name, by its group's, or for all.</summary>
-        public bool Takes(string id) => Only.Length == 0 || Only == id || Only == id.TrimEnd(Letters);
+        /// <summary>Whether it asks for a row: by its name or by its group's.</summary>
+        public bool Takes(string id) => Only == id || Only == id.TrimEnd(Letters);
 
         private static readonly char[] Letters = [.. "abcdefghijklmnopqrstuvwxyz"];
     }

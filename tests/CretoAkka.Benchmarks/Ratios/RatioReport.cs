@@ -30,6 +30,9 @@ internal static class RatioReport
         await File.WriteAllTextAsync(Path.Combine(folder.FullName, "ratios.svg"), RatioPlot.ToSvg(results));
     }
 
+    public static async Task<RatioResult[]> Read(DirectoryInfo folder) => JsonSerializer.Deserialize<RatioResult[]>(
+        await File.ReadAllTextAsync(Path.Combine(folder.FullName, "ratios.json")), Json)!;
+
     private static string Verdict(RatioResult result, IEnumerable<RatioResult> all) => result switch
     {
         { Problem: { } problem } => $"WORTHLESS ({problem}): ",

@@ -7,7 +7,7 @@ internal readonly record struct Sample(double Value, double Bytes)
 {
     // The runtime compiles what is used often once more when nothing new has come for a while, and where messages go
     // through two systems much is used.
-    private static readonly TimeSpan ShortWarmUp = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ShortWarmUp = TimeSpan.FromSeconds(1.5);
     private static readonly TimeSpan LongWarmUp = TimeSpan.FromSeconds(5);
 
     /// <summary>Runs until the code is compiled for good.</summary>
@@ -33,7 +33,17 @@ internal readonly record struct Sample(double Value, double Bytes)
                 times *= 2;
             else if (Stopwatch.GetElapsedTime(started) > Warm(work))
                 return (int)Math.Clamp(times * (run / took), 1, 100_000_000);
+            else if (!work.IsAsync)
+                await RunInPieces(work, times);
         }
+    }
+
+    // The loop of a measurement gets its final code only after some dozens of calls, however long each of them takes.
+    private static async Task RunInPieces(Work work, int times)
+    {
+        const int pieces = 100;
+        for (var piece = 0; piece < pieces && times >= pieces; piece++)
+            await work.Measure(times / pieces);
     }
 
     public static async Task<Sample> Take(Work work, int times)

@@ -13,7 +13,7 @@ internal sealed record Batch(IReadOnlyList<byte[]> Messages)
     // The same numbers as in a session over a fast link.
     private const int MostMessages = 128;
     private const int MostBytes = 76 * 1024;
-    private const int AckAfterBytes = 32 * 1024;
+    private const int AckAfterBytes = 2 * MostBytes;
     private const int AckEvery = 32;
 
     /// <summary>Packs what it is told in one run of its mailbox, and keeps it until it is acknowledged.</summary>
@@ -62,6 +62,7 @@ internal sealed record Batch(IReadOnlyList<byte[]> Messages)
     {
         private readonly Serialization _serialization = Context.System.Serialization;
         private int _messages;
+        private int _batches;
         private int _bytes;
 
         protected override void OnReceive(object message)
@@ -72,10 +73,10 @@ internal sealed record Batch(IReadOnlyList<byte[]> Messages)
                 target.Tell(read, ActorRefs.NoSender);
                 (_messages, _bytes) = (_messages + 1, _bytes + one.Length);
             }
-            if (_messages < AckEvery && _bytes < AckAfterBytes)
+            if (++_batches < AckEvery && _bytes <= AckAfterBytes)
                 return;
             Sender.Tell(_messages, ActorRefs.NoSender);
-            (_messages, _bytes) = (0, 0);
+            (_messages, _batches, _bytes) = (0, 0, 0);
         }
     }
 
