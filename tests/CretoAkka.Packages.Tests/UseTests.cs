@@ -91,7 +91,7 @@ public sealed class UseTests(PackageFeed feed)
     private async Task<string> NewProgramAsync(string name)
     {
         var folder = feed.NewFolder(name);
-        await Command.DotNetAsync(folder, "new", "console");
+        await Command.DotNetAsync(folder, "new", "console", "--no-restore");
         using var ports = new NodeFiles();
         var program = Pages.FencesIn("csharp").First(fence => fence.Page == "README.md").Text;
         await File.WriteAllTextAsync(Path.Combine(folder, "Program.cs"), WithFreePorts(program, ports));

@@ -47,7 +47,7 @@ public sealed class CircuitFsmSpec : CircuitTestKit
         Sys.Stop(subscriber);
         ExpectTerminated(subscriber);
 
-        AwaitCondition(() => Circuits.Find(Node2)!.Subscribers.IsEmpty, TimeSpan.FromSeconds(10));
+        AwaitAssert(() => Assert.True(Circuits.Find(Node2)!.Subscribers.IsEmpty), TimeSpan.FromSeconds(10));
     }
 
     [Fact]
@@ -220,7 +220,7 @@ public sealed class CircuitFsmSpec : CircuitTestKit
         stopped.Tell(PoisonPill.Instance);
         Circuits.ForceOpen(Node2); // Its notice is behind the pill.
         ExpectTerminated(stopped);
-        AwaitCondition(() => !Circuits.GetActor(Node2).Equals(stopped), TimeSpan.FromSeconds(10));
+        AwaitAssert(() => Assert.False(Circuits.GetActor(Node2).Equals(stopped)), TimeSpan.FromSeconds(10));
 
         FishForMessage(m => m is FSMBase.Transition<CircuitState> { From: CircuitState.Closed, To: CircuitState.Open });
     }
@@ -230,7 +230,7 @@ public sealed class CircuitFsmSpec : CircuitTestKit
         Watch(circuit);
         circuit.Tell(PoisonPill.Instance);
         ExpectTerminated(circuit);
-        AwaitCondition(() => !Circuits.GetActor(Node2).Equals(circuit), TimeSpan.FromSeconds(10));
+        AwaitAssert(() => Assert.False(Circuits.GetActor(Node2).Equals(circuit)), TimeSpan.FromSeconds(10));
         Settle();
     }
 

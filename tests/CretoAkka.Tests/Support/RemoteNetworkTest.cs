@@ -18,7 +18,7 @@ public abstract class RemoteNetworkTest : TestKit
         akka.remote {
           retry-gate-closed-for = 1s
           log-remote-lifecycle-events = off
-          dot-netty.tcp { hostname = 127.0.0.1, port = 0, batching.enabled = off }
+          dot-netty.tcp { hostname = 127.0.0.1, port = 0, batching.enabled = off, connection-timeout = 5s }
         }
         """;
 
