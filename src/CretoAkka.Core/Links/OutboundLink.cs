@@ -219,7 +219,7 @@ public sealed class OutboundLink<TItem, TPermit>
             return;
         for (var i = 1; i <= frames.Count; i++)
         {
-            // A frame with a single message may be of any size, so its acknowledgement never waits.
+            // A frame with a single message may be of any size, so it never announces the next one.
             var frame = frames[i - 1];
             var isFollowed = i < frames.Count && frame.Messages.Length > 1 && i % _sender!.FramesPerAck != 0;
             _transport.Tell(isFollowed ? frame with { IsFollowed = true } : frame);

@@ -356,7 +356,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         var displaced = _cached;
         _cached = this;
         if (displaced is { _isLent: true })
-            displaced._isLent = false; // Its operation made this call. It returns by itself.
+            displaced._isLent = false; // An outer call still uses that slot, and returns it later.
         else
             displaced?.Table.GiveBack(displaced); // A thread may serve two nodes in turn.
     }

@@ -238,7 +238,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
             Agree(m);
     }
 
-    // Frames grow only to what both nodes can carry. Own connections are promised frames of the first size.
+    // Frames grow only to what both nodes can carry. Over the application's own connections they do not grow.
     private void Agree(Welcome welcome)
     {
         Version = welcome.Version;
