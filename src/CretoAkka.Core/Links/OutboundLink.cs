@@ -351,7 +351,7 @@ public sealed class OutboundLink<TItem, TPermit>
     // While the circuit is not closed, the most important messages are sent first.
     private Pending<TItem>? Head => _state == CircuitState.Closed ? _queue.Head : _queue.TrickleHead;
 
-    private static bool IsBulk(Pending<TItem> message) => message.Label.Class == MessageClass.Bulk;
+    private static bool IsBulk(Pending<TItem> message) => message.Class == MessageClass.Bulk;
 
     private static bool Fits(int bytes, int bytesInFrame, int most) =>
         bytesInFrame == 0 || bytesInFrame + bytes <= most;
@@ -458,7 +458,7 @@ public sealed class OutboundLink<TItem, TPermit>
     // sent again before it makes room. Critical messages never wait for this, and a bulk message is a frame of its own.
     private bool IsHeldBack(int frameBytes)
     {
-        if (Head is not { Label.Class: MessageClass.Normal } || _lostBulk is not null)
+        if (Head is not { Class: MessageClass.Normal } || _lostBulk is not null)
             return false;
         var waiting = _queue.Stats(MessageClass.Normal);
         var messages = Math.Min(waiting.Waiting, Numbers.FrameMessages);

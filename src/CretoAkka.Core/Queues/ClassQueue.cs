@@ -8,8 +8,11 @@ internal sealed class ClassQueue<TItem>(
     StepCount steps,
     Action<Pending<TItem>, PendingOutcome>? whenEnded = null)
 {
-    // The waiting messages by position, with and without a key, and by expiry. The orders differ where a message took
-    // the position of an older one.
+    // Simple messages expire in the order in which they leave, so one list is enough for them.
+    private readonly PendingList<TItem> _simple = new();
+
+    // The other waiting messages by position, with and without a key, and by expiry. The orders differ where a message
+    // took the position of an older one.
     private readonly SortedChain<Pending<TItem>> _keyed = new(steps);
     private readonly SortedChain<Pending<TItem>> _unkeyed = new(steps);
     private readonly DueOrder<TItem> _due = new(steps);
@@ -23,20 +26,22 @@ internal sealed class ClassQueue<TItem>(
 
     public PendingLedger Ledger => _ledger with { Queued = Waiting, InFlight = _inFlight.Count };
 
-    public Pending<TItem>? Head => _unkeyed.First is not { } unkeyed ? _keyed.First?.Value
-        : _keyed.First is { } keyed && keyed.Rank < unkeyed.Rank ? keyed.Value
-        : unkeyed.Value;
+    public Pending<TItem>? Head => Earlier(FirstUnkeyed, _keyed.First?.Value);
 
     public Pending<TItem>? FirstInFlight => _inFlight.First;
 
     /// <summary>No waiting message expires before this time.</summary>
-    public TimeSpan NextExpiry => _due.First?.DueAt ?? TimeSpan.MaxValue;
+    public TimeSpan NextExpiry => FirstDue?.DueAt ?? TimeSpan.MaxValue;
 
-    public int Waiting => _keyed.Count + _unkeyed.Count;
+    public int Waiting => _simple.Count + _keyed.Count + _unkeyed.Count;
 
     public long Bytes => _bytes;
 
     public bool IsBusy => _isBusy;
+
+    private Pending<TItem>? FirstUnkeyed => Earlier(_simple.First, _unkeyed.First?.Value);
+
+    private Pending<TItem>? FirstDue => DueOrder<TItem>.Sooner(_simple.First, _due.First);
 
     public bool Fits(int bytes) => bytes <= policy.MaxBytes;
 
@@ -44,7 +49,14 @@ internal sealed class ClassQueue<TItem>(
     public void Accept(Pending<TItem> message, TimeSpan now, ref List<Ended<TItem>>? ended)
     {
         _ledger = _ledger with { Accepted = _ledger.Accepted + 1 };
-        (message.Place, message.Lane) = (message.Sequence, lanes.Find(message.Label.Lane));
+        message.DueAt = DueAt(message);
+        if (message.IsSimple && (_simple.Last is null || _simple.Last.DueAt <= message.DueAt))
+        {
+            Append(message);
+            Shrink(message, now, ref ended);
+            return;
+        }
+        message.Lane = lanes.Find(message.Label.Lane);
         if (IsPassed(message))
         {
             Finish(message, PendingOutcome.Superseded, ref ended);
@@ -105,7 +117,7 @@ internal sealed class ClassQueue<TItem>(
 
     public void Expire(TimeSpan now, ref List<Ended<TItem>>? ended)
     {
-        while (_due.First is { } first && first.DueAt <= now)
+        while (FirstDue is { } first && first.DueAt <= now)
             End(first, PendingOutcome.Expired, ref ended);
     }
 
@@ -138,7 +150,7 @@ internal sealed class ClassQueue<TItem>(
     /// <param name="spared">A new message. It ends only if all others have a key and it has none.</param>
     /// <returns>Null if no message waits.</returns>
     public Pending<TItem>? FirstToDrop(Pending<TItem>? spared = null) =>
-        Oldest(_unkeyed, spared) ?? _unkeyed.First?.Value ?? Oldest(_keyed, spared);
+        FirstUnkeyed ?? Oldest(_keyed, spared);
 
     /// <summary>Ends a message because there is no room, or because it has expired anyway.</summary>
     public void Drop(Pending<TItem> message, TimeSpan now, ref List<Ended<TItem>>? ended) =>
@@ -160,7 +172,10 @@ internal sealed class ClassQueue<TItem>(
     private static Pending<TItem>? Oldest(SortedChain<Pending<TItem>> order, Pending<TItem>? spared) =>
         order.First is { } first && first.Value == spared ? first.Next?.Value : order.First?.Value;
 
-    private bool IsExpired(Pending<TItem> message, TimeSpan now) => DueAt(message) <= now;
+    private static Pending<TItem>? Earlier(Pending<TItem>? one, Pending<TItem>? other) =>
+        one is null || other?.Place < one.Place ? other : one;
+
+    private static bool IsExpired(Pending<TItem> message, TimeSpan now) => message.DueAt <= now;
 
     private TimeSpan DueAt(Pending<TItem> message)
     {
@@ -168,6 +183,13 @@ internal sealed class ClassQueue<TItem>(
             ? TimeSpan.MaxValue
             : message.EnqueuedAt + policy.MaxAge;
         return message.ExpiresAt < byAge ? message.ExpiresAt.Value : byAge;
+    }
+
+    private void Append(Pending<TItem> message)
+    {
+        _simple.AddAfter(_simple.Last, message);
+        _bytes += message.Bytes;
+        steps.Value++;
     }
 
     // Puts a message at its own position, or at that of the older version, which ends.
@@ -187,7 +209,6 @@ internal sealed class ClassQueue<TItem>(
         }
         if (message.Key is not null)
             message.Key.Waiting = message;
-        message.DueAt = DueAt(message);
         _due.Add(message);
         _bytes += message.Bytes;
     }
@@ -214,10 +235,16 @@ internal sealed class ClassQueue<TItem>(
 
     private void Leave(Pending<TItem> message)
     {
+        _bytes -= message.Bytes;
+        if (message.IsSimple)
+        {
+            _simple.Remove(message);
+            steps.Value++;
+            return;
+        }
         message.InOrder!.Chain!.Remove(message.InOrder);
         _due.Remove(message);
         message.Lane?.Remove(message);
-        _bytes -= message.Bytes;
         if (message.Key is not null)
             message.Key.Waiting = null;
     }
@@ -240,8 +267,8 @@ internal sealed class ClassQueue<TItem>(
     {
         if (message.Key is not null)
             _keys.Release(message.Key);
-        message.Key = null;
-        (message.InOrder, message.InLane) = (null, null);
+        if (!message.IsSimple)
+            (message.Key, message.InOrder, message.InLane) = (null, null, null);
         message.State = PendingState.Ended;
         _ledger = _ledger.Count(outcome);
         steps.Value++;
@@ -273,9 +300,11 @@ internal sealed class DueOrder<TItem>(StepCount steps)
     private readonly SortedChain<Pending<TItem>> _between = new(steps);
 
     /// <summary>The message that expires first; null if none waits.</summary>
-    public Pending<TItem>? First => _between.First is not { } between ? _inTurn.First
-        : _inTurn.First is not { } inTurn || between.Rank < RankOf(inTurn) ? between.Value
-        : inTurn;
+    public Pending<TItem>? First => Sooner(_inTurn.First, _between.First?.Value);
+
+    /// <summary>Returns the message that expires first; null if both are null.</summary>
+    public static Pending<TItem>? Sooner(Pending<TItem>? one, Pending<TItem>? other) =>
+        one is null || (other is not null && RankOf(other) < RankOf(one)) ? other : one;
 
     /// <summary>Adds a message, whose <see cref="Pending{TItem}.DueAt"/> must be set.</summary>
     public void Add(Pending<TItem> message)

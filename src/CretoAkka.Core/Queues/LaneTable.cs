@@ -69,8 +69,8 @@ internal sealed class Lane<TItem>(StepCount steps)
     public void Add(Pending<TItem> message)
     {
         var rank = new Rank(message.Label.Instance, message.Place);
-        _waiting[message.Label.Class.Index].Add(message.InLane ??= new(message), rank);
+        _waiting[message.Class.Index].Add(message.InLane ??= new(message), rank);
     }
 
-    public void Remove(Pending<TItem> message) => _waiting[message.Label.Class.Index].Remove(message.InLane!);
+    public void Remove(Pending<TItem> message) => _waiting[message.Class.Index].Remove(message.InLane!);
 }

@@ -177,7 +177,7 @@ public sealed class OutboundQueue<TItem>
         message = Head;
         if (message is null)
             return false;
-        var queue = _classes[message.Label.Class.Index];
+        var queue = _classes[message.Class.Index];
         queue.Send(message);
         queue.UpdateBusy();
         return true;
@@ -214,7 +214,7 @@ public sealed class OutboundQueue<TItem>
     // Only the newest version of a key waits. If no message waits in a lane, the head of the queue is next.
     public Pending<TItem>? TrickleHead => _critical.Head ?? _lanes.Lowest(MessageClass.Normal) ?? _normal.Head;
 
-    private void Send(Pending<TItem> message) => _classes[message.Label.Class.Index].Send(message);
+    private void Send(Pending<TItem> message) => _classes[message.Class.Index].Send(message);
 
     /// <summary>
     /// Returns lost messages to the queue. Each goes back to its position, before all messages of its class that were
@@ -232,7 +232,7 @@ public sealed class OutboundQueue<TItem>
         foreach (var message in messages)
         {
             if (message.State == PendingState.InFlight)
-                _classes[message.Label.Class.Index].Return(message, now, ref ended);
+                _classes[message.Class.Index].Return(message, now, ref ended);
         }
         return Shrink(now, ended);
     }
@@ -259,7 +259,7 @@ public sealed class OutboundQueue<TItem>
     /// </summary>
     /// <param name="message">The message.</param>
     public bool IsPassed(Pending<TItem> message) =>
-        message.State == PendingState.InFlight && _classes[message.Label.Class.Index].IsPassed(message);
+        message.State == PendingState.InFlight && _classes[message.Class.Index].IsPassed(message);
 
     /// <summary>Ends a message, whether it waits or is in flight.</summary>
     /// <param name="message">The message.</param>
@@ -269,7 +269,7 @@ public sealed class OutboundQueue<TItem>
     {
         if (message.State == PendingState.Ended)
             return false;
-        var queue = _classes[message.Label.Class.Index];
+        var queue = _classes[message.Class.Index];
         queue.End(message, outcome);
         queue.UpdateBusy();
         return true;

@@ -19,8 +19,15 @@ public enum PendingState
 /// <typeparam name="TItem">The type of the message.</typeparam>
 public sealed class Pending<TItem>
 {
-    internal Pending(TItem item, int bytes, long sequence, TimeSpan enqueuedAt, in MessageLabel label) =>
-        (Item, Bytes, Sequence, EnqueuedAt, Label) = (item, bytes, sequence, enqueuedAt, label);
+    // Null as long as a message without key, lane and expiry has not returned. It then needs less than half the memory.
+    private Details? _details;
+
+    internal Pending(TItem item, int bytes, long sequence, TimeSpan enqueuedAt, in MessageLabel label)
+    {
+        (Item, Bytes, Sequence, EnqueuedAt, Class) = (item, bytes, sequence, enqueuedAt, label.Class);
+        if (label is not { Key: null, Version: 0, Lane: null, Instance: 0, ExpiresAt: null })
+            _details = new(label) { Place = sequence };
+    }
 
     /// <summary>The message itself.</summary>
     public TItem Item { get; }
@@ -35,10 +42,10 @@ public sealed class Pending<TItem>
     public TimeSpan EnqueuedAt { get; }
 
     /// <summary>The time from which the message is useless; null if only the queue's own limit applies.</summary>
-    public TimeSpan? ExpiresAt => Label.ExpiresAt;
+    public TimeSpan? ExpiresAt => _details?.Label.ExpiresAt;
 
     /// <summary>The description with which the message was enqueued.</summary>
-    public MessageLabel Label { get; }
+    public MessageLabel Label => _details?.Label ?? new() { Class = Class };
 
     /// <summary>The number of times that the message returned to the queue.</summary>
     public int Retries { get; internal set; }
@@ -52,26 +59,46 @@ public sealed class Pending<TItem>
 
     // The members below are for the outbound queue only.
 
-    /// <summary>The position in the order of its class: its own number, or that of the version it replaced.</summary>
-    internal long Place { get; set; }
+    internal MessageClass Class { get; }
 
-    internal SortedChain<Pending<TItem>>.Link? InOrder { get; set; }
+    /// <summary>Whether the message has no more than a class, and has never been in a sorted chain.</summary>
+    internal bool IsSimple => _details is null;
 
     /// <summary>The time at which the message expires while it waits.</summary>
     internal TimeSpan DueAt { get; set; }
 
-    internal SortedChain<Pending<TItem>>.Link? InDue { get; set; }
+    /// <summary>The position in the order of its class: its own number, or that of the version it replaced.</summary>
+    internal long Place { get => _details?.Place ?? Sequence; set => Detailed.Place = value; }
 
-    internal SortedChain<Pending<TItem>>.Link? InLane { get; set; }
+    internal SortedChain<Pending<TItem>>.Link? InOrder { get => _details?.InOrder; set => Detailed.InOrder = value; }
 
-    internal Lane<TItem>? Lane { get; set; }
+    internal SortedChain<Pending<TItem>>.Link? InDue { get => _details?.InDue; set => Detailed.InDue = value; }
+
+    internal SortedChain<Pending<TItem>>.Link? InLane { get => _details?.InLane; set => Detailed.InLane = value; }
+
+    internal Lane<TItem>? Lane { get => _details?.Lane; set => Detailed.Lane = value; }
 
     /// <summary>The versions of its key; null if it has no key, or has ended.</summary>
-    internal KeyVersions<TItem>? Key { get; set; }
+    internal KeyVersions<TItem>? Key { get => _details?.Key; set => Detailed.Key = value; }
 
-    internal Pending<TItem>? OlderInFlight { get; set; }
+    internal Pending<TItem>? OlderInFlight { get => _details?.Older; set => Detailed.Older = value; }
 
-    internal Pending<TItem>? NewerInFlight { get; set; }
+    internal Pending<TItem>? NewerInFlight { get => _details?.Newer; set => Detailed.Newer = value; }
+
+    private Details Detailed => _details ??= new(Label) { Place = Sequence };
+
+    private sealed class Details(in MessageLabel label)
+    {
+        public readonly MessageLabel Label = label;
+        public long Place;
+        public SortedChain<Pending<TItem>>.Link? InOrder;
+        public SortedChain<Pending<TItem>>.Link? InDue;
+        public SortedChain<Pending<TItem>>.Link? InLane;
+        public Lane<TItem>? Lane;
+        public KeyVersions<TItem>? Key;
+        public Pending<TItem>? Older;
+        public Pending<TItem>? Newer;
+    }
 }
 
 /// <summary>A message that ended, and how.</summary>

@@ -4,8 +4,7 @@ namespace CretoAkka.Core.Sessions;
 /// The messages that were sent and are neither acknowledged nor given up. Finds each by its number in O(1).
 /// </summary>
 /// <remarks>
-/// The messages are in a ring that grows with the range of outstanding numbers. A large ring is released when it is
-/// empty.
+/// The messages are in a ring that grows with the range of outstanding numbers.
 /// </remarks>
 internal sealed class SendWindow<TItem>(int span)
 {
@@ -59,9 +58,14 @@ internal sealed class SendWindow<TItem>(int span)
         _present.Remove(number);
         if (number == Lowest)
             Lowest = Next(number, Last);
+        return item;
+    }
+
+    /// <summary>Releases a large ring if it is empty.</summary>
+    public void Trim()
+    {
         if (Count == 0 && _slots.Length > LargestKept)
             _slots = [];
-        return item;
     }
 
     private void Grow()

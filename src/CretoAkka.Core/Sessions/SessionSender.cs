@@ -179,6 +179,7 @@ public sealed class SessionSender<TItem>
         _beat = isApart ? now : now - late;
         var number = _markers.Add(now, now + timeout, _sendsSinceMarker, _window.Last);
         _sendsSinceMarker = 0;
+        _window.Trim(); // Only with a marker, because a busy window is often empty for a moment.
         _size.Marked(number, _window.Bytes, _policy);
         return number;
     }

@@ -106,7 +106,7 @@ public class OutboundCostTests
             _queue.TryDequeue(out var message);
             _queue.End(message!, PendingOutcome.Delivered);
         }
-        Assert.InRange((GC.GetAllocatedBytesForCurrentThread() - before) / 1000, 1, 512);
+        Assert.InRange((GC.GetAllocatedBytesForCurrentThread() - before) / 1000, 1, 96);
 
         Add(0, InOrder(0));
         Ask();
@@ -114,6 +114,33 @@ public class OutboundCostTests
         var asked = Ask();
         Assert.Equal(0, GC.GetAllocatedBytesForCurrentThread() - before);
         Assert.True(asked > 0);
+    }
+
+    [Fact]
+    public void A_label_is_kept_whichever_of_its_members_is_set()
+    {
+        MessageLabel[] labels =
+        [
+            new() { Class = MessageClass.Bulk },
+            new() { Key = "a" },
+            new() { Version = 1 },
+            new() { Lane = "slot" },
+            new() { Instance = 1 },
+            new() { ExpiresAt = TimeSpan.Zero },
+        ];
+
+        Assert.Equal(typeof(MessageLabel).GetProperties().Length, labels.Length);
+        Assert.All(labels, label => Assert.Equal(label, _queue.Enqueue(0, 1, label, TimeSpan.Zero).Message!.Label));
+    }
+
+    [Fact]
+    public void A_message_with_an_earlier_time_expires_first_but_does_not_overtake()
+    {
+        _queue.Enqueue(1, 1, default, TimeSpan.FromSeconds(1));
+        _queue.Enqueue(2, 1, default, TimeSpan.Zero);
+
+        Assert.Equal(1, _queue.Head!.Item);
+        Assert.Equal(2, Assert.Single(_queue.Expire(Large.MaxAge)).Message.Item);
     }
 
     // A change of this number is a change of what every message costs.

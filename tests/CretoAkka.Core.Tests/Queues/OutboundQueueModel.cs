@@ -74,12 +74,17 @@ public class OutboundQueueModel
             Instance = _step / 10 + c % 9 - 3,
             ExpiresAt = a % 7 == 0 ? _now + TimeSpan.FromSeconds(c % 10) : null,
         };
+        if ((a + b + c) % 4 == 0)
+            label = new() { Class = label.Class }; // The queue keeps such messages apart.
         var bytes = (a * 7 + b) % 31 * (c % 11 == 0 ? 3 : 1);
         var position = _twin.Enqueue(bytes, label, _now);
         var result = _queue.Enqueue(_real.Count + 1, bytes, label, _now);
         FastAssert.Equal((position is null, position ?? 0), (result.IsTooLarge, result.Position));
         if (result.Message is { } message)
+        {
             _real.Add(message.Item, message);
+            FastAssert.Equal(label, message.Label);
+        }
         Tell(result.Ended);
     }
 

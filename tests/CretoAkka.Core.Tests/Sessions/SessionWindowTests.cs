@@ -165,6 +165,30 @@ public class SessionWindowTests : SenderWorld
     }
 
     [Fact]
+    public void A_large_window_keeps_its_memory_until_a_marker_finds_it_empty()
+    {
+        var sender = new SessionSender<int>(SessionPolicy.Default with { WindowMessages = 512 }, nonce: 1);
+        AllocatedByBurst(sender);
+        var outstanding = sender.Add(0, 1);
+        sender.Mark(Ms(0), T);
+        sender.GiveUp(outstanding);
+        Assert.Equal(0, AllocatedByBurst(sender));
+
+        sender.Mark(Ms(1), T);
+        Assert.NotEqual(0, AllocatedByBurst(sender));
+    }
+
+    private static long AllocatedByBurst(SessionSender<int> sender)
+    {
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        for (var i = 0; i < 500; i++)
+            sender.Add(0, 1);
+        while (sender.OutstandingMessages > 0)
+            sender.GiveUp(sender.Lowest);
+        return GC.GetAllocatedBytesForCurrentThread() - before;
+    }
+
+    [Fact]
     public void A_number_that_was_never_sent_cannot_be_given_up()
     {
         Send(1);
