@@ -26,9 +26,8 @@ internal sealed class MetricTable<TFacts>
     public int[] Lines(bool areDetails) =>
         [.. Catalogue.Index().Where(line => line.Item.IsDetail == areDetails).Select(line => line.Index)];
 
-    /// <summary>Returns one series for each of these lines of the catalogue.</summary>
-    public ICollectorChild[] Series(IEnumerable<int> lines, params string[] labels) =>
-        [.. lines.Select(line => _families[line].Series(Labels(line, labels)))];
+    /// <summary>Returns the series of one line of the catalogue.</summary>
+    public ICollectorChild Series(int line, params string[] labels) => _families[line].Series(Labels(line, labels));
 
     /// <summary>Removes those series, as far as they exist.</summary>
     public void Remove(params string[] labels)

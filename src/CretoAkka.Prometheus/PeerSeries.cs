@@ -11,16 +11,32 @@ internal sealed class PeerSeries
 {
     private readonly CircuitFamilies _families;
     private readonly int[] _lines;
-    private readonly string _label;
+    private readonly string[] _labels;
     private readonly ICollectorChild[] _series;
+    private bool _isRegistered;
 
-    /// <summary>Creates the series, at 0.</summary>
+    /// <summary>Prepares the series. <see cref="Register"/> creates them.</summary>
     public PeerSeries(CircuitFamilies families, int[] lines, string label)
     {
         _families = families;
         _lines = lines;
-        _label = label;
-        _series = families.Peers.Series(lines, label);
+        _labels = [label];
+        _series = new ICollectorChild[lines.Length];
+    }
+
+    /// <summary>Adds the series of new peers to the registry. Call it before <see cref="Publish"/>.</summary>
+    /// <remarks>
+    /// They are created metric by metric, as a scrape reads them. It is faster if they are close together in memory.
+    /// </remarks>
+    public static void Register(IEnumerable<PeerSeries?> peers)
+    {
+        var added = peers.OfType<PeerSeries>().Where(peer => !peer._isRegistered).ToList();
+        for (var i = 0; added.Exists(peer => i < peer._lines.Length); i++)
+        {
+            foreach (var peer in added.Where(peer => i < peer._lines.Length))
+                peer._series[i] = peer._families.Peers.Series(peer._lines[i], peer._labels);
+        }
+        added.ForEach(peer => peer._isRegistered = true);
     }
 
     /// <summary>Sets the values.</summary>
@@ -28,10 +44,15 @@ internal sealed class PeerSeries
     public void Publish(double[] values)
     {
         for (var i = 0; i < _lines.Length; i++)
-            MetricTable<PeerFacts>.Publish(_series[i], values[_lines[i]]);
+        {
+            // Most counters stay at 0, where their series began.
+            var line = _lines[i];
+            if (values[line] > 0 || !_families.Values.IsCounter(line))
+                MetricTable<PeerFacts>.Publish(_series[i], values[line]);
+        }
     }
 
-    public void Remove() => _families.Peers.Remove(_label);
+    public void Remove() => _families.Peers.Remove(_labels);
 }
 
 /// <summary>The latency histograms with the same peer label, one for each way in which a call can end.</summary>

@@ -129,7 +129,7 @@ public sealed class PrometheusCircuitMetrics : ICircuitMetrics, IDisposable
             if (!_on)
                 return;
             _node?.Remove();
-            _node = new NodeSeries(_families.Node.Series(Enumerable.Range(0, NodeCatalogue.All.Count)), facts);
+            _node = new NodeSeries([.. NodeCatalogue.All.Select((_, line) => _families.Node.Series(line))], facts);
         }
     }
 
@@ -225,16 +225,22 @@ public sealed class PrometheusCircuitMetrics : ICircuitMetrics, IDisposable
         _snapshot = null;
     }
 
-    // Statistics are read outside the lock, so that a scrape does not delay adding and removing peers.
+    // Statistics are read outside the lock, so that a scrape delays adding and removing peers only while it creates
+    // the series of new ones.
     internal void Collect()
     {
         ExportedPeer[] peers;
         SharedValues shared;
         lock (_lock)
+        {
+            if (_snapshot is null)
+                PeerSeries.Register(_peers.Values.Select(peer => peer.Series));
             (peers, shared) = (_snapshot ??= [.. _peers.Values], _shared.Start());
+        }
+        var buffer = _families.Values.None();
         foreach (var peer in peers)
         {
-            var values = peer.Reading.Read();
+            var values = peer.Reading.Read(buffer);
             peer.Series?.Publish(values);
             if (peer.Latency is null)
                 shared.Add(values, onlyDetails: peer.Series is not null);

@@ -58,7 +58,11 @@ internal sealed class SharedSeries(CircuitFamilies families)
     }
 
     /// <summary>Starts to add up the values of those who share now.</summary>
-    public SharedValues Start() => new(families.Values, _basics, _details, _departed);
+    public SharedValues Start()
+    {
+        PeerSeries.Register([_basics, _details]);
+        return new(families.Values, _basics, _details, _departed);
+    }
 }
 
 /// <summary>Adds up the values of the peers that share series, for one scrape.</summary>
@@ -95,19 +99,20 @@ internal sealed class PeerFactsReader(Values values, Func<PeerFacts> facts)
     // The counters of the last reading that were above 0. Most never are, so this takes less memory than all values.
     private readonly List<(int Place, double Value)> _counted = [];
 
-    public double[] Read()
+    /// <summary>Returns the values, usually in the given array.</summary>
+    public double[] Read(double[] buffer)
     {
         // The values are read inside the lock. Otherwise two scrapes could store them in the wrong order, which would
         // look like a circuit that restarted.
         lock (_lock)
-            return _final ?? Take(values.Of(facts()));
+            return _final ?? Take(values.Of(facts(), buffer));
     }
 
     /// <summary>Reads the values a last time. Later calls return the same values.</summary>
     public double[] Finish()
     {
         lock (_lock)
-            return _final = Read();
+            return _final = Read(values.None());
     }
 
     // If a counter is lower than before, it has restarted.

@@ -10,10 +10,10 @@ internal sealed class Values(IReadOnlyList<CircuitMetric<PeerFacts>> catalogue)
 
     public double[] None() => new double[_catalogue.Length];
 
+    /// <summary>Fills an array with the values of a peer, and returns it.</summary>
     // A loop, because a scrape does this for every peer, and a LINQ query would allocate objects for each.
-    public double[] Of(PeerFacts facts)
+    public double[] Of(PeerFacts facts, double[] values)
     {
-        var values = None();
         for (var i = 0; i < values.Length; i++)
             values[i] = _catalogue[i].Read(facts) ?? 0;
         return values;

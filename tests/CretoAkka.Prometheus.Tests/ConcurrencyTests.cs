@@ -77,6 +77,31 @@ public sealed class ConcurrencyTests
         Assert.Equal(0, Enumerable.Range(0, 20).Min(_ => Allocated(series)));
     }
 
+    [Fact]
+    public async Task A_scrape_allocates_no_array_of_values_for_each_peer()
+    {
+        using var world = new World();
+        world.Add("a");
+        var one = await AllocatedByScrape(world);
+        for (var i = 0; i < 100; i++)
+            world.Add($"peer-{i}");
+
+        Assert.InRange((await AllocatedByScrape(world) - one) / 100, 0, 100); // The shared series take a little.
+    }
+
+    // Writing to no stream never waits, so all of it happens on this thread.
+    private static async Task<long> AllocatedByScrape(World world)
+    {
+        var least = long.MaxValue;
+        for (var run = 0; run < 5; run++)
+        {
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            await world.Registry.CollectAndExportAsTextAsync(Stream.Null);
+            least = Math.Min(least, GC.GetAllocatedBytesForCurrentThread() - before);
+        }
+        return least;
+    }
+
     private static long Allocated(IPeerMetrics series)
     {
         var before = GC.GetAllocatedBytesForCurrentThread();
