@@ -45,6 +45,8 @@ internal sealed class PeerTable
     private long _actors;
     private bool _hasSaidWhoGivesWay;
 
+    // The number of peers. To count them itself, the dictionary would take all its locks, up to a thousand.
+    private volatile int _count;
     private volatile CretoSettings _settings;
     private CircuitContext _context = null!; // Set by Open, before the first peer is added.
 
@@ -130,7 +132,7 @@ internal sealed class PeerTable
     }
 
     /// <summary>Returns the reason why a peer cannot be added.</summary>
-    public PeerLimitException Full(PeerId peer) => _gates.Count >= _settings.MaxPeers
+    public PeerLimitException Full(PeerId peer) => _count >= _settings.MaxPeers
         ? new(peer, _settings.MaxPeers)
         : new(peer, _settings.Quorum.MaxUnknownPeers, "creto.quorum.max-unknown-peers");
 
@@ -188,6 +190,7 @@ internal sealed class PeerTable
         {
             if (!_gates.TryRemove(peer, out var gate))
                 return false;
+            _count--;
             _unnamed.Remove(peer);
             _ownSettings.Remove(peer);
             _links.Remove(peer);
@@ -416,6 +419,7 @@ internal sealed class PeerTable
                 _context.Sensor.Tell(RemoteSensor.Located.Of(peer, address));
             _context.Latency.Tell(new LatencyActor.Track(gate));
             _gates[peer] = gate;
+            _count++;
             Remember(gate);
             return gate;
         }
@@ -455,7 +459,7 @@ internal sealed class PeerTable
     // answer is for the time after so many of them have left.
     private bool HasRoomFor(PeerId peer, bool isNamed, int leaving = 0)
     {
-        if (_gates.Count - leaving >= _settings.MaxPeers)
+        if (_count - leaving >= _settings.MaxPeers)
             return false;
         if (isNamed || _budget.Now.Membership is not { } membership || membership.WeightOf(peer.Value) > 0)
             return true;
