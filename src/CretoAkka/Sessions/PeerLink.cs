@@ -37,6 +37,7 @@ internal sealed class PeerLink
     private Dictionary<Pending<Outgoing>, IActorRef>? _receipts;
     private Outgoing? _notTaken;
     private string? _whyNoAddress;
+    private (PendingOutcome Outcome, string Reason)? _lastLoss;
 
     /// <summary>Creates the link of one circuit.</summary>
     /// <param name="gate">The gate of the circuit.</param>
@@ -294,7 +295,15 @@ internal sealed class PeerLink
         _node.MessageLog.Refuse(_gate.Peer, message.Message, reason, _gate.Actor);
     }
 
-    private string WhyLost(PendingOutcome outcome) => outcome switch
+    // A full queue drops a message for each new one, so the sentence is kept.
+    private string WhyLost(PendingOutcome outcome)
+    {
+        if (_lastLoss?.Outcome != outcome)
+            _lastLoss = (outcome, Explain(outcome));
+        return _lastLoss.Value.Reason;
+    }
+
+    private string Explain(PendingOutcome outcome) => outcome switch
     {
         PendingOutcome.Expired =>
             $"{_gate.Peer} did not get it within its Expiry, or creto.circuit-breaker.fallback.max-queue-time.",
@@ -330,8 +339,10 @@ internal sealed class PeerLink
     /// <param name="now">The current time.</param>
     /// <param name="writing">The shared serialization, if the same message goes to several peers; null: none.</param>
     /// <param name="sender">Receives the outcome if the message has to wait; null: nobody does.</param>
-    public IReply Send(
-        object payload, MessageTraits traits, TimeSpan now, SharedWriting? writing = null, IActorRef? sender = null)
+    /// <param name="needsReply">Whether the caller wants to know that the message was sent or queued.</param>
+    /// <returns>Null if the message was accepted and no reply is needed.</returns>
+    public IReply? Send(
+        object payload, MessageTraits traits, TimeSpan now, SharedWriting? writing, IActorRef? sender, bool needsReply)
     {
         if (_transport is null)
             return Refuse(payload, traits, _whyNoAddress ??= _node.WhyNoAddress(_gate.Peer));
@@ -354,6 +365,8 @@ internal sealed class PeerLink
             return Refuse(payload, TooLarge(payload, message)); // The queue has counted it.
         if (result.Message.State == PendingState.Ended)
             return AtOnce(result);
+        if (!needsReply)
+            return null;
         if (isTold || LeavesAtOnce(traits))
             return _sent ??= new(_gate.Peer);
         if (sender is not null)

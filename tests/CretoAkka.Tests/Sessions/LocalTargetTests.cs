@@ -160,14 +160,7 @@ public sealed class LocalTargetTests : CircuitTestKit
     [Fact]
     public async Task A_message_costs_no_byte_more_than_two_actors_that_forward_it()
     {
-        // Everything happens on the thread that sends.
-        var system = ActorSystem.Create("inline", ConfigurationFactory.ParseString(
-            """
-            akka.loglevel = OFF
-            akka.stdout-loglevel = OFF
-            akka.actor.default-dispatcher.type = "Akka.TestKit.CallingThreadDispatcherConfigurator, Akka.TestKit"
-            akka.actor.internal-dispatcher.type = "Akka.TestKit.CallingThreadDispatcherConfigurator, Akka.TestKit"
-            """).WithFallback(Akka.TestKit.Configs.TestConfigs.DefaultConfig));
+        var system = InlineSystem();
         var target = system.ActorOf(Props.Create(() => new Sink()));
         var circuits = PeerCircuits.Get(system);
         circuits.AddPeer(Peer, target);
@@ -181,6 +174,29 @@ public sealed class LocalTargetTests : CircuitTestKit
         Assert.Equal(bare, ours);
         await system.Terminate();
     }
+
+    [Fact]
+    public async Task A_message_that_displaces_another_from_a_full_queue_costs_no_new_sentence()
+    {
+        var system = InlineSystem();
+        var circuits = PeerCircuits.Get(system);
+        circuits.AddPeer(Peer, system.ActorOf(Props.Create(() => new Sink())));
+        circuits.ForceOpen(Peer, overrideBudget: true);
+        for (var i = 0; i < circuits.Settings.Fallback.MaxQueueSize; i++)
+            circuits.Send(Peer, "waits");
+
+        Assert.InRange(Least(() => circuits.Send(Peer, "waits")) / Times, 1, 1_000);
+        await system.Terminate();
+    }
+
+    // Everything happens on the thread that sends.
+    private static ActorSystem InlineSystem() => ActorSystem.Create("inline", ConfigurationFactory.ParseString(
+        """
+        akka.loglevel = OFF
+        akka.stdout-loglevel = OFF
+        akka.actor.default-dispatcher.type = "Akka.TestKit.CallingThreadDispatcherConfigurator, Akka.TestKit"
+        akka.actor.internal-dispatcher.type = "Akka.TestKit.CallingThreadDispatcherConfigurator, Akka.TestKit"
+        """).WithFallback(Akka.TestKit.Configs.TestConfigs.DefaultConfig));
 
     private static long Least(Action send)
     {
