@@ -26,7 +26,7 @@ internal sealed class PeerSeries
 
     /// <summary>Adds the series of new peers to the registry. Call it before <see cref="Publish"/>.</summary>
     /// <remarks>
-    /// They are created metric by metric, as a scrape reads them. It is faster if they are close together in memory.
+    /// They are created in the order in which a scrape reads them. That keeps them close together in memory.
     /// </remarks>
     public static void Register(IEnumerable<PeerSeries?> peers)
     {

@@ -13,7 +13,7 @@ namespace CretoAkka.Prometheus;
 /// </summary>
 /// <remarks>
 /// <para>
-/// The series of a peer appear, at 0, when the peer is added, and disappear when it is removed. States and counters are
+/// The series of a peer appear with the next scrape, and disappear when it is removed. States and counters are
 /// read during a scrape and cost nothing between scrapes.
 /// </para>
 /// <para>

@@ -20,7 +20,7 @@ internal sealed record ExportedPeer(PeerFactsReader Reading, PeerSeries? Series,
 /// owner.
 /// </summary>
 /// <remarks>
-/// The series are created with the first peer that needs them and stay after the last has left: if they came back at 0,
+/// The series are created for the first peer that needs them and stay after the last has left: if they came back at 0,
 /// the counters would decrease.
 /// </remarks>
 internal sealed class SharedSeries(CircuitFamilies families)
@@ -32,7 +32,7 @@ internal sealed class SharedSeries(CircuitFamilies families)
     private LatencySeries? _latency;
     private double[] _departed = families.Values.None();
 
-    /// <summary>Creates what the peer needs, and returns what records its latencies.</summary>
+    /// <summary>Prepares what the peer needs, and returns what records its latencies.</summary>
     public IPeerMetrics Join(ExportedPeer peer)
     {
         if (peer.Series is null)

@@ -89,14 +89,16 @@ public sealed class ConcurrencyTests
         Assert.InRange((await AllocatedByScrape(world) - one) / 100, 0, 100); // The shared series take a little.
     }
 
-    // Writing to no stream never waits, so all of it happens on this thread.
+    // Stream.Null completes synchronously, so all of it happens on this thread.
     private static async Task<long> AllocatedByScrape(World world)
     {
         var least = long.MaxValue;
         for (var run = 0; run < 5; run++)
         {
             var before = GC.GetAllocatedBytesForCurrentThread();
-            await world.Registry.CollectAndExportAsTextAsync(Stream.Null);
+            var scrape = world.Registry.CollectAndExportAsTextAsync(Stream.Null);
+            Assert.True(scrape.IsCompleted);
+            await scrape;
             least = Math.Min(least, GC.GetAllocatedBytesForCurrentThread() - before);
         }
         return least;

@@ -149,6 +149,7 @@ internal sealed class ClassQueue<TItem>(
     /// </summary>
     /// <param name="spared">A new message. It ends only if all others have a key and it has none.</param>
     /// <returns>Null if no message waits.</returns>
+    // A new message without a key is the last of those, so it is their first only if there is no other.
     public Pending<TItem>? FirstToDrop(Pending<TItem>? spared = null) =>
         FirstUnkeyed ?? Oldest(_keyed, spared);
 
@@ -286,8 +287,8 @@ public readonly record struct ClassStats(
     int Waiting, long WaitingBytes, int InFlight, bool IsBusy, PendingLedger Ledger);
 
 /// <summary>
-/// The waiting messages of one class, ordered by expiry. Adding at either end, removing, and reading the first one are
-/// O(1). Adding elsewhere is O(log n) on average.
+/// The waiting messages of one class that are not simple, ordered by expiry. Adding at either end, removing, and
+/// reading the first one are O(1). Adding elsewhere is O(log n) on average.
 /// </summary>
 /// <remarks>
 /// Nearly all messages may wait equally long, so they arrive in this order. They are in a plain list, which uses links

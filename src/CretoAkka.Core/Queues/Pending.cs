@@ -19,7 +19,8 @@ public enum PendingState
 /// <typeparam name="TItem">The type of the message.</typeparam>
 public sealed class Pending<TItem>
 {
-    // Null as long as a message without key, lane and expiry has not returned. It then needs less than half the memory.
+    // Null while the message is simple, which saves more than half of its memory. Every setter of a detail creates it,
+    // so none may be called while the message waits in the list of simple messages.
     private Details? _details;
 
     internal Pending(TItem item, int bytes, long sequence, TimeSpan enqueuedAt, in MessageLabel label)

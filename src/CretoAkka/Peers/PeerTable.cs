@@ -45,7 +45,7 @@ internal sealed class PeerTable
     private long _actors;
     private bool _hasSaidWhoGivesWay;
 
-    // The number of peers. To count them itself, the dictionary would take all its locks, up to a thousand.
+    // ConcurrentDictionary.Count takes all its locks, so the peers are counted here.
     private volatile int _count;
     private volatile CretoSettings _settings;
     private CircuitContext _context = null!; // Set by Open, before the first peer is added.

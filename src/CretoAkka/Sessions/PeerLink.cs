@@ -295,7 +295,7 @@ internal sealed class PeerLink
         _node.MessageLog.Refuse(_gate.Peer, message.Message, reason, _gate.Actor);
     }
 
-    // A full queue drops a message for each new one, so the sentence is kept.
+    // A full queue drops a message for each new one, so the text of the reason is cached.
     private string WhyLost(PendingOutcome outcome)
     {
         if (_lastLoss?.Outcome != outcome)

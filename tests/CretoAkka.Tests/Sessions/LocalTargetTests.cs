@@ -176,7 +176,7 @@ public sealed class LocalTargetTests : CircuitTestKit
     }
 
     [Fact]
-    public async Task A_message_that_displaces_another_from_a_full_queue_costs_no_new_sentence()
+    public async Task A_message_that_displaces_another_from_a_full_queue_allocates_less_than_a_kilobyte()
     {
         var system = InlineSystem();
         var circuits = PeerCircuits.Get(system);
@@ -186,6 +186,7 @@ public sealed class LocalTargetTests : CircuitTestKit
             circuits.Send(Peer, "waits");
 
         Assert.InRange(Least(() => circuits.Send(Peer, "waits")) / Times, 1, 1_000);
+        Assert.True(circuits.GetMessages(Peer).Ledger.Overflowed >= Times);
         await system.Terminate();
     }
 
