@@ -149,7 +149,7 @@ internal sealed class ClassQueue<TItem>(
     /// </summary>
     /// <param name="spared">A new message. It ends only if all others have a key and it has none.</param>
     /// <returns>Null if no message waits.</returns>
-    // A new message without a key is the last of those, so it is their first only if there is no other.
+    // A new message without a key is spared anyway, because it waits behind all others.
     public Pending<TItem>? FirstToDrop(Pending<TItem>? spared = null) =>
         FirstUnkeyed ?? Oldest(_keyed, spared);
 
