@@ -21,11 +21,15 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         CallOptions? options,
         CancellationToken caller)
     {
+        CircuitGate? known = null;
+        if (options is null && !caller.CanBeCanceled && TryBeginSimple<T>(peer, ref known) is { } slot)
+            return slot.RunSimple(operation, state, out var result, out var task) ? new(result) : task;
+
         if (caller.IsCancellationRequested)
             return ValueTask.FromCanceled<T>(caller);
         if (slots.IsClosed)
             return ValueTask.FromException<T>(Terminated());
-        if (peers.TryGetOrAdd(peer) is not { } gate)
+        if ((known ?? peers.TryGetOrAdd(peer)) is not { } gate)
             return ValueTask.FromException<T>(peers.Full(peer));
 
         var timeout = TimeoutOf(gate, options);
@@ -85,6 +89,23 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         if (permit.Slot is not PlainSlot slot || !slot.BelongsTo(slots))
             return CompletionReply.UnknownPermit;
         return slot.TryEnd(permit.Version) ? slot.Finish(outcome) : CompletionReply.Stale;
+    }
+
+    // A call without options or cancellation is simple if the circuit of a known peer is closed, and nobody needs its
+    // duration or its trace. It then takes fewer steps. Otherwise returns null, and "known" gets the gate, if any.
+    [MethodImpl(MethodImplOptions.NoInlining)] // Inside a large caller, it would run out of registers.
+    private CallSlot<T>? TryBeginSimple<T>(PeerId peer, ref CircuitGate? known)
+    {
+        var gate = peers.Find(peer);
+        if (gate is null || slots.IsClosed || gate.IsTimed || CircuitTelemetry.Source.HasListeners()
+            || !gate.TryAdmitFreely(out var admission))
+        {
+            known = gate;
+            return null;
+        }
+        var slot = CallSlot<T>.Rent(slots);
+        slot.BeginSimple(gate, admission);
+        return slot;
     }
 
     private ValueTask<T> Start<TState, T>(

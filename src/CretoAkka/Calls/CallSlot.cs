@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using System.Threading.Tasks.Sources;
 using CretoAkka.Core.Circuits;
@@ -9,8 +10,7 @@ namespace CretoAkka.Calls;
 /// One running call: its permit, its deadline, the operation's token and the source of the caller's value task, in one
 /// object. The object is reused, unless its token was cancelled: the cancellation may still be running.
 /// </summary>
-[System.Diagnostics.CodeAnalysis.SuppressMessage(
-    "Design", "CA1001", Justification = "A token source without a timer holds nothing that needs disposing.")]
+[SuppressMessage("Design", "CA1001", Justification = "A token source without a timer holds nothing to dispose.")]
 internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
 {
     [ThreadStatic]
@@ -49,8 +49,12 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
             cached._isLent = true;
             return cached;
         }
-        return table.TryTake<CallSlot<T>>(out var pooled) ? pooled : new CallSlot<T>(table);
+        return FromPool(table);
     }
+
+    [MethodImpl(MethodImplOptions.NoInlining)] // Keeps the common path short.
+    private static CallSlot<T> FromPool(SlotTable table) =>
+        table.TryTake<CallSlot<T>>(out var pooled) ? pooled : new CallSlot<T>(table);
 
     /// <summary>Starts a call.</summary>
     public void Begin(
@@ -73,11 +77,54 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
             _caller = caller;
             _registration = caller.UnsafeRegister(static slot => ((CallSlot<T>)slot!).Cancel(), this);
         }
-        _version = Start(gate, admission, now, timeout, options is { NeedsTime: true });
+        _version = Start(gate, admission, now, timeout, options is { NeedsTime: true } || gate.IsTimed);
         if (caller.CanBeCanceled)
             CancelIfMissed();
         if (Table.IsClosed)
             Close();
+    }
+
+    /// <summary>Starts a call without options, cancellation or trace, whose duration nobody needs.</summary>
+    public void BeginSimple(CircuitGate gate, in Admission admission)
+    {
+        _version = Start(gate, admission, null, gate.Latency.Timeout);
+        if (Table.IsClosed)
+            Close();
+    }
+
+    /// <summary>Runs the operation of a call that <see cref="BeginSimple"/> has started.</summary>
+    /// <returns>Whether the call has succeeded already and has a result. If not, the caller gets the task.</returns>
+    // It has out parameters, because returning a ValueTask is slow on some processors.
+    [SuppressMessage("Reliability", "CA2012", Justification = "The caller gets the task, and awaits it once.")]
+    public bool RunSimple<TState>(
+        Func<TState, CancellationToken, ValueTask<T>> operation, TState state, out T result, out ValueTask<T> task)
+    {
+        task = default;
+        try
+        {
+            var running = operation(state, Token);
+            if (!running.IsCompletedSuccessfully)
+            {
+                result = default!;
+                task = running.IsFaulted ? Fail(running) : Follow(running);
+                return false;
+            }
+            result = running.Result;
+        }
+        catch (Exception e)
+        {
+            result = default!;
+            task = Fail(e);
+            return false;
+        }
+        if (!TryEnd(_version))
+        {
+            task = Pending();
+            return false;
+        }
+        ReportUntracedSuccess();
+        Release();
+        return true;
     }
 
     /// <summary>Ends the call with a result that the operation returned without waiting.</summary>
@@ -340,6 +387,11 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         if (_caller.CanBeCanceled)
             (_registration, _caller) = (default, default);
         _options = null;
+        Release();
+    }
+
+    private void Release()
+    {
         if (!_cancellation.TryReset())
         {
             LeaveCache();

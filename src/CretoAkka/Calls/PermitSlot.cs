@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
 using CretoAkka.Metrics;
@@ -88,23 +89,26 @@ internal abstract class PermitSlot(SlotTable table)
     /// <param name="admission">What the outcome is bound to.</param>
     /// <param name="now">The time; null: the clock is read only if somebody needs the duration.</param>
     /// <param name="timeout">How long the permit is valid.</param>
-    /// <param name="isTimed">Whether the caller needs to know how long it runs.</param>
+    /// <param name="isTimed">Whether somebody needs to know how long it runs.</param>
     public int Start(
         CircuitGate gate, in Admission admission, TimeSpan? now, TimeSpan timeout, bool isTimed = false)
     {
         // Written only if they change: the garbage collector has to record every reference that is stored.
-        if (!ReferenceEquals(Gate, gate))
-            Gate = gate;
-        if (!ReferenceEquals(_admission.Counter, admission.Counter) || _admission.Generation != admission.Generation)
-            _admission = admission;
-        _turn += TurnStep;
-        _timing = gate.Latency.Chooses(_turn) ? CallTiming.Sampled
-            : isTimed || now is not null || gate.IsTimed ? CallTiming.Timed
-            : CallTiming.Untimed;
-        _startedAt = now ?? (_timing == CallTiming.Untimed ? table.SweptAt : gate.Now);
-        _timeout = timeout;
-        _voided = false;
-        Volatile.Write(ref _deadline, _timing == CallTiming.Untimed ? long.MaxValue : FirstDeadline.Ticks);
+        // A counter belongs to one generation of one gate.
+        if (admission.Counter is null || !ReferenceEquals(_admission.Counter, admission.Counter))
+            (Gate, _admission) = (gate, admission);
+        (_timeout, _voided) = (timeout, false);
+        var isSample = gate.Latency.Chooses(_turn += TurnStep);
+        if (isSample || isTimed || now is not null)
+        {
+            (_timing, _startedAt) = (isSample ? CallTiming.Sampled : CallTiming.Timed, now ?? gate.Now);
+            Volatile.Write(ref _deadline, FirstDeadline.Ticks);
+        }
+        else
+        {
+            (_timing, _startedAt) = (CallTiming.Untimed, table.SweptAt);
+            Volatile.Write(ref _deadline, long.MaxValue);
+        }
         var version = Version(Volatile.Read(ref _word)) + 1; // At rest, so nobody else writes it.
         if ((version & (UsesOfAPlace - 1)) == 1)
             _place = Processors.Mine;
@@ -209,6 +213,20 @@ internal abstract class PermitSlot(SlotTable table)
         return false;
     }
 
+    /// <summary>Does what <see cref="Report"/> does for a success without a trace, in fewer steps.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    protected void ReportUntracedSuccess()
+    {
+        if (_timing != CallTiming.Untimed || _voided)
+        {
+            ReportRareSuccess();
+            return;
+        }
+        var gate = Gate;
+        gate.Latency.Answered(table.SweptAt);
+        gate.Complete(_admission, Outcome.Success, FailureCause.Result, TimeSpan.MaxValue, _place);
+    }
+
     /// <summary>Sets the deadline of an untimed call whose operation has returned a task that still runs.</summary>
     protected void GoesOn()
     {
@@ -223,6 +241,10 @@ internal abstract class PermitSlot(SlotTable table)
     protected virtual void Closed()
     {
     }
+
+    // Not inlined: every simple call would have to clear the stack space of this method.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private void ReportRareSuccess() => ReportBare(Outcome.Success, FailureCause.Result, Now);
 
     // An exception is not an answer, so its latency is no sample. Otherwise connections that fail at once would shorten
     // the timeout of those that succeed.

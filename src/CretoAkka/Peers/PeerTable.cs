@@ -81,7 +81,7 @@ internal sealed class PeerTable
     public IActorRef Router => _context.Fallback;
 
     /// <summary>The gate of a peer; null if the peer is unknown.</summary>
-    public CircuitGate? Find(PeerId peer) => _gates.GetValueOrDefault(peer);
+    public CircuitGate? Find(PeerId peer) => _gates.TryGetValue(peer, out var gate) ? gate : null;
 
     /// <summary>The gate of a known peer.</summary>
     /// <exception cref="ArgumentException">There is no such peer.</exception>

@@ -1,4 +1,3 @@
-using Akka.TestKit;
 using CretoAkka.Calls;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Tests.Support;
@@ -67,12 +66,6 @@ public class PauseSpec : CircuitTestKit
 
         var stats = Circuits.GetStats(Node2);
         Assert.Equal((CircuitState.HalfOpen, 0, 3L), (stats.State, stats.ProbesInFlight, stats.Failures));
-    }
-
-    private void StandStill(TimeSpan span)
-    {
-        ((TestScheduler)Sys.Scheduler).Advance(span);
-        Settle();
     }
 }
 

@@ -1,3 +1,4 @@
+using Akka.TestKit;
 using Akka.TestKit.Xunit2;
 using CretoAkka.Configuration;
 using static CretoAkka.Circuits.CircuitProtocol;
@@ -30,6 +31,13 @@ public abstract class CircuitTestKit : TestKit
 
     /// <summary>Waits until all circuits have handled what they were told.</summary>
     protected void Settle() => Pass(TimeSpan.Zero);
+
+    /// <summary>Lets virtual time pass in one step, as if the process were paused.</summary>
+    protected void StandStill(TimeSpan span)
+    {
+        ((TestScheduler)Sys.Scheduler).Advance(span);
+        Settle();
+    }
 
     protected void Fail(PeerId peer, int times)
     {
