@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Dispatch;
 using CretoAkka.Wire;
 
 namespace CretoAkka.Sessions;
@@ -11,6 +12,7 @@ namespace CretoAkka.Sessions;
 internal sealed class LocalTransport(IActorRef target, bool onlyReportsCount) : IPeerTransport
 {
     private volatile IActorRef _actor = target;
+    private volatile LiveActor? _live;
 
     /// <summary>Whether only reports of the application show that the peer is healthy.</summary>
     public bool OnlyReportsCount { get; private set; } = onlyReportsCount;
@@ -19,7 +21,7 @@ internal sealed class LocalTransport(IActorRef target, bool onlyReportsCount) : 
     public string Target => _actor.Path.ToStringWithoutAddress();
 
     /// <inheritdoc/>
-    public bool IsUp => _actor is not InternalActorRefBase { IsTerminated: true };
+    public bool IsUp => _live?.IsStill(_actor) == true || IsAlive(_actor);
 
     /// <inheritdoc/>
     public bool CarriesSessions => false;
@@ -47,5 +49,24 @@ internal sealed class LocalTransport(IActorRef target, bool onlyReportsCount) : 
     public void Resolve()
     {
         // There is nothing to resolve.
+    }
+
+    private bool IsAlive(IActorRef actor)
+    {
+        // The mailbox is read before IsTerminated, so that the mailbox for dead letters is never cached.
+        var live = actor is ActorRefWithCell { Underlying: ActorCell { Mailbox: { } mailbox } cell }
+            ? new LiveActor(actor, cell, mailbox)
+            : null;
+        var isAlive = actor is not InternalActorRefBase { IsTerminated: true };
+        _live = isAlive ? live : null;
+        return isAlive;
+    }
+
+    // Akka replaces the mailbox of an actor that stops. To compare that reference is cheaper than IsTerminated, which
+    // reads memory that the actor's thread writes for each message.
+    private sealed class LiveActor(IActorRef actor, ActorCell cell, Mailbox mailbox)
+    {
+        public bool IsStill(IActorRef target) =>
+            ReferenceEquals(actor, target) && ReferenceEquals(cell.Mailbox, mailbox);
     }
 }

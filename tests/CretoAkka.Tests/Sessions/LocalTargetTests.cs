@@ -96,6 +96,35 @@ public sealed class LocalTargetTests : CircuitTestKit
     }
 
     [Fact]
+    public void An_actor_that_has_received_messages_gets_none_after_it_has_stopped()
+    {
+        Circuits.Send(Peer, "first");
+        _target.ExpectMsg("first");
+        Stop();
+
+        Circuits.Send(Peer, "second");
+        Settle();
+
+        Assert.Equal((1, 1), (Circuits.GetMessages(Peer).Queued, Circuits.GetMessages(Peer).Ledger.Delivered));
+    }
+
+    [Fact]
+    public void A_stopped_actor_that_replaces_a_running_one_gets_no_message()
+    {
+        var running = CreateTestProbe();
+        Stop();
+        Circuits.AddPeer(Peer, running.Ref);
+        Circuits.Send(Peer, "first");
+        running.ExpectMsg("first");
+
+        Circuits.AddPeer(Peer, _target.Ref);
+        Circuits.Send(Peer, "second");
+        Settle();
+
+        Assert.Equal((1, 1), (Circuits.GetMessages(Peer).Queued, Circuits.GetMessages(Peer).Ledger.Delivered));
+    }
+
+    [Fact]
     public void A_message_that_waits_needs_no_serializer_and_is_as_large_as_its_traits_say()
     {
         Stop();
