@@ -13,7 +13,7 @@ internal sealed class RemoteCases : IAsyncDisposable
         "Sharing a frame takes one more copy on each node: batches that have no session miss the bound too.";
 
     private const string WhyMailboxes =
-        "Acknowledgements need an actor on each node: without a session they miss the bound too.";
+        "Two plain actors that use the session's frames and serializer miss the bound too.";
 
     private const int MostLooks = 100_000;
 
@@ -105,15 +105,17 @@ internal sealed class RemoteCases : IAsyncDisposable
         var bare = OneByOne("Akka.Remote, the same serializer", () => _protobuf.Target.Tell(message, ActorRefs.NoSender));
         var session = OneByOne("through a session", () => Send(message));
         var socket = OneByOne("over a socket", () => _socket.Circuits.Send(_socket.Peer, message), _socket);
+        var frames = OneByOne("frames alone", () => _protobuf.Framer.Tell(message, ActorRefs.NoSender));
         var batches = OneByOne("without a session", () => _protobuf.Packer.Tell(message, ActorRefs.NoSender));
         return
         [
             new("P5d", "one message at a time to another node", session, bare, 1.1)
             {
                 Limit = WhyMailboxes,
-                LimitedBy = "P5j",
+                LimitedBy = "P5r",
             },
             new("P5j", "the same, acknowledged, no session", batches, bare, null),
+            new("P5r", "the same, in the frames of a session", frames, bare, null),
             new("P5p", "one message at a time to another node", session, batches, 1.3),
             new("P5n", "the same, through a session over a socket", socket, bare, 1.1),
         ];
