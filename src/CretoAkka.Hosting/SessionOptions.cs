@@ -96,7 +96,7 @@ public sealed class SessionWindowOptions
 
     /// <summary>
     /// The size up to which the window grows while the peer acknowledges quickly: up to 64 MiB. The default, 0, means
-    /// 512 KiB if <see cref="Bytes"/> has its default, and otherwise no growth. Key <c>max-bytes</c>.
+    /// 768 KiB if <see cref="Bytes"/> has its default, and otherwise no growth. Key <c>max-bytes</c>.
     /// </summary>
     public long? MaxBytes { get; set; }
 }

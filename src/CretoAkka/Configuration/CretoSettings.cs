@@ -189,7 +189,7 @@ public sealed record SessionSettings
 
     /// <summary>
     /// The size up to which the window grows from <see cref="WindowBytes"/> while the peer acknowledges quickly. 0:
-    /// 512 KiB if <see cref="WindowBytes"/> has its default, otherwise no growth. Key <c>window.max-bytes</c>.
+    /// 768 KiB if <see cref="WindowBytes"/> has its default, otherwise no growth. Key <c>window.max-bytes</c>.
     /// </summary>
     public long WindowMaxBytes { get; init; }
 

@@ -18,7 +18,8 @@ namespace CretoAkka.Sessions;
 /// </summary>
 internal sealed class PeerLink
 {
-    private const int DefaultMaxWindow = 512 * 1024;
+    // Less than the default queue, to which the window returns if the peer restarts.
+    private const int DefaultMaxWindow = 768 * 1024;
 
     private readonly CircuitGate _gate;
     private readonly LinkNode _node;

@@ -131,7 +131,7 @@ public sealed class WindowTests : VirtualNetworkTest
     }
 
     [Theory]
-    [InlineData(WindowBytes, 0, 52)]
+    [InlineData(WindowBytes, 0, 78)]
     [InlineData(WindowBytes, WindowBytes, 13)]
     [InlineData(100_000, 0, 10)]
     [InlineData(100_000, 200_000, 20)]
@@ -142,11 +142,11 @@ public sealed class WindowTests : VirtualNetworkTest
         var settings = With(s => s with { WindowBytes = bytes, WindowMaxBytes = maxBytes });
         var (a, b) = Joined(settings: settings with { Fallback = settings.Fallback with { MaxQueueBytes = 4 << 20 } });
         Network.Wire("b", "a").Delay = static _ => Ms(10);
-        for (var i = 0; i < 200; i++)
+        for (var i = 0; i < 400; i++)
             a.Circuits.Send(B, new byte[10_000]);
         var most = 0;
         Network.PassUntil(
-            () => b.Received.Messages.Count == 200, 2 * T, () => most = Math.Max(most, a.Circuits.GetMessages(B).Outstanding));
+            () => b.Received.Messages.Count == 400, 4 * T, () => most = Math.Max(most, a.Circuits.GetMessages(B).Outstanding));
 
         Assert.InRange(most, messages - 4, messages);
     }
