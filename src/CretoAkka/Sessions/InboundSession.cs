@@ -28,6 +28,9 @@ internal sealed class InboundSession(
     private IActorRef _sender = ActorRefs.Nobody;
     private Unprocessed? _unprocessed;
 
+    // Whether a frame of this session has named this process. All its other frames do too, unless they are damaged.
+    private bool _isConfirmed;
+
     // Until when the acknowledgement waits for a frame that the peer has announced; null: it does not wait.
     private TimeSpan? _heldUntil;
 
@@ -71,7 +74,13 @@ internal sealed class InboundSession(
                 break;
             case Frame m when _receiver is not null && m.Nonce == _nonce && m.To == node.Incarnation:
                 _sender = sender;
+                _isConfirmed = true;
                 Deliver(m, now);
+                break;
+            case Frame m when _isConfirmed && m.Nonce == _nonce:
+                // Not answered: the peer would begin a new session, and send messages again that have arrived.
+                anomalies.Note(SessionAnomaly.WrongNonce);
+                node.MessageLog.NotRead(gate.Peer, "frame", "it is cut off or damaged");
                 break;
             case Frame m:
                 sender.Tell(new Stranger(node.Name, m.Nonce, node.Incarnation), gate.Actor);
@@ -117,7 +126,7 @@ internal sealed class InboundSession(
         CheckAddress(sender.Path.Address);
         if (_receiver is not null)
             Leave(_nonce);
-        _nonce = nonce;
+        (_nonce, _isConfirmed) = (nonce, false);
         _receiver = new SessionReceiver(policy, nonce, node.Incarnation);
         (_parts, _fragments, _heldUntil) = (null, null, null);
         _unprocessed = node.Settings.Session.AcknowledgeProcessed

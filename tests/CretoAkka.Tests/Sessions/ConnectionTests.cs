@@ -13,6 +13,7 @@ public sealed class ConnectionTests : IDisposable
 
     private readonly End _a = new("a");
     private readonly End _b = new("b");
+    private Cable _toA = null!;
     private Cable _toB = null!;
 
     public ConnectionTests() => Connect();
@@ -132,6 +133,26 @@ public sealed class ConnectionTests : IDisposable
     }
 
     [Fact]
+    [Trait("Decision", "D18")]
+    public void A_frame_that_is_cut_off_ends_no_session_so_nothing_arrives_twice()
+    {
+        Send(0, 1);
+        PassUntil(() => _a.Circuits.GetMessages("b").Ledger.Delivered == 1);
+        _toA.IsCut = true;
+        Send(1, 1);
+        PassUntil(() => _b.Received.Count == 2);
+        var frame = _toB.Last;
+
+        _toA.IsCut = false;
+        for (var length = 0; length < frame.Length; length++)
+            _b.Circuits.Receive("a", frame.Span[..length]);
+        PassUntil(() => _a.Circuits.GetMessages("b").Ledger.Delivered == 2);
+        Pass(Moment);
+
+        Assert.Equal([0, 1], _b.Received);
+    }
+
+    [Fact]
     public void A_peer_is_reached_in_one_way_only()
     {
         _a.Circuits.AddPeer("remote", "akka.tcp://x@127.0.0.1:1/user/replica");
@@ -162,9 +183,9 @@ public sealed class ConnectionTests : IDisposable
 
     private void Connect()
     {
-        _toB = new Cable(_b.Circuits, "a");
+        (_toA, _toB) = (new Cable(_a.Circuits, "b"), new Cable(_b.Circuits, "a"));
         _a.Circuits.Connect("b", "/user/replica", _toB);
-        _b.Circuits.Connect("a", "/user/replica", new Cable(_a.Circuits, "b"));
+        _b.Circuits.Connect("a", "/user/replica", _toA);
     }
 
     private void Send(int first, int count)
