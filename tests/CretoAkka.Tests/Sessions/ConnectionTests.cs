@@ -108,7 +108,7 @@ public sealed class ConnectionTests : IDisposable
     }
 
     [Fact]
-    public void A_frame_that_is_damaged_or_written_in_the_name_of_another_peer_is_dropped()
+    public void A_frame_that_is_cut_off_or_written_in_the_name_of_another_peer_is_dropped()
     {
         Send(0, 1);
         PassUntil(() => _b.Received.Count == 1);
@@ -119,13 +119,8 @@ public sealed class ConnectionTests : IDisposable
         Assert.False(_b.Circuits.Receive("nobody", frame.Span));
         Assert.False(_b.Circuits.Receive("a", []));
         Assert.False(_b.Circuits.Receive("a", frame.Span[..1]));
-        var random = new Random(1);
-        for (var i = 0; i < 1000; i++)
-        {
-            var damaged = frame.ToArray();
-            damaged[random.Next(damaged.Length)] ^= (byte)(1 << random.Next(8));
-            _b.Circuits.Receive("a", damaged.AsSpan(0, random.Next(damaged.Length + 1)));
-        }
+        for (var length = 0; length < frame.Length; length++)
+            _b.Circuits.Receive("a", frame.Span[..length]);
 
         Send(1, 10);
         PassUntil(() => _a.Circuits.GetMessages("b").Ledger.Delivered == 11);
@@ -150,6 +145,24 @@ public sealed class ConnectionTests : IDisposable
         Pass(Moment);
 
         Assert.Equal([0, 1], _b.Received);
+    }
+
+    // Without an authenticator a changed bit can give another valid frame, so what arrives is not checked.
+    [Fact]
+    public void A_frame_with_any_bit_changed_is_refused_or_read_but_throws_nothing()
+    {
+        Send(0, 1);
+        PassUntil(() => _b.Received.Count == 1);
+        var frame = _toB.Last;
+
+        var refused = Enumerable.Range(0, 8 * frame.Length).Count(bit =>
+        {
+            var damaged = frame.ToArray();
+            damaged[bit / 8] ^= (byte)(1 << (bit % 8));
+            return !_b.Circuits.Receive("a", damaged);
+        });
+
+        Assert.InRange(refused, 8, 8 * frame.Length - 1); // Each bit of the sender's name is among them.
     }
 
     [Fact]
