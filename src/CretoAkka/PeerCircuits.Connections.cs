@@ -31,7 +31,7 @@ public sealed partial class PeerCircuits
         var gate = _peers.GetOrAdd(peer, static settings => settings);
         _peers.Connect(gate, before => before switch
         {
-            null when !gate.Settings.Session => throw new ArgumentException(
+            null when !gate.Peer.Settings.Session => throw new ArgumentException(
                 $"Peer '{peer}' has no session, but a connection needs one: set session = on for it.", nameof(peer)),
             null => new ConnectionTransport(_system, _node.MessageLog, peer, target, connection),
             ConnectionTransport known => known.Use(target, connection),
@@ -49,7 +49,7 @@ public sealed partial class PeerCircuits
     public bool Disconnect(PeerId peer, IPeerConnection connection)
     {
         ArgumentNullException.ThrowIfNull(connection);
-        return _peers.Find(peer)?.OwnTransport is ConnectionTransport transport && transport.TryClose(connection);
+        return _peers.Find(peer)?.Peer.OwnTransport is ConnectionTransport transport && transport.TryClose(connection);
     }
 
     /// <summary>Handles a frame that came from a peer over a connection of the application. Thread-safe.</summary>
@@ -62,8 +62,8 @@ public sealed partial class PeerCircuits
     public bool Receive(PeerId peer, ReadOnlySpan<byte> frame)
     {
         var gate = _peers.Find(peer);
-        if (gate?.OwnTransport is ConnectionTransport transport)
-            return transport.Receive(frame, gate.Actor);
+        if (gate?.Peer.OwnTransport is ConnectionTransport transport)
+            return transport.Receive(frame, gate.Peer.Actor);
         _node.MessageLog.NotRead(peer, "frame", $"the peer has no connection: call {nameof(Connect)} first");
         return false;
     }

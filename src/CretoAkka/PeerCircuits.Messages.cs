@@ -42,9 +42,9 @@ public sealed partial class PeerCircuits
         var gate = _slots.IsClosed ? null : _peers.Find(peer);
         if (gate is null)
             Tell(peer, new Send(peer, payload, traits));
-        else if (traits is not null || gate.OwnTransport is not LocalTransport
-            || !BarePayload.TryTell(gate.Actor, payload))
-            gate.Actor.Tell(new Send(peer, payload, traits), ActorRefs.NoSender);
+        else if (traits is not null || gate.Peer.OwnTransport is not LocalTransport
+            || !BarePayload.TryTell(gate.Peer.Actor, payload))
+            gate.Peer.Actor.Tell(new Send(peer, payload, traits), ActorRefs.NoSender);
     }
 
     /// <summary>
@@ -78,10 +78,10 @@ public sealed partial class PeerCircuits
         var isForNobody = true;
         // Open circuits come first. Their messages wait anyway, and a thread of the pool continues with the actor that
         // got its message last.
-        foreach (var gate in _peers.Gates.Where(g => g.TakesMessages).OrderBy(g => g.Circuit.AdmitsFreely))
+        foreach (var gate in _peers.Gates.Where(g => g.Peer.TakesMessages).OrderBy(g => g.Circuit.AdmitsFreely))
         {
             isForNobody = false;
-            gate.Actor.Tell(new Send(gate.Peer, payload, traits) { Writing = writing }, ActorRefs.NoSender);
+            gate.Peer.Actor.Tell(new Send(gate.Peer.Id, payload, traits) { Writing = writing }, ActorRefs.NoSender);
         }
         if (isForNobody)
             _node.MessageLog.BroadcastToNobody(payload, Supervisor);
@@ -149,7 +149,8 @@ public sealed partial class PeerCircuits
     /// Returns how many messages wait for a peer, and how the others ended, as of its last message. For an unknown peer
     /// all numbers are zero.
     /// </summary>
-    public MessageStats GetMessages(PeerId peer) => _peers.Find(peer)?.MessageStats ?? MessageStats.Nothing;
+    public MessageStats GetMessages(PeerId peer) =>
+        _peers.Find(peer)?.Peer.Counters.MessageStats ?? MessageStats.Nothing;
 
     /// <summary>
     /// Returns the numbers of messages that wait until any peer can answer or carry them. There,
@@ -160,7 +161,7 @@ public sealed partial class PeerCircuits
     private void Tell(PeerId peer, ICommand message)
     {
         if (peer.Value.Length > 0 && !_slots.IsClosed && _peers.TryGetOrAdd(peer) is { } gate)
-            gate.Actor.Tell(message, ActorRefs.NoSender);
+            gate.Peer.Actor.Tell(message, ActorRefs.NoSender);
         else
             Supervisor.Tell(message, ActorRefs.NoSender);
     }

@@ -31,7 +31,7 @@ public sealed partial class PeerCircuits
         ArgumentNullException.ThrowIfNull(address);
         RemoteTransport.Parse(address);
         var gate = _peers.GetOrAdd(peer, settings => settings with { Address = address });
-        if (gate.OwnTransport is { } own)
+        if (gate.Peer.OwnTransport is { } own)
             throw new ArgumentException(
                 own is LocalTransport
                     ? $"Peer '{peer}' is an actor of this node: remove it first."
@@ -107,7 +107,8 @@ public sealed partial class PeerCircuits
     /// </remarks>
     /// <param name="peer">The name of the peer.</param>
     /// <param name="hint">What the sign suggests.</param>
-    public void Hint(PeerId peer, PeerHint hint) => _peers.Find(peer)?.Actor.Tell(new CircuitActor.Hinted(peer, hint));
+    public void Hint(PeerId peer, PeerHint hint) =>
+        _peers.Find(peer)?.Peer.Actor.Tell(new CircuitActor.Hinted(peer, hint));
 
     /// <summary>Returns a report on every peer, ordered by name.</summary>
     public IReadOnlyList<PeerReport> GetPeers() =>
@@ -118,7 +119,7 @@ public sealed partial class PeerCircuits
 
     /// <summary>Returns the state and the counters of every circuit.</summary>
     public IReadOnlyDictionary<PeerId, CircuitStats> GetStats() =>
-        _peers.Gates.ToDictionary(gate => gate.Peer, gate => gate.Stats());
+        _peers.Gates.ToDictionary(gate => gate.Peer.Id, gate => gate.Stats());
 
     /// <summary>Returns the state and the counters of one circuit.</summary>
     /// <remarks>
@@ -171,10 +172,10 @@ public sealed partial class PeerCircuits
     private CircuitGate Look(PeerId peer) => _peers.Peek(peer) ?? throw _peers.Full(peer);
 
     private static PeerReport Report(CircuitGate gate) =>
-        new(gate.Peer, gate.Settings, gate.Stats(), gate.Latency.Stats, gate.MessageStats)
+        new(gate.Peer.Id, gate.Peer.Settings, gate.Stats(), gate.Latency.Stats, gate.Peer.Counters.MessageStats)
         {
             Reach = gate.Reach,
-            Address = gate.Address ?? gate.OwnTransport?.Target,
-            NeedsRestart = gate.NeedsRestart,
+            Address = gate.Peer.Address ?? gate.Peer.OwnTransport?.Target,
+            NeedsRestart = gate.Peer.NeedsRestart,
         };
 }

@@ -81,7 +81,7 @@ public sealed partial class PeerCircuits
             budget.Limit,
             [.. budget.Holders.OrderBy(h => h.Peer, StringComparer.Ordinal)],
             [
-                .. _peers.Gates.Where(g => g.Circuit.IsSuspected).Select(g => g.Peer)
+                .. _peers.Gates.Where(g => g.Circuit.IsSuspected).Select(g => g.Peer.Id)
                     .OrderBy(p => p.Value, StringComparer.Ordinal),
             ],
             [.. _budget.Charges.Peers.Select(peer => (PeerId)peer)],
@@ -121,7 +121,7 @@ public sealed partial class PeerCircuits
     public CommandReply ReportEvidence(PeerId peer, EvidenceKind kind, object? proof = null)
     {
         var gate = _peers.GetOrAdd(peer);
-        gate.Note(kind);
+        gate.Increment(kind);
         var charged = _budget.Charge(peer.Value);
         var reply = gate.Quarantine().ToCommandReply();
         Publish(new EvidenceReported(peer, kind, proof, reply == CommandReply.Done));

@@ -16,7 +16,7 @@ public sealed partial class PeerCircuits
     /// <summary>Returns the settings of one circuit.</summary>
     /// <param name="peer">The name of the peer.</param>
     /// <exception cref="ArgumentException">The peer is unknown.</exception>
-    public PeerSettings GetSettings(PeerId peer) => _peers.Known(peer).Settings;
+    public PeerSettings GetSettings(PeerId peer) => _peers.Known(peer).Peer.Settings;
 
     /// <summary>
     /// Changes the settings of one circuit, until its peer is removed. If one setting is invalid, none changes.

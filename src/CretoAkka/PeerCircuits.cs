@@ -162,7 +162,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
     /// </summary>
     /// <param name="peer">The name of the peer.</param>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
-    public PeerCircuit For(PeerId peer) => new(this, _peers.GetOrAdd(peer).Peer);
+    public PeerCircuit For(PeerId peer) => new(this, _peers.GetOrAdd(peer).Peer.Id);
 
     /// <summary>
     /// Returns the actor of a peer's circuit, which handles the commands of <see cref="CircuitProtocol"/>. Adds the
@@ -174,7 +174,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
     /// </remarks>
     /// <param name="peer">The name of the peer.</param>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
-    public IActorRef GetActor(PeerId peer) => _peers.GetOrAdd(peer).Actor;
+    public IActorRef GetActor(PeerId peer) => _peers.GetOrAdd(peer).Peer.Actor;
 
     /// <summary>
     /// Exports the counters and states of all circuits to a metrics system, also those of peers that are added later.

@@ -41,17 +41,17 @@ internal sealed class PermitBooks(CircuitGate gate, ICircuitDoor<Admission> prob
         foreach (var permit in _inUse)
         {
             ViolationException.Unless(
-                permit.Deadline > now, "I8", $"a permit of {gate.Peer} outlived its deadline at {now}");
+                permit.Deadline > now, "I8", $"a permit of {gate.Peer.Id} outlived its deadline at {now}");
         }
         var circuit = gate.Circuit;
         if (circuit.State != CircuitState.HalfOpen)
             return;
         ViolationException.Unless(
             circuit.ProbesInFlight == _inUse.Count, "I8",
-            $"the circuit of {gate.Peer} counts {circuit.ProbesInFlight} probes, but {_inUse.Count} are in flight");
+            $"the circuit of {gate.Peer.Id} counts {circuit.ProbesInFlight} probes, but {_inUse.Count} are in flight");
         ViolationException.Unless(
             !(_halfOpenEnds <= now) && (_halfOpenEnds is null || circuit.Deadline is not null), "I9",
-            $"the circuit of {gate.Peer} stays half-open");
+            $"the circuit of {gate.Peer.Id} stays half-open");
     }
 
     private CheckedPermit Add(in Admission admission, TimeSpan timeout, TimeSpan now)
@@ -61,7 +61,7 @@ internal sealed class PermitBooks(CircuitGate gate, ICircuitDoor<Admission> prob
         _inUse.Add(permit);
         if (gate.Circuit.State == CircuitState.HalfOpen)
         {
-            var policy = gate.Settings.Circuit;
+            var policy = gate.Peer.Settings.Circuit;
             var least = timeout * policy.SuccessThreshold;
             _halfOpenEnds ??= now + (least > policy.OpenTimeout ? least : policy.OpenTimeout);
         }
@@ -71,7 +71,7 @@ internal sealed class PermitBooks(CircuitGate gate, ICircuitDoor<Admission> prob
     // Returns what the circuit has seen if the permit is of an old generation: its outcome must not change that.
     private CircuitStats? Settle(CheckedPermit permit)
     {
-        ViolationException.Unless(!permit.IsSettled, "I8", $"a permit of {gate.Peer} was used twice");
+        ViolationException.Unless(!permit.IsSettled, "I8", $"a permit of {gate.Peer.Id} was used twice");
         permit.IsSettled = true;
         DropOldGenerations();
         return _inUse.Remove(permit) ? null : gate.Stats();
@@ -84,7 +84,7 @@ internal sealed class PermitBooks(CircuitGate gate, ICircuitDoor<Admission> prob
         var after = gate.Stats();
         ViolationException.Unless(
             after == seen with { Stale = seen.Stale + 1 }, "I7",
-            $"an outcome of an old generation changed the circuit of {gate.Peer} from {seen} to {after}");
+            $"an outcome of an old generation changed the circuit of {gate.Peer.Id} from {seen} to {after}");
     }
 
     private void DropOldGenerations()

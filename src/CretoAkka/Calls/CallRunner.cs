@@ -148,16 +148,16 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         CancellationToken caller)
     {
         var rejection = gate.Rejection(refusing, now);
-        CircuitTelemetry.Refuse(refusing, gate.Peer);
+        CircuitTelemetry.Refuse(refusing, gate.Peer.Id);
         try
         {
             switch (options)
             {
                 case CallOptions<T> { FallbackResult: { } fallback }:
-                    gate.Note(FallbackKind.Answered);
+                    gate.Peer.Counters.Increment(FallbackKind.Answered);
                     return fallback(rejection, caller);
                 case { Fallback: { } fallback } when typeof(T) == typeof(Nothing):
-                    gate.Note(FallbackKind.Answered);
+                    gate.Peer.Counters.Increment(FallbackKind.Answered);
                     return Instead<T>(fallback, rejection, caller);
                 default:
                     return ValueTask.FromException<T>(new CircuitOpenException(rejection));

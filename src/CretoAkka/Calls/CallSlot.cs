@@ -221,7 +221,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     protected override void Expire()
     {
         base.Expire();
-        Abandon(new CircuitTimeoutException(Gate.Peer, Timeout));
+        Abandon(new CircuitTimeoutException(Gate.Peer.Id, Timeout));
     }
 
     /// <inheritdoc/>

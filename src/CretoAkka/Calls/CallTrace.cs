@@ -25,7 +25,7 @@ internal readonly struct CallTrace
     private static CallTrace BeginAsked(CircuitGate gate)
     {
         var caller = Activity.Current;
-        return new(CircuitTelemetry.Call(gate.Peer, gate.Circuit.State), caller);
+        return new(CircuitTelemetry.Call(gate.Peer.Id, gate.Circuit.State), caller);
     }
 
     /// <summary>Makes the caller's own activity current again, after the operation has returned its task.</summary>

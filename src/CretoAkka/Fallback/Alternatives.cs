@@ -25,24 +25,25 @@ internal sealed class Alternatives(
 
     /// <summary>The healthy peers that take messages and have room for more.</summary>
     public IReadOnlyList<PeerId> Healthy =>
-        Rank(gates.Where(gate => gate.TakesMessages && IsHealthy(gate) && HasRoom(gate)));
+        Rank(gates.Where(gate => gate.Peer.TakesMessages && IsHealthy(gate) && HasRoom(gate)));
 
     /// <summary>The healthy peers that can carry a message to another peer, and have room for more.</summary>
     public IReadOnlyList<PeerId> Carriers => Rank(gates.Where(gate =>
-        gate.Address is not null && gate.Settings.Session && IsHealthy(gate) && HasRoom(gate)));
+        gate.Peer.Address is not null && gate.Peer.Settings.Session && IsHealthy(gate) && HasRoom(gate)));
 
     /// <summary>Returns the candidates that can replace a peer, healthiest first.</summary>
     public IReadOnlyList<PeerId> Among(IEnumerable<CircuitGate> candidates, PeerId failed) =>
-        Rank(candidates.Where(gate => gate.Peer != failed && IsHealthy(gate)));
+        Rank(candidates.Where(gate => gate.Peer.Id != failed && IsHealthy(gate)));
 
     private IReadOnlyList<PeerId> Rank(IEnumerable<CircuitGate> candidates) =>
         PeerHealth.Rank([.. candidates], clock.Now);
 
     private bool HasRoom(CircuitGate gate) =>
-        gate.MessageStats is { Queued: var messages, QueuedBytes: var bytes } && messages < Room && bytes < RoomInBytes;
+        gate.Peer.Counters.MessageStats is { Queued: var messages, QueuedBytes: var bytes }
+        && messages < Room && bytes < RoomInBytes;
 
     private bool IsHealthy(CircuitGate gate) =>
-        gate.Peer != self && gate.Circuit is { AdmitsFreely: true, IsSuspected: false };
+        gate.Peer.Id != self && gate.Circuit is { AdmitsFreely: true, IsSuspected: false };
 }
 
 /// <summary>Orders peers by their <see cref="HealthScore"/>, which rests on recent outcomes and latencies.</summary>
@@ -63,8 +64,8 @@ internal static class PeerHealth
         [
             .. gates
                 .OrderByDescending(gate => Math.Round(Score(gate, reference, now), Digits))
-                .ThenBy(gate => gate.Peer.Value, StringComparer.Ordinal)
-                .Select(gate => gate.Peer),
+                .ThenBy(gate => gate.Peer.Id.Value, StringComparer.Ordinal)
+                .Select(gate => gate.Peer.Id),
         ];
     }
 

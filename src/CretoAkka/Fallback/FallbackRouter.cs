@@ -62,9 +62,9 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
             GiveBack(message, message.Message.Receipt);
             return;
         }
-        message.Gate.Note(FallbackKind.Queued);
+        message.Gate.Peer.Counters.Increment(FallbackKind.Queued);
         if (message.Message.Receipt)
-            message.Sender.Tell(reply, message.Gate.Actor);
+            message.Sender.Tell(reply, message.Gate.Peer.Actor);
         if (!_held.IsEmpty && !Timers.IsTimerActive(Look.Instance))
             Timers.StartPeriodicTimer(Look.Instance, Look.Instance, Interval);
     }
@@ -118,9 +118,9 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         if (held.Carried is not null && traits.SupersedeKey is { } key)
             traits = traits with { SupersedeKey = $"{own.Value}\n{key}" };
         Context.Parent.Tell(new Send(best, held.Carried ?? message.Payload, traits), held.Sender);
-        held.Gate.Note(held.Carried is null ? FallbackKind.Forwarded : FallbackKind.Relayed);
+        held.Gate.Peer.Counters.Increment(held.Carried is null ? FallbackKind.Forwarded : FallbackKind.Relayed);
         if (tellsMore)
-            held.Sender.Tell(new Forwarded(own, best), held.Gate.Actor);
+            held.Sender.Tell(new Forwarded(own, best), held.Gate.Peer.Actor);
         return true;
     }
 

@@ -136,9 +136,9 @@ internal sealed class HeldMessages
         if (ReferenceEquals(held, _entering))
             _enteringEnded = outcome;
         else if (message.Receipt && held.Sender.TakesSeveral())
-            held.Sender.Tell(new MessageEnded(message.Peer, message.Payload, outcome), held.Gate.Actor);
+            held.Sender.Tell(new MessageEnded(message.Peer, message.Payload, outcome), held.Gate.Peer.Actor);
         if (outcome != PendingOutcome.Superseded)
-            _node.MessageLog.Drop(message.Payload, WhyLost(outcome), held.Gate.Actor);
+            _node.MessageLog.Drop(message.Payload, WhyLost(outcome), held.Gate.Peer.Actor);
     }
 
     private static string WhyLost(PendingOutcome outcome) => outcome switch

@@ -1,19 +1,16 @@
-using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using CretoAkka.Calls;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
-using CretoAkka.Core.Queues;
 using CretoAkka.Core.Quorums;
 using CretoAkka.Metrics;
 using CretoAkka.Quorums;
-using CretoAkka.Wire;
 
 namespace CretoAkka.Gates;
 
 /// <summary>
-/// One peer's decisions. Every input is handled in the same way: lock, apply elapsed time, fold in the successes
+/// One peer's decisions. Every input is handled in the same way: lock, apply elapsed time, flush the successes
 /// counted since, step, publish, and tell the actor last, so that the order of its mailbox is that of the changes.
 /// Only admission and success of a closed circuit, and the refusal of an open one before its deadline, take no lock.
 /// Outlives its actor. Thread-safe.
@@ -23,27 +20,19 @@ internal sealed class CircuitGate
     private readonly Lock _lock = new();
     private readonly NodeClock _clock;
     private readonly Action<CircuitGate, IGateNotice>? _notify;
-    private readonly CircuitCounters _counters = new();
-    private readonly FailureRateRule? _sessionRule;
-    private readonly SharedBudget? _budget;
+    private readonly PeerCounters _counters;
+    private readonly FailureWindows _windows;
+    private readonly IsolationLease _lease;
 
-    // Each made by the first that needs it: most peers are idle, have no session, or never opened.
-    private OutcomeWindow? _session;
+    // Created on first use: most circuits never open.
     private List<TimeSpan>? _probeDeadlines;
 
-    private OutcomeWindow? _calls;
-    private OutcomeWindow? _slow;
-    private long _slowUnfolded; // Slow successes that are in their window, but not in the folded ones yet.
     private CircuitPolicy _policy;
     private Circuit _circuit;
+    private OutcomeAverage _average;
     private OutageRecord _outage = OutageRecord.Empty;
-    private long _folded;
-    private bool _retired;
+    private long _flushed;
     private volatile Published _published;
-    private volatile PeerSettings _settings;
-    private volatile string? _address;
-    private volatile IPeerTransport? _ownTransport;
-    private volatile bool _needsRestart;
 
     /// <summary>Creates the gate of one peer, with a closed circuit.</summary>
     /// <param name="peer">The name of the peer.</param>
@@ -62,62 +51,32 @@ internal sealed class CircuitGate
         FailureRateRule? sessionRule = null,
         SharedBudget? budget = null)
     {
-        Peer = peer;
-        _settings = settings;
-        _address = settings.Address;
+        Peer = new(peer, settings);
+        _counters = Peer.Counters;
+        _windows = new(settings, sessionRule);
+        _lease = new(peer, budget);
         _policy = settings.Circuit;
         _clock = clock;
         _notify = notify;
-        _budget = budget;
-        _calls = settings.CallFailureRate is { } rule ? new OutcomeWindow(rule) : null;
-        _slow = settings.SlowCalls is { } slow ? new OutcomeWindow(slow.Rate) : null;
-        _sessionRule = sessionRule;
         _circuit = Circuit.Create(_policy, Seed(peer), clock.Now);
         _published = new(_circuit);
         Latency = new LatencyRecorder(settings);
     }
 
-    /// <summary>The name of the peer.</summary>
-    public PeerId Peer { get; }
-
-    /// <summary>The settings of the peer.</summary>
-    public PeerSettings Settings => _settings;
-
-    /// <summary>Where the peer is; null: it takes calls only, or is an actor of this node.</summary>
-    public string? Address { get => _address; set => _address = value; }
-
-    /// <summary>
-    /// The transport that the application gave this peer: an actor of this node, or connections. Null: messages go to
-    /// <see cref="Address"/>.
-    /// </summary>
-    public IPeerTransport? OwnTransport { get => _ownTransport; set => _ownTransport = value; }
-
-    /// <summary>Whether the peer takes messages, and not calls only.</summary>
-    public bool TakesMessages => Address is not null || OwnTransport is not null;
-
-    /// <summary>Whether messages to the peer are numbered and acknowledged.</summary>
-    public bool HasSession => Settings.Session && OwnTransport is not { CarriesSessions: false };
+    /// <summary>The peer that this gate decides about.</summary>
+    public Peer Peer { get; }
 
     /// <summary>The peer's latencies and the timeout that follows them.</summary>
     public LatencyRecorder Latency { get; }
-
-    /// <summary>When the peer was last asked for a sign of life, and gave one.</summary>
-    public PeerSigns Signs { get; } = new();
 
     /// <summary>Whether this node reaches the peer.</summary>
     public PeerReach Reach => Circuit switch
     {
         { State: not CircuitState.Closed } => PeerReach.CutOff,
         { IsSuspected: true } => PeerReach.Suspected,
-        _ when TakesMessages && HasSession && Signs.HeardAt is null => PeerReach.NotHeard,
+        _ when Peer is { TakesMessages: true, HasSession: true, Signs.HeardAt: null } => PeerReach.NotHeard,
         _ => PeerReach.Reached,
     };
-
-    /// <summary>
-    /// Whether the circuit can only close after this process or that of the peer has restarted, because Akka.Remote has
-    /// quarantined their connection.
-    /// </summary>
-    public bool NeedsRestart { get => _needsRestart; set => _needsRestart = value; }
 
     /// <summary>The circuit as last published.</summary>
     public Circuit Circuit => _published.Circuit;
@@ -129,7 +88,7 @@ internal sealed class CircuitGate
     public CircuitStats Stats()
     {
         lock (_lock)
-            return StatsLocked(Enter());
+            return StatsLocked(AdvanceTime());
     }
 
     /// <summary>Applies a command that closes, an answer or the passage of time.</summary>
@@ -137,7 +96,7 @@ internal sealed class CircuitGate
     {
         lock (_lock)
         {
-            var now = Enter();
+            var now = AdvanceTime();
             return Commit(_circuit.Step(input, now, _policy), now);
         }
     }
@@ -147,12 +106,12 @@ internal sealed class CircuitGate
     {
         lock (_lock)
         {
-            var now = Enter();
+            var now = AdvanceTime();
             var reply = Commit(_circuit.Step(CircuitInput.Reset(), now, _policy), now);
             if (reply == CircuitReply.Recorded)
             {
                 _average = default;
-                Tell(new TripsForgotten(Peer));
+                Tell(new TripsForgotten(Peer.Id));
             }
             return reply;
         }
@@ -165,7 +124,7 @@ internal sealed class CircuitGate
         {
             lock (_lock)
             {
-                Enter();
+                AdvanceTime();
                 return _average;
             }
         }
@@ -176,7 +135,7 @@ internal sealed class CircuitGate
     {
         lock (_lock)
         {
-            var now = Enter();
+            var now = AdvanceTime();
             Commit(RenewalStep(now), now, renewed: true);
         }
     }
@@ -187,38 +146,15 @@ internal sealed class CircuitGate
     {
         while (true)
         {
-            var seen = Fold(now);
+            var seen = FlushSuccesses(now);
             var step = _circuit.Step(CircuitInput.Renew(), now, _policy);
             if (step.Next.Generation == _circuit.Generation || _published.Counter.TrySeal(seen))
                 return step;
         }
     }
 
-    private OutcomeWindow? SessionWindow =>
-        _session ??= _sessionRule is null ? null : new OutcomeWindow(_sessionRule);
-
-    private CircuitStats StatsLocked(TimeSpan now) => new()
-    {
-        State = _circuit.State,
-        Mode = _circuit.Mode,
-        Generation = _circuit.Generation,
-        Cause = _circuit.Cause,
-        IsSuspected = _circuit.IsSuspected,
-        Successes = _counters.Successes + _published.Counter.Count - _folded,
-        Failures = _counters.Failures,
-        Timeouts = _counters.Timeouts,
-        Neutral = _counters.Neutral,
-        Stale = _counters.Stale,
-        Rejected = Interlocked.Read(ref _rejected),
-        Trips = _counters.Trips,
-        ConsecutiveFailures = _circuit.FailureRuns.Longest,
-        ProbesInFlight = _circuit.ProbesInFlight,
-        ProbesSucceeded = _circuit.ProbesSucceeded,
-        TimeInState = now - _circuit.EnteredAt,
-        ChangesIn = _circuit.Deadline is { } deadline ? Positive(deadline - now) : null,
-        RetryAfter = _circuit.RetryAfter(now),
-        Outage = _outage.At(now),
-    };
+    private CircuitStats StatsLocked(TimeSpan now) =>
+        _counters.Stats(_circuit, _published.Counter.Count - _flushed, _outage.At(now), now);
 
     // FNV-1a: the same on every run and machine, unlike string.GetHashCode.
     private static ulong Seed(PeerId peer)
@@ -240,8 +176,6 @@ internal sealed class CircuitGate
     }
 
     // Admission and refusal. Without the lock for a closed circuit, and for an open one until its deadline.
-
-    private long _rejected;
 
     /// <summary>Asks to use the peer.</summary>
     /// <param name="now">The time.</param>
@@ -271,7 +205,7 @@ internal sealed class CircuitGate
         if (circuit.State == CircuitState.Open && !(circuit.Deadline <= now))
         {
             admission = default;
-            Interlocked.Increment(ref _rejected);
+            _counters.IncrementRejected();
             return circuit;
         }
         return Probe(now, timeout, out admission);
@@ -281,19 +215,19 @@ internal sealed class CircuitGate
     /// <param name="refusing">The circuit that did.</param>
     /// <param name="now">The time.</param>
     public CircuitRejection Rejection(Circuit refusing, TimeSpan now) => new(
-        Peer, refusing.State, refusing.Mode, refusing.TripCause,
-        EarliestProbeDeadline(refusing) is { } deadline ? Positive(deadline - now) : refusing.RetryAfter(now));
+        Peer.Id, refusing.State, refusing.Mode, refusing.TripCause,
+        EarliestProbeDeadline(refusing) is { } deadline ? NodeClock.Until(deadline, now) : refusing.RetryAfter(now));
 
     private Circuit? Probe(TimeSpan now, TimeSpan timeout, out Admission admission)
     {
         lock (_lock)
         {
-            var entered = Enter();
+            var entered = AdvanceTime();
             var reply = Commit(_circuit.Step(CircuitInput.Admit(timeout), entered, _policy), entered);
             admission = new(_circuit.Generation, _circuit.State == CircuitState.Closed ? _published.Counter : null);
             if (reply != CircuitReply.Admitted)
             {
-                Interlocked.Increment(ref _rejected);
+                _counters.IncrementRejected();
                 return _circuit;
             }
             if (_circuit.State == CircuitState.HalfOpen)
@@ -313,8 +247,6 @@ internal sealed class CircuitGate
                 : null;
         }
     }
-
-    private static TimeSpan Positive(TimeSpan span) => span > TimeSpan.Zero ? span : TimeSpan.Zero;
 
     // Outcomes.
 
@@ -341,7 +273,7 @@ internal sealed class CircuitGate
     {
         lock (_lock)
         {
-            var now = Enter();
+            var now = AdvanceTime();
             if (admission.Generation == _circuit.Generation)
                 _probeDeadlines?.Remove(deadline);
             if (outcome == Outcome.Failure)
@@ -354,10 +286,10 @@ internal sealed class CircuitGate
     }
 
     /// <summary>Whether somebody reads how long each call takes.</summary>
-    public bool IsTimed => _settings.SlowCalls is not null || Latency.IsObserved;
+    public bool IsTimed => Peer.Settings.SlowCalls is not null || Latency.IsObserved;
 
     /// <summary>Whether a call that took so long is a slow one.</summary>
-    public bool IsSlow(TimeSpan took) => _settings.SlowCalls is { } rule && took >= rule.Duration;
+    public bool IsSlow(TimeSpan took) => Peer.Settings.SlowCalls is { } rule && took >= rule.Duration;
 
     /// <summary>An admitted use succeeded, but it took too long.</summary>
     /// <param name="admission">What it was bound to.</param>
@@ -365,31 +297,19 @@ internal sealed class CircuitGate
     {
         lock (_lock)
         {
-            var now = Enter();
+            var now = AdvanceTime();
+            var failure = CircuitInput.Fail(admission.Generation, FailureCause.Slow);
             var isCurrent = admission.Generation == _circuit.Generation;
             if (isCurrent && _circuit.State == CircuitState.Closed && admission.Counter is { } counter)
             {
-                if (TripsBySlow(now))
-                    return FailClosed(
-                        CircuitInput.Fail(admission.Generation, FailureCause.Slow), _slow, FailureCause.Slow, now);
+                if (_windows.TripsBySlowCall(_circuit.Mode, now))
+                    return FailClosed(failure, _windows.Slow, FailureCause.Slow, now);
                 if (_circuit.Mode != CircuitMode.Off)
-                    _slowUnfolded++;
+                    _windows.ExpectSlowSuccess();
                 return CountSuccess(counter, place: null);
             }
-            var failure = CircuitInput.Fail(admission.Generation, FailureCause.Slow);
             return Settle(_circuit.Step(failure, now, _policy), Outcome.Failure, FailureCause.Slow, now);
         }
-    }
-
-    // Adds a slow success to the window, unless it opens the circuit: then it is added as what opens it.
-    private bool TripsBySlow(TimeSpan now)
-    {
-        if (_slow is null || _circuit.Mode == CircuitMode.Off)
-            return false;
-        if (_circuit.Mode != CircuitMode.ForcedClosed && _slow.WouldTrip(now))
-            return true;
-        _slow.Fail(now);
-        return false;
     }
 
     /// <summary>The application saw the peer succeed.</summary>
@@ -404,22 +324,22 @@ internal sealed class CircuitGate
             Latency.Answered(Now);
         lock (_lock)
         {
-            var now = Enter();
+            var now = AdvanceTime();
             if (_circuit.State == CircuitState.Closed)
             {
                 var isSlow = latency is { } took && IsSlow(took);
-                if (isSlow && TripsBySlow(now))
+                if (isSlow && _windows.TripsBySlowCall(_circuit.Mode, now))
                 {
                     var failure = CircuitInput.ReportFailure(now - latency, cause: FailureCause.Slow);
-                    return FailClosed(failure, _slow, FailureCause.Slow, now);
+                    return FailClosed(failure, _windows.Slow, FailureCause.Slow, now);
                 }
                 if (!isSlow)
-                    _slow?.Succeed(1, now);
-                _calls?.Succeed(1, now);
+                    _windows.Slow?.Succeed(1, now);
+                _windows.Calls?.Succeed(1, now);
                 _average = _average.Succeed(1);
             }
-            if (_circuit.State == CircuitState.Open && TakesMessages && !HasSession)
-                Tell(new SuccessWhileOpen(Peer)); // There are no pings that could show it.
+            if (_circuit.State == CircuitState.Open && Peer is { TakesMessages: true, HasSession: false })
+                Tell(new SuccessWhileOpen(Peer.Id)); // There are no pings that could show it.
             var success = CircuitInput.ReportSuccess(now - (latency ?? Latency.Timeout));
             return Settle(_circuit.Step(success, now, _policy), Outcome.Success, default, now);
         }
@@ -432,11 +352,9 @@ internal sealed class CircuitGate
     {
         lock (_lock)
         {
-            var now = Enter();
+            var now = AdvanceTime();
             if (_circuit.State == CircuitState.Closed)
-            {
-                return FailClosed(CircuitInput.ReportFailure(startedAt, cause: cause), _calls, cause, now);
-            }
+                return FailClosed(CircuitInput.ReportFailure(startedAt, cause: cause), _windows.Calls, cause, now);
             return Settle(
                 _circuit.Step(CircuitInput.ReportFailure(startedAt, cause: cause), now, _policy),
                 Outcome.Failure, cause, now);
@@ -461,7 +379,7 @@ internal sealed class CircuitGate
                 counter.Spread();
             else if (!counter.TryCount(out _))
             {
-                _counters.Stale++;
+                _counters.IncrementStale();
                 return CompletionReply.Stale;
             }
         }
@@ -472,7 +390,7 @@ internal sealed class CircuitGate
     {
         var failure = CircuitInput.Fail(generation, cause, source);
         return generation == _circuit.Generation && _circuit.State == CircuitState.Closed
-            ? FailClosed(failure, source == OutcomeSource.Session ? SessionWindow : _calls, cause, now)
+            ? FailClosed(failure, source == OutcomeSource.Session ? _windows.Session : _windows.Calls, cause, now)
             : Settle(_circuit.Step(failure, now, _policy), Outcome.Failure, cause, now);
     }
 
@@ -483,13 +401,13 @@ internal sealed class CircuitGate
     {
         while (true)
         {
-            var seen = Fold(now);
+            var seen = FlushSuccesses(now);
             var failure = window?.WouldTrip(now) is true ? input.WithRateExceeded() : input;
             var average = _circuit.Mode == CircuitMode.Off ? _average : _average.Fail();
             var step = Judge(failure, IsolationRank.Open, average, now, out var refusal);
             if (Leaves(step) && !_published.Counter.TrySeal(seen))
             {
-                GiveBack();
+                _lease.Release();
                 continue;
             }
             _average = average;
@@ -511,33 +429,17 @@ internal sealed class CircuitGate
     private CompletionReply Settle(in CircuitStep step, Outcome outcome, FailureCause cause, TimeSpan now)
     {
         if (step.Reply == CircuitReply.Stale)
-            _counters.Stale++;
+            _counters.IncrementStale();
         else if (_circuit.Mode != CircuitMode.Off)
-            Count(outcome, cause);
+            _counters.Increment(outcome, cause);
         Commit(step, now);
         return step.Reply == CircuitReply.Stale ? CompletionReply.Stale : CompletionReply.Recorded;
     }
 
-    private void Count(Outcome outcome, FailureCause cause)
-    {
-        switch (outcome)
-        {
-            case Outcome.Success: _counters.Successes++; break;
-            case Outcome.Neutral: _counters.Neutral++; break;
-            default:
-                _counters.Failures++;
-                if (cause == FailureCause.Timeout)
-                    _counters.Timeouts++;
-                break;
-        }
-    }
-
     // Outcomes of a session's pings and markers. Their failures are counted apart from those of calls.
 
-    private long _markerInterval;
-
     /// <summary>How far apart markers leave: the session's rule looks back far enough to judge by them.</summary>
-    public void MarkersEvery(TimeSpan interval) => Volatile.Write(ref _markerInterval, interval.Ticks);
+    public void MarkersEvery(TimeSpan interval) => _windows.MarkersEvery(interval);
 
     /// <summary>Asks for a permit for a ping or a marker. A refusal is nobody's rejection.</summary>
     public bool TryAdmitProbe(TimeSpan now, TimeSpan timeout, out Admission admission)
@@ -549,7 +451,7 @@ internal sealed class CircuitGate
 
         lock (_lock)
         {
-            now = Enter();
+            now = AdvanceTime();
             var reply = Commit(_circuit.Step(CircuitInput.Admit(timeout), now, _policy), now);
             admission = new(_circuit.Generation, null);
             return reply == CircuitReply.Admitted;
@@ -561,7 +463,7 @@ internal sealed class CircuitGate
     {
         lock (_lock)
         {
-            var now = Enter();
+            var now = AdvanceTime();
             var generation = _circuit.Generation;
             var input = arrived
                 ? CircuitInput.Succeed(generation, OutcomeSource.Bulk)
@@ -575,15 +477,14 @@ internal sealed class CircuitGate
     {
         lock (_lock)
         {
-            var now = Enter();
+            var now = AdvanceTime();
             var generation = admission.Generation;
-            SessionWindow?.Spacing = new TimeSpan(Volatile.Read(ref _markerInterval));
             if (outcome == Outcome.Failure)
                 return Fail(generation, cause, OutcomeSource.Session, now);
 
             if (outcome == Outcome.Success && generation == _circuit.Generation && _circuit.AdmitsFreely)
             {
-                SessionWindow?.Succeed(1, now);
+                _windows.Session?.Succeed(1, now);
                 _average = _average.Succeed(1);
             }
             var input = outcome == Outcome.Success
@@ -593,36 +494,8 @@ internal sealed class CircuitGate
         }
     }
 
-    // What became of messages, for whoever asks.
-
-    private volatile MessageStats _link = MessageStats.Nothing;
-
-    // By class; none before the first. Written by the circuit's actor alone.
-    private long[]? _passed;
-
-    /// <summary>
-    /// What waits for the peer and what became of every message, as its actor last said; what passed straight through
-    /// is counted by itself, and adds to it.
-    /// </summary>
-    public MessageStats MessageStats
-    {
-        get => Volatile.Read(ref _passed) is { } passed ? _link.WithPassed(passed) : _link;
-        set => _link = value;
-    }
-
-    /// <summary>A message went straight to its target. By the circuit's actor.</summary>
-    public void Passed(MessageClass of)
-    {
-        // The field is written only once: senders read this gate, and each write would take it from their caches.
-        if (_passed is not { } passed)
-            Volatile.Write(ref _passed, passed = new long[MessageStats.Classes]);
-        Volatile.Write(ref passed[of - MessageClass.Critical], passed[of - MessageClass.Critical] + 1);
-    }
-
     // Before the circuit leaves Closed, the node's isolation budget must have room for it. All of this runs under the
     // lock.
-
-    private OutcomeAverage _average;
 
     /// <summary>An operator forces the circuit open.</summary>
     /// <param name="duration">For how long; null: until it is reset.</param>
@@ -645,8 +518,8 @@ internal sealed class CircuitGate
     {
         lock (_lock)
         {
-            _budget?.Forgive(Peer.Value);
-            var now = Enter();
+            _lease.Forgive();
+            var now = AdvanceTime();
             return Commit(_circuit.Step(CircuitInput.ReleaseQuarantine(), now, _policy), now);
         }
     }
@@ -654,24 +527,24 @@ internal sealed class CircuitGate
     /// <summary>
     /// Closes the circuit in favour of a worse peer, if it still holds the place that the budget wants to free.
     /// </summary>
-    public bool TryGiveWay(in IsolationHolder holder)
+    public bool TryEvict(in IsolationHolder holder)
     {
         lock (_lock)
         {
-            var now = Enter();
-            if (_budget?.Now.TryGet(Peer.Value, out var held) is not true || held != holder)
+            var now = AdvanceTime();
+            if (!_lease.Holds(holder))
                 return false;
             Commit(_circuit.Step(CircuitInput.Evict(), now, _policy), now);
             if (_circuit.State != CircuitState.Closed)
                 return false;
-            _budget.GiveBack(holder); // Whoever is closed holds nothing, whatever it held as what.
+            _lease.Release(holder);
             return true;
         }
     }
 
     private CircuitReply Isolate(in CircuitInput input, IsolationRank rank, bool isOverride)
     {
-        var now = Enter();
+        var now = AdvanceTime();
         var step = Judge(input, rank, _average, now, out var refusal, isOverride);
         var reply = Commit(step, now);
         Announce(refusal, TransitionCause.None, now);
@@ -690,57 +563,29 @@ internal sealed class CircuitGate
     {
         refusal = IsolationRefusal.None;
         var step = _circuit.Step(input, now, _policy);
-        if (!Leaves(step) || _retired || _budget is null)
+        if (!Leaves(step))
             return step;
-        refusal = _budget.TryTake(new(Peer.Value, rank, average.Value, isOverride), now);
+        refusal = _lease.TryTake(rank, average, now, isOverride);
         return refusal == IsolationRefusal.None ? step : _circuit.Step(input.Declined(), now, _policy);
     }
 
     private bool Leaves(in CircuitStep step) =>
         _circuit.State == CircuitState.Closed && step.Next.State != CircuitState.Closed;
 
-    // Runs after the change is published: a peer that the budget counts as closed must be closed.
-    private void Account(Circuit before, Circuit after, TimeSpan now)
-    {
-        if (before.State == CircuitState.Closed && after.State == CircuitState.Closed)
-            return;
-        if (after.State == CircuitState.Closed)
-            GiveBack();
-        else if (!_retired)
-            _budget?.Rerank(Peer.Value, RankOf(after), now);
-    }
-
-    // Once retired, this gate must not return a place: a new peer of the same name may hold it.
-    private void GiveBack()
-    {
-        if (!_retired)
-            _budget?.GiveBack(Peer.Value);
-    }
-
     private void Announce(IsolationRefusal refusal, TransitionCause cause, TimeSpan now)
     {
         if (refusal == IsolationRefusal.None)
             return;
-        _refusals = _refusals.Plus(refusal);
-        Tell(new TripRefused(Peer, cause, refusal, StatsLocked(now)));
+        _counters.Increment(refusal);
+        Tell(new TripRefused(Peer.Id, cause, refusal, StatsLocked(now)));
     }
 
     // A peer that does well again is trusted again, unless it was proven faulty.
     private void Trust(TimeSpan now)
     {
-        if (_circuit.IsSuspected && _average.Value < IsolationPolicy.TrustBelow && !IsCharged)
+        if (_circuit.IsSuspected && _average.Value < IsolationPolicy.TrustBelow && !_lease.IsCharged)
             Commit(_circuit.Step(CircuitInput.Trust(), now, _policy), now);
     }
-
-    private bool IsCharged => _budget?.Charges.Contains(Peer.Value) is true;
-
-    private static IsolationRank RankOf(Circuit circuit) => (circuit.Mode, circuit.State) switch
-    {
-        (CircuitMode.Quarantined, _) => IsolationRank.Quarantined,
-        (CircuitMode.ForcedOpen, _) => IsolationRank.ForcedOpen,
-        (_, CircuitState.HalfOpen) => IsolationRank.HalfOpen,
-        _ => IsolationRank.Open,
-    };
 
     // Settings that change while the circuit is in use.
 
@@ -751,18 +596,15 @@ internal sealed class CircuitGate
     /// <param name="settings">The settings.</param>
     /// <param name="isOneOfMany">Whether the settings of the whole node change, which is logged once.</param>
     /// <returns>Whether anything changed.</returns>
-    public bool Follow(PeerSettings settings, bool isOneOfMany = false)
+    public bool ApplySettings(PeerSettings settings, bool isOneOfMany = false)
     {
         lock (_lock)
         {
-            var (now, before) = (Enter(), _settings);
+            var (now, before) = (AdvanceTime(), Peer.Settings);
             if (settings == before)
                 return false;
-            if (settings.CallFailureRate != before.CallFailureRate)
-                _calls = settings.CallFailureRate is { } rule ? new OutcomeWindow(rule) : null;
-            if (settings.SlowCalls != before.SlowCalls)
-                _slow = settings.SlowCalls is { } slow ? new OutcomeWindow(slow.Rate) : null;
-            (_settings, _policy) = (settings, settings.Circuit);
+            _windows.ApplySettings(before, settings);
+            (Peer.Settings, _policy) = (settings, settings.Circuit);
             if (_policy.Mode != before.Circuit.Mode)
                 Commit(_circuit.Step(CircuitInput.SetMode(_policy.Mode), now, _policy), now);
             Tell(new SettingsFollowed(this, before, settings, isOneOfMany));
@@ -778,9 +620,8 @@ internal sealed class CircuitGate
     {
         lock (_lock)
         {
-            Enter();
-            GiveBack();
-            _retired = true;
+            AdvanceTime();
+            _lease.Retire();
             return new(_circuit, _average, _outage);
         }
     }
@@ -790,29 +631,15 @@ internal sealed class CircuitGate
     {
         lock (_lock)
         {
-            var now = Enter();
+            var now = AdvanceTime();
             (_average, _outage) = (record.Average, record.Outage);
             var opens = record.Circuit is { Mode: CircuitMode.Automatic, State: not CircuitState.Closed }
                 && _circuit is { Mode: CircuitMode.Automatic, State: CircuitState.Closed };
-            var mayOpen = opens && (_budget is null
-                || _budget.TryTake(new(Peer.Value, IsolationRank.Open, _average.Value), now) == IsolationRefusal.None);
+            var mayOpen = opens && _lease.TryTake(IsolationRank.Open, _average, now) == IsolationRefusal.None;
             Commit(new(_circuit.Recall(record.Circuit, now, _policy, mayOpen), CircuitReply.Recorded), now);
             _outage = _outage.After(_circuit, _circuit, TransitionCause.Recalled, now);
         }
     }
-
-    // The actor that speaks for this gate, and what it keeps here so that an actor that takes its place finds it.
-
-    private IActorRef _actor = ActorRefs.Nobody;
-
-    /// <summary>The circuit's actor.</summary>
-    public IActorRef Actor => Volatile.Read(ref _actor);
-
-    /// <summary>The state that the actor has announced: the gate may be further already.</summary>
-    public CircuitState Announced { get; set; }
-
-    /// <summary>Who subscribed to the actor's transitions.</summary>
-    public ImmutableHashSet<IActorRef> Subscribers { get; set; } = [];
 
     /// <summary>
     /// Sets the actor of this gate, and first sends it the transition that the previous actor did not announce.
@@ -821,97 +648,50 @@ internal sealed class CircuitGate
     {
         lock (_lock)
         {
-            var now = Enter();
-            Volatile.Write(ref _actor, actor);
-            var missed = Announced == _circuit.State ? null : TransitionFrom(Announced, _circuit, now);
+            var now = AdvanceTime();
+            Peer.Actor = actor;
+            var missed = Peer.Announced == _circuit.State ? null : TransitionFrom(Peer.Announced, _circuit, now);
             actor.Tell(new ActorAttached(missed), ActorRefs.NoSender);
         }
     }
 
-    // What is counted for metrics alone.
-
-    private static readonly FallbackKind[] FallbackKinds = Enum.GetValues<FallbackKind>();
-
-    // Made by the first: few peers have any.
-    private long[]? _fallbacks;
-
-    // Under the lock.
-    private Counts<TransitionKind> _transitions;
-    private Counts<EvidenceKind> _evidence;
-    private Counts<IsolationRefusal> _refusals;
-
     /// <summary>All that is counted of the peer, and where it stands.</summary>
     public PeerFacts Facts()
     {
-        var link = MessageStats;
         lock (_lock)
-        {
-            return new()
-            {
-                Circuit = StatsLocked(Enter()),
-                Messages = link,
-                Timeout = Latency.Timeout,
-                Transitions = _transitions,
-                Fallbacks = Fallbacks(link.Trickled),
-                Evidence = _evidence,
-                Refusals = _refusals,
-            };
-        }
+            return _counters.Facts(StatsLocked(AdvanceTime()), Latency.Timeout);
     }
 
-    /// <summary>A use of the peer went another way because its circuit was not closed.</summary>
-    public void Note(FallbackKind kind)
-    {
-        var counts = Volatile.Read(ref _fallbacks)
-            ?? Interlocked.CompareExchange(ref _fallbacks, new long[FallbackKinds.Length], null)
-            ?? _fallbacks;
-        Interlocked.Increment(ref counts[(int)kind]);
-    }
-
-    /// <summary>Something was proven of the peer.</summary>
-    public void Note(EvidenceKind kind)
+    /// <summary>Counts a piece of evidence against the peer.</summary>
+    public void Increment(EvidenceKind kind)
     {
         lock (_lock)
-            _evidence = _evidence.Plus(kind);
-    }
-
-    private Counts<FallbackKind> Fallbacks(long trickled)
-    {
-        var counts = default(Counts<FallbackKind>);
-        if (trickled > 0)
-            counts = counts.Plus(FallbackKind.Trickled, trickled);
-        if (Volatile.Read(ref _fallbacks) is not { } noted)
-            return counts;
-        foreach (var kind in FallbackKinds)
-            counts = counts.Plus(kind, Volatile.Read(ref noted[(int)kind]));
-        return counts;
+            _counters.Increment(kind);
     }
 
     // How every input begins, and how its result is published. All of it under the lock.
 
-    private TimeSpan Enter()
+    private TimeSpan AdvanceTime()
     {
         var now = _clock.Now;
         for (var next = _circuit.Elapse(now, _policy); next != _circuit; next = _circuit.Elapse(now, _policy))
             Commit(new(next, CircuitReply.None), now);
-        Fold(now);
+        FlushSuccesses(now);
         Trust(now);
         return now;
     }
 
-    private long Fold(TimeSpan now)
+    private long FlushSuccesses(TimeSpan now)
     {
         var seen = _published.Counter.Count;
-        var fresh = seen - _folded;
+        var fresh = seen - _flushed;
         if (fresh == 0)
             return seen;
 
-        _folded = seen;
-        _counters.Successes += fresh;
+        _flushed = seen;
+        _counters.AddSuccesses(fresh);
         _average = _average.Succeed(fresh);
-        _calls?.Succeed(fresh, now);
-        _slow?.Succeed(Math.Max(0, fresh - _slowUnfolded), now);
-        _slowUnfolded = 0;
+        _windows.Flush(fresh, now);
         var next = _circuit.Step(CircuitInput.Succeed(_circuit.Generation), now, _policy).Next;
         if (!ReferenceEquals(next, _circuit))
             _published.Circuit = _circuit = next;
@@ -922,7 +702,7 @@ internal sealed class CircuitGate
     {
         var (before, after) = (_circuit, step.Next);
         if (step.Observed != TransitionCause.None && after.Mode == CircuitMode.ObserveOnly)
-            Tell(new TripNotTaken(Peer, step.Observed, StatsLocked(now)));
+            Tell(new TripNotTaken(Peer.Id, step.Observed, StatsLocked(now)));
         if (ReferenceEquals(before, after))
             return step.Reply;
 
@@ -931,50 +711,39 @@ internal sealed class CircuitGate
         if (before.Generation == after.Generation)
             _published.Circuit = after;
         else
-            Leave(before, after, now, renewed);
-        Account(before, after, now);
+            StartGeneration(before, after, now, renewed);
+        _lease.Update(before, after, now);
         if (before.Deadline != after.Deadline)
-            Tell(new DeadlineMoved(Peer));
+            Tell(new DeadlineMoved(Peer.Id));
         return step.Reply;
     }
 
     // "Renewed" means that only the peer's process or the epoch changed. The windows of outcomes then stay.
-    private void Leave(Circuit before, Circuit after, TimeSpan now, bool renewed)
+    private void StartGeneration(Circuit before, Circuit after, TimeSpan now, bool renewed)
     {
         _published.Counter.Seal();
-        _counters.Successes += _published.Counter.Count - _folded;
-        (_folded, _slowUnfolded) = (0, 0);
+        _counters.AddSuccesses(_published.Counter.Count - _flushed);
+        _flushed = 0;
         _probeDeadlines?.Clear();
-        if (!renewed)
-        {
-            _calls?.Clear();
-            _slow?.Clear();
-            _session?.Clear();
-        }
-        if (after.State == CircuitState.Open && before.State != CircuitState.Open)
-        {
-            _counters.Trips++;
-            if (after.Mode == CircuitMode.Automatic)
-                Signs.Tripped(now);
-        }
+        _windows.StartGeneration(keepOutcomes: renewed);
+        if (after is { State: CircuitState.Open, Mode: CircuitMode.Automatic } && before.State != CircuitState.Open)
+            Peer.Signs.Tripped(now);
 
         _published = new(after);
-        if (after is { State: CircuitState.Closed, Mode: CircuitMode.Automatic } && IsCharged)
-            Tell(new EvidenceStands(Peer));
+        if (after is { State: CircuitState.Closed, Mode: CircuitMode.Automatic } && _lease.IsCharged)
+            Tell(new EvidenceStands(Peer.Id));
         if (before.State != after.State)
-            _transitions = _transitions.Plus(TransitionKinds.Of(before.State, after.State));
+            _counters.Increment(before.State, after.State);
         if (before.State != after.State || before.Mode != after.Mode)
-        {
             Tell(TransitionFrom(before.State, after, now));
-        }
     }
 
     private CircuitTransition TransitionFrom(CircuitState before, Circuit after, TimeSpan now) =>
-        new(Peer, before, after.State, after.Cause, after.LastFailure, StatsLocked(now));
+        new(Peer.Id, before, after.State, after.Cause, after.LastFailure, StatsLocked(now));
 
     private void Tell(IGateNotice notice)
     {
-        if (!_retired)
+        if (!_lease.IsRetired)
             _notify?.Invoke(this, notice);
     }
 }
@@ -983,17 +752,6 @@ internal sealed class CircuitGate
 /// <param name="Generation">The circuit's generation at admission.</param>
 /// <param name="Counter">Where a success is counted without a lock; null for a probe.</param>
 internal readonly record struct Admission(long Generation, GenerationCounter? Counter);
-
-/// <summary>What a circuit has seen, in numbers that only grow. Used under the gate's lock.</summary>
-internal sealed class CircuitCounters
-{
-    public long Successes { get; set; }
-    public long Failures { get; set; }
-    public long Timeouts { get; set; }
-    public long Neutral { get; set; }
-    public long Stale { get; set; }
-    public long Trips { get; set; }
-}
 
 /// <summary>What is remembered of a peer that was removed.</summary>
 /// <param name="Circuit">Its circuit as it was.</param>

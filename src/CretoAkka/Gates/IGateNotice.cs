@@ -37,7 +37,7 @@ internal sealed record SettingsFollowed(
     CircuitGate Gate, PeerSettings Before, PeerSettings After, bool IsOneOfMany) : IGateNotice
 {
     /// <inheritdoc/>
-    public PeerId Peer => Gate.Peer;
+    public PeerId Peer => Gate.Peer.Id;
 }
 
 /// <summary>The peer is proven faulty and closed again by itself: it may be cut off at once.</summary>

@@ -43,15 +43,15 @@ internal sealed class LocalIsolation(Func<IEnumerable<CircuitGate>> gates, TimeS
         lock (_lock)
             (began, _pending) = (_pending, null);
         foreach (var gate in gates())
-            if (gate.Signs.TrippedAt >= began - window)
+            if (gate.Peer.Signs.TrippedAt >= began - window)
                 gate.Apply(CircuitInput.Reconsider());
     }
 
     private IEnumerable<MemberSigns> Signs(Membership membership) =>
         from gate in gates()
-        let weight = membership.WeightOf(gate.Peer.Value)
+        let weight = membership.WeightOf(gate.Peer.Id.Value)
         where weight > 0
-        let signs = gate.Signs
+        let signs = gate.Peer.Signs
         select new MemberSigns(
             weight, gate.Circuit.State == CircuitState.Closed, signs.TrippedAt, signs.SilentSince, signs.HeardAt);
 }

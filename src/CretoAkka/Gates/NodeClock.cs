@@ -28,4 +28,7 @@ internal sealed class NodeClock(TimeProvider time)
     /// </summary>
     public static TimeSpan Later(TimeSpan at, TimeSpan by) =>
         new(at.Ticks > long.MaxValue - by.Ticks ? long.MaxValue : at.Ticks + by.Ticks);
+
+    /// <summary>Returns the time left until a deadline; zero if it has passed.</summary>
+    public static TimeSpan Until(TimeSpan deadline, TimeSpan now) => deadline > now ? deadline - now : TimeSpan.Zero;
 }

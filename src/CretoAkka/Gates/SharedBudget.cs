@@ -154,7 +154,7 @@ internal sealed class SharedBudget(
         {
             if (find(holder.Peer) is not { } gate)
                 GiveBack(holder); // Removed a moment ago.
-            else if (gate.TryGiveWay(holder))
+            else if (gate.TryEvict(holder))
                 Interlocked.Increment(ref _evictions);
         }
     }

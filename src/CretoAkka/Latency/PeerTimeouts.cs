@@ -25,23 +25,23 @@ internal sealed class PeerTimeouts
     /// <summary>Adds a peer. A peer whose settings have no adaptive timeout keeps its request timeout.</summary>
     public void Add(CircuitGate gate)
     {
-        if (gate.Settings.AdaptiveTimeout is not { } policy)
+        if (gate.Peer.Settings.AdaptiveTimeout is not { } policy)
             return;
         var peer = new TrackedPeer(gate, new PeerTimeout(policy), _news);
-        gate.Latency.Reader = _peers[gate.Peer] = peer;
+        gate.Latency.Reader = _peers[gate.Peer.Id] = peer;
         peer.HasNews(); // Samples may have come before.
     }
 
     /// <summary>Applies the changed settings of a peer.</summary>
     public void Update(CircuitGate gate)
     {
-        if (gate.Settings.AdaptiveTimeout is not { } policy)
+        if (gate.Peer.Settings.AdaptiveTimeout is not { } policy)
         {
-            Remove(gate.Peer);
+            Remove(gate.Peer.Id);
             gate.Latency.Forget();
-            gate.Latency.Timeout = gate.Settings.RequestTimeout;
+            gate.Latency.Timeout = gate.Peer.Settings.RequestTimeout;
         }
-        else if (_peers.TryGetValue(gate.Peer, out var peer))
+        else if (_peers.TryGetValue(gate.Peer.Id, out var peer))
         {
             peer.Timeout.Follow(policy);
             peer.HasNews();
@@ -96,7 +96,7 @@ internal sealed class PeerTimeouts
         for (var left = _news.Count; left > 0 && _news.TryDequeue(out var peer); left--)
         {
             peer.BeginReading();
-            if (_peers.GetValueOrDefault(peer.Gate.Peer) != peer)
+            if (_peers.GetValueOrDefault(peer.Gate.Peer.Id) != peer)
                 continue; // It was removed.
             var (latency, timeout) = (peer.Gate.Latency, peer.Timeout);
             if (latency.Drain(timeout) > 0)

@@ -22,7 +22,7 @@ internal sealed class FirstUsePeers
     public bool Contains(PeerId peer) => _places.ContainsKey(peer);
 
     /// <summary>Adds a peer.</summary>
-    public void Add(CircuitGate gate) => _places[gate.Peer] = _gates.AddLast(gate);
+    public void Add(CircuitGate gate) => _places[gate.Peer.Id] = _gates.AddLast(gate);
 
     /// <summary>Removes a peer, because it has left or the application has named it.</summary>
     public void Remove(PeerId peer)
@@ -45,15 +45,15 @@ internal sealed class FirstUsePeers
             var place = _gates.First!;
             _gates.RemoveFirst();
             _gates.AddLast(place); // The next search begins with others.
-            if (MayGiveWay(place.Value) && !called.Contains(place.Value) && !isMember(place.Value.Peer)
+            if (MayGiveWay(place.Value) && !called.Contains(place.Value) && !isMember(place.Value.Peer.Id)
                 && (idle is null || LastUse(place.Value) < LastUse(idle)))
                 idle = place.Value;
         }
         return idle;
     }
 
-    private static bool MayGiveWay(CircuitGate gate) => !gate.TakesMessages
-        && gate.Subscribers.IsEmpty
+    private static bool MayGiveWay(CircuitGate gate) => !gate.Peer.TakesMessages
+        && gate.Peer.Subscribers.IsEmpty
         && gate.Circuit is
         {
             State: CircuitState.Closed, Mode: not CircuitMode.ForcedClosed, FailureRuns.Longest: 0,

@@ -43,6 +43,6 @@ internal sealed class InboundEntryPoint : MinimalActorRef
         if (message is not SessionProtocol.IInbound { From: { Length: > 0 and <= PeerId.MaxLength } name })
             Provider.DeadLetters.Tell(message, sender);
         else
-            (_find(name)?.Actor ?? _supervisor).Tell(message, sender);
+            (_find(name)?.Peer.Actor ?? _supervisor).Tell(message, sender);
     }
 }

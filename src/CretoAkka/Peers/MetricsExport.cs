@@ -29,14 +29,14 @@ internal sealed class MetricsExport(CircuitMeter? meter, ILoggingAdapter log)
     /// <summary>Starts the export of a peer.</summary>
     public void Add(CircuitGate gate)
     {
-        gate.Latency.Meter ??= meter?.Add(gate.Peer, gate.Facts);
+        gate.Latency.Meter ??= meter?.Add(gate.Peer.Id, gate.Facts);
         try
         {
-            gate.Latency.Metrics = _metrics?.Add(gate.Peer, gate.Facts);
+            gate.Latency.Metrics = _metrics?.Add(gate.Peer.Id, gate.Facts);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            log.Warning(e, "Circuit {Peer} is not exported: the metrics system failed", gate.Peer);
+            log.Warning(e, "Circuit {Peer} is not exported: the metrics system failed", gate.Peer.Id);
         }
     }
 
@@ -45,14 +45,14 @@ internal sealed class MetricsExport(CircuitMeter? meter, ILoggingAdapter log)
     {
         gate.Latency.Metrics = null;
         gate.Latency.Meter = null;
-        meter?.Remove(gate.Peer);
+        meter?.Remove(gate.Peer.Id);
         try
         {
-            _metrics?.Remove(gate.Peer);
+            _metrics?.Remove(gate.Peer.Id);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            log.Warning(e, "Circuit {Peer} was not removed from the metrics: the metrics system failed", gate.Peer);
+            log.Warning(e, "Circuit {Peer} was not removed from the metrics: the metrics system failed", gate.Peer.Id);
         }
     }
 }

@@ -49,12 +49,12 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         Receive<ActorStopped>(Replace);
         Receive<PauseOver>(static _ => { });
         Receive<ShutdownFlush.Begin>(m => Context.ActorOf(
-            ShutdownFlush.Props([.. peers.Gates.Select(gate => gate.Actor), peers.Router], m.Most, Sender)));
+            ShutdownFlush.Props([.. peers.Gates.Select(gate => gate.Peer.Actor), peers.Router], m.Most, Sender)));
         Receive<CircuitActor.WithoutAddress>(Return);
         Receive<Broadcast>(m => commands.Broadcast(m.Payload, m.Traits));
         Receive<AdvanceWatermark>(peers.AdvanceWatermark);
-        Receive<CircuitActor.Carry>(m => peers.Find(m.Message.Addressee)?.Actor.Tell(m));
-        Receive<CircuitActor.Hinted>(m => peers.Find(m.Peer)?.Actor.Tell(m));
+        Receive<CircuitActor.Carry>(m => peers.Find(m.Message.Addressee)?.Peer.Actor.Tell(m));
+        Receive<CircuitActor.Hinted>(m => peers.Find(m.Peer)?.Peer.Actor.Tell(m));
         Receive<IPeerCommand>(Handle);
         Receive<ICommand>(Handle);
         var window = node.Settings.Quorum.LocalIsolationWindow;
@@ -77,7 +77,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
             // Most messages are for a known peer. They skip the search for a handler by type.
             if (message is not Send send || _peers.Find(send.Peer) is not { } gate)
                 return base.AroundReceive(receive, message);
-            gate.Actor.Forward(send);
+            gate.Peer.Actor.Forward(send);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
@@ -96,9 +96,9 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         var peer = command.Peer;
         var isQuestion = Questions.Are(command);
         if (_peers.Find(peer) is { } known)
-            known.Actor.Forward(command);
+            known.Peer.Actor.Forward(command);
         else if (peer.Value.Length > 0 && !isQuestion && _peers.TryGetOrAdd(peer) is { } added)
-            added.Actor.Forward(command);
+            added.Peer.Actor.Forward(command);
         else if (peer.Value.Length > 0 && isQuestion && _peers.Peek(peer) is { } unknown)
             Answer(Questions.Answer(command, unknown));
         else if (command is Send m)
@@ -121,7 +121,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     // sent here.
     private void Return(CircuitActor.WithoutAddress asked)
     {
-        if (_peers.Find(asked.Message.Peer) is { } gate && gate.Actor.Equals(asked.Circuit))
+        if (_peers.Find(asked.Message.Peer) is { } gate && gate.Peer.Actor.Equals(asked.Circuit))
             asked.Circuit.Forward(asked);
         else
             Handle(asked.Message);
@@ -140,13 +140,13 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
             return;
         PeerId peer = message.From;
         if (_peers.Find(peer) is { } known)
-            known.Actor.Forward(message);
+            known.Peer.Actor.Forward(message);
         else if (peer.Value == _node.Name)
             _node.MessageLog.Namesake(peer, Sender.Path.Address, known: null);
         else if (!_node.Authentication.Knows(peer))
             _node.Authentication.Drop(peer, AuthenticationFailure.NoKey);
         else if (_peers.TryGetOrAddInbound(peer) is { } added)
-            added.Actor.Forward(message);
+            added.Peer.Actor.Forward(message);
         else if (_strangers.Count < MostStrangers && _strangers.Add(peer))
             _log.Warning(
                 "Messages from {Peer} are dropped: it is no member, and the limit on unknown peers is reached. Add "
@@ -171,14 +171,14 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     {
         if (_peers.FindBy(stopped.Actor) is not { } gate)
             return; // The peer was removed.
-        if (Timers.IsTimerActive(gate.Peer))
+        if (Timers.IsTimerActive(gate.Peer.Id))
         {
-            Timers.StartSingleTimer(gate.Peer, stopped, ReplacementPause);
+            Timers.StartSingleTimer(gate.Peer.Id, stopped, ReplacementPause);
             return;
         }
-        _log.Error("The actor of circuit {Peer} stopped. A new one replaces it", gate.Peer);
+        _log.Error("The actor of circuit {Peer} stopped. A new one replaces it", gate.Peer.Id);
         _peers.ReplaceActor(gate);
-        Timers.StartSingleTimer(gate.Peer, PauseOver.Instance, ReplacementPause);
+        Timers.StartSingleTimer(gate.Peer.Id, PauseOver.Instance, ReplacementPause);
     }
 
     private void Handle(IPeerCommand command)

@@ -144,7 +144,7 @@ internal sealed class PeerTable
     {
         if (IsSelf(peer))
             return $"'{peer}' is this node. Send messages to its actors directly.";
-        var others = Gates.Where(gate => gate.TakesMessages).Select(gate => gate.Peer.Value).ToList();
+        var others = Gates.Where(gate => gate.Peer.TakesMessages).Select(gate => gate.Peer.Id.Value).ToList();
         var meant = others.Count > 0 && NearestKey.Close(peer.Value, others) is { } close
             ? $" Did you mean '{new PeerId(close)}'?"
             : "";
@@ -157,11 +157,11 @@ internal sealed class PeerTable
     {
         lock (_changing)
         {
-            if (gate.Address == address)
+            if (gate.Peer.Address == address)
                 return;
-            gate.Address = address;
-            _context.Sensor.Tell(RemoteSensor.Located.Of(gate.Peer, address));
-            gate.Actor.Tell(new CircuitActor.Move(address));
+            gate.Peer.Address = address;
+            _context.Sensor.Tell(RemoteSensor.Located.Of(gate.Peer.Id, address));
+            gate.Peer.Actor.Tell(new CircuitActor.Move(address));
         }
     }
 
@@ -173,12 +173,12 @@ internal sealed class PeerTable
     {
         lock (_changing)
         {
-            if (gate.Address is { } address)
+            if (gate.Peer.Address is { } address)
                 throw new ArgumentException(
-                    $"Peer '{gate.Peer}' has an address, {Printable.Line(address)}: remove the peer first.",
+                    $"Peer '{gate.Peer.Id}' has an address, {Printable.Line(address)}: remove the peer first.",
                     nameof(gate));
-            gate.OwnTransport = change(gate.OwnTransport);
-            gate.Actor.Tell(CircuitActor.ConnectionChanged.Instance);
+            gate.Peer.OwnTransport = change(gate.Peer.OwnTransport);
+            gate.Peer.Actor.Tell(CircuitActor.ConnectionChanged.Instance);
         }
     }
 
@@ -194,14 +194,14 @@ internal sealed class PeerTable
             _unnamed.Remove(peer);
             _ownSettings.Remove(peer);
             _links.Remove(peer);
-            _byActor.Remove(gate.Actor);
+            _byActor.Remove(gate.Peer.Actor);
             _namedInCodeFirst.Remove(peer);
             _records.Keep(peer, gate.Retire(), _clock.Now);
             _export.Remove(gate);
             _context.Sensor.Tell(new RemoteSensor.Lost(peer));
             _context.Latency.Tell(new LatencyActor.Forget(peer));
             _context.Node.MessageLog.Forget(peer);
-            gate.Actor.Tell(CircuitActor.Leave.Instance);
+            gate.Peer.Actor.Tell(CircuitActor.Leave.Instance);
             return true;
         }
     }
@@ -214,7 +214,7 @@ internal sealed class PeerTable
         lock (_changing)
         {
             var now = _clock.Now;
-            return _records.At(now).Concat(Gates.Select(gate => (gate.Peer, gate.Circuit)))
+            return _records.At(now).Concat(Gates.Select(gate => (Peer: gate.Peer.Id, gate.Circuit)))
                 .Select(peer => (peer.Peer, Circuit: peer.Circuit.Remember(now)))
                 .Where(peer => peer.Circuit is not null)
                 .ToDictionary(peer => peer.Peer, peer => peer.Circuit!);
@@ -248,7 +248,7 @@ internal sealed class PeerTable
     {
         lock (_changing)
         {
-            if (ReferenceEquals(Find(gate.Peer), gate))
+            if (ReferenceEquals(Find(gate.Peer.Id), gate))
                 Start(gate);
         }
     }
@@ -272,7 +272,7 @@ internal sealed class PeerTable
             if (isKnown ? mark.Instance > before : _watermarks.Count < OutboundPolicy.Default.MaxLanes)
                 _watermarks[mark.Lane] = mark.Instance;
             foreach (var gate in Gates)
-                gate.Actor.Tell(mark);
+                gate.Peer.Actor.Tell(mark);
             _context.Fallback.Tell(mark);
         }
     }
@@ -294,7 +294,7 @@ internal sealed class PeerTable
         lock (_changing)
         {
             var gate = Known(peer);
-            var now = gate.Settings;
+            var now = gate.Peer.Settings;
             if (settings.Address != now.Address || settings.Session != now.Session)
                 throw new ArgumentException(
                     $"These settings change the address or the session of '{peer}'. Remove the peer, and add it again.",
@@ -324,11 +324,11 @@ internal sealed class PeerTable
                 _log.Warning("Settings of all circuits {Before} -> {After}", before, settings);
             foreach (var gate in Gates)
             {
-                if (!_ownSettings.Contains(gate.Peer) && !_settings.Peers.ContainsKey(gate.Peer))
+                if (!_ownSettings.Contains(gate.Peer.Id) && !_settings.Peers.ContainsKey(gate.Peer.Id))
                     Apply(gate, settings with
                     {
-                        Address = gate.Settings.Address,
-                        Session = gate.Settings.Session,
+                        Address = gate.Peer.Settings.Address,
+                        Session = gate.Peer.Settings.Session,
                     });
             }
             return settings != before;
@@ -366,18 +366,18 @@ internal sealed class PeerTable
 
     private void Follow(CircuitGate gate, CretoSettings before)
     {
-        var (now, next) = (gate.Settings, SettingsOf(gate.Peer));
-        var isMoved = next.Address is not null && next.Address != before.For(gate.Peer).Address;
-        if (isMoved && gate.OwnTransport is not null)
+        var (now, next) = (gate.Peer.Settings, SettingsOf(gate.Peer.Id));
+        var isMoved = next.Address is not null && next.Address != before.For(gate.Peer.Id).Address;
+        if (isMoved && gate.Peer.OwnTransport is not null)
         {
             _log.Warning(
                 "The new address of {Peer} is ignored, because the application has connected it. Remove the peer first",
-                gate.Peer);
+                gate.Peer.Id);
             isMoved = false;
         }
         if (isMoved)
             Move(gate, next.Address!);
-        if (_ownSettings.Contains(gate.Peer))
+        if (_ownSettings.Contains(gate.Peer.Id))
             return;
         next = next with { Address = isMoved ? next.Address : now.Address, Session = now.Session };
         Apply(gate, next, isOneOfMany: true);
@@ -385,7 +385,7 @@ internal sealed class PeerTable
 
     private bool Apply(CircuitGate gate, PeerSettings settings, bool isOneOfMany = false)
     {
-        if (!gate.Follow(settings, isOneOfMany))
+        if (!gate.ApplySettings(settings, isOneOfMany))
             return false;
         _context.Latency.Tell(new LatencyActor.Follow(gate));
         return true;
@@ -415,7 +415,7 @@ internal sealed class PeerTable
             _export.Add(gate);
             _links[peer] = new KeptLink();
             Start(gate);
-            if (gate.Address is { } address)
+            if (gate.Peer.Address is { } address)
                 _context.Sensor.Tell(RemoteSensor.Located.Of(peer, address));
             _context.Latency.Tell(new LatencyActor.Track(gate));
             _gates[peer] = gate;
@@ -434,26 +434,26 @@ internal sealed class PeerTable
 
     private void Start(CircuitGate gate)
     {
-        var name = CircuitName.Of(gate.Peer, ++_actors);
-        var link = _links[gate.Peer];
-        _byActor.Remove(gate.Actor);
+        var name = CircuitName.Of(gate.Peer.Id, ++_actors);
+        var link = _links[gate.Peer.Id];
+        _byActor.Remove(gate.Peer.Actor);
         gate.Attach(ActorCreation.Create(_context.Supervisor, CircuitActor.Props(gate, link, _context), name));
-        _byActor[gate.Actor] = gate;
+        _byActor[gate.Peer.Actor] = gate;
         foreach (var (lane, instance) in _watermarks)
-            gate.Actor.Tell(new AdvanceWatermark(lane, instance));
+            gate.Peer.Actor.Tell(new AdvanceWatermark(lane, instance));
     }
 
     private void Remember(CircuitGate gate)
     {
-        if (_records.Take(gate.Peer, _clock.Now) is { } record)
+        if (_records.Take(gate.Peer.Id, _clock.Now) is { } record)
             gate.Recall(record);
-        if (_budget.Charges.Contains(gate.Peer.Value))
+        if (_budget.Charges.Contains(gate.Peer.Id.Value))
             gate.Quarantine();
     }
 
     // Called under the lock of the gate. All gates share this method, so none needs a delegate of its own.
     private void Notify(CircuitGate gate, IGateNotice notice) =>
-        (notice is EvidenceStands ? _context.Supervisor : gate.Actor).Tell(notice, ActorRefs.NoSender);
+        (notice is EvidenceStands ? _context.Supervisor : gate.Peer.Actor).Tell(notice, ActorRefs.NoSender);
 
     // If members are declared, peers that are not members and were added on first use have a limit of their own. The
     // answer is for the time after so many of them have left.
@@ -478,9 +478,9 @@ internal sealed class PeerTable
             _log.Warning(
                 "The limit on peers is reached. From now on, a new peer replaces an idle one that was added on first "
                 + "use, such as {Peer} (creto.circuit-breaker.max-peers, creto.quorum.max-unknown-peers)",
-                idle.Peer);
+                idle.Peer.Id);
         _hasSaidWhoGivesWay = true;
-        return Remove(idle.Peer);
+        return Remove(idle.Peer.Id);
     }
 }
 

@@ -73,7 +73,7 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
     private void Associate(Address address)
     {
         Hint(address, PeerHint.MayBeBack);
-        foreach (var peer in _book.At(address).Where(peer => _find(peer) is { NeedsRestart: true }))
+        foreach (var peer in _book.At(address).Where(peer => _find(peer) is { Peer.NeedsRestart: true }))
             Timers.StartSingleTimer(peer, new ConnectionAccepted(peer), Accepted);
     }
 
@@ -84,9 +84,9 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
         foreach (var peer in _book.At(address))
         {
             Timers.Cancel(peer);
-            if (_find(peer) is not { NeedsRestart: false } gate)
+            if (_find(peer) is not { Peer.NeedsRestart: false } gate)
                 continue;
-            gate.NeedsRestart = true;
+            gate.Peer.NeedsRestart = true;
             _log.Error(
                 "This process must restart, or {Peer}: {Node} has quarantined their connection in Akka.Remote. The "
                 + "circuit cannot close until then",
@@ -100,7 +100,7 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
     {
         Timers.Cancel(peer);
         if (_find(peer) is { } gate)
-            gate.NeedsRestart = false;
+            gate.Peer.NeedsRestart = false;
     }
 
     private sealed record ConnectionAccepted(PeerId Peer) : IPossiblyHarmful;

@@ -84,9 +84,9 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
             var step = _reports.Under(members).Take(m.Author.Value, m.Failing, until, now);
             _reports = step.Next;
             foreach (var peer in step.Failing)
-                _find(peer)?.Actor.Tell(MembersAgree.Failing);
+                _find(peer)?.Peer.Actor.Tell(MembersAgree.Failing);
             foreach (var peer in step.Back)
-                _find(peer)?.Actor.Tell(MembersAgree.Back);
+                _find(peer)?.Peer.Actor.Tell(MembersAgree.Back);
         }
         TakeAdvice(m, until);
         Announce();
@@ -172,7 +172,7 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
             if (own.Failing.Length > 0)
                 _informedUntil[member] = NodeClock.Later(now, ReportLifetime);
             if (_informedUntil.TryGetValue(member, out var until) && now < until)
-                _find(member)?.Actor.Tell(own);
+                _find(member)?.Peer.Actor.Tell(own);
         }
     }
 

@@ -80,10 +80,10 @@ internal sealed class InboundSession(
             case Frame m when _isConfirmed && m.Nonce == _nonce:
                 // Not answered: the peer would begin a new session, and send messages again that have arrived.
                 anomalies.Note(SessionAnomaly.WrongNonce);
-                node.MessageLog.NotRead(gate.Peer, "frame", "it is cut off or damaged");
+                node.MessageLog.NotRead(gate.Peer.Id, "frame", "it is cut off or damaged");
                 break;
             case Frame m:
-                sender.Tell(new Stranger(node.Name, m.Nonce, node.Incarnation), gate.Actor);
+                sender.Tell(new Stranger(node.Name, m.Nonce, node.Incarnation), gate.Peer.Actor);
                 break;
         }
     }
@@ -97,9 +97,9 @@ internal sealed class InboundSession(
         _heldUntil = null;
         var key = _handshake?.Keys?.Acknowledgements;
         var acknowledged = new Acknowledged(node.Name, _receiver!.TakeAck()) { Key = key };
-        _sender.Tell(acknowledged, gate.Actor);
+        _sender.Tell(acknowledged, gate.Peer.Actor);
         if (!_copied.IsNobody())
-            _copied.Tell(acknowledged, gate.Actor);
+            _copied.Tell(acknowledged, gate.Peer.Actor);
     }
 
     private bool IsAcceptable(Hello m) =>
@@ -119,7 +119,7 @@ internal sealed class InboundSession(
     }
 
     private void Answer(Welcome welcome, IActorRef to) =>
-        to.Tell(welcome with { MaxBytes = node.Codec.MaxBytes }, gate.Actor);
+        to.Tell(welcome with { MaxBytes = node.Codec.MaxBytes }, gate.Peer.Actor);
 
     private void Begin(ulong nonce, IActorRef sender)
     {
@@ -138,12 +138,12 @@ internal sealed class InboundSession(
     // settings, another node has the name of the peer, or the peer does not get what is sent to it.
     private void CheckAddress(Address from)
     {
-        if (from.Host is null || gate.Address is null)
+        if (from.Host is null || gate.Peer.Address is null)
             return;
-        var known = RemoteTransport.Parse(gate.Address).Address;
+        var known = RemoteTransport.Parse(gate.Peer.Address).Address;
         var isSame = string.Equals(from.HostPort(), known.HostPort(), StringComparison.OrdinalIgnoreCase);
         if (known.Host is not null && !isSame)
-            node.MessageLog.Namesake(gate.Peer, from, known);
+            node.MessageLog.Namesake(gate.Peer.Id, from, known);
     }
 
     private void Leave(ulong nonce)
@@ -234,7 +234,7 @@ internal sealed class InboundSession(
     {
         _receiver!.Unreadable(payload.Number);
         anomalies.Note(SessionAnomaly.UnreadablePayload);
-        node.MessageLog.NotRead(gate.Peer, payload.Manifest, string.Create(CultureInfo.InvariantCulture,
+        node.MessageLog.NotRead(gate.Peer.Id, payload.Manifest, string.Create(CultureInfo.InvariantCulture,
             $"its parts do not fit together, or are longer than {node.Codec.MaxBytes} bytes in total"));
     }
 
@@ -252,7 +252,7 @@ internal sealed class InboundSession(
     private static readonly TimeSpan BetweenDenials = TimeSpan.FromMilliseconds(250);
 
     private readonly InboundHandshake? _handshake =
-        node.Authentication.By is { } by ? new InboundHandshake(by, gate.Peer, node) : null;
+        node.Authentication.By is { } by ? new InboundHandshake(by, gate.Peer.Id, node) : null;
 
     // Another sender of the same messages. One of the two is the peer, the other repeats its messages.
     private IActorRef _copied = ActorRefs.Nobody;
@@ -297,7 +297,7 @@ internal sealed class InboundSession(
     {
         if (_report is null || now < _nextReport)
             return;
-        gate.Actor.Tell(_report, ActorRefs.NoSender);
+        gate.Peer.Actor.Tell(_report, ActorRefs.NoSender);
         var earliest = now - LongestCredit;
         (_report, _nextReport) = (null, (earliest > _nextReport ? earliest : _nextReport) + BetweenReports);
     }
@@ -310,7 +310,7 @@ internal sealed class InboundSession(
             anomalies.Note(SessionAnomaly.WrongNonce);
             return false;
         }
-        _report = new(gate.Peer, report.Primary, report.View, report.IsWithdrawn, report.Failing);
+        _report = new(gate.Peer.Id, report.Primary, report.View, report.IsWithdrawn, report.Failing);
         PassReportOn(now);
         return true;
     }
@@ -318,7 +318,7 @@ internal sealed class InboundSession(
     private bool Drop(AuthenticationFailure failure)
     {
         anomalies.Note(SessionAnomaly.Unauthenticated);
-        node.Authentication.Drop(gate.Peer, failure);
+        node.Authentication.Drop(gate.Peer.Id, failure);
         return false;
     }
 
@@ -378,7 +378,8 @@ internal sealed class InboundSession(
         if (_contradicted)
             return;
         _contradicted = true;
-        node.Authentication.Charge(gate.Peer, "It signed a frame that is invalid, or that belongs to another process.");
+        node.Authentication.Charge(
+            gate.Peer.Id, "It signed a frame that is invalid, or that belongs to another process.");
     }
 
     private void Deny(SealedFrame message, IActorRef sender, TimeSpan now)
@@ -387,7 +388,7 @@ internal sealed class InboundSession(
         if (now < _nextDenial || _past.Contains(message.Nonce))
             return;
         _nextDenial = now + BetweenDenials;
-        sender.Tell(_handshake!.Deny(message.Nonce), gate.Actor);
+        sender.Tell(_handshake!.Deny(message.Nonce), gate.Peer.Actor);
     }
 
     // Used if an acknowledgement waits for the confirmation of the target.
@@ -404,7 +405,7 @@ internal sealed class InboundSession(
 
     // Bulk messages are acknowledged as soon as the target has them. If markers waited for their processing, they would
     // open the circuit for votes too. The target sees no difference, and its confirmation has no effect.
-    private CircuitProtocol.Delivery Envelope(object message) => new(gate.Peer, message, _unprocessed!.Skip());
+    private CircuitProtocol.Delivery Envelope(object message) => new(gate.Peer.Id, message, _unprocessed!.Skip());
 
     // A message is accepted only when the target has confirmed it. A message that is still open or already processed is
     // not delivered again.
@@ -415,7 +416,7 @@ internal sealed class InboundSession(
         var message = Read(payload, out var sender);
         if (message is not null && message != Done)
         {
-            target.Tell(new CircuitProtocol.Delivery(gate.Peer, message, delivery), sender);
+            target.Tell(new CircuitProtocol.Delivery(gate.Peer.Id, message, delivery), sender);
             return;
         }
         Confirm(delivery, now);
@@ -435,12 +436,12 @@ internal sealed class InboundSession(
     private object? Read(in Payload payload, out IActorRef sender)
     {
         var message = node.Codec.Read(payload, out var refusal);
-        sender = message is RelayedMessage ? gate.Actor : ProvenSender;
+        sender = message is RelayedMessage ? gate.Peer.Actor : ProvenSender;
         var read = message is RelayedMessage relayed ? Unwrap(relayed, out refusal) : message;
         if (read is null)
         {
             anomalies.Note(SessionAnomaly.UnreadablePayload);
-            node.MessageLog.NotRead(gate.Peer, payload.Manifest, refusal ?? "this node may not relay it");
+            node.MessageLog.NotRead(gate.Peer.Id, payload.Manifest, refusal ?? "this node may not relay it");
         }
         return read;
     }
@@ -453,9 +454,9 @@ internal sealed class InboundSession(
             return null;
         if (relayed.Addressee != node.Name)
         {
-            if (relayed.Author != gate.Peer.Value)
+            if (relayed.Author != gate.Peer.Id.Value)
                 return null;
-            gate.Actor.Tell(new PassOn(relayed), ActorRefs.NoSender);
+            gate.Peer.Actor.Tell(new PassOn(relayed), ActorRefs.NoSender);
             return Done;
         }
         if (!_carried.IsNew(relayed))
@@ -468,11 +469,11 @@ internal sealed class InboundSession(
     {
         get
         {
-            var circuit = gate.Actor;
+            var circuit = gate.Peer.Actor;
             if (node.Authentication.By is null)
                 return circuit;
             if (_provenSender?.LeadsTo(circuit) != true)
-                _provenSender = new ProvenSender(gate.Peer, (IInternalActorRef)circuit);
+                _provenSender = new ProvenSender(gate.Peer.Id, (IInternalActorRef)circuit);
             return _provenSender;
         }
     }

@@ -118,7 +118,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
 
     bool IPeerWay<Outgoing>.JoinsParts => Version >= 2;
 
-    TimeSpan IPeerWay<Outgoing>.Turn => _node.TurnAt(_gate.Peer);
+    TimeSpan IPeerWay<Outgoing>.Turn => _node.TurnAt(_gate.Peer.Id);
 
     ulong IPeerWay<Outgoing>.NextNonce() => _node.NextNonce();
 
@@ -127,7 +127,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
         if (resolve)
             _transport.Resolve();
         var hello = new Hello(_node.Name, nonce, _node.Incarnation, ping, LowestVersion, _node.HighestVersion);
-        _transport.Tell(Signed(hello), _gate.Actor);
+        _transport.Tell(Signed(hello), _gate.Peer.Actor);
     }
 
     void IPeerWay<Outgoing>.Tell(LinkFrame<Outgoing> frame)
@@ -148,10 +148,10 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
         if (Fragments.AreNeededFor(written) && Version >= 3 && _transport.PrefersFragments)
         {
             foreach (var fragment in Fragments.Split(written))
-                _transport.Tell(fragment, _gate.Actor);
+                _transport.Tell(fragment, _gate.Peer.Actor);
         }
         else
-            _transport.Tell(written, _gate.Actor);
+            _transport.Tell(written, _gate.Peer.Actor);
     }
 
     void IPeerWay<Outgoing>.Left()
@@ -181,7 +181,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
     /// it.
     /// </summary>
     public string? WhyNotFor(Outgoing message) => Version == 1 && message.Serializer == PayloadCodec.JsonMessage
-        ? $"{_gate.Peer} runs an older version of CretoAkka, which needs a serializer for each message. Upgrade it,"
+        ? $"{_gate.Peer.Id} runs an older version of CretoAkka, which needs a serializer for each message. Upgrade it,"
             + " or name a serializer in akka.actor.serialization-bindings on both nodes."
         : null;
 
@@ -189,13 +189,13 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
         WhyNotFor(message) ?? (message.Serializer, isUnreadable) switch
         {
             (PayloadCodec.JsonMessage, true) =>
-                $"{_gate.Peer} does not know {message.Manifest} with these members. It needs the same type, and if"
+                $"{_gate.Peer.Id} does not know {message.Manifest} with these members. It needs the same type, and if"
                 + " another assembly has it, RegisterMessage or creto.session.messages. Its log says more.",
             (_, true) =>
-                $"{_gate.Peer} cannot read it: it needs the same type and the same serializer. Its log says more.",
+                $"{_gate.Peer.Id} cannot read it: it needs the same type and the same serializer. Its log says more.",
             (_, false) when Version == 1 =>
-                $"{_gate.Peer} has no actor at {_transport.Target}, or cannot read it.",
-            _ => $"{_gate.Peer} has no actor at {_transport.Target}.",
+                $"{_gate.Peer.Id} has no actor at {_transport.Target}, or cannot read it.",
+            _ => $"{_gate.Peer.Id} has no actor at {_transport.Target}.",
         };
 
     // Answers of the peer. An answer without the nonce of this session is ignored.
@@ -242,7 +242,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
     private void Agree(Welcome welcome)
     {
         Version = welcome.Version;
-        var most = _gate.OwnTransport is null ? Math.Min(LargestFrame, _node.Codec.MaxBytes) : 0;
+        var most = _gate.Peer.OwnTransport is null ? Math.Min(LargestFrame, _node.Codec.MaxBytes) : 0;
         _link.Follow(_policy = _policy with { FrameMaxBytes = Math.Min(most, welcome.MaxBytes) });
     }
 
@@ -263,7 +263,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
     {
         _anomalies.Note(SessionAnomaly.Contradiction);
         if (isProven)
-            _node.Authentication.Charge(_gate.Peer, "It acknowledged unsent messages, or contradicted itself.");
+            _node.Authentication.Charge(_gate.Peer.Id, "It acknowledged unsent messages, or contradicted itself.");
     }
 
     // If the peer must authenticate, answers without a valid proof are dropped and change nothing.
@@ -280,14 +280,14 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
             return; // It is repeated as long as it matters.
         var written = new PrimaryReport(
             _node.Name, _link.Nonce, ++_reports, report.Primary, report.View, report.IsWithdrawn);
-        _transport.Tell(written with { Failing = report.Failing, Key = keys.Reports }, _gate.Actor);
+        _transport.Tell(written with { Failing = report.Failing, Key = keys.Reports }, _gate.Peer.Actor);
     }
 
     private Hello Signed(Hello hello)
     {
         if (_node.Authentication.By is not { } by)
             return hello;
-        _handshake ??= new OutboundHandshake(by, _gate.Peer, _node, _link.Nonce);
+        _handshake ??= new OutboundHandshake(by, _gate.Peer.Id, _node, _link.Nonce);
         return _handshake.Sign(hello);
     }
 
@@ -341,6 +341,6 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
     private void Drop(AuthenticationFailure failure)
     {
         _anomalies.Note(SessionAnomaly.Unauthenticated);
-        _node.Authentication.Drop(_gate.Peer, failure);
+        _node.Authentication.Drop(_gate.Peer.Id, failure);
     }
 }

@@ -65,7 +65,7 @@ internal sealed class PeerLink
         _transport = transport;
         var policy = new LinkPolicy(
             _policy, _node.Settings.Fallback.Bounds.Normal, _node.Settings.Session.ProbeInterval);
-        if (_gate.HasSession)
+        if (_gate.Peer.HasSession)
         {
             _session = new(_gate, _node, policy, transport, _queue, _pace, newIncarnation, _anomalies)
             {
@@ -159,7 +159,7 @@ internal sealed class PeerLink
     public void End(PendingOutcome outcome)
     {
         if (_queue.EndAll(outcome).Count is > 0 and var count)
-            _node.MessageLog.Ended(_gate.Peer, count, WhyLost(outcome), outcome == PendingOutcome.ShutDown);
+            _node.MessageLog.Ended(_gate.Peer.Id, count, WhyLost(outcome), outcome == PendingOutcome.ShutDown);
         _session?.Abandon();
         Count();
         Show();
@@ -193,9 +193,9 @@ internal sealed class PeerLink
         if (IsShown)
             return;
         var wasBusy = _shown.IsBusy;
-        _gate.MessageStats = _shown = Stats();
+        _gate.Peer.Counters.MessageStats = _shown = Stats();
         if (_shown.IsBusy != wasBusy)
-            _node.Publish(new PeerBusy(_gate.Peer, _shown.IsBusy));
+            _node.Publish(new PeerBusy(_gate.Peer.Id, _shown.IsBusy));
     }
 
     // Received frames and idle markers change no number. The totals follow from those of the classes.
@@ -235,9 +235,9 @@ internal sealed class PeerLink
             WindowBytes = (int)session.WindowBytes,
             WindowMaxBytes = isDefaultWindow ? DefaultMaxWindow : (int)session.WindowMaxBytes,
             MinTimeout = session.MinTimeout,
-            MaxTimeout = gate.Settings.AdaptiveTimeout?.MaxTimeout ?? gate.Settings.RequestTimeout,
-            MarkersPerTimeout = gate.Settings.Circuit.FailureThreshold,
-            FirstMarkers = gate.Settings.AdaptiveTimeout?.MinSamples ?? 0,
+            MaxTimeout = gate.Peer.Settings.AdaptiveTimeout?.MaxTimeout ?? gate.Peer.Settings.RequestTimeout,
+            MarkersPerTimeout = gate.Peer.Settings.Circuit.FailureThreshold,
+            FirstMarkers = gate.Peer.Settings.AdaptiveTimeout?.MinSamples ?? 0,
             KeepAlive = session.KeepAlive,
             FrameBytes = Math.Min(SessionPolicy.Default.FrameBytes, node.Codec.MaxBytes),
         };
@@ -283,17 +283,17 @@ internal sealed class PeerLink
     private void Ended(Pending<Outgoing> message, PendingOutcome outcome)
     {
         if (_receipts?.Remove(message, out var sender) == true)
-            sender.Tell(new MessageEnded(_gate.Peer, message.Item.Message, outcome), _gate.Actor);
+            sender.Tell(new MessageEnded(_gate.Peer.Id, message.Item.Message, outcome), _gate.Peer.Actor);
         var isLost = outcome is not (PendingOutcome.Delivered or PendingOutcome.Superseded or PendingOutcome.Forwarded);
         if (isLost && !ReferenceEquals(message.Item, _notTaken))
-            _node.MessageLog.Drop(message.Item.Message, WhyLost(outcome), _gate.Actor);
+            _node.MessageLog.Drop(message.Item.Message, WhyLost(outcome), _gate.Peer.Actor);
         _notTaken = null;
     }
 
     private void NotTaken(Outgoing message, string reason)
     {
         _notTaken = message;
-        _node.MessageLog.Refuse(_gate.Peer, message.Message, reason, _gate.Actor);
+        _node.MessageLog.Refuse(_gate.Peer.Id, message.Message, reason, _gate.Peer.Actor);
     }
 
     // A full queue drops a message for each new one, so the text of the reason is cached.
@@ -307,15 +307,15 @@ internal sealed class PeerLink
     private string Explain(PendingOutcome outcome) => outcome switch
     {
         PendingOutcome.Expired =>
-            $"{_gate.Peer} did not get it within its Expiry, or creto.circuit-breaker.fallback.max-queue-time.",
+            $"{_gate.Peer.Id} did not get it within its Expiry, or creto.circuit-breaker.fallback.max-queue-time.",
         PendingOutcome.Overflowed =>
-            $"The queue of {_gate.Peer} was full (see creto.circuit-breaker.fallback). The oldest messages"
+            $"The queue of {_gate.Peer.Id} was full (see creto.circuit-breaker.fallback). The oldest messages"
             + " were dropped, those without a SupersedeKey first.",
         PendingOutcome.Exhausted =>
-            $"{_gate.Peer} did not acknowledge it, though it was sent as often as"
+            $"{_gate.Peer.Id} did not acknowledge it, though it was sent as often as"
             + " creto.circuit-breaker.fallback.max-retries allows.",
-        PendingOutcome.Removed => $"{_gate.Peer} was removed before it had acknowledged it.",
-        _ => $"This node stopped before {_gate.Peer} had acknowledged it.",
+        PendingOutcome.Removed => $"{_gate.Peer.Id} was removed before it had acknowledged it.",
+        _ => $"This node stopped before {_gate.Peer.Id} had acknowledged it.",
     };
 
     // Accepting messages, and the replies to their senders.
@@ -346,7 +346,7 @@ internal sealed class PeerLink
         object payload, MessageTraits traits, TimeSpan now, SharedWriting? writing, IActorRef? sender, bool needsReply)
     {
         if (_transport is null)
-            return Refuse(payload, traits, _whyNoAddress ??= _node.WhyNoAddress(_gate.Peer));
+            return Refuse(payload, traits, _whyNoAddress ??= _node.WhyNoAddress(_gate.Peer.Id));
         if (traits.Expiry <= TimeSpan.Zero)
         {
             var type = payload.GetType().Name;
@@ -369,10 +369,10 @@ internal sealed class PeerLink
         if (!needsReply)
             return null;
         if (isTold || LeavesAtOnce(traits))
-            return _sent ??= new(_gate.Peer);
+            return _sent ??= new(_gate.Peer.Id);
         if (sender is not null)
             (_receipts ??= []).Add(result.Message, sender);
-        return new Queued(_gate.Peer, result.Position, traits.Patience(_node.Settings.Fallback.MaxQueueTime));
+        return new Queued(_gate.Peer.Id, result.Position, traits.Patience(_node.Settings.Fallback.MaxQueueTime));
     }
 
     // A message that ends at once is superseded, or finds the queue full of messages with a key and has none.
@@ -381,8 +381,8 @@ internal sealed class PeerLink
         var message = result.Message;
         var outcome = result.Ended.First(ended => ended.Message == message).Outcome;
         return outcome == PendingOutcome.Superseded
-            ? new Superseded(_gate.Peer)
-            : new Rejected(_gate.Peer, WhyLost(outcome), null);
+            ? new Superseded(_gate.Peer.Id)
+            : new Rejected(_gate.Peer.Id, WhyLost(outcome), null);
     }
 
     /// <summary>Wraps a message so that another peer can forward it; null if it cannot be forwarded.</summary>
@@ -393,7 +393,7 @@ internal sealed class PeerLink
             || _session.WhyNotFor(written!) is not null)
             return null;
         var wrapped = new RelayedMessage(
-            _node.Name, _node.NextNonce(), _gate.Peer.Value,
+            _node.Name, _node.NextNonce(), _gate.Peer.Id.Value,
             new(0, written!.Serializer, written.Manifest, written.Data));
         return _node.Codec.TryWrite(wrapped, isPlain: false, out var whole, out _)
             && whole!.Bytes <= OutboundPolicy.Default.MaxBulkBytes
@@ -432,8 +432,8 @@ internal sealed class PeerLink
 
     private Rejected Refuse(object payload, string reason)
     {
-        _node.MessageLog.Refuse(_gate.Peer, payload, reason, _gate.Actor);
-        return new(_gate.Peer, reason, null);
+        _node.MessageLog.Refuse(_gate.Peer.Id, payload, reason, _gate.Peer.Actor);
+        return new(_gate.Peer.Id, reason, null);
     }
 
     private string TooLarge(object payload, Outgoing message) => string.Create(

@@ -45,8 +45,8 @@ internal sealed class PlainSender(
     {
         if (!IsIdle || pace.NextAt > TimeSpan.Zero || traits is not { SupersedeKey: null, Lane: null, Expiry: null })
             return false;
-        gate.Passed(traits.Class); // Accounted for first: telling may throw.
-        transport.TellPlain(payload, gate.Actor);
+        gate.Peer.Counters.Passed(traits.Class); // Accounted for first: telling may throw.
+        transport.TellPlain(payload, gate.Peer.Actor);
         return true;
     }
 
@@ -134,6 +134,6 @@ internal sealed class PlainSender(
         if (!queue.TryDequeue(out var message))
             return;
         queue.End(message, PendingOutcome.Delivered);
-        transport.TellPlain(message.Item.Message, gate.Actor);
+        transport.TellPlain(message.Item.Message, gate.Peer.Actor);
     }
 }

@@ -18,14 +18,14 @@ internal sealed class ProbeReporter(CircuitGate gate, Action newIncarnation) : I
     public TimeSpan Timeout => gate.Latency.Timeout;
 
     /// <inheritdoc/>
-    public TimeSpan OpenTimeout => gate.Settings.Circuit.OpenTimeout;
+    public TimeSpan OpenTimeout => gate.Peer.Settings.Circuit.OpenTimeout;
 
     /// <inheritdoc/>
     public bool TryAdmit(TimeSpan now, TimeSpan patience, out Admission permit)
     {
         if (!gate.TryAdmitProbe(now, patience, out permit))
             return false;
-        gate.Signs.Asked(now);
+        gate.Peer.Signs.Asked(now);
         return true;
     }
 
@@ -34,7 +34,7 @@ internal sealed class ProbeReporter(CircuitGate gate, Action newIncarnation) : I
     {
         if (latency is { } measured)
             gate.Latency.Record(measured, LatencyStatus.Success, now);
-        gate.Signs.Heard(now);
+        gate.Peer.Signs.Heard(now);
         gate.CompleteProbe(permit, Outcome.Success, FailureCause.Unspecified);
     }
 
@@ -52,7 +52,7 @@ internal sealed class ProbeReporter(CircuitGate gate, Action newIncarnation) : I
     /// </summary>
     public void Pass(Admission permit)
     {
-        gate.Signs.Forget();
+        gate.Peer.Signs.Forget();
         gate.CompleteProbe(permit, Outcome.Success, FailureCause.Unspecified);
     }
 
@@ -62,7 +62,7 @@ internal sealed class ProbeReporter(CircuitGate gate, Action newIncarnation) : I
         if (latency is { } measured)
         {
             gate.Latency.Record(measured, LatencyStatus.Failure, now);
-            gate.Signs.Heard(now);
+            gate.Peer.Signs.Heard(now);
         }
         gate.CompleteProbe(permit, Outcome.Failure, FailureCause.Loss);
     }
@@ -83,13 +83,13 @@ internal sealed class ProbeReporter(CircuitGate gate, Action newIncarnation) : I
     {
         if (latency is { } measured)
             gate.Latency.Sample(measured, now);
-        gate.Signs.Heard(now);
+        gate.Peer.Signs.Heard(now);
     }
 
     /// <summary>Reports that the probe shows nothing about the peer.</summary>
     public void Ignore(Admission permit, TimeSpan now)
     {
-        gate.Signs.Forget();
+        gate.Peer.Signs.Forget();
         gate.CompleteProbe(permit, Outcome.Neutral, FailureCause.Unspecified);
     }
 

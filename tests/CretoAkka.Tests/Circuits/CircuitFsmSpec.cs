@@ -41,13 +41,13 @@ public sealed class CircuitFsmSpec : CircuitTestKit
         var subscriber = CreateTestProbe();
         Circuits.GetActor(Node2).Tell(new FSMBase.SubscribeTransitionCallBack(subscriber));
         Settle();
-        Assert.Single(Circuits.Find(Node2)!.Subscribers);
+        Assert.Single(Circuits.Find(Node2)!.Peer.Subscribers);
 
         Watch(subscriber);
         Sys.Stop(subscriber);
         ExpectTerminated(subscriber);
 
-        AwaitAssert(() => Assert.True(Circuits.Find(Node2)!.Subscribers.IsEmpty), TimeSpan.FromSeconds(10));
+        AwaitAssert(() => Assert.True(Circuits.Find(Node2)!.Peer.Subscribers.IsEmpty), TimeSpan.FromSeconds(10));
     }
 
     [Fact]

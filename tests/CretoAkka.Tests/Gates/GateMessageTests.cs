@@ -43,10 +43,10 @@ public sealed class GateMessageTests
     public void Messages_that_skip_the_queue_or_pass_an_open_circuit_are_counted()
     {
         var gate = new GateWorld()["n1"];
-        gate.MessageStats = gate.MessageStats with { Trickled = 5 };
+        gate.Peer.Counters.MessageStats = gate.Peer.Counters.MessageStats with { Trickled = 5 };
 
-        gate.Passed(MessageClass.Bulk);
-        gate.Passed(MessageClass.Bulk);
+        gate.Peer.Counters.Passed(MessageClass.Bulk);
+        gate.Peer.Counters.Passed(MessageClass.Bulk);
 
         Assert.Equal(2, gate.Facts().Messages.Bulk.Ledger.Accepted);
         Assert.Equal(5, gate.Facts().Fallbacks[FallbackKind.Trickled]);

@@ -118,18 +118,19 @@ public class GateNoticeTests
     {
         var world = new GateWorld();
         var gate = world["n1"];
-        Assert.False(gate.Follow(TestSettings.Peer with { }));
+        Assert.False(gate.ApplySettings(TestSettings.Peer with { }));
         Assert.Empty(world.Notices());
 
         world.Fail("n1", 2);
-        Assert.True(gate.Follow(
+        Assert.True(gate.ApplySettings(
             TestSettings.Peer with { Circuit = TestSettings.Peer.Circuit with { FailureThreshold = 4 } }));
         world.Fail("n1", 1);
         Assert.Equal(CircuitState.Closed, gate.Circuit.State);
         world.Fail("n1", 1);
         Assert.Equal(CircuitState.Open, gate.Circuit.State);
 
-        gate.Follow(TestSettings.Peer with { Circuit = TestSettings.Peer.Circuit with { Mode = CircuitMode.Off } });
+        gate.ApplySettings(
+            TestSettings.Peer with { Circuit = TestSettings.Peer.Circuit with { Mode = CircuitMode.Off } });
         Assert.Equal(
             [
                 "n1: other settings", "n1: Closed to Open, ConsecutiveFailures, Exception", "n1: deadline",
@@ -153,8 +154,8 @@ public class GateNoticeTests
                 world.Call(name, Outcome.Success);
             }
         }
-        world["n1"].Follow(settings with { CallFailureRate = rule with { Capacity = 30 } });
-        world["n2"].Follow(settings with { RequestTimeout = 2 * Timeout });
+        world["n1"].ApplySettings(settings with { CallFailureRate = rule with { Capacity = 30 } });
+        world["n2"].ApplySettings(settings with { RequestTimeout = 2 * Timeout });
         world.Fail("n1", 1);
         world.Fail("n2", 1);
 
@@ -334,9 +335,9 @@ public class GateNoticeTests
         world.Time.Advance(TestSettings.OpenTimeout);
         world.Fail("n1", 1);
         world.Fail("n2");
-        world["n1"].Note(EvidenceKind.Equivocation);
-        world["n1"].Note(FallbackKind.Forwarded);
-        world["n1"].Note(FallbackKind.Forwarded);
+        world["n1"].Increment(EvidenceKind.Equivocation);
+        world["n1"].Peer.Counters.Increment(FallbackKind.Forwarded);
+        world["n1"].Peer.Counters.Increment(FallbackKind.Forwarded);
 
         var (facts, refused) = (world["n1"].Facts(), world["n2"].Facts());
         Assert.Equal(
@@ -400,20 +401,20 @@ public class GateNoticeTests
         var world = new GateWorld();
         world.Time.Advance(Timeout);
         world["n1"].ForceOpen(null, isOverride: false);
-        Assert.Null(world["n1"].Signs.TrippedAt);
+        Assert.Null(world["n1"].Peer.Signs.TrippedAt);
         Assert.Equal(1, world["n1"].Stats().Trips);
 
         world.Fail("n2");
-        Assert.Equal(world["n2"].Now, world["n2"].Signs.TrippedAt);
+        Assert.Equal(world["n2"].Now, world["n2"].Peer.Signs.TrippedAt);
     }
 
     [Fact]
     public void A_peer_without_an_address_takes_calls_only()
     {
         var gate = new GateWorld()["n1"];
-        Assert.False(gate.TakesMessages);
-        gate.Address = "akka.tcp://n1@127.0.0.1:2551";
-        Assert.True(gate.TakesMessages);
+        Assert.False(gate.Peer.TakesMessages);
+        gate.Peer.Address = "akka.tcp://n1@127.0.0.1:2551";
+        Assert.True(gate.Peer.TakesMessages);
     }
 
     private static CompletionReply Probe(CircuitGate gate, Outcome outcome)

@@ -52,11 +52,11 @@ public sealed class GateRaceTests
         Assert.True(world.Budget!.Now.TryGet("n1", out var planned));
         world["n1"].Quarantine();
 
-        Assert.False(world["n1"].TryGiveWay(planned));
+        Assert.False(world["n1"].TryEvict(planned));
         world.Budget.GiveBack(planned);
 
         Assert.True(world.Budget.Now.TryGet("n1", out var held));
-        Assert.False(world["n1"].TryGiveWay(held));
+        Assert.False(world["n1"].TryEvict(held));
         Assert.Equal((0, 1), (world.Freed, world["n1"].Stats().Trips));
         world.Budget.GiveBack(held);
         Assert.Equal(1, world.Freed);

@@ -26,7 +26,8 @@ public sealed class GateWindowTests
 
     [Theory, MemberData(nameof(Windows))]
     public void A_change_of_another_setting_keeps_the_window(string window) =>
-        Assert.True(OpensAcross(window, () => Gate.Follow(Gate.Settings with { RequestTimeout = Slow * 20 })));
+        Assert.True(OpensAcross(
+            window, () => Gate.ApplySettings(Gate.Peer.Settings with { RequestTimeout = Slow * 20 })));
 
     [Theory, MemberData(nameof(Windows))]
     public void A_reset_empties_the_window(string window) => Assert.False(OpensAcross(window, () => Gate.Reset()));
@@ -65,7 +66,7 @@ public sealed class GateWindowTests
     {
         var admission = _world.Admit("n1");
         Assert.True(Gate.IsTimed);
-        Gate.Follow(Gate.Settings with { SlowCalls = null });
+        Gate.ApplySettings(Gate.Peer.Settings with { SlowCalls = null });
 
         Gate.CompleteSlow(admission);
 

@@ -16,9 +16,9 @@ public class PeerCommandSpec() : CircuitTestKit(maxPeers: 2)
     public void A_peer_is_added_moved_and_removed_by_what_is_told()
     {
         Assert.Equal(new PeerAdded(Node2), Answer(new AddPeer(Node2, Here)));
-        Assert.Equal(Here, Circuits.Find(Node2)!.Address);
+        Assert.Equal(Here, Circuits.Find(Node2)!.Peer.Address);
         Assert.Equal(new PeerUpdated(Node2), Answer(new UpdatePeer(Node2, There)));
-        Assert.Equal(There, Circuits.Find(Node2)!.Address);
+        Assert.Equal(There, Circuits.Find(Node2)!.Peer.Address);
         Assert.Equal(new PeerRemoved(Node2), Answer(new RemovePeer(Node2)));
         Assert.Null(Circuits.Find(Node2));
     }
@@ -27,7 +27,7 @@ public class PeerCommandSpec() : CircuitTestKit(maxPeers: 2)
     public void A_peer_without_an_address_takes_calls_only()
     {
         Assert.Equal(new PeerAdded(Node2), Answer(new AddPeer(Node2)));
-        Assert.False(Circuits.Find(Node2)!.TakesMessages);
+        Assert.False(Circuits.Find(Node2)!.Peer.TakesMessages);
     }
 
     [Fact]

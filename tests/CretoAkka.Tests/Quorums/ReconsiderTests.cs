@@ -77,7 +77,7 @@ public sealed class ReconsiderTests
     private void Isolate()
     {
         foreach (var gate in _gates.Skip(1))
-            gate.Signs.Asked(_clock.Now);
+            gate.Peer.Signs.Asked(_clock.Now);
         _time.Advance(Window * 2);
         Assert.True(_isolation.Look(_members, _clock.Now));
     }
@@ -85,7 +85,7 @@ public sealed class ReconsiderTests
     private void End()
     {
         foreach (var gate in _gates.Skip(1))
-            gate.Signs.Heard(_clock.Now);
+            gate.Peer.Signs.Heard(_clock.Now);
         Assert.False(_isolation.Look(_members, _clock.Now));
     }
 }

@@ -103,7 +103,7 @@ public class SilentMembersTests
 
     private bool Look() => _isolation.Look(GateWorld.Members, _world["n1"].Now);
 
-    private void Ask(string peer) => _world[peer].Signs.Asked(_world[peer].Now);
+    private void Ask(string peer) => _world[peer].Peer.Signs.Asked(_world[peer].Now);
 
-    private void Hear(string peer) => _world[peer].Signs.Heard(_world[peer].Now);
+    private void Hear(string peer) => _world[peer].Peer.Signs.Heard(_world[peer].Now);
 }

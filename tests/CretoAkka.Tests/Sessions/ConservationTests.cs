@@ -92,14 +92,14 @@ public sealed class ConservationTests : VirtualNetworkTest
                 a.Circuits.Send(B, i);
             Network.Pass(Ms(50), () => b.Circuits.Send(A, 1));
             var gate = a.Circuits.Find(B)!;
-            Assert.Equal(20, gate.MessageStats.Ledger.Pending);
+            Assert.Equal(20, gate.Peer.Counters.MessageStats.Ledger.Pending);
             Assert.True(a.Circuits.RemovePeer(B));
             for (var i = 0; i < 20; i++)
                 a.Circuits.Supervisor.Tell(new GetTimeout(B), null!);
             a.Circuits.AddPeer(B, VirtualNode.AddressOf("b"));
             Network.Settle();
 
-            var ended = gate.MessageStats.Ledger;
+            var ended = gate.Peer.Counters.MessageStats.Ledger;
             Assert.Equal((20L, 0L, true), (ended.Removed, ended.Pending, ended.Balances));
             Network.Wire("b", "a").Loses = static _ => false;
             a.Circuits.Send(B, "again");
@@ -152,5 +152,5 @@ public sealed class ConservationTests : VirtualNetworkTest
     }
 
     private static TResult Sums<TResult>(VirtualNode node, Func<PendingLedger, TResult> of) =>
-        of(node.Circuits.Find(B)!.MessageStats.Ledger);
+        of(node.Circuits.Find(B)!.Peer.Counters.MessageStats.Ledger);
 }

@@ -1,0 +1,84 @@
+using CretoAkka.Configuration;
+using CretoAkka.Core.Circuits;
+
+namespace CretoAkka.Gates;
+
+/// <summary>
+/// The recent outcomes of one closed circuit, for the rules that open it by a rate: failed calls, slow calls and failed
+/// markers. A window is null while its rule is off. Used under the gate's lock.
+/// </summary>
+internal sealed class FailureWindows(PeerSettings settings, FailureRateRule? sessionRule)
+{
+    // Created on first use: most peers have no session.
+    private OutcomeWindow? _session;
+
+    // Slow successes that are in their window already, and that the gate has not flushed yet.
+    private long _slowUnflushed;
+    private long _markerInterval;
+
+    /// <summary>The outcomes of calls.</summary>
+    public OutcomeWindow? Calls { get; private set; } = Create(settings.CallFailureRate);
+
+    /// <summary>The successes of calls, of which the slow ones count as failures.</summary>
+    public OutcomeWindow? Slow { get; private set; } = Create(settings.SlowCalls?.Rate);
+
+    /// <summary>The outcomes of the session's markers.</summary>
+    public OutcomeWindow? Session
+    {
+        get
+        {
+            _session ??= Create(sessionRule);
+            _session?.Spacing = new TimeSpan(Volatile.Read(ref _markerInterval));
+            return _session;
+        }
+    }
+
+    /// <summary>Says how far apart markers leave, so that their window looks back far enough. Needs no lock.</summary>
+    public void MarkersEvery(TimeSpan interval) => Volatile.Write(ref _markerInterval, interval.Ticks);
+
+    /// <summary>Adds successes of calls that were counted without the lock.</summary>
+    public void Flush(long successes, TimeSpan now)
+    {
+        Calls?.Succeed(successes, now);
+        Slow?.Succeed(Math.Max(0, successes - _slowUnflushed), now);
+        _slowUnflushed = 0;
+    }
+
+    /// <summary>Keeps the next <see cref="Flush"/> from counting a slow success as a fast one too.</summary>
+    public void ExpectSlowSuccess() => _slowUnflushed++;
+
+    /// <summary>Adds a slow success, unless it opens the circuit: the gate then adds it as a failure.</summary>
+    /// <returns>Whether it opens the circuit.</returns>
+    public bool TripsBySlowCall(CircuitMode mode, TimeSpan now)
+    {
+        if (Slow is null || mode == CircuitMode.Off)
+            return false;
+        if (mode != CircuitMode.ForcedClosed && Slow.WouldTrip(now))
+            return true;
+        Slow.Fail(now);
+        return false;
+    }
+
+    /// <summary>A new generation begins.</summary>
+    /// <param name="keepOutcomes">Whether only the peer's process or the epoch changed.</param>
+    public void StartGeneration(bool keepOutcomes)
+    {
+        _slowUnflushed = 0;
+        if (keepOutcomes)
+            return;
+        Calls?.Clear();
+        Slow?.Clear();
+        _session?.Clear();
+    }
+
+    /// <summary>Empties the windows whose rule has changed.</summary>
+    public void ApplySettings(PeerSettings before, PeerSettings after)
+    {
+        if (after.CallFailureRate != before.CallFailureRate)
+            Calls = Create(after.CallFailureRate);
+        if (after.SlowCalls != before.SlowCalls)
+            Slow = Create(after.SlowCalls?.Rate);
+    }
+
+    private static OutcomeWindow? Create(FailureRateRule? rule) => rule is null ? null : new(rule);
+}

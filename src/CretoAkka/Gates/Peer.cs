@@ -1,0 +1,62 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using CretoAkka.Configuration;
+using CretoAkka.Core.Circuits;
+using CretoAkka.Wire;
+
+namespace CretoAkka.Gates;
+
+/// <summary>
+/// What this node knows of a peer apart from its circuit: its name, settings and address, and the actor that speaks for
+/// it. Outlives that actor. Any thread may read it.
+/// </summary>
+internal sealed class Peer(PeerId id, PeerSettings settings)
+{
+    private volatile PeerSettings _settings = settings;
+    private volatile string? _address = settings.Address;
+    private volatile IPeerTransport? _ownTransport;
+    private volatile IActorRef _actor = ActorRefs.Nobody;
+    private volatile bool _needsRestart;
+
+    /// <summary>The name of the peer.</summary>
+    public PeerId Id => id;
+
+    /// <summary>The settings of the peer. Only its gate changes them.</summary>
+    public PeerSettings Settings { get => _settings; set => _settings = value; }
+
+    /// <summary>Where the peer is; null: it takes calls only, or is an actor of this node.</summary>
+    public string? Address { get => _address; set => _address = value; }
+
+    /// <summary>
+    /// The transport that the application gave this peer: an actor of this node, or connections. Null: messages go to
+    /// <see cref="Address"/>.
+    /// </summary>
+    public IPeerTransport? OwnTransport { get => _ownTransport; set => _ownTransport = value; }
+
+    /// <summary>Whether the peer takes messages, and not calls only.</summary>
+    public bool TakesMessages => Address is not null || OwnTransport is not null;
+
+    /// <summary>Whether messages to the peer are numbered and acknowledged.</summary>
+    public bool HasSession => Settings.Session && OwnTransport is not { CarriesSessions: false };
+
+    /// <summary>
+    /// Whether the circuit can only close after this process or that of the peer has restarted, because Akka.Remote has
+    /// quarantined their connection.
+    /// </summary>
+    public bool NeedsRestart { get => _needsRestart; set => _needsRestart = value; }
+
+    /// <summary>When the peer was last asked for a sign of life, and gave one.</summary>
+    public PeerSigns Signs { get; } = new();
+
+    /// <summary>What became of the peer's calls and messages.</summary>
+    public PeerCounters Counters { get; } = new();
+
+    /// <summary>The circuit's actor. Only the gate changes it.</summary>
+    public IActorRef Actor { get => _actor; set => _actor = value; }
+
+    /// <summary>The state that the actor has announced: the gate may be further already. Only for the actor.</summary>
+    public CircuitState Announced { get; set; }
+
+    /// <summary>Who subscribed to the actor's transitions. Only for the actor.</summary>
+    public ImmutableHashSet<IActorRef> Subscribers { get; set; } = [];
+}

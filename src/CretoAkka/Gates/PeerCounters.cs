@@ -1,0 +1,153 @@
+using CretoAkka.Calls;
+using CretoAkka.Core.Circuits;
+using CretoAkka.Core.Queues;
+using CretoAkka.Core.Quorums;
+using CretoAkka.Metrics;
+using CretoAkka.Quorums;
+
+namespace CretoAkka.Gates;
+
+/// <summary>What became of a peer's calls and messages, in numbers that only grow. No decision reads them.</summary>
+/// <remarks>Members that do not name their thread are used under the gate's lock.</remarks>
+internal sealed class PeerCounters
+{
+    private static readonly FallbackKind[] FallbackKinds = Enum.GetValues<FallbackKind>();
+
+    private long _successes;
+    private long _failures;
+    private long _timeouts;
+    private long _neutral;
+    private long _stale;
+    private long _trips;
+    private long _rejected;
+    private Counts<TransitionKind> _transitions;
+    private Counts<EvidenceKind> _evidence;
+    private Counts<IsolationRefusal> _refusals;
+    private volatile MessageStats _link = MessageStats.Nothing;
+
+    // Both are created on first use: few peers need them.
+    private long[]? _passed;
+    private long[]? _fallbacks;
+
+    /// <summary>
+    /// What waits for the peer and what became of every message, as its actor last published it, plus the messages that
+    /// passed straight through. Any thread may read it.
+    /// </summary>
+    public MessageStats MessageStats
+    {
+        get => Volatile.Read(ref _passed) is { } passed ? _link.WithPassed(passed) : _link;
+        set => _link = value;
+    }
+
+    /// <summary>Counts a message that went straight to its target. Only for the circuit's actor.</summary>
+    public void Passed(MessageClass of)
+    {
+        // The field is written only once: each write would take it from the caches of its readers.
+        if (_passed is not { } passed)
+            Volatile.Write(ref _passed, passed = new long[MessageStats.Classes]);
+        Volatile.Write(ref passed[of - MessageClass.Critical], passed[of - MessageClass.Critical] + 1);
+    }
+
+    /// <summary>Counts a use that took another path because the circuit was not closed. For any thread.</summary>
+    public void Increment(FallbackKind kind)
+    {
+        var counts = Volatile.Read(ref _fallbacks)
+            ?? Interlocked.CompareExchange(ref _fallbacks, new long[FallbackKinds.Length], null)
+            ?? _fallbacks;
+        Interlocked.Increment(ref counts[(int)kind]);
+    }
+
+    /// <summary>Counts a use that the circuit refused. For any thread.</summary>
+    public void IncrementRejected() => Interlocked.Increment(ref _rejected);
+
+    /// <summary>Counts an outcome that came too late.</summary>
+    public void IncrementStale() => _stale++;
+
+    /// <summary>Counts successes that the gate has collected without its lock.</summary>
+    public void AddSuccesses(long count) => _successes += count;
+
+    /// <summary>Counts a piece of evidence.</summary>
+    public void Increment(EvidenceKind kind) => _evidence = _evidence.Plus(kind);
+
+    /// <summary>Counts a trip that the isolation budget refused.</summary>
+    public void Increment(IsolationRefusal refusal) => _refusals = _refusals.Plus(refusal);
+
+    /// <summary>Counts an outcome.</summary>
+    public void Increment(Outcome outcome, FailureCause cause)
+    {
+        switch (outcome)
+        {
+            case Outcome.Success: _successes++; break;
+            case Outcome.Neutral: _neutral++; break;
+            default:
+                _failures++;
+                if (cause == FailureCause.Timeout)
+                    _timeouts++;
+                break;
+        }
+    }
+
+    /// <summary>Counts a change of state.</summary>
+    public void Increment(CircuitState from, CircuitState to)
+    {
+        _transitions = _transitions.Plus(TransitionKinds.Of(from, to));
+        if (to == CircuitState.Open)
+            _trips++;
+    }
+
+    /// <summary>Returns these numbers together with the position of a circuit.</summary>
+    /// <param name="circuit">The circuit.</param>
+    /// <param name="unflushed">Successes that are not added yet.</param>
+    /// <param name="outage">The outage that the peer is in.</param>
+    /// <param name="now">The time.</param>
+    public CircuitStats Stats(Circuit circuit, long unflushed, CircuitOutage? outage, TimeSpan now) => new()
+    {
+        State = circuit.State,
+        Mode = circuit.Mode,
+        Generation = circuit.Generation,
+        Cause = circuit.Cause,
+        IsSuspected = circuit.IsSuspected,
+        Successes = _successes + unflushed,
+        Failures = _failures,
+        Timeouts = _timeouts,
+        Neutral = _neutral,
+        Stale = _stale,
+        Rejected = Interlocked.Read(ref _rejected),
+        Trips = _trips,
+        ConsecutiveFailures = circuit.FailureRuns.Longest,
+        ProbesInFlight = circuit.ProbesInFlight,
+        ProbesSucceeded = circuit.ProbesSucceeded,
+        TimeInState = now - circuit.EnteredAt,
+        ChangesIn = circuit.Deadline is { } deadline ? NodeClock.Until(deadline, now) : null,
+        RetryAfter = circuit.RetryAfter(now),
+        Outage = outage,
+    };
+
+    /// <summary>Returns everything that the metrics show of the peer.</summary>
+    public PeerFacts Facts(in CircuitStats circuit, TimeSpan timeout)
+    {
+        var messages = MessageStats;
+        return new()
+        {
+            Circuit = circuit,
+            Messages = messages,
+            Timeout = timeout,
+            Transitions = _transitions,
+            Fallbacks = Fallbacks(messages.Trickled),
+            Evidence = _evidence,
+            Refusals = _refusals,
+        };
+    }
+
+    private Counts<FallbackKind> Fallbacks(long trickled)
+    {
+        var counts = default(Counts<FallbackKind>);
+        if (trickled > 0)
+            counts = counts.Plus(FallbackKind.Trickled, trickled);
+        if (Volatile.Read(ref _fallbacks) is not { } noted)
+            return counts;
+        foreach (var kind in FallbackKinds)
+            counts = counts.Plus(kind, Volatile.Read(ref noted[(int)kind]));
+        return counts;
+    }
+}
