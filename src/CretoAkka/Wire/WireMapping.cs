@@ -150,8 +150,9 @@ internal static class WireMapping
     public static SessionProtocol.PrimaryReport FromWire(Proto.PrimaryReport m) =>
         new(m.From, m.Nonce, m.Number, m.Primary, m.View, m.Withdrawn) { Failing = [.. m.Failing] };
 
+    // As with every other field, a missing payload reads as an empty one. Its addressee reports it as unreadable.
     public static RelayedMessage FromWire(Proto.Relay m) => new(
-        m.Author, m.Id, m.Addressee, m.Payload is { } payload ? FromWire(payload) : default);
+        m.Author, m.Id, m.Addressee, FromWire(m.Payload ?? new Proto.Payload()));
 
     private static Payload FromWire(Proto.Payload p) =>
         new(p.Number, p.Serializer, p.Manifest, p.Data.Memory) { IsUnshared = true };
