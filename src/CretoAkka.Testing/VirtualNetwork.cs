@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using CretoAkka.AkkaInternals;
 using CretoAkka.Authentication;
 using CretoAkka.Configuration;
 using CretoAkka.Sessions;
@@ -295,12 +296,8 @@ internal sealed class VirtualTransport(VirtualNetwork network, string from, stri
 
 /// <summary>The sender of a message from another node. It sends answers back over the network.</summary>
 internal sealed class RemoteSender(VirtualNetwork network, VirtualNode at, string from, IActorRef origin)
-    : MinimalActorRef
+    : DirectActorRef(origin.Path, ((ExtendedActorSystem)at.System).Provider)
 {
-    public override ActorPath Path => origin.Path;
-
-    public override IActorRefProvider Provider => ((ExtendedActorSystem)at.System).Provider;
-
     protected override void TellInternal(object message, IActorRef sender) =>
         network.Send(at.Name, from, message, origin);
 }

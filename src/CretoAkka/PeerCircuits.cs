@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Event;
+using CretoAkka.AkkaInternals;
 using CretoAkka.Authentication;
 using CretoAkka.Calls;
 using CretoAkka.Circuits;

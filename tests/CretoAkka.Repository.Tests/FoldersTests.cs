@@ -23,8 +23,8 @@ public sealed class FoldersTests
     // From the bottom to the top. The facade is in no folder, and may use all of them.
     private static readonly string[] Layers =
     [
-        "Names", "Payloads", "Configuration", "Contracts", "Authentication", "Wire", "Metrics", "Diagnostics",
-        "Gates", "Latency", "Sessions", "Quorums", "Fallback", "Circuits", "Peers", "Calls", "",
+        "AkkaInternals", "Names", "Payloads", "Configuration", "Contracts", "Authentication", "Wire", "Metrics",
+        "Diagnostics", "Gates", "Latency", "Sessions", "Quorums", "Fallback", "Circuits", "Peers", "Calls", "",
     ];
 
     // By files, because the types in Names and Contracts keep the namespaces in which they were released.

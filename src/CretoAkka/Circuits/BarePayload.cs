@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
+using CretoAkka.AkkaInternals;
 using CretoAkka.Payloads;
 
 namespace CretoAkka.Circuits;
@@ -9,20 +10,15 @@ namespace CretoAkka.Circuits;
 /// <see cref="CircuitProtocol.Send"/>. So most messages to actors of this node need no object of their own.
 /// </summary>
 [SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders this one.")]
-internal sealed class BarePayload : MinimalActorRef
+internal sealed class BarePayload : DirectActorRef
 {
     /// <summary>The sender of all such messages.</summary>
     public static readonly BarePayload Sender = new();
 
     private BarePayload()
+        : base(new RootActorPath(Address.AllSystems) / "creto-payload", provider: null)
     {
     }
-
-    /// <inheritdoc/>
-    public override ActorPath Path { get; } = new RootActorPath(Address.AllSystems) / "creto-payload";
-
-    /// <inheritdoc/>
-    public override IActorRefProvider Provider => throw new NotSupportedException("It belongs to no actor system.");
 
     /// <summary>Sends a message to the actor of a circuit, unless the actor would take it for a command.</summary>
     /// <returns>Whether it was sent.</returns>

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using CretoAkka.AkkaInternals;
 using CretoAkka.Gates;
 using CretoAkka.Sessions;
 
@@ -11,23 +12,15 @@ namespace CretoAkka.Peers;
 /// <remarks>Messages from unknown peers go to the supervisor. Messages of other types become dead letters.</remarks>
 [System.Diagnostics.CodeAnalysis.SuppressMessage(
     "Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
-internal sealed class InboundEntryPoint : MinimalActorRef
+internal sealed class InboundEntryPoint : DirectActorRef
 {
     private readonly Func<PeerId, CircuitGate?> _find;
     private readonly IActorRef _supervisor;
 
     private InboundEntryPoint(
         ExtendedActorSystem system, string name, Func<PeerId, CircuitGate?> find, IActorRef supervisor)
-    {
-        (_find, _supervisor, Provider) = (find, supervisor, system.Provider);
-        Path = Provider.TempContainer.Path / name;
-    }
-
-    /// <inheritdoc/>
-    public override ActorPath Path { get; }
-
-    /// <inheritdoc/>
-    public override IActorRefProvider Provider { get; }
+        : base(system.Provider.RootPath / "temp" / name, system.Provider) =>
+        (_find, _supervisor) = (find, supervisor);
 
     /// <summary>Opens the entry point. It stays open until the actor system terminates.</summary>
     public static void Open(

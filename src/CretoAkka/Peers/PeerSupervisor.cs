@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using CretoAkka.AkkaInternals;
 using CretoAkka.Authentication;
 using CretoAkka.Circuits;
 using CretoAkka.Configuration;
@@ -64,8 +65,10 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <inheritdoc/>
-    protected override SupervisorStrategy SupervisorStrategy() => new CircuitStrategy();
+    /// <summary>Lets a circuit continue after an exception, because a restart would lose its timer.</summary>
+    protected override SupervisorStrategy SupervisorStrategy() => new ReportingStrategy(
+        static e => e is ActorInitializationException ? Directive.Stop : Directive.Resume,
+        static child => new ActorStopped(child));
 
     /// <summary>
     /// Handles a message. An exception does not stop this actor, because all circuits would stop with it.
@@ -256,18 +259,6 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     {
         public static readonly Look Instance = new();
     }
-}
-
-/// <summary>
-/// Lets a circuit continue after an exception, because a restart would lose its timer. Reports every child that has
-/// stopped to the supervisor, even if its constructor failed. Watching each child would take memory.
-/// </summary>
-internal sealed class CircuitStrategy() : OneForOneStrategy(
-    static e => e is ActorInitializationException ? Directive.Stop : Directive.Resume)
-{
-    public override void HandleChildTerminated(
-        IActorContext actorContext, IActorRef child, IEnumerable<IInternalActorRef> children) =>
-        actorContext.Self.Tell(new PeerSupervisor.ActorStopped(child), ActorRefs.NoSender);
 }
 
 /// <summary>The methods of <see cref="PeerCircuits"/> that the supervisor calls for messages. Thread-safe.</summary>

@@ -1,5 +1,6 @@
 using System.Text;
 using Akka.Actor;
+using CretoAkka.AkkaInternals;
 using CretoAkka.Wire;
 using static CretoAkka.Sessions.SessionProtocol;
 
@@ -130,12 +131,9 @@ internal sealed class ConnectionTransport : IPeerTransport
     /// <summary>The sender of what the peer sent: answers to it go over the connection that is in use then.</summary>
     [System.Diagnostics.CodeAnalysis.SuppressMessage(
         "Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
-    private sealed class AnswerRef(ConnectionTransport transport, IActorRefProvider provider) : MinimalActorRef
+    private sealed class AnswerRef(ConnectionTransport transport, IActorRefProvider provider)
+        : DirectActorRef(provider.TempPath(), provider)
     {
-        public override ActorPath Path { get; } = provider.TempPath();
-
-        public override IActorRefProvider Provider => provider;
-
         protected override void TellInternal(object message, IActorRef sender)
         {
             if (message is ISessionMessage answer)

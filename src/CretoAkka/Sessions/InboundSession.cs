@@ -1,5 +1,6 @@
 using System.Globalization;
 using Akka.Actor;
+using CretoAkka.AkkaInternals;
 using CretoAkka.Authentication;
 using CretoAkka.Circuits;
 using CretoAkka.Core.Sessions;
@@ -473,7 +474,7 @@ internal sealed class InboundSession(
             if (node.Authentication.By is null)
                 return circuit;
             if (_provenSender?.LeadsTo(circuit) != true)
-                _provenSender = new ProvenSender(gate.Peer.Id, (IInternalActorRef)circuit);
+                _provenSender = new ProvenSender(gate.Peer.Id, circuit);
             return _provenSender;
         }
     }
@@ -491,17 +492,18 @@ internal sealed class InboundSession(
 /// </summary>
 [System.Diagnostics.CodeAnalysis.SuppressMessage(
     "Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
-internal sealed class ProvenSender(PeerId peer, IInternalActorRef circuit) : MinimalActorRef
+internal sealed class ProvenSender : DirectActorRef
 {
-    public PeerId Peer => peer;
+    private readonly IActorRef _circuit;
 
-    public bool LeadsTo(IActorRef actor) => ReferenceEquals(circuit, actor);
+    public ProvenSender(PeerId peer, IActorRef circuit)
+        : base(circuit) => (Peer, _circuit) = (peer, circuit);
 
-    public override ActorPath Path { get; } = circuit.Path;
+    public PeerId Peer { get; }
 
-    public override IActorRefProvider Provider => circuit.Provider;
+    public bool LeadsTo(IActorRef actor) => ReferenceEquals(_circuit, actor);
 
-    protected override void TellInternal(object message, IActorRef sender) => circuit.Tell(message, sender);
+    protected override void TellInternal(object message, IActorRef sender) => _circuit.Tell(message, sender);
 }
 
 /// <summary>

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Akka.Dispatch;
+using CretoAkka.AkkaInternals;
 using CretoAkka.Wire;
 
 namespace CretoAkka.Sessions;
@@ -53,20 +53,7 @@ internal sealed class LocalTransport(IActorRef target, bool onlyReportsCount) : 
 
     private bool IsAlive(IActorRef actor)
     {
-        // The mailbox is read before IsTerminated, so that the mailbox for dead letters is never cached.
-        var live = actor is ActorRefWithCell { Underlying: ActorCell { Mailbox: { } mailbox } cell }
-            ? new LiveActor(actor, cell, mailbox)
-            : null;
-        var isAlive = actor is not InternalActorRefBase { IsTerminated: true };
-        _live = isAlive ? live : null;
-        return isAlive;
-    }
-
-    // Akka replaces the mailbox of an actor that stops. To compare that reference is cheaper than IsTerminated, which
-    // reads memory that the actor's thread writes for each message.
-    private sealed class LiveActor(IActorRef actor, ActorCell cell, Mailbox mailbox)
-    {
-        public bool IsStill(IActorRef target) =>
-            ReferenceEquals(actor, target) && ReferenceEquals(cell.Mailbox, mailbox);
+        _live = LiveActor.Of(actor);
+        return !LiveActor.HasStopped(actor);
     }
 }

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using CretoAkka.AkkaInternals;
 using CretoAkka.Wire;
 
 namespace CretoAkka.Sessions;
@@ -17,7 +18,7 @@ internal sealed class TargetFinder(ExtendedActorSystem system)
     /// </summary>
     public IActorRef? Find(string path)
     {
-        if (path == _path && _found is InternalActorRefBase { IsTerminated: false })
+        if (path == _path && _found is not null && !LiveActor.HasStopped(_found))
             return _found;
         (_path, _found) = (path, Resolve(path));
         return _found;

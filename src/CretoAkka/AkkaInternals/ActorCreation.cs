@@ -1,0 +1,19 @@
+using Akka.Actor;
+
+namespace CretoAkka.AkkaInternals;
+
+/// <summary>Creates child actors from any thread. The child exists when the call returns.</summary>
+internal static class ActorCreation
+{
+    /// <summary>Creates a child.</summary>
+    /// <param name="parent">An actor that this class created, or the guardian of <c>/user</c>.</param>
+    /// <param name="props">The props of the child. Its constructor runs later, on its own dispatcher.</param>
+    /// <param name="name">The name, which no other child may have.</param>
+    /// <remarks>
+    /// This is safe because a cell replaces its list of children by compare-and-swap. Akka needs that itself:
+    /// <see cref="ActorSystem.ActorOf"/> adds children to the guardian from any thread. But an actor that
+    /// <see cref="ActorSystem.ActorOf"/> creates starts later, so it has no cell for children yet.
+    /// </remarks>
+    public static IActorRef Create(IActorRef parent, Props props, string name) =>
+        ((ActorCell)((ActorRefWithCell)parent).Underlying).ActorOf(props, name);
+}

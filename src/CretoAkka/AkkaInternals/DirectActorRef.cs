@@ -1,0 +1,27 @@
+using System.Diagnostics.CodeAnalysis;
+using Akka.Actor;
+
+namespace CretoAkka.AkkaInternals;
+
+/// <summary>
+/// An actor reference without an actor or a mailbox. A subclass handles each message in <c>TellInternal</c>, on the
+/// sending thread.
+/// </summary>
+/// <param name="path">The path. Akka treats references with the same path as equal.</param>
+/// <param name="provider">The provider of its actor system; null if it belongs to none.</param>
+[SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
+internal abstract class DirectActorRef(ActorPath path, IActorRefProvider? provider) : MinimalActorRef
+{
+    /// <summary>Creates a reference with the path of an actor.</summary>
+    protected DirectActorRef(IActorRef actor)
+        : this(actor.Path, (actor as IInternalActorRef)?.Provider)
+    {
+    }
+
+    /// <inheritdoc/>
+    public sealed override ActorPath Path => path;
+
+    /// <inheritdoc/>
+    public sealed override IActorRefProvider Provider =>
+        provider ?? throw new NotSupportedException("It belongs to no actor system.");
+}

@@ -1,0 +1,33 @@
+using Akka.Actor;
+using Akka.Dispatch;
+
+namespace CretoAkka.AkkaInternals;
+
+/// <summary>A local actor that was seen running. Tells at once whether it still runs, without a death watch.</summary>
+internal sealed class LiveActor
+{
+    private readonly IActorRef _actor;
+    private readonly ActorCell _cell;
+    private readonly Mailbox _mailbox;
+
+    private LiveActor(IActorRef actor, ActorCell cell, Mailbox mailbox) =>
+        (_actor, _cell, _mailbox) = (actor, cell, mailbox);
+
+    /// <summary>Returns whether an actor is known to have stopped.</summary>
+    public static bool HasStopped(IActorRef actor) => actor is InternalActorRefBase { IsTerminated: true };
+
+    /// <summary>Returns the actor as it runs now; null if it has stopped, or has no mailbox in this process.</summary>
+    public static LiveActor? Of(IActorRef actor) =>
+        // The mailbox is read before IsTerminated, so that the mailbox for dead letters is never kept.
+        actor is ActorRefWithCell { Underlying: ActorCell { Mailbox: { } mailbox } cell } && !HasStopped(actor)
+            ? new(actor, cell, mailbox)
+            : null;
+
+    /// <summary>Returns whether a reference is this actor, and the actor still runs.</summary>
+    /// <remarks>
+    /// Akka replaces the mailbox of an actor that stops. To compare that reference is cheaper than
+    /// <see cref="HasStopped"/>, which reads memory that the actor's thread writes for each message.
+    /// </remarks>
+    public bool IsStill(IActorRef target) =>
+        ReferenceEquals(_actor, target) && ReferenceEquals(_cell.Mailbox, _mailbox);
+}
