@@ -185,9 +185,7 @@ public sealed class OutboundLink<TItem, TPermit>
     // Reused for each frame.
     private readonly List<Numbered<TItem>> _filling = [];
 
-    // The lost bulk message, which is sent again when nothing else waits; and whether the last frame contains a bulk
-    // message.
-    private LostMessage<Pending<TItem>>? _lostBulk;
+    // Whether the frame that is being filled contains a bulk message, which has a frame of its own.
     private bool _bulkLeaves;
 
     // A half-open circuit sends one frame with each probe.
@@ -244,7 +242,7 @@ public sealed class OutboundLink<TItem, TPermit>
     {
         var number = _sender!.Mark(now, Timeout);
         _markers[number] = permit;
-        if (frames.Count == 0 || _bulkLeaves)
+        if (frames.Count == 0 || frames[^1].IsBulk)
             frames.Add(Frame([])); // Whatever becomes of a bulk message, the marker goes its own way.
         frames[^1] = frames[^1] with { Marker = number };
     }
@@ -254,10 +252,10 @@ public sealed class OutboundLink<TItem, TPermit>
     {
         List<LinkFrame<TItem>>? frames = null;
         var size = _state == CircuitState.Closed ? _sender!.FrameBytes : Numbers.FrameBytes;
-        _bulkLeaves = false;
-        while ((frames?.Count ?? 0) < most && !_bulkLeaves)
+        while ((frames?.Count ?? 0) < most)
         {
             var bytes = 0;
+            _bulkLeaves = false;
             _filling.Clear();
             while (_filling.Count < MostInFrame && TryNext(now, size, ref bytes, out var next))
                 _filling.Add(next);
@@ -275,16 +273,16 @@ public sealed class OutboundLink<TItem, TPermit>
 
     private bool TryNext(TimeSpan now, int frameBytes, ref int bytesInFrame, out Numbered<TItem> next)
     {
-        if (!_transport.IsUp)
+        if (!_transport.IsUp || _bulkLeaves)
         {
             next = default;
             return false;
         }
         if (TryLost(now, frameBytes, ref bytesInFrame, out next))
             return true;
-        if (_lost.Count > 0 || _asking || !_pace.Allows(now) || _bulkLeaves)
+        if (_lost.Count > 0 || _asking || !_pace.Allows(now))
             return false;
-        if (TryLostBulk(now, bytesInFrame, out next) || TryNextPart(ref bytesInFrame, out next))
+        if (TryNextPart(ref bytesInFrame, out next))
             return true;
         if ((_filling.Count == 0 && IsHeldBack(frameBytes)) || !TryWaiting(frameBytes, ref bytesInFrame, out next))
             return false;
@@ -293,31 +291,18 @@ public sealed class OutboundLink<TItem, TPermit>
         return true;
     }
 
-    // A bulk message has a frame of its own.
-    private bool TryLostBulk(TimeSpan now, int bytesInFrame, out Numbered<TItem> next)
-    {
-        next = default;
-        if (_lostBulk is not { } lost || _state != CircuitState.Closed || bytesInFrame > 0
-            || IsWaitedForBy(_queue.Head))
-            return false;
-        _lostBulk = null;
-        if (GiveUp(lost, now) || !_sender!.Resend(lost.Number))
-            return false;
-        _bulkLeaves = true;
-        next = Take(lost.Number, lost.Item, ref bytesInFrame);
-        return true;
-    }
-
     private bool TryLost(TimeSpan now, int most, ref int bytesInFrame, out Numbered<TItem> next)
     {
         next = default;
         while (_lost.TryPeek(out var lost))
         {
-            if (!GiveUp(lost, now) && !Fits(lost.Item.Bytes, bytesInFrame, most))
+            if (!GiveUp(lost, now)
+                && (!Fits(lost.Item.Bytes, bytesInFrame, most) || (IsBulk(lost.Item) && bytesInFrame > 0)))
                 return false;
             _lost.Dequeue();
             if (_sender!.Resend(lost.Number))
             {
+                _bulkLeaves = IsBulk(lost.Item);
                 next = Take(lost.Number, lost.Item, ref bytesInFrame);
                 return true;
             }
@@ -443,7 +428,9 @@ public sealed class OutboundLink<TItem, TPermit>
     // instead.
     private void GiveUpTransfer(TimeSpan now)
     {
-        if (_transfer is { IsWaiting: true, Message: var message } && WhyGiveUp(message, null, now) is { } outcome)
+        if (_transfer?.Message.State == PendingState.Ended)
+            EndTransfer(isComplete: false); // It expired while the circuit was open.
+        else if (_transfer is { IsWaiting: true, Message: var message } && WhyGiveUp(message, null, now) is { } outcome)
             End(message, outcome);
     }
 
@@ -454,11 +441,11 @@ public sealed class OutboundLink<TItem, TPermit>
 
     // A small frame costs about as much as a full one. It is also acknowledged alone, which makes room for just another
     // small one. So no frame begins in the last quarter of the window if the remaining room would make it shorter (as
-    // in TCP: RFC 1122, 4.2.3.4). The next acknowledgement makes room. A lost bulk message is the exception: it must be
-    // sent again before it makes room. Critical messages never wait for this, and a bulk message is a frame of its own.
+    // in TCP: RFC 1122, 4.2.3.4). The next acknowledgement makes room. Critical messages never wait for this, and a
+    // bulk message is a frame of its own.
     private bool IsHeldBack(int frameBytes)
     {
-        if (Head is not { Class: MessageClass.Normal } || _lostBulk is not null)
+        if (Head is not { Class: MessageClass.Normal })
             return false;
         var waiting = _queue.Stats(MessageClass.Normal);
         var messages = Math.Min(waiting.Waiting, Numbers.FrameMessages);
@@ -468,10 +455,6 @@ public sealed class OutboundLink<TItem, TPermit>
     }
 
     private static bool IsCutShort(long frame, int room, int window) => room < frame && room < window / 4;
-
-    // In a small window, the lost bulk message itself may take the room that the others need.
-    private bool IsWaitedForBy(Pending<TItem>? head) =>
-        head is not null && (_sender!.OutstandingMessages > 1 || _sender.HasRoom(head.Bytes));
 
     // Rate-limited sending while the circuit is open: only a little, and the most important messages first. With it, a
     // healthy peer whose circuit an operator holds open keeps up with its protocol.
@@ -518,17 +501,18 @@ public sealed class OutboundLink<TItem, TPermit>
     private List<Numbered<TItem>> Gather(int most, TimeSpan now, out int bytes)
     {
         var payloads = new List<Numbered<TItem>>();
-        bytes = 0;
-        while (TryLost(now, most, ref bytes, out var next)
-            || (_lost.Count == 0 && TryWaiting(most, ref bytes, out next)))
+        (bytes, _bulkLeaves) = (0, false);
+        while (!_bulkLeaves
+            && (TryLost(now, most, ref bytes, out var next)
+                || (_lost.Count == 0 && TryWaiting(most, ref bytes, out next))))
             payloads.Add(next);
         return payloads;
     }
 
     private void LetGo(List<Numbered<TItem>> payloads, int bytes, TimeSpan now)
     {
-        var frames = payloads.Chunk(MostInFrame).Select(part => Frame([.. part])).ToList();
-        if (frames.Count == 0)
+        var frames = payloads.Chunk(MostInFrame).Select(part => Frame([.. part], _bulkLeaves)).ToList();
+        if (frames.Count == 0 || _bulkLeaves)
             frames.Add(Frame([]));
         _trickleMarker = _sender!.Mark(now, Timeout);
         frames[^1] = frames[^1] with { Marker = _trickleMarker };
@@ -627,13 +611,9 @@ public sealed class OutboundLink<TItem, TPermit>
 
     private void Lose(in LostMessage<Pending<TItem>> lost, TimeSpan now)
     {
-        if (!IsBulk(lost.Item))
-        {
-            _lost.Enqueue(lost);
-            return;
-        }
-        _lostBulk = lost; // There is no other: one goes at a time.
-        _gate.CountBulk(arrived: false, now);
+        _lost.Enqueue(lost);
+        if (IsBulk(lost.Item))
+            _gate.CountBulk(arrived: false, now);
     }
 
     private void Settle(in SettledMarker marker, TimeSpan now)
@@ -657,7 +637,6 @@ public sealed class OutboundLink<TItem, TPermit>
         VoidProbes(now);
         _pings.Clear();
         _lost.Clear();
-        _lostBulk = null;
         _transport.Left();
         _transport.Ended(_queue.Requeue(_sender!.Drain(), now));
         if (_transfer is { IsWaiting: true, Message: var message })

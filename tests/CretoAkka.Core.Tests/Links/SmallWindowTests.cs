@@ -38,7 +38,7 @@ public sealed class SmallWindowTests() : LinkWorld(windowMessages: 8, windowByte
 
     [Fact]
     [Trait("Decision", "D15")]
-    public void What_waits_for_room_beside_a_bulk_message_waits_no_more_once_that_is_lost()
+    public void Messages_that_wait_for_room_leave_once_a_lost_bulk_message_has_arrived()
     {
         Welcomed();
         Send("bulk", bytes: 800, MessageClass.Bulk);
@@ -47,7 +47,8 @@ public sealed class SmallWindowTests() : LinkWorld(windowMessages: 8, windowByte
 
         Pass(T / 2);
         Acknowledge(highest: 1, missing: new NumberRange(1, 1));
-        Assert.Equal(["bulk", "a", "b"], Sent);
+        Acknowledge(highest: 1);
+        Assert.Equal(["bulk", "bulk", "a", "b", "c"], Sent);
     }
 
     [Fact]
