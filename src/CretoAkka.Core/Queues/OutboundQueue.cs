@@ -177,10 +177,16 @@ public sealed class OutboundQueue<TItem>
         message = Head;
         if (message is null)
             return false;
+        Dequeue(message);
+        return true;
+    }
+
+    /// <summary>Takes out a waiting message.</summary>
+    internal void Dequeue(Pending<TItem> message)
+    {
         var queue = _classes[message.Class.Index];
         queue.Send(message);
         queue.UpdateBusy();
-        return true;
     }
 
     /// <summary>Takes out the messages that a peer with an open circuit should receive first.</summary>

@@ -35,16 +35,7 @@ public sealed class SessionSender<TItem>
     private SessionPolicy _policy;
     private readonly ulong _nonce;
     private readonly SendWindow<TItem> _window;
-    private readonly MarkerLog _markers = new();
     private AdaptiveWindow _size;
-    private long _sendsSinceMarker;
-
-    // When the last marker was due, or when it was sent if that was at quite another time. So a late wake-up delays one
-    // marker, but not the next ones.
-    private TimeSpan _beat;
-
-    // The last marker before the latency had to be measured anew.
-    private long _measuredFrom;
 
     /// <summary>Creates a session in which nothing was sent.</summary>
     /// <param name="policy">The settings of the session.</param>
@@ -71,6 +62,9 @@ public sealed class SessionSender<TItem>
             throw new ArgumentException("The window of a session cannot change.", nameof(policy));
         _policy = policy;
     }
+
+    /// <summary>The markers of the session.</summary>
+    internal MarkerSchedule Schedule { get; } = new();
 
     /// <summary>Identifies the receiver's process; null if it is not known yet.</summary>
     public long? Incarnation { get; private set; }
@@ -112,10 +106,10 @@ public sealed class SessionSender<TItem>
     public long Highest => _window.Last;
 
     /// <summary>The number of markers that are not acknowledged and whose deadline has not passed.</summary>
-    public int Markers => _markers.Waiting;
+    public int Markers => Schedule.Log.Waiting;
 
     /// <summary>The earliest deadline of a marker; null if none is waiting.</summary>
-    public TimeSpan? NextDeadline => _markers.NextDeadline;
+    public TimeSpan? NextDeadline => Schedule.Log.NextDeadline;
 
     /// <summary>
     /// Returns whether a message may be sent now. A message that is larger than the window may be sent when nothing
@@ -142,31 +136,15 @@ public sealed class SessionSender<TItem>
         if (!HasRoom(bytes))
             throw new InvalidOperationException("the session's window is full");
         if (counts)
-            _sendsSinceMarker++;
-        return _window.Add(item, bytes, counts, _markers.Last + 1);
+            Schedule.CountSend();
+        return _window.Add(item, bytes, counts, Schedule.Log.Last + 1);
     }
 
     /// <summary>
     /// Returns the time at which the next marker must leave. The first one is due at once, so the time is zero.
     /// </summary>
     /// <param name="timeout">The timeout in force, see <see cref="SessionPolicy.TimeoutFor"/>.</param>
-    public TimeSpan MarkerDueAt(TimeSpan timeout)
-    {
-        if (_markers.Last == 0)
-            return TimeSpan.Zero;
-        if (_markers.Last - _measuredFrom < _policy.FirstMarkers)
-            return _beat + _policy.MarkerInterval(Shorter(timeout, _policy.MinTimeout));
-
-        // Expired markers count too. So a peer that became silent while idle is checked as often as a busy one.
-        var busy = _sendsSinceMarker > 0 || _window.Count > 0 || _markers.Last > _markers.LastAnswered;
-        return _beat + (busy ? _policy.MarkerInterval(timeout) : _policy.KeepAlive);
-    }
-
-    /// <summary>
-    /// Sends the next markers as often as the first ones of a session, see <see cref="SessionPolicy.FirstMarkers"/>.
-    /// Call it when the peer has recovered, because the timeout then needs new samples.
-    /// </summary>
-    internal void MeasureAnew() => _measuredFrom = _markers.Last;
+    public TimeSpan MarkerDueAt(TimeSpan timeout) => Schedule.DueAt(_policy, timeout, _window.Count > 0);
 
     /// <summary>Records that a marker is sent. It covers all messages that were sent since the last marker.</summary>
     /// <param name="now">The current monotonic time.</param>
@@ -174,11 +152,7 @@ public sealed class SessionSender<TItem>
     /// <returns>The number of the marker.</returns>
     public long Mark(TimeSpan now, TimeSpan timeout)
     {
-        var late = now - MarkerDueAt(timeout);
-        var isApart = late < TimeSpan.Zero || late >= _policy.MarkerInterval(timeout) || _markers.Last == 0;
-        _beat = isApart ? now : now - late;
-        var number = _markers.Add(now, now + timeout, _sendsSinceMarker, _window.Last);
-        _sendsSinceMarker = 0;
+        var number = Schedule.Mark(_policy, timeout, _window.Count > 0, _window.Last, now);
         _window.Trim(); // Only with a marker, because a busy window is often empty for a moment.
         _size.Marked(number, _window.Bytes, _policy);
         return number;
@@ -186,14 +160,14 @@ public sealed class SessionSender<TItem>
 
     /// <summary>Returns the markers whose deadline has passed. Each is returned once.</summary>
     /// <param name="now">The current monotonic time.</param>
-    public IReadOnlyList<ExpiredMarker> Expire(TimeSpan now) => _markers.Expire(now);
+    public IReadOnlyList<ExpiredMarker> Expire(TimeSpan now) => Schedule.Log.Expire(now);
 
     /// <summary>
     /// Removes all markers without an outcome. Call it after this process was paused, because missed deadlines then say
     /// nothing about the peer. The next marker detects lost messages instead.
     /// </summary>
     /// <returns>The markers whose deadline had not passed.</returns>
-    public IReadOnlyList<long> VoidMarkers() => _markers.Void();
+    public IReadOnlyList<long> VoidMarkers() => Schedule.Log.Void();
 
     /// <summary>Applies an acknowledgement.</summary>
     /// <param name="acknowledgement">The acknowledgement. It may come from anybody: its content is checked.</param>
@@ -201,13 +175,13 @@ public sealed class SessionSender<TItem>
     /// <returns>What the acknowledgement changed.</returns>
     public AckResult<TItem> Take(in Acknowledgement acknowledgement, TimeSpan now)
     {
-        var expired = _markers.Expire(now);
+        var expired = Schedule.Log.Expire(now);
         var verdict = Judge(acknowledgement);
         if (verdict != AckVerdict.Accepted)
             return new AckResult<TItem>(verdict, [], [], [], [], expired);
 
         Incarnation = acknowledgement.Incarnation;
-        var settling = new Settlement<TItem>(_policy, _window, _markers, acknowledgement);
+        var settling = new Settlement<TItem>(_policy, _window, Schedule.Log, acknowledgement);
         var outstanding = _window.Bytes;
         settling.Run();
         var result = settling.Result(now, expired);
@@ -228,9 +202,9 @@ public sealed class SessionSender<TItem>
         ref var slot = ref _window[number];
         slot.IsLost = false;
         slot.Retries++;
-        slot.JudgedBy = _markers.Last + 1;
+        slot.JudgedBy = Schedule.Log.Last + 1;
         if (slot.Counts)
-            _sendsSinceMarker++;
+            Schedule.CountSend();
         return true;
     }
 
@@ -257,15 +231,13 @@ public sealed class SessionSender<TItem>
         return items;
     }
 
-    private static TimeSpan Shorter(TimeSpan a, TimeSpan b) => a < b ? a : b;
-
     private AckVerdict Judge(in Acknowledgement acknowledgement)
     {
         if (acknowledgement.Nonce != _nonce)
             return AckVerdict.WrongNonce;
         if (Incarnation is { } known && acknowledgement.Incarnation != known)
             return AckVerdict.OtherIncarnation;
-        if (acknowledgement.Highest > _window.Last || acknowledgement.Marker > _markers.Last)
+        if (acknowledgement.Highest > _window.Last || acknowledgement.Marker > Schedule.Log.Last)
             return AckVerdict.BeyondSent;
         return acknowledgement.IsWellFormed(_policy) ? AckVerdict.Accepted : AckVerdict.Malformed;
     }

@@ -1,0 +1,41 @@
+using CretoAkka.Core.Circuits;
+
+namespace CretoAkka.Core.Links;
+
+/// <summary>The state of a peer's circuit and the settings, as all parts of its link see them.</summary>
+internal abstract class LinkCircuit(LinkPolicy policy)
+{
+    public LinkPolicy Policy { get; set; } = policy;
+
+    /// <summary>The state that the link was last told about.</summary>
+    public CircuitState State { get; set; } = CircuitState.Closed;
+
+    public bool IsClosed => State == CircuitState.Closed;
+
+    /// <summary>Whether the circuit is still in <see cref="State"/>. If not, the link sends nothing.</summary>
+    public bool IsCurrent => Circuit.State == State;
+
+    public CircuitMode Mode => Circuit.Mode;
+
+    /// <summary>How long the peer may take to answer.</summary>
+    public abstract TimeSpan Timeout { get; }
+
+    /// <summary>The first open period of the circuit.</summary>
+    public abstract TimeSpan OpenTimeout { get; }
+
+    public TimeSpan MarkerInterval => Policy.Session.MarkerInterval(Timeout);
+
+    public abstract Circuit Circuit { get; }
+}
+
+/// <summary>The same with the gate, for the parts that take permits and report outcomes.</summary>
+internal sealed class LinkCircuit<TPermit>(ICircuitDoor<TPermit> gate, LinkPolicy policy) : LinkCircuit(policy)
+{
+    public ICircuitDoor<TPermit> Gate => gate;
+
+    public override TimeSpan Timeout => Policy.Session.TimeoutFor(gate.Timeout);
+
+    public override TimeSpan OpenTimeout => gate.OpenTimeout;
+
+    public override Circuit Circuit => gate.Circuit;
+}

@@ -1,0 +1,194 @@
+using System.Diagnostics.CodeAnalysis;
+using CretoAkka.Core.Circuits;
+
+namespace CretoAkka.Core.Links;
+
+/// <summary>
+/// Decides when to ping a peer, and reports the outcomes. Pings open a session, check a peer whose circuit is open, and
+/// are the first probe of a half-open circuit. Not thread-safe.
+/// </summary>
+internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit, IPeerWay<TItem> transport)
+{
+    private static readonly TimeSpan MinProbeTimeout = TimeSpan.FromSeconds(1);
+
+    private readonly PingLog<TPermit> _log = new();
+
+    // The generation in which each kind of hint last brought a ping forward.
+    private long _activityUsedIn = -1;
+    private long _backHintUsedIn = -1;
+    private long _goneHintUsedIn = -1;
+
+    // Limits how often reports of other members bring a ping forward. An earlier report takes effect at this time.
+    private TimeSpan _nextReportedReturn;
+
+    // The number of trips that still count. As with the back-off, each open timeout spent closed subtracts one. If they
+    // were forgotten at once, a peer that answers pings but fails right after the circuit closes would be isolated for
+    // only one interval each time.
+    private int _trips;
+    private TimeSpan _closedAt;
+
+    // Those of the trips in which a closed circuit opened. A peer that recovers and fails again must wait for its
+    // interval, whatever it sends.
+    private int _relapses;
+    private bool _mustResolve;
+
+    public TimeSpan NextPing { get; private set; }
+
+    public TimeSpan? NextDeadline => _log.NextDeadline;
+
+    /// <summary>False from a trip until a probe of the half-open circuit is answered.</summary>
+    public bool IsProbeAnswered { get; private set; } = true;
+
+    /// <summary>Whether the first ping of a half-open circuit still waits for its turn or for a permit.</summary>
+    public bool IsFirstProbeDue { get; private set; }
+
+    private ICircuitDoor<TPermit> Gate => circuit.Gate;
+
+    private bool MayPingEarly => circuit.State == CircuitState.Open && _relapses <= 1;
+
+    /// <summary>Handles a new state of the circuit. Call it before <see cref="LinkCircuit.State"/> changes.</summary>
+    public void Enter(CircuitState state, TimeSpan now)
+    {
+        _log.EndAll();
+        if (circuit.IsClosed && state != CircuitState.Closed)
+        {
+            var quiet = (now - _closedAt).Ticks / circuit.OpenTimeout.Ticks;
+            (_trips, _relapses) = ((int)Math.Max(0, _trips - quiet), (int)Math.Max(0, _relapses - quiet) + 1);
+        }
+        IsProbeAnswered = state == CircuitState.Closed;
+        if (state == CircuitState.Closed)
+            _closedAt = now;
+        else if (state == CircuitState.Open)
+            CountTrip(now);
+        else
+            (NextPing, _mustResolve, IsFirstProbeDue) = (now + WaitForTurn(), true, true);
+    }
+
+    /// <summary>Forgets the pings of the last session. The first ping of the next one is due at once.</summary>
+    public void StartSession(TimeSpan now)
+    {
+        _log.Clear();
+        (_mustResolve, NextPing) = (true, now);
+    }
+
+    public void PingAt(TimeSpan at) => NextPing = at;
+
+    public void ForgetTrips() => (_trips, _relapses) = (0, 0);
+
+    public bool Knows(long ping) => _log.Knows(ping);
+
+    public bool TryRemove(long number, [MaybeNullWhen(false)] out Ping<TPermit> ping) => _log.TryTake(number, out ping);
+
+    public void OnPeerActivity(TimeSpan now) => BringForward(ref _activityUsedIn, now);
+
+    public void OnHint(bool mayBeBack, TimeSpan now) =>
+        BringForward(ref mayBeBack ? ref _backHintUsedIn : ref _goneHintUsedIn, now);
+
+    public void OnReportedReturn(TimeSpan now)
+    {
+        var at = Times.Max(now + transport.Turn, _nextReportedReturn);
+        if (MayPingEarly && at < NextPing)
+            (NextPing, _nextReportedReturn) = (at, at + circuit.Policy.ProbeInterval);
+    }
+
+    /// <summary>Pings a peer whose circuit is open, if a ping is due. An answer may end the open period.</summary>
+    public void PingOpenPeer(ulong nonce, bool hasSession, TimeSpan now)
+    {
+        if (now < NextPing)
+            return;
+        NextPing = now + Interval(_trips - 1);
+        // A circuit that is forced open needs a session for its rate-limited sending.
+        if (circuit.Mode == CircuitMode.Automatic || (circuit.Mode == CircuitMode.ForcedOpen && !hasSession))
+            SendPing(nonce, circuit.Timeout, isProbe: false, default, now);
+    }
+
+    /// <summary>Sends a ping with a permit, if one is due and the circuit admits it.</summary>
+    /// <param name="nonce">The nonce of the session.</param>
+    /// <param name="now">The current monotonic time.</param>
+    /// <param name="isFirst">Whether it is the first probe of a half-open circuit.</param>
+    public bool TryProbe(ulong nonce, TimeSpan now, out bool isFirst)
+    {
+        isFirst = IsFirstProbeDue;
+        if (now < NextPing)
+            return false;
+        NextPing = now + circuit.MarkerInterval;
+        var timeout = circuit.IsClosed ? circuit.Timeout : Times.Max(circuit.Timeout, MinProbeTimeout);
+        if (!Gate.TryAdmit(now, timeout, out var permit))
+            return false;
+        IsFirstProbeDue = false;
+        SendPing(nonce, timeout, isProbe: true, permit, now);
+        return true;
+    }
+
+    /// <summary>Reports an answered ping. The answer of a distrusted peer is no success.</summary>
+    public void Settle(in Ping<TPermit> ping, bool isDistrusted, TimeSpan now)
+    {
+        if (!ping.IsProbe)
+        {
+            Gate.Late(now - ping.SentAt, now);
+            Gate.Answer(ping.Generation, now);
+            return;
+        }
+        IsProbeAnswered = true;
+        if (isDistrusted)
+            Gate.Hear(ping.Permit!, now - ping.SentAt, now);
+        else
+            Gate.Succeed(ping.Permit!, now - ping.SentAt, now);
+    }
+
+    /// <summary>Reports the probes whose deadline has passed as failures.</summary>
+    public void Expire(TimeSpan now)
+    {
+        foreach (var ping in _log.Expire(now))
+        {
+            if (ping.IsProbe)
+                Gate.FailBySilence(ping.Permit!, ping.Deadline!.Value - ping.SentAt, now);
+        }
+    }
+
+    /// <summary>Returns the permits of all probes without an outcome.</summary>
+    public void Void(TimeSpan now)
+    {
+        foreach (var ping in _log.EndAll())
+        {
+            if (ping.IsProbe)
+                Gate.Ignore(ping.Permit!, now);
+        }
+    }
+
+    private void BringForward(ref long usedIn, TimeSpan now)
+    {
+        if (MayPingEarly && circuit.Circuit.Generation != usedIn)
+            (usedIn, NextPing) = (circuit.Circuit.Generation, Times.Min(NextPing, now + transport.Turn));
+    }
+
+    // Circuits that opened together do not ping together. The first ping leaves earlier by this, and all later ones
+    // follow it. It still waits for at least half an interval, so that the peer stays cut off for a while.
+    private TimeSpan TurnWithinInterval() =>
+        TimeSpan.FromTicks(transport.Turn.Ticks % Math.Max(1, Interval(0).Ticks / 2));
+
+    // Open periods that began together end together. An answered ping has waited for its turn already.
+    private TimeSpan WaitForTurn() =>
+        circuit.Circuit.Cause == TransitionCause.OpenExpired ? transport.Turn : TimeSpan.Zero;
+
+    // The counts stop where the interval is the longest. Otherwise a long outage would delay the pings of a peer for as
+    // long as the outage lasted.
+    private void CountTrip(TimeSpan now)
+    {
+        NextPing = now + Interval(_trips) - (_trips == 0 ? TurnWithinInterval() : TimeSpan.Zero);
+        if (Interval(_trips - 1) < circuit.OpenTimeout)
+            _trips++;
+        _relapses = Math.Min(_relapses, Math.Max(_trips, 2));
+    }
+
+    private TimeSpan Interval(int trips) =>
+        Times.Min(circuit.Policy.ProbeInterval * Math.Pow(2, Math.Clamp(trips, 0, 16)), circuit.OpenTimeout);
+
+    private void SendPing(ulong nonce, TimeSpan timeout, bool isProbe, TPermit? permit, TimeSpan now)
+    {
+        var number = _log.Add(new(now, now + timeout, circuit.Circuit.Generation, isProbe, permit));
+        var resolve = _mustResolve;
+        _mustResolve = false;
+        transport.SayHello(nonce, number, resolve);
+    }
+}
