@@ -45,7 +45,8 @@ public abstract class RemoteNetworkTest : TestKit
         IPeerAuthenticator? by = null,
         PeerSettings? peer = null,
         TimeSpan? probeInterval = null,
-        string more = "")
+        string more = "",
+        Action<ActorSystem>? before = null)
     {
         peer ??= TestSettings.Peer with
         {
@@ -67,6 +68,7 @@ public abstract class RemoteNetworkTest : TestKit
             BootstrapSetup.Create().WithConfig(config),
             new PeerCircuitsSetup { Settings = settings, Authenticator = by }));
         _systems.Add(system);
+        before?.Invoke(system);
         return new RemoteNode(system, PeerCircuits.Get(system));
     }
 

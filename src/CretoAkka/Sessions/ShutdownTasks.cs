@@ -1,0 +1,131 @@
+using Akka.Actor;
+using Akka.Event;
+using CretoAkka.AkkaInternals;
+using CretoAkka.Configuration;
+
+namespace CretoAkka.Sessions;
+
+/// <summary>
+/// Adds tasks to the <see cref="CoordinatedShutdown"/> of an actor system as soon as something else creates it. This
+/// class does not create it itself. With it, Akka handles the signals that end the process, and a program may want to
+/// handle them on its own. Thread-safe.
+/// </summary>
+internal sealed class ShutdownTasks : IExtension
+{
+    private readonly Lock _lock = new();
+    private readonly List<Action<ShutdownPhase>> _waiting = [];
+    private ShutdownPhase? _phase;
+
+    /// <summary>Returns the tasks of an actor system.</summary>
+    public static ShutdownTasks Get(ActorSystem system) => system.WithExtension<ShutdownTasks, Provider>();
+
+    /// <summary>Adds a task now, or when the coordinated shutdown is created.</summary>
+    public void Add(Action<ShutdownPhase> add)
+    {
+        lock (_lock)
+        {
+            if (_phase is null)
+                _waiting.Add(add);
+            else
+                add(_phase);
+        }
+    }
+
+    private void AddTo(CoordinatedShutdown shutdown)
+    {
+        lock (_lock)
+        {
+            var phase = _phase = new ShutdownPhase(shutdown);
+            _waiting.ForEach(add => add(phase));
+            _waiting.Clear();
+        }
+    }
+
+    private sealed class Provider : ExtensionIdProvider<ShutdownTasks>
+    {
+        public override ShutdownTasks CreateExtension(ExtendedActorSystem system)
+        {
+            var tasks = new ShutdownTasks();
+            if (system.HasExtension<CoordinatedShutdown>())
+                tasks.AddTo(CoordinatedShutdown.Get(system));
+            else
+                system.RegisterExtension(new OnFirstUse(tasks));
+            return tasks;
+        }
+    }
+
+    // Akka creates an extension when it is first used. Registering this one does not use it.
+    private sealed class OnFirstUse(ShutdownTasks tasks) : IExtensionId
+    {
+        public Type ExtensionType => typeof(CoordinatedShutdown);
+
+        public object Apply(ActorSystem system) => tasks;
+
+        public object Get(ActorSystem system) => tasks;
+
+        public object CreateExtension(ExtendedActorSystem system)
+        {
+            var shutdown = new CoordinatedShutdownExtension().CreateExtension(system);
+            tasks.AddTo(shutdown);
+            return shutdown;
+        }
+    }
+}
+
+/// <summary>
+/// The phase of a coordinated shutdown in which the circuits finish their work: after the tasks of the application, and
+/// before the actor system stops.
+/// </summary>
+internal sealed class ShutdownPhase
+{
+    // A task ends this long before its phase, because Akka logs a warning if a phase times out.
+    private static readonly TimeSpan Margin = TimeSpan.FromMilliseconds(500);
+
+    private readonly CoordinatedShutdown _shutdown;
+
+    /// <summary>Finds the phase, and gives it its place if the configuration does not.</summary>
+    public ShutdownPhase(CoordinatedShutdown shutdown)
+    {
+        _shutdown = shutdown;
+        if (IsConfigured(shutdown) || ShutdownOrder.TryPlaceLast(shutdown, AkkaDefaults.FlushPhase))
+            return;
+        Name = CoordinatedShutdown.PhaseBeforeActorSystemTerminate;
+        shutdown.System.Log.Warning(
+            "Messages that shutdown tasks send may be lost, because no phase waits for {Phase}. Add it to {Key}",
+            AkkaDefaults.FlushPhase,
+            $"{AkkaDefaults.Phases}.{CoordinatedShutdown.PhaseActorSystemTerminate}.depends-on");
+    }
+
+    /// <summary>The name of the phase.</summary>
+    public string Name { get; } = AkkaDefaults.FlushPhase;
+
+    /// <summary>How long Akka waits for the phase.</summary>
+    public TimeSpan Timeout => _shutdown.Timeout(Name);
+
+    /// <summary>How long a task may take.</summary>
+    public TimeSpan Room => Timeout > 2 * Margin ? Timeout - Margin : Timeout / 2;
+
+    /// <summary>Adds a task that sends a message to an actor, and waits for its answer.</summary>
+    public void Ask(IActorRef actor, object message) => _shutdown.AddTask(Name, actor.Path.Name, async () =>
+    {
+        await actor.Ask<object>(message, Timeout).ConfigureAwait(false);
+        return Akka.Done.Instance;
+    });
+
+    // An application that sets a list of phases replaces the list of reference.conf. And Akka reads the phases only
+    // once: if Akka.Cluster created the coordinated shutdown before the circuits, it may not know this phase at all.
+    private static bool IsConfigured(CoordinatedShutdown shutdown)
+    {
+        var phases = shutdown.System.Settings.Config.GetConfig(AkkaDefaults.Phases);
+        try
+        {
+            shutdown.Timeout(AkkaDefaults.FlushPhase);
+        }
+        catch (ArgumentException)
+        {
+            return false;
+        }
+        return phases.Root.GetObject().Items.Keys.Any(phase =>
+            phases.GetStringList($"\"{phase}\".depends-on").Contains(AkkaDefaults.FlushPhase));
+    }
+}
