@@ -42,7 +42,7 @@ public sealed class CretoOptions
 /// </summary>
 public sealed class MemoryOptions
 {
-    /// <summary>A directory for Akka's local snapshot store: default none. Key <c>directory</c>.</summary>
+    /// <summary>A directory for the snapshots: default none. Key <c>directory</c>.</summary>
     public string? Directory { get; set; }
 
     /// <summary>
@@ -50,6 +50,11 @@ public sealed class MemoryOptions
     /// default none. Key <c>snapshot-store</c>.
     /// </summary>
     public string? SnapshotStore { get; set; }
+
+    /// <summary>
+    /// How long the start of the circuits waits for the stored state: default 5 s. Key <c>restore-timeout</c>.
+    /// </summary>
+    public TimeSpan? RestoreTimeout { get; set; }
 }
 
 /// <summary>Options for the live page. Section <c>creto.dashboard</c>.</summary>

@@ -1,7 +1,7 @@
 using Akka.Actor;
-using Akka.Configuration;
+using Akka.Event;
 using CretoAkka.Configuration;
-using CretoAkka.Configuration.Hocon;
+using CretoAkka.Sessions;
 
 namespace CretoAkka.Persistence;
 
@@ -11,14 +11,13 @@ namespace CretoAkka.Persistence;
 /// </summary>
 public static class CircuitMemory
 {
-    private const string Section = "creto.memory";
-
-    private const string LocalStore = "akka.persistence.snapshot-store.local";
-
     /// <summary>
     /// Restores what the last process stored, and stores each change from now on. Call it once, and only for settings
     /// that are not in <c>creto.memory</c>.
     /// </summary>
+    /// <remarks>
+    /// Returns when the stored state is in force, or after <see cref="MemorySettings.RestoreTimeout"/>.
+    /// </remarks>
     /// <param name="circuits">The circuits.</param>
     /// <param name="settings">Where to store it.</param>
     /// <exception cref="CretoConfigurationException">
@@ -29,59 +28,21 @@ public static class CircuitMemory
         ArgumentNullException.ThrowIfNull(circuits);
         ArgumentNullException.ThrowIfNull(settings);
         var system = (ExtendedActorSystem)circuits.ActorSystem;
-        var store = settings.SnapshotStore.Length > 0
-            ? Find(system, settings.SnapshotStore)
-            : Open(system, settings.Directory);
         var name = circuits.Instance.Length == 0 ? "creto-memory" : $"creto-memory-{circuits.Instance}";
-        var id = $"{circuits.Self}/{name}";
-        system.SystemActorOf(MemoryActor.Props(circuits.Memory, store, id, TimeOf(system)), name);
+        var store = SnapshotStores.Start(system, settings, $"store-of-{name}");
+        var restoration = new Restoration();
+        var memory = system.SystemActorOf(
+            MemoryActor.Props(circuits.Memory, store, $"{circuits.Self}/{name}", TimeOf(system), restoration), name);
+        ShutdownTasks.Get(system).Add(phase => phase.Ask(memory, MemoryActor.SaveNow.Instance));
+        if (!restoration.Wait(settings.RestoreTimeout))
+            system.Log.Error(
+                "The stored circuits are not loaded after {Timeout}. Until they are, quarantined peers get messages "
+                + "and nothing is stored. Repair the store, or raise creto.memory.restore-timeout. Reason: {Reason}",
+                settings.RestoreTimeout, restoration.Obstacle);
     }
 
     private static TimeProvider TimeOf(ActorSystem system) =>
         system.Settings.Setup.Get<PeerCircuitsSetup>() is { HasValue: true, Value: var setup }
             ? setup.Time
             : TimeProvider.System;
-
-    // Akka's local store reads one directory for a whole actor system, and the application may keep its own snapshots
-    // in another. So this store has a small actor system of its own.
-    private static IActorRef Open(ActorSystem system, string directory)
-    {
-        try
-        {
-            Directory.CreateDirectory(directory);
-            var probe = Path.Combine(directory, ".writable");
-            File.WriteAllBytes(probe, []);
-            File.Delete(probe);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
-        {
-            throw Wrong("directory", directory, $"a directory that this process can write to: {e.Message}");
-        }
-        var own = ActorSystem.Create("creto-memory", ConfigurationFactory.ParseString($$"""
-            akka {
-              loggers = []
-              stdout-loglevel = OFF
-              coordinated-shutdown.run-by-clr-shutdown-hook = off
-              persistence.snapshot-store.local.dir = {{HoconText.Value(directory)}}
-            }
-            """));
-        system.RegisterOnTermination(() => _ = own.Terminate());
-        return Akka.Persistence.Persistence.Instance.Apply(own).SnapshotStoreFor(LocalStore);
-    }
-
-    private static IActorRef Find(ActorSystem system, string plugin)
-    {
-        var persistence = Akka.Persistence.Persistence.Instance.Apply(system);
-        var type = system.Settings.Config.GetString($"{plugin}.class", "");
-        if (type.Length == 0)
-            throw Wrong(
-                "snapshot-store", plugin, "the path of a snapshot store in the configuration of Akka.Persistence");
-        if (type.Contains("MemorySnapshotStore", StringComparison.Ordinal)
-            || type.Contains("NoSnapshotStore", StringComparison.Ordinal))
-            throw Wrong("snapshot-store", plugin, "a store that outlives the process: this one keeps nothing");
-        return persistence.SnapshotStoreFor(plugin);
-    }
-
-    private static CretoConfigurationException Wrong(string key, string value, string expected) => new(
-        ConfigurationProblem.OfValue(ConfigurationOrigin.Unknown, $"{Section}.{key}", value, expected));
 }

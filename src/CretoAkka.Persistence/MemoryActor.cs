@@ -9,142 +9,300 @@ namespace CretoAkka.Persistence;
 
 /// <summary>
 /// Restores what the last process knew of its peers, and then saves each change. It uses snapshots alone: the latest
-/// one says everything.
+/// good one says everything. At most one load or save is with the store at a time.
 /// </summary>
 internal sealed class MemoryActor : ReceiveActor, IWithTimers
 {
-    // Events announce almost every change at once. The rest is found by looking.
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    // Events announce almost every change at once. The rest is found by checking at this interval.
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
+
+    // A check reads all peers. Without a pause, a change of all of them would take quadratic time.
+    private static readonly TimeSpan MinPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(30);
+
+    // Longer than the 20 s after which Akka's stores answer with a failure. A store that cannot start never answers.
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(30);
 
     private readonly NodeMemory _memory;
     private readonly IActorRef _store;
     private readonly string _id;
     private readonly TimeProvider _time;
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private string _saved = "";
-    private string _saving = "";
+    private readonly Queue<(SelectedSnapshot Snapshot, string Reason)> _damaged = [];
+    private TimeSpan _backoff = FirstBackoff;
+    private bool _hasReportedFailure;
+
+    // The highest number in use. Each attempt takes a new one, because Akka deletes the number of a failed save.
     private long _number;
-    private bool _isSaving;
-    private bool _hasFailed;
+    private (long Number, string? Key) _saved;
+    private (SnapshotMetadata Metadata, string? Key)? _saving;
+    private bool _mayHaveChanged;
+    private IActorRef? _shutdown;
+    private bool _isLastAttempt;
 
-    public static Props Props(NodeMemory memory, IActorRef store, string id, TimeProvider time) =>
-        Akka.Actor.Props.Create(() => new MemoryActor(memory, store, id, time));
+    public static Props Props(
+        NodeMemory memory, IActorRef store, string id, TimeProvider time, Restoration restoration) =>
+        Akka.Actor.Props.Create(() => new MemoryActor(memory, store, id, time, restoration));
 
-    public MemoryActor(NodeMemory memory, IActorRef store, string id, TimeProvider time)
+    /// <summary>For <see cref="Props"/> only.</summary>
+    public MemoryActor(NodeMemory memory, IActorRef store, string id, TimeProvider time, Restoration restoration)
     {
         (_memory, _store, _id, _time) = (memory, store, id, time);
-        Receive<LoadSnapshotResult>(Restore);
-        Receive<LoadSnapshotFailed>(Retry);
-        Receive<Load>(_ => Ask());
+        Loading(restoration);
     }
 
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
+    private string DamagedId => $"{_id}/damaged";
+
+    // The highest number that may be good.
+    private long LoadBound => _damaged.Count == 0 ? long.MaxValue : _damaged.Last().Snapshot.Metadata.SequenceNr - 1;
+
     /// <inheritdoc/>
-    protected override void PreStart() => Ask();
+    protected override void PreStart() => Load();
 
     /// <inheritdoc/>
     protected override void PostStop() => Context.System.EventStream.Unsubscribe(Self);
 
-    private void Ask() => _store.Tell(new LoadSnapshot(_id, SnapshotSelectionCriteria.Latest, long.MaxValue));
-
-    // The store may start later than this node, if it is a database.
-    private void Retry(LoadSnapshotFailed failure)
+    // The store may start later than this node, if it is a database. Nothing is saved meanwhile, because that would
+    // replace quarantines that are not known yet.
+    private void Loading(Restoration restoration)
     {
-        if (!_hasFailed)
-            _log.Error(
-                "The stored circuits cannot be loaded, and this node retries every second: {Reason}",
-                failure.Cause.Message);
-        _hasFailed = true;
-        Timers.StartSingleTimer(Load.Instance, Load.Instance, Interval);
-    }
-
-    private void Restore(LoadSnapshotResult loaded)
-    {
-        if (loaded.Snapshot is { } found)
+        Receive<LoadSnapshotResult>(m => m.ToSequenceNr == LoadBound, m =>
         {
-            if (StoredCircuits.TryRead(found.Snapshot, out var flaw) is not { } stored)
-            {
-                GiveUp(flaw);
-                return;
-            }
-            _number = found.Metadata.SequenceNr;
-            _saved = stored.Key;
-            var (open, charged) = stored.At(_time.GetUtcNow());
-            _memory.Restore(open, charged);
-            if (open.Count + charged.Count > 0)
-                _log.Warning(
-                    "Restored {Open} open circuits and {Charged} quarantines of the last process",
-                    open.Count, charged.Count);
+            if (Examine(m.Snapshot))
+                restoration.End();
+        });
+        Receive<LoadSnapshotFailed>(m =>
+        {
+            restoration.Obstacle = m.Cause.Message;
+            BackOff();
+        });
+        Receive<NoAnswer>(_ => BackOff());
+        Receive<PauseOver>(_ => Load());
+        StoringNothing();
+    }
+
+    private void StoringNothing()
+    {
+        Receive<SaveNow>(m => Sender.Tell(m));
+        ReceiveAny(static _ => { }); // Late answers of the store.
+    }
+
+    private void Load() => Request(new LoadSnapshot(_id, new SnapshotSelectionCriteria(LoadBound), LoadBound));
+
+    // Returns whether the search has ended. No bound is ever 0, because some stores read that as no bound.
+    private bool Examine(SelectedSnapshot? found)
+    {
+        Timers.CancelAll();
+        if (found is null || found.Metadata.SequenceNr > LoadBound)
+            return Restore(null);
+        _number = Math.Max(_number, found.Metadata.SequenceNr);
+        if (StoredCircuits.TryRead(found.Snapshot, out var flaw) is { } stored)
+        {
+            _saved = (found.Metadata.SequenceNr, null);
+            return Restore(stored);
         }
-        _hasFailed = false;
-        Become(Keep);
+        if (flaw.IsLater)
+        {
+            _log.Error(
+                "The stored circuits are not restored, and nothing is stored, because {Reason}. Use the newer "
+                + "program, or move the data away",
+                flaw.Reason);
+            Become(StoringNothing);
+            return true;
+        }
+        _damaged.Enqueue((found, flaw.Reason));
+        if (LoadBound < 1)
+            return Restore(null);
+        Load();
+        return false;
     }
 
-    // The file stays as it is: a later version may have written it, and may need it again.
-    private void GiveUp(string reason)
+    private bool Restore(StoredCircuits? stored)
     {
-        _log.Error(
-            "The stored circuits cannot be read, so nothing is stored until the next start. To start without them, "
-            + "move their data away. Reason: {Reason}",
-            reason);
-        Context.Stop(Self);
+        if (_damaged.TryPeek(out var latest))
+            _log.Error(
+                "Snapshot {Number} of the stored circuits is damaged, and is kept as {Id}. Restored instead: {State}. "
+                + "Report the evidence again for any quarantine that is missing. Reason: {Reason}",
+                latest.Snapshot.Metadata.SequenceNr, DamagedId,
+                stored is null ? "nothing" : FormattableString.Invariant($"the state of {stored.WrittenAt:u}"),
+                latest.Reason);
+        if (stored?.At(_time.GetUtcNow()) is var (open, charged) && open.Count + charged.Count > 0)
+        {
+            _memory.Restore(open, charged);
+            _log.Warning(
+                "Restored {Open} open circuits and {Charged} quarantines of the last process",
+                open.Count, charged.Count);
+        }
+        _backoff = FirstBackoff;
+        Become(Storing);
+        return true;
     }
 
-    private void Keep()
+    private void Storing()
     {
-        Receive<CircuitProtocol.IEvent>(_ => Save());
-        Receive<QuorumProtocol.IEvent>(_ => Save());
-        Receive<InstanceEvent>(_ => Save());
-        Receive<Look>(_ => Save());
-        Receive<SaveSnapshotSuccess>(Saved);
-        Receive<SaveSnapshotFailure>(Failed);
-        ReceiveAny(static _ => { }); // Replies to deletions.
+        Receive<CircuitProtocol.IEvent>(_ => OnChange());
+        Receive<QuorumProtocol.IEvent>(_ => OnChange());
+        Receive<InstanceEvent>(_ => OnChange());
+        Receive<Check>(_ => OnChange());
+        Receive<PauseOver>(_ => Continue());
+        Receive<SaveNow>(_ =>
+        {
+            _shutdown = Sender;
+            Continue();
+        });
+        Receive<SaveSnapshotSuccess>(m => IsAwaited(m.Metadata), _ => OnSaved());
+        Receive<SaveSnapshotFailure>(m => IsAwaited(m.Metadata), m => OnFailed(m.Cause.Message));
+        Receive<NoAnswer>(_ => OnFailed("the store has not answered"));
+        ReceiveAny(static _ => { }); // Late answers, and answers to deletions, which the next save repeats.
         var events = Context.System.EventStream;
         events.Subscribe(Self, typeof(CircuitProtocol.IEvent));
         events.Subscribe(Self, typeof(QuorumProtocol.IEvent));
         events.Subscribe(Self, typeof(InstanceEvent));
-        Timers.StartPeriodicTimer(Look.Instance, Look.Instance, Interval);
-        Save();
+        Timers.StartPeriodicTimer(Check.Instance, Check.Instance, CheckInterval);
+        OnChange(); // The first save replaces a snapshot that has no checksum, or that hides behind a damaged one.
     }
 
-    private void Save()
+    private void OnChange()
     {
-        if (_isSaving)
-            return; // It looks again when the store has answered.
-        var stored = StoredCircuits.Of(_memory, _time.GetUtcNow());
-        if (stored.Key == _saved)
+        _mayHaveChanged = true;
+        Continue();
+    }
+
+    // A shutdown gets one attempt of its own, without a pause, after the save that is under way.
+    private void Continue()
+    {
+        if (_saving is not null)
             return;
-        (_isSaving, _saving) = (true, stored.Key);
-        var metadata = new SnapshotMetadata(_id, ++_number, stored.WrittenAt.UtcDateTime);
-        _store.Tell(new SaveSnapshot(metadata, stored.Write()));
+        if (_isLastAttempt)
+        {
+            _shutdown.Tell(SaveNow.Instance);
+            (_shutdown, _isLastAttempt) = (null, false);
+        }
+        else if (_shutdown is not null || (_mayHaveChanged && !Timers.IsTimerActive(PauseOver.Instance)))
+        {
+            (_mayHaveChanged, _isLastAttempt) = (false, _shutdown is not null);
+            Timers.StartSingleTimer(PauseOver.Instance, PauseOver.Instance, MinPause);
+            SaveNext();
+        }
     }
 
-    private void Saved(SaveSnapshotSuccess saved)
+    // Damaged snapshots are copied first, because a save of the state deletes older snapshots.
+    private void SaveNext()
     {
-        (_isSaving, _hasFailed, _saved) = (false, false, _saving);
-        // The one before stays, in case the latest is damaged.
-        _store.Tell(new DeleteSnapshots(_id, new SnapshotSelectionCriteria(saved.Metadata.SequenceNr - 2)));
-        Save();
+        if (_damaged.TryPeek(out var damaged))
+        {
+            var original = damaged.Snapshot.Metadata;
+            Save(new(DamagedId, original.SequenceNr, original.Timestamp), damaged.Snapshot.Snapshot, key: null);
+            return;
+        }
+        var stored = StoredCircuits.Of(_memory, _time.GetUtcNow());
+        if (stored.Key is var key && key != _saved.Key)
+            Save(new(_id, ++_number, stored.WrittenAt.UtcDateTime), stored.Write(), key);
+        else
+            Continue();
     }
 
-    private void Failed(SaveSnapshotFailure failure)
+    private void Save(SnapshotMetadata metadata, object snapshot, string? key)
     {
-        _isSaving = false;
-        if (!_hasFailed)
-            _log.Error(
-                "The circuits cannot be stored, and this node retries every second: {Reason}", failure.Cause.Message);
-        _hasFailed = true;
+        _saving = (metadata, key);
+        Request(new SaveSnapshot(metadata, snapshot));
     }
 
-    private sealed class Load
+    private bool IsAwaited(SnapshotMetadata answered) => _saving?.Metadata is { } awaited
+        && (awaited.PersistenceId, awaited.SequenceNr) == (answered.PersistenceId, answered.SequenceNr);
+
+    private void OnSaved()
     {
-        public static readonly Load Instance = new();
+        var (metadata, key) = EndSave();
+        if (_hasReportedFailure)
+            _log.Info("The store of the circuits works again");
+        (_hasReportedFailure, _backoff) = (false, FirstBackoff);
+        if (_damaged.TryDequeue(out var damaged))
+        {
+            _store.Tell(new DeleteSnapshot(damaged.Snapshot.Metadata));
+            SaveNext();
+            return;
+        }
+        // The good one before stays, in case the latest is damaged. Some stores read a bound of 0 as no bound.
+        if (_saved.Number > 1)
+            _store.Tell(new DeleteSnapshots(_id, new SnapshotSelectionCriteria(_saved.Number - 1)));
+        _saved = (metadata.SequenceNr, key);
+        Continue();
     }
 
-    private sealed class Look
+    private void OnFailed(string reason)
     {
-        public static readonly Look Instance = new();
+        EndSave();
+        if (_isLastAttempt)
+            _log.Error("This node stops, and the latest changes of its circuits cannot be stored: {Reason}", reason);
+        else if (!_hasReportedFailure)
+            _log.Error("The circuits cannot be stored. This node retries until the store works: {Reason}", reason);
+        // The store may have kept it all the same, so the state is saved again even if it changes back.
+        (_hasReportedFailure, _mayHaveChanged, _saved.Key) = (true, true, null);
+        BackOff();
+        Continue();
     }
+
+    private (SnapshotMetadata Metadata, string? Key) EndSave()
+    {
+        Timers.Cancel(NoAnswer.Instance);
+        var ended = _saving!.Value;
+        _saving = null;
+        return ended;
+    }
+
+    private void Request(object request)
+    {
+        _store.Tell(request);
+        Timers.StartSingleTimer(NoAnswer.Instance, NoAnswer.Instance, AnswerTimeout);
+    }
+
+    private void BackOff()
+    {
+        Timers.Cancel(NoAnswer.Instance);
+        Timers.StartSingleTimer(PauseOver.Instance, PauseOver.Instance, _backoff);
+        _backoff = 2 * _backoff < MaxBackoff ? 2 * _backoff : MaxBackoff;
+    }
+
+    /// <summary>The node stops: save now, and answer with the same message afterwards.</summary>
+    internal sealed class SaveNow : INoSerializationVerificationNeeded
+    {
+        public static readonly SaveNow Instance = new();
+    }
+
+    private sealed class Check
+    {
+        public static readonly Check Instance = new();
+    }
+
+    private sealed class PauseOver
+    {
+        public static readonly PauseOver Instance = new();
+    }
+
+    private sealed class NoAnswer
+    {
+        public static readonly NoAnswer Instance = new();
+    }
+}
+
+/// <summary>Lets the thread that starts the circuits wait until the stored state is in force. Thread-safe.</summary>
+internal sealed class Restoration
+{
+    private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile string _obstacle = "the store has not answered";
+
+    /// <summary>Why it has not ended yet.</summary>
+    public string Obstacle { get => _obstacle; set => _obstacle = value; }
+
+    /// <summary>The stored state is in force, or there is none that can be used.</summary>
+    public void End() => _ended.TrySetResult();
+
+    /// <summary>Waits in real time, because the waiting thread may be the one that moves a virtual clock.</summary>
+    /// <returns>Whether it has ended.</returns>
+    public bool Wait(TimeSpan timeout) => _ended.Task.Wait(timeout);
 }

@@ -51,34 +51,49 @@ internal sealed record StoredCircuits
     };
 
     /// <summary>Writes it for the snapshot store.</summary>
-    public byte[] Write() => JsonSerializer.SerializeToUtf8Bytes(this, Format);
+    public byte[] Write() => Checksum.Append(JsonSerializer.SerializeToUtf8Bytes(this, Format));
 
     /// <summary>Reads what the snapshot store returned; null if it cannot, with the reason.</summary>
-    public static StoredCircuits? TryRead(object snapshot, out string flaw)
+    public static StoredCircuits? TryRead(object? snapshot, out SnapshotFlaw flaw)
     {
-        flaw = "it is damaged";
+        flaw = new("it is cut off, or no snapshot of circuits");
         if (snapshot is not byte[] bytes)
             return null;
         try
         {
-            using var document = JsonDocument.Parse(bytes);
-            var version = document.RootElement.GetProperty("version").GetInt32();
-            if (version > Current)
-            {
-                flaw = string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"it has format version {version}, but this program reads only {Current}: use the newer program");
-                return null;
-            }
-            return document.Deserialize<StoredCircuits>(Format);
+            flaw = new("its checksum is wrong");
+            return Checksum.IsWrong(bytes) ? null : TryParse(bytes, out flaw);
         }
         catch (Exception e)
             when (e is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
         {
-            flaw = $"it is damaged: {e.Message}";
+            flaw = new($"its JSON is not valid: {e.Message}");
             return null;
         }
     }
+
+    private static StoredCircuits? TryParse(byte[] bytes, out SnapshotFlaw flaw)
+    {
+        using var document = JsonDocument.Parse(bytes);
+        var version = document.RootElement.GetProperty("version").GetInt32();
+        if (version > Current)
+        {
+            flaw = new(
+                FormattableString.Invariant($"it has format version {version}, but this program reads only {Current}"),
+                IsLater: true);
+            return null;
+        }
+        flaw = new("a value in it is impossible");
+        return document.Deserialize<StoredCircuits>(Format) is { IsPossible: true } stored ? stored : null;
+    }
+
+    // The first release wrote no checksum, so this is all that can be known about its snapshots.
+    private bool IsPossible => !Charged.IsDefault && !Open.IsDefault
+        && Charged.All(IsName)
+        && Open.All(circuit => IsName(circuit?.Peer) && double.IsFinite(circuit!.Left))
+        && Open.DistinctBy(circuit => circuit.Peer, StringComparer.Ordinal).Count() == Open.Length;
+
+    private static bool IsName(string? peer) => peer is { Length: > 0 and <= PeerId.MaxLength };
 
     /// <summary>Returns the circuits as they are by now: time has passed since they were stored.</summary>
     public (IReadOnlyDictionary<PeerId, RememberedCircuit> Open, IReadOnlyCollection<string> Charged) At(
@@ -88,6 +103,11 @@ internal sealed record StoredCircuits
         return (Open.ToDictionary(circuit => new PeerId(circuit.Peer), circuit => circuit.After(age)), Charged);
     }
 }
+
+/// <summary>Why a snapshot cannot be read.</summary>
+/// <param name="Reason">The reason, as the end of a sentence.</param>
+/// <param name="IsLater">Whether it is intact, but of a later version. Otherwise it is damaged.</param>
+internal readonly record struct SnapshotFlaw(string Reason, bool IsLater = false);
 
 /// <summary>One open circuit as it is stored.</summary>
 /// <param name="Peer">The name of the peer.</param>

@@ -146,7 +146,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
     public PeerId Self => _node.Name;
 
     /// <summary>What must not be forgotten when the process ends.</summary>
-    internal NodeMemory Memory => new(_peers, _budget, Supervisor);
+    internal NodeMemory Memory => new(_peers, _budget);
 
     /// <summary>The number of slots for calls, in use or kept for the next calls.</summary>
     internal int SlotCount => _slots.Count;

@@ -15,6 +15,8 @@ public sealed class CircuitMemoryTests : IDisposable
 
         """;
 
+    private const string Head = """{"version":1,"writtenAt":"2026-12-20T10:00:00+00:00","charged":""";
+
     private readonly string _directory = Directory.CreateTempSubdirectory("creto-memory-").FullName;
 
     public void Dispose() => Directory.Delete(_directory, recursive: true);
@@ -33,10 +35,8 @@ public sealed class CircuitMemoryTests : IDisposable
         using (var second = Start())
         {
             var circuits = PeerCircuits.Get(second);
-            await Await.ThatAsync(() => circuits.Memory.Charged.Count == 1, "the evidence is back");
             circuits.AddPeer("liar");
-            await Await.ThatAsync(
-                () => circuits.GetStats("liar").Mode == CircuitMode.Quarantined, "the liar is quarantined");
+            Assert.Equal(CircuitMode.Quarantined, circuits.GetStats("liar").Mode);
 
             circuits.ReleaseQuarantine("liar");
             await StoredAsync("\"charged\":[]");
@@ -63,10 +63,9 @@ public sealed class CircuitMemoryTests : IDisposable
         using var second = Start();
         var circuits = PeerCircuits.Get(second);
         circuits.AddPeer("dead");
-        await Await.ThatAsync(() => circuits.GetState("dead") == CircuitState.Open, "the circuit is open");
         var stats = circuits.GetStats("dead");
 
-        Assert.Equal(TransitionCause.Recalled, stats.Cause);
+        Assert.Equal((CircuitState.Open, TransitionCause.Recalled), (stats.State, stats.Cause));
         Assert.InRange(stats.RetryAfter!.Value, TimeSpan.FromMinutes(50), TimeSpan.FromHours(1));
         Assert.Equal(1, circuits.Memory.Open["dead"].BackoffExponent);
     }
@@ -97,13 +96,39 @@ public sealed class CircuitMemoryTests : IDisposable
     }
 
     [Theory]
-    [InlineData("""{"version":2}""", "it has format version 2, but this program reads only 1: use the newer program")]
-    [InlineData("""{"version":1}""", "it is damaged: ")]
-    [InlineData("scrambled", "it is damaged: ")]
-    public void What_cannot_be_read_is_refused_with_the_reason(string written, string reason)
+    [InlineData("""{"version":2}""", "it has format version 2, but this program reads only 1", true)]
+    [InlineData("""{"version":1}""", "its JSON is not valid: ", false)]
+    [InlineData("scrambled", "its JSON is not valid: ", false)]
+    [InlineData($"{Head}[\"\"],\"open\":[]}}", "a value in it is impossible", false)]
+    [InlineData($"{Head}[null],\"open\":[]}}", "a value in it is impossible", false)]
+    [InlineData($"{Head}[],\"open\":[null]}}", "a value in it is impossible", false)]
+    [InlineData($$"""{{Head}}[],"open":[{"peer":"a"},{"peer":"a"}]}""", "a value in it is impossible", false)]
+    public void What_cannot_be_read_is_refused_with_the_reason(string written, string reason, bool isLater)
     {
         Assert.Null(StoredCircuits.TryRead(Encoding.UTF8.GetBytes(written), out var flaw));
-        Assert.StartsWith(reason, flaw, StringComparison.Ordinal);
+        Assert.StartsWith(reason, flaw.Reason, StringComparison.Ordinal);
+        Assert.Equal(isLater, flaw.IsLater);
+    }
+
+    [Fact]
+    public void No_flipped_bit_changes_what_is_restored_or_passes_for_a_later_version()
+    {
+        var stored = new StoredCircuits
+        {
+            Version = 1,
+            WrittenAt = DateTimeOffset.UnixEpoch,
+            Charged = ["node-4"],
+            Open = [new("node-3", 30.5, 2, "ConsecutiveFailures", "Reported", IsSessionSilent: true)],
+        };
+        var written = stored.Write();
+
+        for (var bit = 0; bit < 8 * written.Length; bit++)
+        {
+            var flipped = written.ToArray();
+            flipped[bit / 8] ^= (byte)(1 << (bit % 8));
+            var read = StoredCircuits.TryRead(flipped, out var flaw);
+            Assert.True(read is null ? !flaw.IsLater : read.Write().SequenceEqual(written), $"Bit {bit}");
+        }
     }
 
     [Theory]

@@ -428,7 +428,7 @@ public sealed record MemorySettings
     public static readonly MemorySettings Off = new();
 
     /// <summary>
-    /// A directory for Akka's local snapshot store; empty: <see cref="SnapshotStore"/> decides. Key <c>directory</c>.
+    /// A directory for the snapshots; empty: <see cref="SnapshotStore"/> decides. Key <c>directory</c>.
     /// </summary>
     public string Directory { get; init; } = "";
 
@@ -437,6 +437,11 @@ public sealed record MemorySettings
     /// <see cref="Directory"/>; empty: none. Key <c>snapshot-store</c>.
     /// </summary>
     public string SnapshotStore { get; init; } = "";
+
+    /// <summary>
+    /// How long the start of the circuits waits for the stored state, in real time. Key <c>restore-timeout</c>.
+    /// </summary>
+    public TimeSpan RestoreTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     internal bool IsOn => Directory.Length + SnapshotStore.Length > 0;
 }

@@ -9,7 +9,7 @@ namespace CretoAkka.Peers;
 /// What a node knows of its peers and must not forget when its process ends: proven faults, and circuits that opened by
 /// themselves. The package CretoAkka.Persistence stores it. Thread-safe.
 /// </summary>
-internal sealed class NodeMemory(PeerTable peers, SharedBudget budget, IActorRef supervisor)
+internal sealed class NodeMemory(PeerTable peers, SharedBudget budget)
 {
     private const string Keeper = "CretoAkka.Persistence.CircuitMemory, CretoAkka.Persistence";
 
@@ -19,14 +19,20 @@ internal sealed class NodeMemory(PeerTable peers, SharedBudget budget, IActorRef
     /// <summary>The circuits that opened by themselves and are not closed yet.</summary>
     public IReadOnlyDictionary<PeerId, RememberedCircuit> Open => peers.Remember();
 
-    /// <summary>Restores what another process knew. Peers that are added later get their part then.</summary>
+    /// <summary>
+    /// Restores what another process knew. It is in force when this method returns. Peers that are added later get
+    /// their part then.
+    /// </summary>
     public void Restore(IReadOnlyDictionary<PeerId, RememberedCircuit> open, IReadOnlyCollection<string> charged)
     {
+        // Quarantines first, because they have the first claim to the budget.
+        foreach (var peer in charged)
+        {
+            budget.Charge(peer);
+            peers.Find(peer)?.Quarantine();
+        }
         foreach (var (peer, circuit) in open)
             peers.Recall(peer, circuit);
-        foreach (var peer in charged)
-            budget.Charge(peer);
-        supervisor.Tell(PeerSupervisor.BudgetFreed.Instance); // Quarantines the charged peers that exist.
     }
 
     /// <summary>Starts the package that stores it, if the settings ask for that.</summary>

@@ -74,6 +74,7 @@ public sealed class ReferenceTests
         { "metrics.detailed-peers", "99" },
         { "dashboard.allow-control", "on" },
         { "memory.directory", "/var/lib/node" },
+        { "memory.restore-timeout", "6s" },
         { "memory.snapshot-store", "akka.persistence.snapshot-store.sql" },
         { "dashboard.token", "another-sixteen-characters" },
         { "dashboard.nodes", "http://127.0.0.1:5080, http://127.0.0.1:5081" },

@@ -114,6 +114,8 @@ internal static class CretoKeys
             d => d.Memory.Directory, (d, v) => d.With(d.Memory with { Directory = v })),
         Key("memory.snapshot-store", new ShortText(256),
             d => d.Memory.SnapshotStore, (d, v) => d.With(d.Memory with { SnapshotStore = v })),
+        Key("memory.restore-timeout", new Duration(TimeSpan.FromMilliseconds(1), Ranges.LongestTime),
+            d => d.Memory.RestoreTimeout, (d, v) => d.With(d.Memory with { RestoreTimeout = v })),
     ];
 
     private static SettingKey<CretoDraft> Key<T>(

@@ -1,0 +1,32 @@
+using System.Security.Cryptography;
+using System.Text;
+
+namespace CretoAkka.Persistence;
+
+/// <summary>
+/// The last field of a stored JSON object: the SHA-256 of all bytes before that field. It is a field, so that the first
+/// release, which knows no checksum, still reads the object. Every later format must keep it as it is.
+/// </summary>
+internal static class Checksum
+{
+    private const int Digits = 2 * SHA256.HashSizeInBytes;
+
+    private static ReadOnlySpan<byte> Before => ",\"checksum\":\""u8;
+
+    private static ReadOnlySpan<byte> After => "\"}"u8;
+
+    /// <summary>Returns a JSON object with its checksum.</summary>
+    public static byte[] Append(ReadOnlySpan<byte> json) => [.. json[..^1], .. Before, .. Of(json[..^1]), .. After];
+
+    /// <summary>Returns whether the bytes end in a checksum that is not theirs. False if they have none.</summary>
+    public static bool IsWrong(ReadOnlySpan<byte> json)
+    {
+        var content = json.Length - Before.Length - Digits - After.Length;
+        return content > 0
+            && json[content..].StartsWith(Before)
+            && !json.Slice(content + Before.Length, Digits).SequenceEqual(Of(json[..content]));
+    }
+
+    private static byte[] Of(ReadOnlySpan<byte> content) =>
+        Encoding.ASCII.GetBytes(Convert.ToHexStringLower(SHA256.HashData(content)));
+}
