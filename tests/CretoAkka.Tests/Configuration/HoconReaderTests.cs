@@ -36,6 +36,14 @@ public sealed class HoconReaderTests
         { "a = 5s\nb = null", "5s" },
         { "a = \"null\"", "null" },
         { "a = null and void", "null and void" },
+        { "a = 1e+10", "1e+10" },
+        { "a = -2.5E+3 ms", "-2.5E+3 ms" },
+        { "a\n= 5s", "5s" },
+        { "a # comment\n\n: 5s", "5s" },
+        { "b c  d = 5s\na = ${\"b c  d\"}", "5s" },
+        { "\"b\" c.d e { f = 5s }\na = ${b c.\"d e\".f}", "5s" },
+        { "x = null\na = is ${x}", "is null" },
+        { "x = null\na = ${?x}5s", "5s" },
     };
 
     [Theory]
@@ -50,6 +58,11 @@ public sealed class HoconReaderTests
     [InlineData("x { b = 1, c = 1 }\na = ${x} { c = 2 }", "a.c", "2")]
     [InlineData("x { b = 1, c = 1 }\na = ${x} { c = 2 }", "a.b", "1")]
     [InlineData("a { b = 1, c = ${a.b} }", "a.c", "1")]
+    [InlineData("foo : { a : { c : 1 } }\nfoo : ${foo.a}\nfoo : { a : 2 }", "foo.c", "1")]
+    [InlineData("foo : { a : { c : 1 } }\nfoo : ${foo.a}\nfoo : { a : 2 }", "foo.a", "2")]
+    [InlineData("foo { a = x }\nfoo = ${foo.a}y", "foo", "xy")]
+    [InlineData("x { b = ${a.c} }\na = ${x}\na.c = 1", "a.b", "1")]
+    [InlineData("x { b { c = 1 } }\na = ${x}\na.b = 5\na.b { d = 2 }", "a.b.c", null)]
     public void Sections_are_laid_over_each_other(string text, string key, string? expected) =>
         Assert.Equal(expected, CretoConfiguration.Reference.WithText(text, "t").ToConfig().GetString(key));
 
@@ -59,6 +72,11 @@ public sealed class HoconReaderTests
     [InlineData("a = [1]\na += 2\na += \"3 4\"", new[] { "1", "2", "3 4" })]
     [InlineData("a += 1", new[] { "1" })]
     [InlineData("a = [1, null, 2]", new[] { "1", "2" })]
+    [InlineData("a\n+= 1", new[] { "1" })]
+    [InlineData("a = [1]\na = null\na += 2", new[] { "2" })]
+    [InlineData("base.l = [1]\nd = ${base} { l += 2 }\na = ${d.l}", new[] { "1", "2" })]
+    [InlineData("base.l = [1]\nd = ${base} { l += 2 }\nd = ${d} { l += 3 }\nd.l += 4\na = ${d.l}",
+        new[] { "1", "2", "3", "4" })]
     [InlineData("x = [1]\na = ${x} [2]", new[] { "1", "2" })]
     [InlineData("a = [\n  \"x y\" # first\n  z\n]", new[] { "x y", "z" })]
     public void Lists_are_read(string text, string[] expected) =>
@@ -86,6 +104,10 @@ public sealed class HoconReaderTests
     [InlineData("creto.circuit-breaker { timeout = 3s, peers { a {} } }\ncreto { circuit-breaker = null }")]
     [InlineData("creto.circuit-breaker.peers { a { timeout = 3s } }\ncreto.circuit-breaker.peers.a = null")]
     [InlineData("creto.circuit-breaker.timeout = 3s\ncreto = null")]
+    [InlineData("x { timeout = 3s }, creto.circuit-breaker = ${x}\ncreto.circuit-breaker.timeout = null")]
+    [InlineData("creto.circuit-breaker.timeout = 3s\nx { timeout = null }, creto.circuit-breaker = ${x}")]
+    [InlineData("creto.circuit-breaker.timeout = 3s\nx = null, creto.circuit-breaker.timeout = ${x}")]
+    [InlineData("all { c {} }, creto.circuit-breaker.peers = ${all}\ncreto.circuit-breaker.peers.c = null")]
     public void Null_unsets_a_value_or_a_whole_section_so_that_the_defaults_are_in_force(string text)
     {
         Assert.Equal(CretoSettings.Reference, Texts.Read(text));
@@ -98,6 +120,14 @@ public sealed class HoconReaderTests
     [InlineData("a { b = 1, c = 1 }\na = null\na { c = 2 }", "a.c", "2")]
     [InlineData("creto.session = null\na = ${creto.session.keep-alive}", "a", "1s")]
     [InlineData("x { b = 1 }\nx = null\na = ${?x.b}", "a", null)]
+    [InlineData("x { b = 1, c = 1 }\na = ${x} { b = null }", "a.b", null)]
+    [InlineData("x { b = 1 }\ny = ${x}\ny.b = null\na = ${?y.b}", "a", null)]
+    [InlineData("x { b { c = 1 } }\na = ${x}\na.b = null\na.b { d = 2 }", "a.b.c", null)]
+    [InlineData("x { b { c = 1 } }\na = ${x}\na.b = null\na.b { d = 2 }", "a.b.d", "2")]
+    [InlineData("x { b { c = 1 } }\na = ${x}\na.b = null", "x.b.c", "1")]
+    [InlineData("x = null\nx { b = 1 }\na { c = 2 }\na = ${x}", "a.c", "2")]
+    [InlineData("x = null\na = 1\na = ${x}", "a", null)]
+    [InlineData("creto.session.keep-alive = null\na = ${creto.session}", "a.keep-alive", "1s")]
     public void What_follows_null_begins_anew(string text, string key, string? expected) =>
         Assert.Equal(expected, CretoConfiguration.Reference.WithText(text, "t").ToConfig().GetString(key));
 
@@ -112,7 +142,7 @@ public sealed class HoconReaderTests
         { "a { b = [ 1, 2 }", "node.conf:1:16: expected a value or ], found \"}\"." },
         { "a = ${", $"node.conf:1:7: {NoKey}the end of the text." },
         { "a = ${b", "node.conf:1:5: the ${ here is never closed." },
-        { "a = ${b c}", "node.conf:1:9: expected }, found \"c\"." },
+        { "a = ${b = c}", "node.conf:1:9: expected }, found \"=\"." },
         { "a = ${}", $"node.conf:1:7: {NoKey}\"}}\"." },
         { "a = $b", "node.conf:1:5: expected ${path}, or the text in double quotes, found \"$\"." },
         { "a {\n  b = 1", "node.conf:1:3: the { here is never closed." },
@@ -135,7 +165,9 @@ public sealed class HoconReaderTests
         { ".a = 1", $"node.conf:1:1: {NoKey}\".\"." },
         { "a. = 1", $"node.conf:1:3: {NoKey}\" \"." },
         { "a..b = 1", $"node.conf:1:3: {NoKey}\".\"." },
-        { "a b = 1", "node.conf:1:3: expected = or { after the key a, found \"b\"." },
+        { "a 1\nb = 2", "node.conf:1:4: expected = or { after the key \"a 1\", found the end of the line." },
+        { "a = e+1", "node.conf:1:6: expected a value, or the text in double quotes, found \"+\"." },
+        { "foo = ${foo.a}", "node.conf:1:7: ${foo.a} refers to itself." },
         { "a = x:y", "node.conf:1:6: expected a value, or the text in double quotes, found \":\"." },
         { "a = \"\\x\"", $"node.conf:1:6: {NoEscape}" },
         { "a = \"\\u12\"", $"node.conf:1:6: {NoEscape}" },

@@ -74,7 +74,7 @@ public sealed class ReportTests
 
     [Theory]
     [InlineData("")]
-    [InlineData("a b")]
+    [InlineData("a = b")]
     [InlineData("a = 1")]
     [InlineData("a.")]
     public void A_key_for_the_command_line_that_is_none_is_refused(string key) =>

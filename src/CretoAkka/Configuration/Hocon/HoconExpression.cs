@@ -65,9 +65,6 @@ internal sealed record AppendExpression(
     };
 }
 
-/// <summary>A value that is already resolved.</summary>
-internal sealed record NodeExpression(ConfigurationNode Node) : HoconExpression(Node.Origin);
-
 /// <summary>
 /// A section as it was written. Each key keeps all values assigned to it, oldest first, because the newest may turn out
 /// to have no value. Mutable while files are read into it.
@@ -79,7 +76,7 @@ internal sealed record ObjectExpression(ConfigurationOrigin Origin) : HoconExpre
     /// <summary>Problems that do not prevent reading, such as an included file that is missing.</summary>
     public List<ConfigurationProblem> Warnings { get; } = [];
 
-    /// <summary>The full paths of the files that were read for it, and of those that were missing.</summary>
+    /// <summary>The files that were read for it, and those that were missing.</summary>
     public List<string> Files { get; } = [];
 
     /// <summary>The warnings of this section and of all sections in it.</summary>
@@ -152,7 +149,10 @@ internal sealed record ObjectExpression(ConfigurationOrigin Origin) : HoconExpre
 /// <summary>A resolved value.</summary>
 internal abstract record ConfigurationNode(ConfigurationOrigin Origin);
 
-/// <summary>The value of a <see cref="NullExpression"/>. No resolved section or list contains it.</summary>
+/// <summary>
+/// The value of a <see cref="NullExpression"/>. It stays in its section until all sections are merged, so that it hides
+/// older values wherever they come from. No result of the resolver contains it.
+/// </summary>
 internal sealed record NullNode(ConfigurationOrigin Origin) : ConfigurationNode(Origin);
 
 internal sealed record TextNode(string Text, ConfigurationOrigin Origin) : ConfigurationNode(Origin);
@@ -177,6 +177,15 @@ internal sealed record ObjectNode(ImmutableDictionary<string, ConfigurationNode>
     public static readonly ObjectNode Empty =
         new(ImmutableDictionary<string, ConfigurationNode>.Empty, ConfigurationOrigin.Unknown);
 
+    /// <summary>Whether it was assigned after a value that is no section, and so hides all older values.</summary>
+    public bool ReplacesOlder { get; private init; }
+
+    /// <summary>Returns an older value, overridden by a newer one.</summary>
+    public static ConfigurationNode Overlay(ConfigurationNode older, ConfigurationNode newer) =>
+        newer is not ObjectNode { ReplacesOlder: false } section ? newer
+        : older is ObjectNode below ? below.With(section)
+        : section with { ReplacesOlder = true };
+
     /// <summary>Returns the value at a path; null if there is none.</summary>
     public ConfigurationNode? Find(ReadOnlySpan<string> path)
     {
@@ -191,10 +200,7 @@ internal sealed record ObjectNode(ImmutableDictionary<string, ConfigurationNode>
     {
         var fields = Fields.ToBuilder();
         foreach (var (key, value) in newer.Fields)
-        {
-            var both = (fields.GetValueOrDefault(key) as ObjectNode, value as ObjectNode);
-            fields[key] = both is ({ } older, { } over) ? older.With(over) : value;
-        }
+            fields[key] = fields.TryGetValue(key, out var older) ? Overlay(older, value) : value;
         return this with { Fields = fields.ToImmutable() };
     }
 }

@@ -93,6 +93,8 @@ internal sealed class HoconReader(
         Descend(path.Length);
         _path.AddRange(path);
         _cursor.TakeBlanks();
+        var missing = (At: _cursor.Here, Found: _cursor.Found());
+        _cursor.SkipToItem(); // The =, or the { of a section, may follow on a later line.
         var appending = _cursor.Here;
         if (_cursor.LooksAt("+="))
         {
@@ -101,25 +103,15 @@ internal sealed class HoconReader(
         }
         else
         {
-            SkipAssignment(path);
+            if (_cursor.Current is '=' or ':')
+                _cursor.Take();
+            else if (_cursor.Current != '{')
+                throw new CretoConfigurationException(ConfigurationProblem.OfText(
+                    missing.At, $"= or {{ after the key {HoconText.Key(path)}", missing.Found));
             into.Assign(path.AsSpan(), ReadValue());
         }
         _path.RemoveRange(_path.Count - path.Length, path.Length);
         _depth -= path.Length;
-    }
-
-    // The { of a section may follow on a later line, and then needs no =.
-    private void SkipAssignment(ImmutableArray<string> path)
-    {
-        if (_cursor.Current is '=' or ':')
-        {
-            _cursor.Take();
-            return;
-        }
-        var missing = _cursor.Expected($"= or {{ after the key {HoconText.Key(path)}");
-        _cursor.SkipToItem();
-        if (_cursor.Current != '{')
-            throw missing;
     }
 
     private AppendExpression Append(HoconExpression item, ConfigurationOrigin at) =>
@@ -130,12 +122,26 @@ internal sealed class HoconReader(
         var segments = ImmutableArray.CreateBuilder<string>();
         while (true)
         {
-            segments.Add(_cursor.Current == '"' ? ReadQuoted() : ReadPlainSegment());
+            segments.Add(ReadSegment());
             if (segments.Count > DeepestNesting)
                 throw TooDeep();
             if (_cursor.Current != '.')
                 return segments.ToImmutable();
             _cursor.Take();
+        }
+    }
+
+    // Words and quoted texts on one line are one segment, with the blanks between them.
+    private string ReadSegment()
+    {
+        var segment = new StringBuilder();
+        while (true)
+        {
+            segment.Append(_cursor.Current == '"' ? ReadQuoted() : ReadPlainSegment());
+            var blanks = _cursor.TakeBlanks();
+            if (_cursor.AtComment || !(_cursor.Current == '"' || IsKeyCharacter(_cursor.Current)))
+                return (_cursor.Current == '.' ? segment.Append(blanks) : segment).ToString();
+            segment.Append(blanks);
         }
     }
 
@@ -376,6 +382,10 @@ internal sealed class HoconReader(
     private TextExpression ReadWord(ConfigurationOrigin start)
     {
         var word = ReadUnquoted();
+        // The only + that needs no quotes is that of an exponent, as in 1e+10.
+        if (_cursor.Current == '+' && char.IsAsciiDigit(_cursor.PeekAt(1)) && word is [.. var digits, 'e' or 'E']
+            && double.TryParse(digits, NumberStyles.Float, CultureInfo.InvariantCulture, out _))
+            word += _cursor.Take(1) + ReadUnquoted();
         return new(word, start) { IsNull = word == "null" };
     }
 

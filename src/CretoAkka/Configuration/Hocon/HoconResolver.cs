@@ -11,88 +11,113 @@ internal sealed class HoconResolver(ObjectExpression root, Func<string, string?>
     private const int MostEvaluations = 250_000;
     private const int DeepestChain = 64;
 
-    private readonly HashSet<SubstitutionExpression> _inProgress = [];
+    // The substitutions that are being resolved, the innermost last.
+    private readonly List<SubstitutionExpression> _inProgress = [];
 
     // The assigned values that are being evaluated. A substitution in one of them sees only the values before it, so
     // that a value can extend the previous one: path = ${path}":/more".
     private readonly HashSet<HoconExpression> _evaluating = new(ReferenceEqualityComparer.Instance);
     private int _evaluations;
+    private bool _hasMetNull;
+    private ObjectNode? _defaults;
 
     /// <summary>
     /// Returns the resolved value at a path; null if there is none. An empty path returns the whole configuration.
     /// </summary>
     /// <exception cref="CretoConfigurationException">A substitution cannot be resolved.</exception>
-    public ConfigurationNode? Resolve(params ReadOnlySpan<string> path) =>
-        path.IsEmpty ? Evaluate(root) : Lookup(path);
+    public ConfigurationNode? Resolve(params ReadOnlySpan<string> path) => WithoutNulls(
+        path.IsEmpty ? WithDefaults(EvaluateSection(root), DefaultAt([])) : Lookup([.. path]));
 
-    private ConfigurationNode? Lookup(ReadOnlySpan<string> path)
+    private ConfigurationNode? Lookup(ImmutableArray<string> path)
     {
-        var newestFirst = new List<HoconExpression>();
-        Collect(root, path, newestFirst);
-        return Fold(newestFirst);
+        var oldestFirst = new List<Assignment>();
+        Collect(root, path, oldestFirst);
+        var found = Fold(ValuesOf(oldestFirst));
+        return WithDefaults(found, DefaultAt(path));
     }
 
-    // Collects all values assigned at a path, newest first. Returns false at a value that is not a section, because it
-    // hides all older ones.
-    private bool Collect(ObjectExpression section, ReadOnlySpan<string> path, List<HoconExpression> newestFirst)
+    // Collects the assignments that may give a path its value, and evaluates none. Returns false at the assignment that
+    // asks for the path itself: it sees neither itself nor later ones.
+    private bool Collect(HoconExpression value, ImmutableArray<string> path, List<Assignment> oldestFirst)
     {
-        if (!section.Fields.TryGetValue(path[0], out var assigned))
+        Spend(1, value.Origin);
+        if (!path.IsEmpty && value is ObjectExpression section)
+            return section.Fields.GetValueOrDefault(path[0]) is not { } assigned
+                || CollectAll(assigned, path[1..], oldestFirst);
+        if (!_evaluating.Contains(value))
+        {
+            oldestFirst.Add(new(value, path));
             return true;
-        Spend(assigned.Count, section.Origin);
-        if (path.Length > 1)
-            return CollectBelow(assigned, path[1..], newestFirst);
-        var first = assigned.FindIndex(_evaluating.Contains);
-        for (var i = (first < 0 ? assigned.Count : first) - 1; i >= 0; i--)
-            newestFirst.Add(assigned[i]);
-        return true;
-    }
-
-    private bool CollectBelow(
-        List<HoconExpression> assigned, ReadOnlySpan<string> path, List<HoconExpression> newestFirst)
-    {
-        var isUnset = false;
-        for (var i = assigned.Count - 1; i >= 0; i--)
-        {
-            var value = isUnset ? OfReference(assigned[i]) : assigned[i];
-            isUnset |= value is NullExpression;
-            if (value is not (null or NullExpression) && !CollectBelow(value, path, newestFirst))
-                return false;
         }
-        return true;
+        if (path.IsEmpty)
+            return false;
+        List<HoconExpression> parts =
+            value is ConcatenationExpression joined ? [.. joined.Parts.Select(part => part.Value)] : [value];
+        // In d = ${base} { l += 2 }, the += sees the parts before it as if they were assigned one after the other.
+        return parts.Exists(part => part is ObjectExpression)
+            ? CollectAll(parts, path, oldestFirst)
+            : !parts.Contains(_inProgress[^1]);
     }
 
-    // What null leaves of an earlier value.
-    private static HoconExpression? OfReference(HoconExpression value) =>
-        !CretoConfiguration.IsReference(value.Origin) ? null
-        : value is ObjectExpression section ? section.OfReference()
-        : value;
+    private bool CollectAll(List<HoconExpression> values, ImmutableArray<string> path, List<Assignment> oldestFirst) =>
+        values.TrueForAll(value => Collect(value, path, oldestFirst));
 
-    private bool CollectBelow(HoconExpression value, ReadOnlySpan<string> path, List<HoconExpression> newestFirst)
+    // Newest first, up to an assignment that replaces a section above the path.
+    private IEnumerable<ConfigurationNode?> ValuesOf(List<Assignment> oldestFirst)
     {
-        if (value is ObjectExpression section)
-            return Collect(section, path, newestFirst);
-        var node = EvaluateAssigned(value);
-        if (node is ObjectNode known && known.Find(path) is { } found)
-            newestFirst.Add(new NodeExpression(found));
-        return node is null or ObjectNode;
-    }
-
-    private ConfigurationNode? Fold(IEnumerable<HoconExpression> newestFirst)
-    {
-        ObjectNode? sections = null;
-        var isUnset = false;
-        foreach (var expression in newestFirst)
+        foreach (var (value, path) in Enumerable.Reverse(oldestFirst))
         {
-            var node = (isUnset ? OfReference(expression) : expression) is { } value ? EvaluateAssigned(value) : null;
-            if (node is NullNode)
-                isUnset = true;
-            else if (node is ObjectNode older)
-                sections = sections is null ? older : older.With(sections);
-            else if (node is not null)
-                return (ConfigurationNode?)sections ?? node;
+            var (node, hidesOlder) = (EvaluateAssigned(value), false);
+            foreach (var key in path)
+            {
+                hidesOlder |= node is not (null or ObjectNode { ReplacesOlder: false });
+                node = (node as ObjectNode)?.Fields.GetValueOrDefault(key);
+            }
+            yield return node;
+            if (hidesOlder)
+                yield break;
         }
-        return sections;
     }
+
+    // Values that are hidden by newer ones are not evaluated.
+    private static ConfigurationNode? Fold(IEnumerable<ConfigurationNode?> newestFirst)
+    {
+        ConfigurationNode? folded = null;
+        foreach (var older in newestFirst.OfType<ConfigurationNode>())
+        {
+            folded = folded is null ? older : ObjectNode.Overlay(older, folded);
+            if (folded is not ObjectNode { ReplacesOlder: false })
+                break;
+        }
+        return folded;
+    }
+
+    // Only null can remove a value of reference.conf, so that is evaluated on its own only after one.
+    private ConfigurationNode? DefaultAt(ImmutableArray<string> path) =>
+        _hasMetNull ? (_defaults ??= EvaluateSection(root.OfReference())).Find(path.AsSpan()) : null;
+
+    // Puts back what null has removed of reference.conf. The result merges with other sections like any section.
+    private static ConfigurationNode? WithDefaults(ConfigurationNode? node, ConfigurationNode? defaults)
+    {
+        if (node is not ObjectNode section)
+            return node is null or NullNode ? defaults ?? node : node;
+        var below = (defaults as ObjectNode ?? ObjectNode.Empty).Fields;
+        var fields = section.Fields.Select(field => KeyValuePair.Create(
+            field.Key, WithDefaults(field.Value, below.GetValueOrDefault(field.Key))!));
+        return new ObjectNode(below.SetItems(fields), section.Origin);
+    }
+
+    private ConfigurationNode? WithoutNulls(ConfigurationNode? node) => node switch
+    {
+        _ when !_hasMetNull => node,
+        NullNode => null,
+        ArrayNode list => list with { Items = [.. list.Items.Select(WithoutNulls).OfType<ConfigurationNode>()] },
+        ObjectNode section => new ObjectNode(
+            section.Fields.Where(field => field.Value is not NullNode)
+                .ToImmutableDictionary(field => field.Key, field => WithoutNulls(field.Value)!),
+            section.Origin),
+        _ => node,
+    };
 
     private ConfigurationNode? EvaluateAssigned(HoconExpression expression)
     {
@@ -106,9 +131,9 @@ internal sealed class HoconResolver(ObjectExpression root, Func<string, string?>
     private ConfigurationNode? Evaluate(HoconExpression expression)
     {
         Spend(1, expression.Origin);
+        _hasMetNull |= expression is NullExpression;
         return expression switch
         {
-            NodeExpression known => known.Node,
             TextExpression text => new TextNode(text.Text, text.Origin),
             NullExpression unset => new NullNode(unset.Origin),
             ObjectExpression section => EvaluateSection(section),
@@ -124,48 +149,36 @@ internal sealed class HoconResolver(ObjectExpression root, Func<string, string?>
     {
         var fields = ImmutableDictionary.CreateBuilder<string, ConfigurationNode>();
         foreach (var (key, assigned) in section.Fields)
-            if (Fold(Enumerable.Reverse(assigned)) is { } node)
+            if (Fold(Enumerable.Reverse(assigned).Select(EvaluateAssigned)) is { } node)
                 fields[key] = node;
         return new ObjectNode(fields.ToImmutable(), section.Origin);
     }
 
     private ImmutableArray<ConfigurationNode> EvaluateItems(ArrayExpression list) =>
-        [.. list.Items.Select(Evaluate).OfType<ConfigurationNode>().Where(item => item is not NullNode)];
+        [.. list.Items.Select(Evaluate).OfType<ConfigurationNode>()];
 
     private ConfigurationNode? EvaluateSubstitution(SubstitutionExpression substitution)
     {
-        if (!_inProgress.Add(substitution))
+        if (_inProgress.Contains(substitution))
             throw Refuse(substitution.Origin, $"{Written(substitution)} refers to itself");
+        _inProgress.Add(substitution);
         if (_inProgress.Count > DeepestChain)
             throw Refuse(
                 substitution.Origin,
                 $"at most {DeepestChain} substitutions may depend on each other, and a += of a ${{...}} is one");
         var found = LookupFromBase(substitution) ?? FromEnvironment(substitution);
-        _inProgress.Remove(substitution);
         if (found is null && !substitution.Optional)
-            throw Refuse(substitution.Origin, IsSelfReference(substitution)
-                ? $"{Written(substitution)} refers to itself"
-                : $"{Written(substitution)} is neither a key nor an environment variable");
+            throw Refuse(substitution.Origin, Collect(root, substitution.Path, [])
+                ? $"{Written(substitution)} is neither a key nor an environment variable"
+                : $"{Written(substitution)} refers to itself");
+        _inProgress.Remove(substitution);
         return found;
-    }
-
-    // Whether the only values that it could have are those that depend on it.
-    private bool IsSelfReference(SubstitutionExpression substitution)
-    {
-        var section = root;
-        foreach (var key in substitution.Path[..^1])
-        {
-            if (section.Fields.GetValueOrDefault(key)?.OfType<ObjectExpression>().LastOrDefault() is not { } next)
-                return false;
-            section = next;
-        }
-        return section.Fields.GetValueOrDefault(substitution.Path[^1])?.Exists(_evaluating.Contains) is true;
     }
 
     private ConfigurationNode? LookupFromBase(SubstitutionExpression substitution)
     {
         var below = substitution.Base.IsEmpty ? null : Lookup([.. substitution.Base, .. substitution.Path]);
-        var found = below ?? Lookup(substitution.Path.AsSpan());
+        var found = below ?? Lookup(substitution.Path);
         return found is TextNode or ArrayNode ? found with { Origin = substitution.Origin } : found;
     }
 
@@ -192,13 +205,18 @@ internal sealed class HoconResolver(ObjectExpression root, Func<string, string?>
     // Texts are joined with the blanks between them, lists are appended, and sections are merged.
     private ConfigurationNode? Concatenate(ConcatenationExpression concatenation)
     {
+        var parts = concatenation.Parts.Select(part => (part.Blanks, part.Value, Node: EvaluateAssigned(part.Value)))
+            .ToList();
+        var isText = !parts.Exists(part => part.Node is ArrayNode or ObjectNode);
         ConfigurationNode? joined = null;
-        foreach (var (blanks, part) in concatenation.Parts)
+        foreach (var (blanks, part, node) in parts)
         {
-            var next = Evaluate(part);
-            if (next is null)
-                continue;
-            joined = joined is null ? next with { Origin = concatenation.Origin } : Join(joined, blanks, next);
+            // A null adds nothing to a list or a section, so that += can follow it. In a text it is the word.
+            var next = node is not NullNode ? node
+                : isText && part is SubstitutionExpression { Optional: false } ? new TextNode("null", part.Origin)
+                : null;
+            if (next is not null)
+                joined = joined is null ? next with { Origin = concatenation.Origin } : Join(joined, blanks, next);
         }
         return joined;
     }
@@ -223,4 +241,9 @@ internal sealed class HoconResolver(ObjectExpression root, Func<string, string?>
         Spend(left.Items.Length + right.Items.Length, left.Origin);
         return left with { Items = left.Items.AddRange(right.Items) };
     }
+
+    /// <summary>A value that was assigned at or above a path.</summary>
+    /// <param name="Value">The value.</param>
+    /// <param name="Path">The rest of the path, inside the value.</param>
+    private readonly record struct Assignment(HoconExpression Value, ImmutableArray<string> Path);
 }
