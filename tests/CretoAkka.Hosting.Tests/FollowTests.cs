@@ -2,6 +2,7 @@ using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Hosting;
+using CretoAkka.Configuration;
 using Microsoft.Extensions.Configuration;
 
 namespace CretoAkka.Hosting.Tests;
@@ -110,9 +111,127 @@ public sealed class FollowTests : IDisposable
         Assert.Equal(3, node.Circuits.Settings.Default.Circuit.FailureThreshold);
     }
 
+    [UnixTheory]
+    [InlineData("the file is a link")]
+    [InlineData("the folder is a link to a release")]
+    [InlineData("a ConfigMap with a subfolder")]
+    [InlineData("the folder is made anew")]
+    public async Task A_changed_file_is_followed_however_it_was_changed(string layout)
+    {
+        Deploy(layout, release: 7);
+        await using var node = await StartAsync(akka => akka.AddCretoHoconFile(At("c/n.conf")).WithCircuitBreakers());
+
+        for (var release = 8; release <= 9; release++)
+        {
+            Deploy(layout, release);
+
+            Assert.Equal(
+                $"Settings changed: creto.circuit-breaker.failure-threshold {release - 1} -> {release}",
+                await NextAsync(but: "The settings in force stay"));
+        }
+    }
+
+    [Fact]
+    public async Task A_correction_is_followed_beside_a_busy_log_file()
+    {
+        var file = Write("node.conf", "creto.circuit-breaker.failure-threshold = 7");
+        await using var node = await StartAsync(akka => akka.AddCretoHoconFile(file).WithCircuitBreakers());
+        await using var logger = new Timer(_ => Write($"{Guid.NewGuid()}.log", "line"), null, 0, 20);
+        Write("node.conf", "{");
+        Assert.StartsWith("The changed settings are refused", await NextAsync(), StringComparison.Ordinal);
+
+        Write("node.conf", "creto.circuit-breaker.failure-threshold = 9");
+
+        Assert.Equal("Settings changed: creto.circuit-breaker.failure-threshold 7 -> 9", await NextAsync());
+    }
+
+    [Theory]
+    [InlineData("required(\"peers.conf\")", "peers.conf", "")]
+    [InlineData("required(\"peers.conf\")", "peers.conf", "# Generated.\n")]
+    [InlineData("required(\"peers.conf\")", "peers.conf", null)]
+    [InlineData("\"peers\"", "peers.conf", null)]
+    [InlineData("\"peers\"", "node.conf", "")]
+    [InlineData("\"peers\"", "node.conf", null)]
+    public async Task A_file_that_has_become_empty_or_is_missing_changes_nothing_and_logs_one_warning(
+        string include, string emptied, string? text)
+    {
+        Write("peers.conf", "creto.circuit-breaker.peers.b {}");
+        var file = Write("node.conf", $"include {include}\nakka.log-dead-letters = off");
+        await using var node = await StartAsync(akka => akka.AddCretoHoconFile(file).WithCircuitBreakers());
+        var (circuit, before) = (node.Circuits.GetActor("b"), await File.ReadAllTextAsync(At(emptied)));
+
+        if (text is null)
+            File.Delete(At(emptied));
+        else
+            Write(emptied, text);
+
+        Assert.StartsWith(
+            $"The settings in force stay: {At(emptied)} has become empty or is missing", await NextAsync(),
+            StringComparison.Ordinal);
+        Assert.Throws<CretoConfigurationException>(() => node.Circuits.ReloadSettings());
+        Write(emptied, $"{before}\ncreto.circuit-breaker.failure-threshold = 7");
+        Assert.Equal("Settings changed: creto.circuit-breaker.failure-threshold 5 -> 7", await NextAsync());
+        Assert.Same(circuit, node.Circuits.GetActor("b"));
+    }
+
+    [Theory]
+    [InlineData("creto.circuit-breaker.peers {}")]
+    [InlineData("{}")]
+    [InlineData(null)]
+    public async Task The_last_peer_is_removed_by_an_empty_section_or_together_with_the_include(string? text)
+    {
+        Write("peers.conf", "creto.circuit-breaker.peers.b {}");
+        var file = Write("node.conf", "include \"peers.conf\"");
+        await using var node = await StartAsync(akka => akka.AddCretoHoconFile(file).WithCircuitBreakers());
+
+        if (text is null)
+            Write("node.conf", "creto {}");
+        Write("peers.conf", text ?? "");
+
+        Assert.StartsWith("Settings changed: ", await NextAsync(), StringComparison.Ordinal);
+        Assert.Null(node.Circuits.FindPeer("b"));
+    }
+
+    private void Deploy(string layout, int release)
+    {
+        var text = $"creto.circuit-breaker.failure-threshold = {release}";
+        switch (layout)
+        {
+            case "the file is a link":
+                Write("git/n.conf", text);
+                Link("c/n.conf", At("git/n.conf"), isKept: true);
+                break;
+            case "the folder is a link to a release":
+                Write($"{release}/n.conf", text);
+                Link("c", $"{release}");
+                break;
+            case "a ConfigMap with a subfolder":
+                Write($"..{release}/c/n.conf", text);
+                Link("..data", $"..{release}");
+                Link("c", "..data/c", isKept: true);
+                break;
+            default:
+                Directory.CreateDirectory(At("c")).Delete(recursive: true);
+                Write("c/n.conf", text);
+                break;
+        }
+    }
+
+    private void Link(string link, string target, bool isKept = false)
+    {
+        if (isKept && Path.Exists(At(link)))
+            return;
+        Directory.CreateDirectory(Path.GetDirectoryName(At(link))!);
+        File.Delete(At(link));
+        File.CreateSymbolicLink(At(link), target);
+    }
+
+    private string At(string file) => Path.Combine(_folder.FullName, file);
+
     private string Write(string file, string text)
     {
-        var path = Path.Combine(_folder.FullName, file);
+        var path = At(file);
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         File.WriteAllText(path, text);
         return path;
     }
@@ -131,6 +250,17 @@ public sealed class FollowTests : IDisposable
     }
 
     private async Task<string> NextAsync() => await _log.Reader.ReadAsync().AsTask().WaitAsync(Patience);
+
+    private async Task<string> NextAsync(string but)
+    {
+        var entry = await NextAsync();
+        return entry.StartsWith(but, StringComparison.Ordinal) ? await NextAsync(but) : entry;
+    }
+
+    private sealed class UnixTheoryAttribute : TheoryAttribute
+    {
+        public UnixTheoryAttribute() => Skip = OperatingSystem.IsWindows() ? "Links need privileges on Windows." : null;
+    }
 
     private sealed class Listener : ReceiveActor
     {

@@ -23,11 +23,12 @@ internal sealed class SettingsWatch : IDisposable
     private SettingsWatch(ActorSystem system, IEnumerable<string> paths, List<IConfiguration> sources)
     {
         _system = system;
-        _watch = new FileWatch(system.Log, Reload);
         _guard = new SourceGuard(
             sources, DependencyResolver.For(system).Resolver.GetService<IConfiguration>() as IConfigurationRoot);
         _files = [.. paths.Select(path => new HostedFile(path))];
-        WatchFiles();
+        _watch = new FileWatch(system.Log, Reload);
+        lock (_reloading) // The watch may call back at once.
+            ReadFiles();
         _tokens = [.. sources.Select(source => ChangeToken.OnChange(source.GetReloadToken, Reload))];
     }
 
@@ -54,11 +55,11 @@ internal sealed class SettingsWatch : IDisposable
                 return;
             if (_guard.Emptied() is { } source)
             {
-                _watch.Refuse($"{source} has lost all its values: its file may be damaged or missing");
+                _watch.AwaitContent($"{source} has lost all its values: its file may be damaged or missing");
                 return;
             }
             var refusals = new List<string>();
-            Try(() => _files.ForEach(Read), "", refusals);
+            Try(ReadFiles, "", refusals);
             if (refusals.Count == 0)
             {
                 // Each instance has settings of its own, so a mistake in one does not hold up the others.
@@ -81,37 +82,28 @@ internal sealed class SettingsWatch : IDisposable
         }
     }
 
-    private void Read(HostedFile file)
+    private void ReadFiles()
     {
-        if (file.Read())
-            _system.Log.Warning(
-                "{File} has changes outside the section creto. They apply when this node restarts", file.Path);
-        WatchFiles(); // It may include others now.
+        var read = _files.ConvertAll(file => (File: file, Configuration: HostedFile.Load(file.Path)));
+        _watch.Watch([.. read.SelectMany(each => each.Configuration.Files)]); // They may include others now.
+        foreach (var (file, configuration) in read)
+        {
+            if (file.HasChangedOutside(configuration))
+                _system.Log.Warning(
+                    "{File} has changes outside the section creto. They apply when this node restarts", file.Path);
+        }
     }
-
-    private void WatchFiles() => _watch.Watch(_files.SelectMany(file => file.Names));
 }
 
 /// <summary>
 /// A HOCON file of a host, with the files that it includes. Not thread-safe.
 /// </summary>
-internal sealed class HostedFile
+internal sealed class HostedFile(string path)
 {
-    private string _rest = "";
-
-    /// <summary>Reads the file.</summary>
-    /// <exception cref="CretoConfigurationException">As for <see cref="Load"/>.</exception>
-    public HostedFile(string path)
-    {
-        Path = path;
-        Read();
-    }
+    private string? _rest;
 
     /// <summary>The path as the host gave it.</summary>
-    public string Path { get; }
-
-    /// <summary>The full paths of the file and of the files that it includes.</summary>
-    public IReadOnlyList<string> Names { get; private set; } = [];
+    public string Path => path;
 
     /// <summary>Reads a file on top of the reference configuration.</summary>
     /// <exception cref="CretoConfigurationException">
@@ -124,16 +116,13 @@ internal sealed class HostedFile
         return configuration;
     }
 
-    /// <summary>Reads the file again.</summary>
-    /// <returns>Whether anything has changed outside the section <c>creto</c>.</returns>
-    /// <exception cref="CretoConfigurationException">As for <see cref="Load"/>.</exception>
-    public bool Read()
+    /// <summary>Returns whether anything outside the section <c>creto</c> differs from the last call.</summary>
+    /// <param name="configuration">The file as it was just read.</param>
+    public bool HasChangedOutside(CretoConfiguration configuration)
     {
-        var configuration = Load(Path);
-        Names = [.. configuration.Files];
         var before = _rest;
         _rest = configuration.ToOwnConfig(without: "creto").ToString();
-        return before != _rest;
+        return before is not null && before != _rest;
     }
 }
 

@@ -60,9 +60,9 @@ internal sealed class FollowedFile : IDisposable
             try
             {
                 var configuration = ProcessConfiguration.Load(_file);
+                _watch.Watch(configuration.Files);
                 // A file with which the replica could not start again is refused as a whole.
                 var replica = ProcessSettings.From(configuration.ToConfig(), _file.ToString());
-                _watch.Watch(configuration.Files);
                 Apply(configuration, replica.Members.Keys);
                 _watch.Refuse("");
             }

@@ -98,8 +98,8 @@ public sealed class CretoConfiguration
         return AkkaHocon.Export(without is null ? own : own with { Fields = own.Fields.Remove(without) });
     }
 
-    /// <summary>The full paths of the files that were read, and of included files that were missing.</summary>
-    internal IEnumerable<string> Files => Whole().AllFiles.Distinct(StringComparer.Ordinal);
+    /// <summary>The files that were read, and included files that were missing.</summary>
+    internal ImmutableArray<SourceFile> Files => [.. _layers.SelectMany(layer => layer.AllFiles).Distinct()];
 
     private static ObjectNode Own(ObjectNode section) => section with
     {

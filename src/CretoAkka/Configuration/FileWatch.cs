@@ -1,111 +1,93 @@
 using Akka.Event;
+using CretoAkka.Configuration.Hocon;
 
 namespace CretoAkka.Configuration;
 
 /// <summary>
-/// Notices when files of settings change, and calls a function once they have been quiet for a moment. Thread-safe.
+/// Compares the contents of files at an interval, and calls a function when they have changed and are steady again.
+/// Thread-safe.
 /// </summary>
+/// <remarks>
+/// Events of the file system are not used. They miss a changed link, a replaced folder and many network file systems.
+/// </remarks>
 internal sealed class FileWatch : IDisposable
 {
-    // Editors write a file in several steps.
-    private static readonly TimeSpan Quiet = TimeSpan.FromMilliseconds(250);
+    private const int ChecksPerRetry = 4;
 
-    private readonly Lock _lock = new();
-    private readonly Dictionary<string, FileSystemWatcher> _folders = new(StringComparer.Ordinal);
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
+
     private readonly ILoggingAdapter _log;
+    private readonly Action _onChange;
     private readonly Timer _timer;
-    private volatile string[] _files = [];
+    private volatile SourceFile[] _files = [];
     private volatile string _refused = "";
 
+    // Only the timer uses these. It starts again when a check has ended.
+    private SourceFile[] _seen = [];
+    private int _steadyChecks;
+
     /// <summary>Watches nothing yet.</summary>
-    /// <param name="log">Names the folders that cannot be watched.</param>
+    /// <param name="log">Says why changes are refused.</param>
     /// <param name="onChange">
-    /// Called on any thread, and perhaps once more after <see cref="Dispose"/>. It must not throw an exception.
+    /// Called on any thread, sometimes without a change, and perhaps once more after <see cref="Dispose"/>. It must not
+    /// throw an exception.
     /// </param>
-    public FileWatch(ILoggingAdapter log, Action onChange) => (_log, _timer) = (log, new Timer(_ => onChange()));
+    public FileWatch(ILoggingAdapter log, Action onChange) =>
+        (_log, _onChange, _timer) = (log, onChange, new Timer(_ => Check()));
 
     /// <summary>Watches these files, and no others.</summary>
-    /// <param name="files">The full paths, as in <see cref="CretoConfiguration.Files"/>. Files may be missing.</param>
-    public void Watch(IEnumerable<string> files)
+    /// <param name="files">The files of a configuration that was just read.</param>
+    /// <exception cref="CretoConfigurationException">One of them has become empty. Nothing has changed.</exception>
+    public void Watch(IReadOnlyCollection<SourceFile> files)
     {
-        lock (_lock)
-        {
-            _files = [.. files];
-            // The folder is watched, and not the file: many programs replace a file instead of writing to it.
-            foreach (var folder in _files.Select(Path.GetDirectoryName).OfType<string>().Distinct())
-            {
-                if (!_folders.ContainsKey(folder) && Directory.Exists(folder))
-                    WatchFolder(folder);
-            }
-        }
+        SourceFile.RefuseEmptied(_files, files);
+        if (Interlocked.Exchange(ref _files, [.. files]).Length == 0 && files.Count > 0)
+            _timer.Change(Interval, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>
-    /// Logs that changed settings are refused, once for each change. Until the next success, any change in the folders
-    /// of the files counts: the mistake may be in a file that is included only now, which is not known yet.
+    /// Logs that changed settings are refused, once for each change. Until the next success, the function is called
+    /// every second: the mistake may be in a file that is included only now, which is not known yet.
     /// </summary>
     /// <param name="problems">What is wrong; empty: nothing.</param>
     public void Refuse(string problems)
     {
-        // One change may be noticed several times, and two changes may be refused for the same reason.
-        var refused = problems.Length == 0 ? "" : string.Join('\n', _files.Select(TextOf).Prepend(problems));
-        if (refused.Length > 0 && refused != _refused)
+        if (problems.Length == 0)
+        {
+            _refused = "";
+            return;
+        }
+        var files = _files;
+        var now = Array.ConvertAll(files, file => file.ReadAgain());
+        var changed = now.Except(files).ToList();
+        if (changed.Count > 0 && changed.TrueForAll(file => file.IsEmpty))
+            AwaitContent($"{changed[0].Path} {SourceFile.Emptied}");
+        // With the texts, because two changes may be refused for the same reason.
+        else if (IsNews(string.Join('\n', now.Select(file => file.Text).Prepend(problems))))
             _log.Error("The changed settings are refused, and the settings in force stay: {Problems}", problems);
-        _refused = refused;
+    }
+
+    /// <summary>Logs once that a source of settings is empty. That is no error: it may be half written.</summary>
+    /// <param name="reason">Names the source.</param>
+    public void AwaitContent(string reason)
+    {
+        if (IsNews(reason))
+            _log.Warning("The settings in force stay: {Reason}", reason);
     }
 
     /// <inheritdoc/>
-    public void Dispose()
-    {
-        lock (_lock)
-        {
-            foreach (var folder in _folders.Values)
-                folder.Dispose();
-        }
-        _timer.Dispose();
-    }
+    public void Dispose() => _timer.Dispose();
 
-    private static string TextOf(string file)
-    {
-        try
-        {
-            return File.ReadAllText(file);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return "";
-        }
-    }
+    private bool IsNews(string refusal) => Interlocked.Exchange(ref _refused, refusal) != refusal;
 
-    private void WatchFolder(string folder)
+    // Editors write a file in several steps, so a change counts only when the next check finds the same.
+    private void Check()
     {
-        try
-        {
-            var watcher = new FileSystemWatcher(folder);
-            watcher.Changed += Notice;
-            watcher.Created += Notice;
-            watcher.Renamed += Notice;
-            watcher.Error += (_, _) => CallLater();
-            watcher.EnableRaisingEvents = true;
-            _folders[folder] = watcher;
-        }
-        catch (IOException e)
-        {
-            _log.Warning(
-                "Changed settings in {Folder} are not noticed, because this folder cannot be watched: {Reason}",
-                folder, e.Message);
-        }
+        SourceFile[] now = [.. _files.Select(file => file.ReadAgain())];
+        _steadyChecks = now.SequenceEqual(_seen) ? _steadyChecks + 1 : 0;
+        _seen = now;
+        if (_steadyChecks == 1 || (_refused.Length > 0 && _steadyChecks % ChecksPerRetry == 1))
+            _onChange();
+        _timer.Change(Interval, Timeout.InfiniteTimeSpan);
     }
-
-    // Kubernetes replaces the files of a volume by changing a link whose name begins with two dots. A missing file may
-    // be known without its extension, as the line that includes it names it.
-    private void Notice(object sender, FileSystemEventArgs change)
-    {
-        if (_refused.Length > 0
-            || Path.GetFileName(change.FullPath).StartsWith("..", StringComparison.Ordinal)
-            || _files.Any(file => change.FullPath.StartsWith(file, StringComparison.Ordinal)))
-            CallLater();
-    }
-
-    private void CallLater() => _timer.Change(Quiet, Timeout.InfiniteTimeSpan);
 }

@@ -1,5 +1,7 @@
+using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
+using CretoAkka.Configuration.Hocon;
 using CretoAkka.Configuration.Keys;
 
 namespace CretoAkka.Configuration;
@@ -11,6 +13,7 @@ namespace CretoAkka.Configuration;
 internal sealed class SettingsSource(ExtendedActorSystem system, CretoSettings? inCode, string instance)
 {
     private HashSet<string> _warned = [];
+    private ImmutableArray<SourceFile> _files = [];
 
     /// <summary>Reads the settings. Logs each warning about the configuration once.</summary>
     /// <exception cref="CretoConfigurationException">The settings are invalid.</exception>
@@ -35,7 +38,9 @@ internal sealed class SettingsSource(ExtendedActorSystem system, CretoSettings? 
     private CretoSettings Configured()
     {
         var configuration = Layers.Over(CretoConfiguration.Reference.WithConfig(system.Settings.Config));
+        SourceFile.RefuseEmptied(_files, configuration.Files);
         var settings = configuration.ToSettings(instance);
+        _files = configuration.Files;
         if (instance.Length == 0)
             Warn(configuration);
         return settings;

@@ -77,14 +77,14 @@ internal sealed record ObjectExpression(ConfigurationOrigin Origin) : HoconExpre
     public List<ConfigurationProblem> Warnings { get; } = [];
 
     /// <summary>The files that were read for it, and those that were missing.</summary>
-    public List<string> Files { get; } = [];
+    public List<SourceFile> Files { get; } = [];
 
     /// <summary>The warnings of this section and of all sections in it.</summary>
     public IEnumerable<ConfigurationProblem> AllWarnings =>
         Warnings.Concat(Sections.SelectMany(inner => inner.AllWarnings));
 
     /// <summary>The files of this section and of all sections in it.</summary>
-    public IEnumerable<string> AllFiles => Files.Concat(Sections.SelectMany(inner => inner.AllFiles));
+    public IEnumerable<SourceFile> AllFiles => Files.Concat(Sections.SelectMany(inner => inner.AllFiles));
 
     private IEnumerable<ObjectExpression> Sections =>
         Fields.Values.SelectMany(assigned => assigned).OfType<ObjectExpression>();

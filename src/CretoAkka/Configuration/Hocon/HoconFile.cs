@@ -41,6 +41,10 @@ internal sealed class HoconFile
         return new HoconReader(text, name, under, IncludeProfile).ReadText();
     }
 
+    /// <summary>Returns the text of a file without parsing it.</summary>
+    /// <exception cref="CretoConfigurationException">The file cannot be read.</exception>
+    public static string TextOf(string path) => ReadText(path, path, new ConfigurationOrigin(path));
+
     /// <summary>Reads a single key.</summary>
     public static ImmutableArray<string> ReadPath(string key, string name) =>
         new HoconReader(key, name, [], IncludeProfile).ReadOnlyPath();
@@ -64,14 +68,16 @@ internal sealed class HoconFile
             if (!File.Exists(found) && Profiles.Find(file, below) is { } profile)
             {
                 Count(place);
+                profile.Files.AddRange(Missing(beside, place));
                 return profile;
             }
             if (found is not null)
                 return Read(found, below, inside, place);
             return isRequired ? Read(beside, below, inside, place) : Skip(beside, place);
         }
-        var read = new HoconReader(ReadText(full, path, at), path, under, Include).ReadText();
-        read.Files.Add(full);
+        var text = ReadText(full, path, at);
+        var read = new HoconReader(text, path, under, Include).ReadText();
+        read.Files.Add(new(full, text));
         return read;
     }
 
@@ -82,8 +88,13 @@ internal sealed class HoconFile
     }
 
     // A name without an extension may mean a .conf or .json file.
+    private static string[] NamesOf(string path) => [path, path + ".conf", path + ".json"];
+
     private static string? Find(string path) =>
-        new[] { path, path + ".conf", path + ".json" }.FirstOrDefault(name => File.Exists(name) || IsSpecial(name));
+        NamesOf(path).FirstOrDefault(name => File.Exists(name) || IsSpecial(name));
+
+    private static IEnumerable<SourceFile> Missing(string path, ConfigurationOrigin at) =>
+        NamesOf(FullPath(path, at)).Select(name => new SourceFile(name, ""));
 
     // A folder, a pipe or a device is no missing file: reading it says what is wrong.
     private static bool IsSpecial(string path) => Path.Exists(path);
@@ -91,7 +102,7 @@ internal sealed class HoconFile
     private static ObjectExpression Skip(string path, ConfigurationOrigin at)
     {
         var nothing = new ObjectExpression(at);
-        nothing.Files.Add(FullPath(path, at));
+        nothing.Files.AddRange(Missing(path, at));
         nothing.Warnings.Add(ConfigurationProblem.OfText(
             at,
             $"there is no file {Printable.Quote(path)}, so nothing is included; write include required(...) to make"
