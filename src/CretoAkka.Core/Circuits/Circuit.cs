@@ -29,6 +29,9 @@ namespace CretoAkka.Core.Circuits;
 /// </example>
 public sealed record Circuit
 {
+    // Doubled so often, a single tick is longer than any TimeSpan.
+    private const int MaxDoublings = 64;
+
     private Circuit() { }
 
     /// <summary>Creates a closed circuit without any history.</summary>
@@ -99,6 +102,21 @@ public sealed record Circuit
     /// </summary>
     public int BackoffExponent { get; private set; }
 
+    /// <summary>
+    /// The source whose failures ended the closed state. Null while the circuit is closed, and if an operator, evidence
+    /// or a failure without a permit opened it.
+    /// </summary>
+    public OutcomeSource? OpenedBy { get; private set; }
+
+    // The probes that failed since the circuit was last closed.
+    private int FailedProbes { get; set; }
+
+    // Whether an answer of the peer has moved the end of the open period forward.
+    private bool IsAnswered { get; init; }
+
+    // If calls opened the circuit and it is half-open: until when answered pings do not help to close it.
+    private TimeSpan WaitsForCallsUntil { get; init; }
+
     // Whether the circuit opened because of the peer's session. A success that the application reports does not close
     // it then, because it does not show that the session works again.
     private bool IsSessionSilent { get; set; }
@@ -147,7 +165,9 @@ public sealed record Circuit
             CircuitState.HalfOpen => Reopen(at, policy),
             _ when Mode is CircuitMode.ForcedOpen or CircuitMode.ForcedClosed =>
                 Release(at, policy, TransitionCause.ForceExpired),
-            CircuitState.Open => Enter(CircuitState.HalfOpen, Mode, at, policy, TransitionCause.OpenExpired),
+            CircuitState.Open => Enter(
+                CircuitState.HalfOpen, Mode, at, policy,
+                IsAnswered ? TransitionCause.PeerAnswered : TransitionCause.OpenExpired),
             _ => throw new UnreachableException(),
         };
     }
@@ -201,7 +221,7 @@ public sealed record Circuit
             new(this, CircuitReply.Stale),
         CircuitInput.What.Answer when input.Generation != Generation => new(this, CircuitReply.Stale),
         CircuitInput.What.Answer when Mode == CircuitMode.Automatic =>
-            new(Enter(CircuitState.HalfOpen, Mode, now, policy, TransitionCause.PeerAnswered), CircuitReply.Recorded),
+            new(Answered(input.Time.GetValueOrDefault(), now, policy), CircuitReply.Recorded),
         _ => new(this, CircuitReply.Recorded),
     };
 
@@ -209,10 +229,12 @@ public sealed record Circuit
     private CircuitStep WhenHalfOpen(in CircuitInput input, TimeSpan now, CircuitPolicy policy) => input.Kind switch
     {
         CircuitInput.What.Admit => ProbesInFlight < policy.HalfOpenMaxCalls
-            ? new(Probe(input.Time.GetValueOrDefault(), now, policy), CircuitReply.Admitted)
+            ? new(Probe(input, now, policy), CircuitReply.Admitted)
             : new(this, CircuitReply.Rejected),
         CircuitInput.What.Succeed or CircuitInput.What.Fail or CircuitInput.What.Ignore
             when input.Generation != Generation || ProbesInFlight == 0 => new(this, CircuitReply.Stale),
+        CircuitInput.What.Succeed when input.Source == OutcomeSource.Session && WaitsForCalls(now) =>
+            new(ReturnProbe(), CircuitReply.Recorded),
         CircuitInput.What.Succeed => new(ReturnProbe().Succeeded(now, policy), CircuitReply.Recorded),
         CircuitInput.What.Ignore => new(ReturnProbe(), CircuitReply.Recorded),
         CircuitInput.What.ReportSuccess or CircuitInput.What.ReportFailure when input.Time < GenerationBegan =>
@@ -278,13 +300,38 @@ public sealed record Circuit
     private Circuit EndRun(OutcomeSource source) =>
         FailureRuns[source] == 0 ? this : this with { FailureRuns = FailureRuns.End(source) };
 
-    // The deadline starts with the first probe. If it started earlier, a circuit without traffic would change between
-    // open and half-open all the time.
-    private Circuit Probe(TimeSpan timeoutInForce, TimeSpan now, CircuitPolicy policy) => this with
+    // An answer that comes too early is not lost: it moves the deadline. The peer may never give another one.
+    private Circuit Answered(TimeSpan wait, TimeSpan now, CircuitPolicy policy)
     {
-        ProbesInFlight = ProbesInFlight + 1,
-        Deadline = Deadline ?? Later(now, Longer(policy.OpenTimeout, Times(timeoutInForce, policy.SuccessThreshold))),
-    };
+        var doublings = OpenedBy == OutcomeSource.Calls ? FailedProbes : 0;
+        var ticks = Math.Min(Math.ScaleB(wait.Ticks, doublings), policy.OpenTimeout.Ticks);
+        var earliest = Later(EnteredAt, TimeSpan.FromTicks((long)ticks));
+        if (earliest <= now)
+            return Enter(CircuitState.HalfOpen, Mode, now, policy, TransitionCause.PeerAnswered);
+        return earliest < Deadline ? this with { Deadline = earliest, IsAnswered = true } : this;
+    }
+
+    // A peer may answer pings and still fail calls. But if no call comes, pings must decide, or messages would starve.
+    private bool WaitsForCalls(TimeSpan now) => OpenedBy == OutcomeSource.Calls && now < WaitsForCallsUntil;
+
+    // The deadline starts with the first probe. If it started earlier, a circuit without traffic would change between
+    // open and half-open all the time. For pings that do not count yet, it starts when they do.
+    private Circuit Probe(in CircuitInput input, TimeSpan now, CircuitPolicy policy)
+    {
+        var timeout = input.Time.GetValueOrDefault();
+        var period = Longer(policy.OpenTimeout, Times(timeout, policy.SuccessThreshold));
+        var isCall = input.Source == OutcomeSource.Calls;
+        return this with
+        {
+            ProbesInFlight = ProbesInFlight + 1,
+            Deadline = !isCall && WaitsForCalls(now)
+                ? Longer(Deadline ?? now, Later(WaitsForCallsUntil, period))
+                : Deadline ?? Later(now, period),
+            WaitsForCallsUntil = isCall
+                ? Longer(WaitsForCallsUntil, Later(now, Longer(policy.OpenTimeout, timeout)))
+                : WaitsForCallsUntil,
+        };
+    }
 
     private Circuit ReturnProbe() => this with { ProbesInFlight = ProbesInFlight - 1 };
 
@@ -300,8 +347,8 @@ public sealed record Circuit
             return new(Decline(input), CircuitReply.Declined);
         if (input.Kind == CircuitInput.What.Quarantine)
             return new(Quarantine(now, policy), CircuitReply.Recorded);
-        if (input.Kind is CircuitInput.What.Evict or CircuitInput.What.Reconsider)
-            return new(Mode == CircuitMode.Automatic ? LetIn(input, now, policy) : this, CircuitReply.Recorded);
+        if (input.Kind is CircuitInput.What.Evict or CircuitInput.What.Reconsider or CircuitInput.What.LastResort)
+            return new(Mode == CircuitMode.Automatic ? Readmit(input, now, policy) : this, CircuitReply.Recorded);
         if (Mode == CircuitMode.Quarantined)
             return input.Kind == CircuitInput.What.ReleaseQuarantine
                 ? new(Release(now, policy, TransitionCause.QuarantineReleased), CircuitReply.Recorded)
@@ -316,11 +363,13 @@ public sealed record Circuit
             ? this with { IsSuspected = true }
             : this;
 
-    private Circuit LetIn(in CircuitInput input, TimeSpan now, CircuitPolicy policy) => (input.Kind, State) switch
+    private Circuit Readmit(in CircuitInput input, TimeSpan now, CircuitPolicy policy) => (input.Kind, State) switch
     {
         (_, CircuitState.Closed) => this,
         (CircuitInput.What.Evict, _) =>
             Enter(CircuitState.Closed, Mode, now, policy, TransitionCause.Evicted) with { IsSuspected = true },
+        (CircuitInput.What.LastResort, CircuitState.Open) =>
+            Enter(CircuitState.HalfOpen, Mode, now, policy, TransitionCause.LastResort),
         (_, CircuitState.Open) => Enter(CircuitState.HalfOpen, Mode, now, policy, TransitionCause.LocalIsolation),
         _ => this,
     };
@@ -419,6 +468,8 @@ public sealed record Circuit
             {
                 BackoffExponent = before.BackoffExponent,
                 IsSessionSilent = before.IsSessionSilent,
+                OpenedBy = before.OpenedBy,
+                FailedProbes = before.FailedProbes,
                 Deadline = before.State == CircuitState.Open ? before.Deadline : now,
             };
     }
@@ -451,6 +502,7 @@ public sealed record Circuit
             TripCause = remembered.TripCause,
             LastFailure = remembered.LastFailure,
             IsSessionSilent = remembered.IsSessionSilent,
+            OpenedBy = remembered.IsSessionSilent ? OutcomeSource.Session : null,
             EnteredAt = now,
             GenerationBegan = now,
             QuietSince = now,
@@ -466,6 +518,10 @@ public sealed record Circuit
     {
         var opened = Open(now, policy, cause, failure.Cause, ExponentAt(now, policy));
         opened.IsSessionSilent = IsSessionSilent || failure.Source == OutcomeSource.Session;
+        if (State == CircuitState.HalfOpen)
+            opened.FailedProbes = Math.Min(FailedProbes + 1, MaxDoublings);
+        else if (failure.Kind == CircuitInput.What.Fail)
+            opened.OpenedBy = failure.Source;
         opened.BackoffExponent = policy.Backoff.Grow(policy.OpenTimeout, opened.BackoffExponent);
         return opened;
     }
@@ -506,6 +562,10 @@ public sealed record Circuit
         QuietSince = now,
         Deadline = null,
         IsSessionSilent = IsSessionSilent && state != CircuitState.Closed,
+        OpenedBy = state != CircuitState.Closed && mode == CircuitMode.Automatic ? OpenedBy : null,
+        FailedProbes = state != CircuitState.Closed ? FailedProbes : 0,
+        IsAnswered = false,
+        WaitsForCallsUntil = Later(now, policy.OpenTimeout),
     };
 
     private int ExponentAt(TimeSpan now, CircuitPolicy policy) => State != CircuitState.Closed || BackoffExponent == 0

@@ -9,7 +9,7 @@ public readonly record struct CircuitInput
     {
         Tick, Admit, Succeed, Fail, Ignore, ReportSuccess, ReportFailure, Answer,
         ForceOpen, ForceClose, Reset, SetMode, Quarantine, ReleaseQuarantine, Renew,
-        Evict, Trust, Reconsider,
+        Evict, Trust, Reconsider, LastResort,
     }
 
     internal What Kind { get; private init; }
@@ -21,7 +21,8 @@ public readonly record struct CircuitInput
     internal CircuitMode Mode { get; private init; }
 
     /// <summary>
-    /// For Admit, the timeout in force; for a report, when the work started; for a forced mode, how long it lasts.
+    /// For Admit, the timeout in force; for a report, when the work started; for a forced mode, how long it lasts; for
+    /// an answer, the first wait.
     /// </summary>
     internal TimeSpan? Time { get; private init; }
 
@@ -32,8 +33,13 @@ public readonly record struct CircuitInput
     /// <param name="timeoutInForce">
     /// How long this use may take. The timeout of the first probe determines how long the circuit may stay half-open.
     /// </param>
-    public static CircuitInput Admit(TimeSpan timeoutInForce) =>
-        new() { Kind = What.Admit, Time = timeoutInForce };
+    public static CircuitInput Admit(TimeSpan timeoutInForce) => Admit(timeoutInForce, OutcomeSource.Calls);
+
+    /// <summary>A call or a ping asks for permission to use the peer.</summary>
+    /// <param name="timeoutInForce">As in <see cref="Admit(TimeSpan)"/>.</param>
+    /// <param name="source">The source that will report the outcome.</param>
+    public static CircuitInput Admit(TimeSpan timeoutInForce, OutcomeSource source) =>
+        new() { Kind = What.Admit, Time = timeoutInForce, Source = source };
 
     /// <summary>
     /// One or more admitted uses succeeded. For a closed circuit one input may stand for any number of successes; a
@@ -108,7 +114,19 @@ public readonly record struct CircuitInput
 
     /// <summary>The peer answered a ping. An open circuit becomes half-open.</summary>
     /// <param name="generation">The circuit's generation when the ping was sent.</param>
-    public static CircuitInput Answer(long generation) => new() { Kind = What.Answer, Generation = generation };
+    public static CircuitInput Answer(long generation) => Answer(generation, TimeSpan.Zero);
+
+    /// <summary>
+    /// The peer answered a ping, or gave another sign of life. An open circuit becomes half-open, but not before it has
+    /// been open for a while.
+    /// </summary>
+    /// <param name="generation">The circuit's generation when the ping was sent.</param>
+    /// <param name="wait">
+    /// How long the open period lasts at least. If calls opened the circuit, this doubles with each failed probe, up to
+    /// <see cref="CircuitPolicy.OpenTimeout"/>: a sign of life does not show that calls work.
+    /// </param>
+    public static CircuitInput Answer(long generation, TimeSpan wait) =>
+        new() { Kind = What.Answer, Generation = generation, Time = wait };
 
     /// <summary>An operator command opens the circuit and holds it open.</summary>
     /// <param name="duration">
@@ -189,6 +207,12 @@ public readonly record struct CircuitInput
     /// </summary>
     public static CircuitInput Reconsider() => new() { Kind = What.Reconsider };
 
+    /// <summary>
+    /// A call waits, and this node reaches no quorum without the peer. A circuit that opened by itself becomes
+    /// half-open at once.
+    /// </summary>
+    public static CircuitInput LastResort() => new() { Kind = What.LastResort };
+
     private static TimeSpan? Positive(TimeSpan? duration) => duration <= TimeSpan.Zero
         ? throw new ArgumentOutOfRangeException(nameof(duration), duration, "A forced mode must last longer than zero.")
         : duration;
@@ -230,7 +254,7 @@ public enum OutcomeSource
     /// <summary>Calls, and outcomes that the application reports.</summary>
     Calls = 0,
 
-    /// <summary>Acknowledgements of a session.</summary>
+    /// <summary>Acknowledgements of a session, or health checks of a peer that has none.</summary>
     Session = 1,
 
     /// <summary>

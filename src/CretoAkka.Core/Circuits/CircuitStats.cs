@@ -122,7 +122,7 @@ public enum TransitionCause
     /// <summary>Open to half-open: the open period ended.</summary>
     OpenExpired,
 
-    /// <summary>Open to half-open: the peer answered a ping.</summary>
+    /// <summary>Open to half-open: the peer answered a ping, or a hint says that it may be back.</summary>
     PeerAnswered,
 
     /// <summary>Half-open to closed: enough probes succeeded.</summary>
@@ -160,4 +160,7 @@ public enum TransitionCause
 
     /// <summary>Closed to open: the share of slow calls reached its threshold.</summary>
     SlowCalls,
+
+    /// <summary>Open to half-open: a call came while this node reached less than a quorum without the peer.</summary>
+    LastResort,
 }

@@ -12,6 +12,8 @@ internal sealed class CircuitLedger
     private readonly List<long> _probes = [];
     private int _successfulProbes;
     private bool _silent;
+    private bool _openedByCalls;
+    private TimeSpan _callsDecideUntil;
     private TimeSpan? _halfOpenEndsBy;
     private TimeSpan? _announcedAt;
 
@@ -46,7 +48,7 @@ internal sealed class CircuitLedger
             StaleOutcomes++;
 
         if (did.Reply == CircuitReply.Admitted && before.State == CircuitState.HalfOpen)
-            BookProbe(e, after, policy);
+            BookProbe(e, before, after, policy);
         if (did.Reply == CircuitReply.Recorded)
             BookOutcome(e, before, did, policy);
         if (after.Generation != before.Generation)
@@ -58,20 +60,33 @@ internal sealed class CircuitLedger
         Assert.True(after.State != CircuitState.HalfOpen || _halfOpenEndsBy is null || e.At < _halfOpenEndsBy);
     }
 
-    private void BookProbe(HistoryEvent e, Circuit after, CircuitPolicy policy)
+    private void BookProbe(HistoryEvent e, Circuit before, Circuit after, CircuitPolicy policy)
     {
         Probes++;
         _probes.Add(after.Generation);
         var answers = policy.SuccessThreshold * e.Time!.Value;
-        _halfOpenEndsBy ??= e.At + (answers > policy.OpenTimeout ? answers : policy.OpenTimeout);
+        var period = Max(answers, policy.OpenTimeout);
+        if (IsPingThatWaits(e, before, policy))
+            _halfOpenEndsBy = Max(_halfOpenEndsBy ?? e.At, CallsDecideUntil(before, policy) + period);
+        _halfOpenEndsBy ??= e.At + period;
+        if (e.Source == OutcomeSource.Calls)
+            _callsDecideUntil = Max(_callsDecideUntil, e.At + Max(e.Time.Value, policy.OpenTimeout));
     }
+
+    private bool IsPingThatWaits(HistoryEvent e, Circuit halfOpen, CircuitPolicy policy) =>
+        _openedByCalls && e.Source == OutcomeSource.Session && e.At < CallsDecideUntil(halfOpen, policy);
+
+    private TimeSpan CallsDecideUntil(Circuit halfOpen, CircuitPolicy policy) =>
+        Max(_callsDecideUntil, halfOpen.EnteredAt + policy.OpenTimeout);
+
+    private static TimeSpan Max(TimeSpan a, TimeSpan b) => a > b ? a : b;
 
     private void BookOutcome(HistoryEvent e, Circuit before, CircuitStep did, CircuitPolicy policy)
     {
         if (before.State == CircuitState.HalfOpen && IsOutcome(e))
         {
             Assert.True(_probes.Remove(before.Generation));
-            if (e.What == Happening.Succeed)
+            if (e.What == Happening.Succeed && !IsPingThatWaits(e, before, policy))
                 _successfulProbes++;
             Assert.Equal(_successfulProbes == policy.SuccessThreshold, did.Next.State == CircuitState.Closed);
         }
@@ -83,6 +98,8 @@ internal sealed class CircuitLedger
         if (e is { What: Happening.Fail, Source: OutcomeSource.Session }
             && before.State != CircuitState.Open && did.Next.State == CircuitState.Open)
             _silent = true; // Until it closes.
+        if (before.State == CircuitState.Closed && did.Next.State == CircuitState.Open)
+            _openedByCalls = e is { What: Happening.Fail, Source: OutcomeSource.Calls };
         if (before.State == CircuitState.Closed && before.Mode != CircuitMode.Off)
             BookWhileClosed(e, before, did, policy);
     }
@@ -120,7 +137,9 @@ internal sealed class CircuitLedger
         {
             _failures.Clear();
             _halfOpenEndsBy = _announcedAt = null;
+            _callsDecideUntil = default;
         }
+        _openedByCalls &= after.Mode == CircuitMode.Automatic;
         if (after.State == CircuitState.Closed)
             _silent = false;
         if (before.State != CircuitState.Open && after.State == CircuitState.Open)

@@ -25,6 +25,9 @@ internal sealed class CircuitModel
     private TimeSpan _began;
     private TimeSpan _quietFrom;
     private bool _sessionSilent;
+    private bool _openedByCalls;
+    private TimeSpan _pingsCountFrom;
+    private TimeSpan _openTimeout;
 
     public CircuitModel(CircuitPolicy policy, TimeSpan now)
     {
@@ -34,6 +37,7 @@ internal sealed class CircuitModel
 
     public (CircuitReply Reply, TransitionCause Observed) Happen(HistoryEvent e, CircuitPolicy policy)
     {
+        _openTimeout = policy.OpenTimeout;
         PassTime(e.At, policy);
         switch (e.What)
         {
@@ -63,15 +67,20 @@ internal sealed class CircuitModel
         if (ProbesOut == policy.HalfOpenMaxCalls)
             return CircuitReply.Rejected;
         ProbesOut++;
-        if (Deadline == null)
-        {
-            var all = TimeSpan.Zero;
-            for (var i = 0; i < policy.SuccessThreshold; i++)
-                all += e.Time!.Value;
-            Deadline = e.At + (all > policy.OpenTimeout ? all : policy.OpenTimeout);
-        }
+        var all = TimeSpan.Zero;
+        for (var i = 0; i < policy.SuccessThreshold; i++)
+            all += e.Time!.Value;
+        var period = all > policy.OpenTimeout ? all : policy.OpenTimeout;
+        if (IsPingThatWaits(e) && !(Deadline > _pingsCountFrom + period))
+            Deadline = _pingsCountFrom + period;
+        Deadline ??= e.At + period;
+        if (e.Source == OutcomeSource.Calls)
+            _pingsCountFrom = new[] { _pingsCountFrom, e.At + policy.OpenTimeout, e.At + e.Time!.Value }.Max();
         return CircuitReply.Admitted;
     }
+
+    private bool IsPingThatWaits(HistoryEvent e) =>
+        e.Source == OutcomeSource.Session && _openedByCalls && e.At < _pingsCountFrom;
 
     private (CircuitReply, TransitionCause) Outcome(HistoryEvent e, CircuitPolicy policy)
     {
@@ -93,7 +102,7 @@ internal sealed class CircuitModel
         if (ProbesOut == 0)
             return CircuitReply.Stale;
         ProbesOut--;
-        if (e.What == Happening.Succeed)
+        if (e.What == Happening.Succeed && !IsPingThatWaits(e))
             ProbesGood++;
         if (ProbesGood == policy.SuccessThreshold)
             Move(CircuitState.Closed, CircuitMode.Automatic, TransitionCause.ProbesSucceeded, e.At);
@@ -203,6 +212,7 @@ internal sealed class CircuitModel
         {
             Trip(verdict, e.At, policy);
             _sessionSilent = e.Source == OutcomeSource.Session;
+            _openedByCalls = e is { What: Happening.Fail, Source: OutcomeSource.Calls };
         }
         if (verdict == TransitionCause.None || !declined && Mode != CircuitMode.ObserveOnly)
             return (CircuitReply.Recorded, default);
@@ -305,11 +315,14 @@ internal sealed class CircuitModel
         Suspected = false;
         if (state == CircuitState.Closed)
             _sessionSilent = false;
+        if (state == CircuitState.Closed || mode != CircuitMode.Automatic)
+            _openedByCalls = false;
         if (state == CircuitState.Open)
             TripCause = cause;
         Generation++;
         CallFailures = SessionFailures = ProbesOut = ProbesGood = 0;
         Entered = _began = _quietFrom = at;
+        _pingsCountFrom = at + _openTimeout;
         Deadline = null;
     }
 }

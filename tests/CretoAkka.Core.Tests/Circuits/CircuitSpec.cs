@@ -53,6 +53,7 @@ internal static class CircuitSpec
             .Action("DeclineQuarantine", s => s.At == CircuitState.Closed, steps.DeclineQuarantine)
             .Action("Evict", steps.Evict)
             .Action("Reconsider", steps.Reconsider)
+            .Action("LastResort", steps.LastResort)
             .Action("Trust", steps.Trust);
     }
 
@@ -104,6 +105,7 @@ internal static class CircuitSpec
         ["an evicted peer is trusted"] = "D13-EVICTED",
         ["a forced peer gives way"] = "D13-KEPT",
         ["a trip of ours stands"] = "D13-RECONSIDER",
+        ["a last resort is refused"] = "D13-LAST-RESORT",
         ["trust begins a generation of failures"] = "D13-TRUST",
     };
 
@@ -134,6 +136,8 @@ internal static class CircuitSpec
             (b, a) => b.Mode == CircuitMode.ForcedOpen,
             (_, s) => s with { Cause = TransitionCause.Evicted })
         .Fault("a trip of ours stands", "Reconsider",
+            (b, a) => b.Is(Open), (_, s) => steps.Trip(s, TransitionCause.ConsecutiveFailures))
+        .Fault("a last resort is refused", "LastResort",
             (b, a) => b.Is(Open), (_, s) => steps.Trip(s, TransitionCause.ConsecutiveFailures))
         .Fault("trust begins a generation of failures", "Trust",
             (b, a) => b.At == Closed && b.Suspected, (_, s) => s with { Cause = TransitionCause.Reset });
@@ -308,6 +312,8 @@ internal static class CircuitSpec
         .Rule("D13-KEPT", "What an operator or evidence cut off does not give way.", "Evict",
             (b, a) => b.Mode is CircuitMode.ForcedOpen or CircuitMode.Quarantined, (b, a) => a.Same(b))
         .Rule("D13-RECONSIDER", "What opened while we were cut off ourselves may prove itself at once.", "Reconsider",
+            (b, a) => b.At == Open, (b, a) => a.At == (b.Mode == CircuitMode.Automatic ? HalfOpen : Open))
+        .Rule("D13-LAST-RESORT", "Only a circuit that opened by itself is a last resort.", "LastResort",
             (b, a) => b.At == Open, (b, a) => a.At == (b.Mode == CircuitMode.Automatic ? HalfOpen : Open))
         .Rule("D13-TRUST", "Trust ends suspicion and nothing else.", "Trust",
             (b, a) => a.Same(b with { Suspected = false }));

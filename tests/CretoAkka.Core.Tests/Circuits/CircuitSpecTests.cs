@@ -17,9 +17,9 @@ public class CircuitSpecTests(ITestOutputHelper output)
     // A jump of a size tells that an abstraction leaked, a fall that something can no longer be reached.
     private static readonly Dictionary<string, int> Sizes = new(StringComparer.Ordinal)
     {
-        ["ones"] = 601,
-        ["critical"] = 1_347,
-        ["defaults"] = 1_865,
+        ["ones"] = 639,
+        ["critical"] = 1_505,
+        ["defaults"] = 1_996,
     };
 
     [Theory]

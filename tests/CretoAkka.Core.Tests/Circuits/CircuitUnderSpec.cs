@@ -87,6 +87,7 @@ internal sealed class CircuitUnderSpec(SpecNumbers numbers)
         "DeclineQuarantine" => CircuitInput.Quarantine().Declined(),
         "Evict" => CircuitInput.Evict(),
         "Reconsider" => CircuitInput.Reconsider(),
+        "LastResort" => CircuitInput.LastResort(),
         "Trust" => CircuitInput.Trust(),
         var other => throw new ArgumentException(other, nameof(step)),
     };

@@ -34,7 +34,7 @@ public sealed record HistoryEvent(Happening What, TimeSpan At)
     private CircuitInput Plain => What switch
     {
         Happening.Tick => CircuitInput.Tick,
-        Happening.Admit => CircuitInput.Admit(Time!.Value),
+        Happening.Admit => CircuitInput.Admit(Time!.Value, Source),
         Happening.Succeed => CircuitInput.Succeed(Generation, Source),
         Happening.Fail => CircuitInput.Fail(Generation, Cause, Source, OverRate),
         Happening.Ignore => CircuitInput.Ignore(Generation),

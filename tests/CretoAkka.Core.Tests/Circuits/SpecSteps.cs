@@ -46,6 +46,10 @@ internal sealed class SpecSteps(SpecNumbers numbers)
     public SpecState DeclineQuarantine(SpecState s) =>
         Say(s, CircuitReply.Declined) with { Suspected = s.Is(CircuitState.Closed) };
 
+    public SpecState LastResort(SpecState s) => s.Is(CircuitState.Open)
+        ? Enter(Say(s), CircuitState.HalfOpen, s.Mode, TransitionCause.LastResort)
+        : Say(s);
+
     public SpecState Reconsider(SpecState s) => s.Is(CircuitState.Open)
         ? Enter(Say(s), CircuitState.HalfOpen, s.Mode, TransitionCause.LocalIsolation)
         : Say(s);
