@@ -159,7 +159,10 @@ internal static class SettleBarrier
 {
     private const int PatienceSeconds = 20;
     private static readonly string[] Helpers =
-        ["/user/creto/latency", "/user/creto/fallback", "/user/creto/remote", "/user/creto/primary"];
+    [
+        "/user/creto/latency", "/user/creto/fallback", "/user/creto/remote", "/user/creto/primary",
+        "/user/creto/checks",
+    ];
 
     // A selection by path takes several messages, a reference that is known one.
     private static readonly ConditionalWeakTable<PeerCircuits, ConcurrentDictionary<string, IActorRef>> Found = [];

@@ -1,11 +1,16 @@
 using System.Runtime.CompilerServices;
+using Akka.Actor;
 using CretoAkka.Calls;
+using CretoAkka.Gates;
+using CretoAkka.Latency;
 
 namespace CretoAkka;
 
 /// <content>Calls to peers. Await each returned value task once: it carries refusals and exceptions.</content>
 public sealed partial class PeerCircuits
 {
+    private readonly IActorRef _checks;
+
     /// <summary>
     /// Calls a peer: runs <paramref name="operation"/> if the peer's circuit admits the call, and ends the call at its
     /// deadline.
@@ -17,7 +22,7 @@ public sealed partial class PeerCircuits
     /// the operation ignores the token.
     /// </param>
     /// <param name="cancellationToken">
-    /// Cancels the call. A cancelled call counts as neither success nor failure of the peer.
+    /// Cancels the call. By default, a cancelled call counts as neither success nor failure of the peer.
     /// </param>
     /// <param name="options">
     /// Settings for this call; null: the peer's timeout applies, every exception counts as a failure, and there is no
@@ -133,7 +138,7 @@ public sealed partial class PeerCircuits
     /// The work to do. Its token is cancelled at the deadline, and when the caller cancels.
     /// </param>
     /// <param name="cancellationToken">
-    /// Cancels the call. A cancelled call counts as neither success nor failure of the peer.
+    /// Cancels the call. By default, a cancelled call counts as neither success nor failure of the peer.
     /// </param>
     /// <param name="options">
     /// Settings for this call. Its fallbacks are not used: the result carries the refusal instead.
@@ -198,6 +203,60 @@ public sealed partial class PeerCircuits
     /// changed since.
     /// </returns>
     public CompletionReply Complete(Permit permit, Outcome outcome) => _calls.Complete(permit, outcome);
+
+    /// <summary>
+    /// Gives a peer without a session a health check, so that its circuit knows of a fault before a call comes.
+    /// </summary>
+    /// <remarks>
+    /// The check runs at each <c>health-check.interval</c> in which the peer answered no call, and while the circuit is
+    /// not closed. It fails if it returns false, throws, or takes longer than <c>health-check.timeout</c>. If checks
+    /// opened the circuit, only checks probe it. The check ends when the peer is removed.
+    /// </remarks>
+    /// <param name="peer">The peer to check. It is added if it is unknown.</param>
+    /// <param name="check">Asks the peer whether it is there. It must not block. Null: no more checks.</param>
+    /// <exception cref="ArgumentException">The peer has a session, whose pings do this work.</exception>
+    /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
+    /// <example>
+    /// <code>
+    /// var http = new HttpClient();
+    /// circuits.SetHealthCheck("node-2", async token =>
+    /// {
+    ///     using var response = await http.GetAsync("http://127.0.0.1:8080/health", token);
+    ///     return response.IsSuccessStatusCode;
+    /// });
+    /// </code>
+    /// </example>
+    public void SetHealthCheck(PeerId peer, Func<CancellationToken, Task<bool>>? check)
+    {
+        var gate = _peers.GetOrAdd(peer, static settings => settings);
+        if (check is not null && gate.Peer.IsPinged)
+            throw new ArgumentException(
+                $"Peer '{peer}' has a session, so the library pings it and it needs no health check.", nameof(peer));
+        SetHealthCheck(gate, check);
+    }
+
+    /// <summary>
+    /// Returns the latest latencies of one kind of call to a peer, and their timeout. Without such calls, returns no
+    /// samples and the timeout that the first would get.
+    /// </summary>
+    /// <param name="peer">The name of the peer.</param>
+    /// <param name="kind">The <see cref="CallOptions.Kind"/> of the calls.</param>
+    /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
+    public LatencyStats GetLatencyStats(PeerId peer, string kind)
+    {
+        ArgumentNullException.ThrowIfNull(kind);
+        var gate = Look(peer);
+        var isShared = kind.Length == 0 || gate.Kinds.All.Length == CallKinds.Max;
+        return (gate.Kinds.Find(kind) ?? (isShared ? gate.Latency : new(gate.Peer.Settings))).Stats;
+    }
+
+    /// <summary>Sets the health check of a known peer, which may still give way to another one.</summary>
+    internal void SetHealthCheck(CircuitGate gate, Func<CancellationToken, Task<bool>>? check)
+    {
+        gate.Peer.HealthCheck = check is null ? null : new(check, _checks);
+        if (check is not null)
+            _checks.Tell(new HealthCheckActor.Begin(gate), ActorRefs.NoSender);
+    }
 
     // Thrown to the caller at once: a missing operation is the caller's mistake, not a failure of the peer.
     private static TOperation Given<TOperation>(TOperation operation) where TOperation : Delegate

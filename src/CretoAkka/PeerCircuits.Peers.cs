@@ -100,15 +100,24 @@ public sealed partial class PeerCircuits
 
     /// <summary>
     /// Reports a sign from outside the library that a peer may be back, or gone. If its circuit is open, the next ping
-    /// may be sent earlier. Changes nothing if the peer is unknown.
+    /// may be sent earlier. If the peer has no session, <see cref="PeerHint.MayBeBack"/> ends the open period instead.
+    /// Changes nothing if the peer is unknown.
     /// </summary>
     /// <remarks>
-    /// A hint never counts as success or failure. Only one hint of each kind has an effect in one open period.
+    /// A hint never counts as success or failure. Only one hint of each kind has an effect in one open period. Without
+    /// a session, that period lasts at least <c>session.probe-interval</c>.
     /// </remarks>
     /// <param name="peer">The name of the peer.</param>
     /// <param name="hint">What the sign suggests.</param>
-    public void Hint(PeerId peer, PeerHint hint) =>
-        _peers.Find(peer)?.Peer.Actor.Tell(new CircuitActor.Hinted(peer, hint));
+    public void Hint(PeerId peer, PeerHint hint)
+    {
+        if (_peers.Find(peer) is not { } gate)
+            return;
+        if (gate.Peer.IsPinged)
+            gate.Peer.Actor.Tell(new CircuitActor.Hinted(peer, hint));
+        else if (hint == PeerHint.MayBeBack)
+            gate.MayBeBack();
+    }
 
     /// <summary>Returns a report on every peer, ordered by name.</summary>
     public IReadOnlyList<PeerReport> GetPeers() =>
@@ -136,7 +145,8 @@ public sealed partial class PeerCircuits
     public CircuitState GetState(PeerId peer) => Look(peer).Stats().State;
 
     /// <summary>
-    /// Returns how long a call to a peer may take now. For an unknown peer, see <see cref="GetStats(PeerId)"/>.
+    /// Returns how long a call to a peer may take now. Probes and the first calls after an outage may get longer. For
+    /// an unknown peer, see <see cref="GetStats(PeerId)"/>.
     /// </summary>
     /// <param name="peer">The name of the peer.</param>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>

@@ -65,7 +65,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
         AkkaDefaults.Inject(system, settings.Session.FlushTimeout);
         var clock = new NodeClock(setup.Time);
         _node = CreateNode(system, settings, setup, clock);
-        _slots = new SlotTable(clock, settings.Peers.Values.Append(settings.Default).Min(TickOf));
+        _slots = new SlotTable(clock, settings.Peers.Values.Append(settings.Default).Min(LatencyActor.TickOf));
 
         var isolation = new LocalIsolation(
             () => _peers!.Gates,
@@ -76,11 +76,9 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
             peer => _peers!.Find(peer),
             isolation,
             () => Supervisor?.Tell(PeerSupervisor.BudgetFreed.Instance));
-        var meter = settings.Metrics.Enabled
-            ? new CircuitMeter(_node.Name, instance, settings.Metrics, Facts)
-            : null;
+        var meter = settings.Metrics.Enabled ? new CircuitMeter(_node.Name, instance, settings.Metrics, Facts) : null;
         _peers = new PeerTable(settings, clock, _budget, new MetricsExport(meter, _log), _slots, _log);
-        _calls = new CallRunner(_peers, clock, _slots);
+        _calls = new CallRunner(_peers, clock, _slots, _log);
         _alternatives = new Alternatives(_peers.Gates, _node.Name, clock, settings.Fallback);
         _held = new HeldMessages(_node);
 
@@ -97,6 +95,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
             ActorCreation.Create(Supervisor, RemoteSensor.Props(_peers.Find, _node.Publish), "remote"),
             _primary = ActorCreation.Create(
                 Supervisor, PrimaryWatch.Props(_peers.Find, _budget, clock, _node), "primary")));
+        _checks = ActorCreation.Create(Supervisor, HealthCheckActor.Props(_peers, _calls), "checks");
         InboundEntryPoint.Open(system, name, _peers.Find, Supervisor);
         Schedule(system, meter);
         if (setup.Time == TimeProvider.System) // Another time may stand still while the system waits for it.
@@ -241,12 +240,12 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
 
     private void Schedule(ExtendedActorSystem system, CircuitMeter? meter)
     {
-        var cancelable = new Cancelable(system.Scheduler);
-        system.Scheduler.Advanced.ScheduleRepeatedly(_slots.Tick, _slots.Tick, _slots.Sweep, cancelable);
+        var sweeps = new SweepTimer(system.Scheduler, _slots);
+        _slots.TickShortened = sweeps.Restart;
+        sweeps.Restart();
         system.RegisterOnTermination(() =>
         {
-            cancelable.Cancel();
-            _slots.Close();
+            sweeps.Stop();
             meter?.Dispose();
         });
     }
@@ -255,7 +254,4 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
     // take them for events of that instance.
     private void Publish(object @event) => _system.EventStream.Publish(
         Instance.Length == 0 ? @event : new InstanceEvent(Instance, @event));
-
-    private static TimeSpan TickOf(PeerSettings settings) =>
-        (settings.AdaptiveTimeout?.MinTimeout ?? settings.RequestTimeout) / 10;
 }

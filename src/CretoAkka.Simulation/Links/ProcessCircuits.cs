@@ -52,7 +52,7 @@ internal sealed class ProcessCircuits
         var gate = new CircuitGate(
             peer, _peerSettings, _clock, (_, notice) => Take(notice, transitions), _settings.SessionRate, _budget);
         _gates.Add(peer, gate);
-        _timeouts.Add(gate);
+        _timeouts.Track(gate);
         return new(gate, new(gate, new ProbeReporter(gate, () => _timeouts.BeginIncarnation(peer))), transitions);
     }
 

@@ -20,10 +20,31 @@ public record CallOptions
     }
 
     /// <summary>
+    /// The kind of the call, such as <c>"heartbeat"</c> or <c>"snapshot"</c>; null or empty: none. Each kind has its
+    /// own latencies and adaptive timeout, so fast calls do not shorten the timeout of slow ones.
+    /// </summary>
+    /// <remarks>A peer has at most 16 kinds. Calls of further kinds count as calls without a kind.</remarks>
+    public string? Kind { get; init; }
+
+    /// <summary>
+    /// If the caller cancels after the call has run for this long, the call counts as a timeout of the peer; null: a
+    /// cancelled call is always neutral. Set it if the caller's token carries your protocol's own timeout.
+    /// </summary>
+    /// <remarks>The caller still gets an <see cref="OperationCanceledException"/>.</remarks>
+    /// <exception cref="ArgumentOutOfRangeException">The value is negative.</exception>
+    public TimeSpan? CancellationFailsAfter
+    {
+        get;
+        init => field = value < TimeSpan.Zero
+            ? throw new ArgumentOutOfRangeException(nameof(value), value, "The time must not be negative.")
+            : value;
+    }
+
+    /// <summary>
     /// Decides what an exception of the operation says about the peer; null: every exception is a failure.
     /// </summary>
     /// <remarks>
-    /// Not called if the caller has cancelled the call: then every exception is neutral.
+    /// Not called if the caller has cancelled the call: see <see cref="CancellationFailsAfter"/>.
     /// </remarks>
     public Func<Exception, Outcome>? ClassifyException { get; init; }
 
@@ -50,8 +71,9 @@ public record CallOptions
     /// <remarks>For an operation with a result, use <see cref="CallOptions{T}.FallbackResult"/>.</remarks>
     public Func<CircuitRejection, CancellationToken, ValueTask>? Fallback { get; init; }
 
-    /// <summary>Whether a classifier gets how long the call took.</summary>
-    internal bool NeedsTime => ClassifyTimedException is not null || ClassifyTimedResult is not null;
+    /// <summary>Whether the outcome depends on how long the call took.</summary>
+    internal bool NeedsTime =>
+        ClassifyTimedException is not null || ClassifyTimedResult is not null || CancellationFailsAfter is not null;
 
     internal static Outcome Of(CallOptions? options, Exception exception, TimeSpan took) => options switch
     {

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Akka.Event;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Diagnostics;
 using CretoAkka.Gates;
@@ -11,8 +12,15 @@ namespace CretoAkka.Calls;
 /// Runs calls to peers: asks the circuit, starts the operation, ends the call at its deadline and reports its outcome.
 /// Thread-safe.
 /// </summary>
-internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slots)
+internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slots, ILoggingAdapter log)
 {
+    private static readonly CallOptions CheckOptions = new()
+    {
+        ClassifyResult = static isThere => isThere is true ? Outcome.Success : Outcome.Failure,
+    };
+
+    private int _hasWarnedOfKinds;
+
     /// <summary>Runs an operation. The task carries refusals, timeouts and exceptions.</summary>
     public ValueTask<T> Run<TState, T>(
         PeerId peer,
@@ -21,24 +29,16 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         CallOptions? options,
         CancellationToken caller)
     {
-        CircuitGate? known = null;
-        if (options is null && !caller.CanBeCanceled && TryBeginSimple<T>(peer, ref known) is { } slot)
-            return slot.RunSimple(operation, state, out var result, out var task) ? new(result) : task;
-
         if (caller.IsCancellationRequested)
             return ValueTask.FromCanceled<T>(caller);
         if (slots.IsClosed)
             return ValueTask.FromException<T>(Terminated());
-        if ((known ?? peers.TryGetOrAdd(peer)) is not { } gate)
+        if (peers.TryGetOrAdd(peer) is not { } gate)
             return ValueTask.FromException<T>(peers.Full(peer));
 
-        var timeout = TimeoutOf(gate, options);
-        if (gate.TryAdmitFreely(out var admission))
-            return Start(gate, admission, null, timeout, operation, state, options, caller);
-        var now = clock.Now;
-        return gate.Admit(now, timeout, out admission) is not { } refusing
-            ? Start(gate, admission, now, timeout, operation, state, options, caller)
-            : Refuse<T>(gate, refusing, now, options, caller);
+        return Admit(gate, options, out var call) is { } refusing
+            ? Refuse<T>(gate, refusing, call.Now.GetValueOrDefault(), options, caller)
+            : Start(gate, call, operation, state, options, caller);
     }
 
     /// <summary>Runs an operation, and returns refusals, timeouts and exceptions as a value.</summary>
@@ -56,30 +56,39 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         if (peers.TryGetOrAdd(peer) is not { } gate)
             return new(CallResult<T>.Failed(peers.Full(peer)));
 
-        var timeout = TimeoutOf(gate, options);
-        TimeSpan? now = null;
-        if (!gate.TryAdmitFreely(out var admission)
-            && gate.Admit((now = clock.Now).Value, timeout, out admission) is { } refusing)
+        if (Admit(gate, options, out var call) is { } refusing)
         {
             CircuitTelemetry.Refuse(refusing, peer);
-            return new(CallResult<T>.Refused(gate.Rejection(refusing, now.Value)));
+            return new(CallResult<T>.Refused(gate.Rejection(refusing, call.Now.GetValueOrDefault())));
         }
-        var running = Start(gate, admission, now, timeout, operation, state, options, caller);
+        var running = Start(gate, call, operation, state, options, caller);
         return running.IsCompletedSuccessfully ? new(CallResult<T>.Of(running.Result)) : Await(running);
+    }
+
+    /// <summary>Runs a health check, if the circuit wants one.</summary>
+    /// <returns>Whether the peer answered that it is there.</returns>
+    public async Task<bool> Check(CircuitGate gate, HealthCheck check)
+    {
+        var (now, timeout) = (clock.Now, gate.Peer.Settings.HealthCheck.Timeout);
+        if (!gate.TryAdmitCheck(now, timeout, out var admission))
+            return false;
+        var running = Start(
+            gate, new(admission, Samples: null, now, timeout), static (ask, token) => new ValueTask<bool>(ask(token)),
+            check.Ask, CheckOptions, CancellationToken.None);
+        return (await Await(running).ConfigureAwait(false)).Value;
     }
 
     /// <summary>Asks for a permit that the application completes itself.</summary>
     public bool TryAcquire(PeerId peer, out Permit permit)
     {
         var gate = peers.GetOrAdd(peer);
-        var (now, timeout) = (clock.Now, gate.Latency.Timeout);
-        if (!gate.TryAdmit(now, timeout, out var admission))
+        if (Admit(gate, options: null, out var call) is not null)
         {
             permit = default;
             return false;
         }
         var slot = PlainSlot.Rent(slots);
-        permit = new Permit(slot, slot.Start(gate, admission, now, timeout));
+        permit = new(slot, slot.Start(gate, call.Admission, call.Samples, call.Now ?? clock.Now, call.Timeout));
         return true;
     }
 
@@ -91,36 +100,56 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         return slot.TryEnd(permit.Version) ? slot.Finish(outcome) : CompletionReply.Stale;
     }
 
-    // A call without options or cancellation is simple if the circuit of a known peer is closed, and nobody needs its
-    // duration or its trace. It then takes fewer steps. Otherwise returns null, and "known" gets the gate, if any.
-    [MethodImpl(MethodImplOptions.NoInlining)] // Inside a large caller, it would run out of registers.
-    private CallSlot<T>? TryBeginSimple<T>(PeerId peer, ref CircuitGate? known)
+    // Returns the circuit that refuses the call; null: it is admitted.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private Circuit? Admit(CircuitGate gate, CallOptions? options, out AdmittedCall call)
     {
-        var gate = peers.Find(peer);
-        if (gate is null || slots.IsClosed || gate.IsTimed || CircuitTelemetry.Source.HasListeners()
-            || !gate.TryAdmitFreely(out var admission))
+        var samples = options?.Kind is { Length: > 0 } kind ? RecorderOf(gate, kind) : gate.Latency;
+        var isClosed = gate.TryAdmitFreely(out var admission);
+        var timeout = options?.Timeout
+            ?? (isClosed && !samples.IsRecovering ? samples.Timeout : TimeoutAfterOutage(gate, samples));
+        TimeSpan? now = isClosed ? null : clock.Now;
+        var refusing = now is { } at ? gate.Admit(at, timeout, out admission) : null;
+        call = new(admission, samples, now, timeout);
+        return refusing;
+    }
+
+    // A peer that was away has to catch up, which takes longer than the calls that its timeout was learned from.
+    private static TimeSpan TimeoutAfterOutage(CircuitGate gate, LatencyRecorder samples) =>
+        gate.Peer.Settings.AdaptiveTimeout is { BaseTimeout: var least } && least > samples.Timeout
+            ? least
+            : samples.Timeout;
+
+    private LatencyRecorder RecorderOf(CircuitGate gate, string kind)
+    {
+        if (gate.Peer.Settings.AdaptiveTimeout is null)
+            return gate.Latency;
+        if (gate.Kinds.Find(kind) is { } known)
+            return known;
+        if (gate.Kinds.TryAdd(kind, gate.Peer.Settings) is { } added)
         {
-            known = gate;
-            return null;
+            gate.Latency.Reader?.HasNews(); // The reader of the peer finds the new kind.
+            return added;
         }
-        var slot = CallSlot<T>.Rent(slots);
-        slot.BeginSimple(gate, admission);
-        return slot;
+        if (Interlocked.Exchange(ref _hasWarnedOfKinds, 1) == 0)
+            log.Warning(
+                "Calls to {Peer} have more than {Max} kinds. {Kind} and further kinds share the timeout of calls "
+                + "without a kind. Name fewer kinds",
+                gate.Peer.Id, CallKinds.Max, Printable.Quote(kind));
+        return gate.Latency;
     }
 
     private ValueTask<T> Start<TState, T>(
         CircuitGate gate,
-        in Admission admission,
-        TimeSpan? now,
-        TimeSpan timeout,
+        in AdmittedCall call,
         Func<TState, CancellationToken, ValueTask<T>> operation,
         TState state,
         CallOptions? options,
         CancellationToken caller)
     {
         var slot = CallSlot<T>.Rent(slots);
-        var trace = CallTrace.Begin(gate);
-        slot.Begin(gate, admission, now, timeout, options, caller, trace);
+        var trace = call.Samples is null ? default : CallTrace.Begin(gate);
+        slot.Begin(gate, call.Admission, call.Samples, call.Now, call.Timeout, options, caller, trace);
         T result;
         try
         {
@@ -191,11 +220,11 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         }
     }
 
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static TimeSpan TimeoutOf(CircuitGate gate, CallOptions? options) =>
-        options?.Timeout ?? gate.Latency.Timeout;
-
     private static OperationCanceledException Terminated() => new("The actor system has terminated.");
+
+    // The arguments of PermitSlot.Start.
+    private readonly record struct AdmittedCall(
+        Admission Admission, LatencyRecorder? Samples, TimeSpan? Now, TimeSpan Timeout);
 }
 
 /// <summary>The result type of operations without a result.</summary>

@@ -8,7 +8,7 @@ namespace CretoAkka.Calls;
 
 /// <summary>
 /// One running call: its permit, its deadline, the operation's token and the source of the caller's value task, in one
-/// object. The object is reused, unless its token was cancelled: the cancellation may still be running.
+/// object. The object is reused, unless the call was cut off: its operation may still be running.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "A token source without a timer holds nothing to dispose.")]
 internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
@@ -16,8 +16,10 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     [ThreadStatic]
     private static CallSlot<T>? _cached;
 
-    private readonly CancellationTokenSource _cancellation = new();
     private readonly Action _onCompleted;
+
+    // A new one for each call: the work that an operation began, such as a stream, may keep its token.
+    private CancellationTokenSource _cancellation = null!;
     private ManualResetValueTaskSourceCore<T> _source;
     private ValueTask<T> _running;
     private CancellationTokenRegistration _registration;
@@ -60,12 +62,14 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     public void Begin(
         CircuitGate gate,
         in Admission admission,
+        LatencyRecorder? samples,
         TimeSpan? now,
         TimeSpan timeout,
         CallOptions? options,
         CancellationToken caller,
         in CallTrace trace = default)
     {
+        _cancellation = new();
         if (!trace.IsNone)
             Trace = trace;
         if (options is not null)
@@ -77,54 +81,11 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
             _caller = caller;
             _registration = caller.UnsafeRegister(static slot => ((CallSlot<T>)slot!).Cancel(), this);
         }
-        _version = Start(gate, admission, now, timeout, options is { NeedsTime: true } || gate.IsTimed);
+        _version = Start(gate, admission, samples, now, timeout, options is { NeedsTime: true } || gate.IsTimed);
         if (caller.CanBeCanceled)
             CancelIfMissed();
         if (Table.IsClosed)
             Close();
-    }
-
-    /// <summary>Starts a call without options, cancellation or trace, whose duration nobody needs.</summary>
-    public void BeginSimple(CircuitGate gate, in Admission admission)
-    {
-        _version = Start(gate, admission, null, gate.Latency.Timeout);
-        if (Table.IsClosed)
-            Close();
-    }
-
-    /// <summary>Runs the operation of a call that <see cref="BeginSimple"/> has started.</summary>
-    /// <returns>Whether the call has succeeded already and has a result. If not, the caller gets the task.</returns>
-    // It has out parameters, because returning a ValueTask is slow on some processors.
-    [SuppressMessage("Reliability", "CA2012", Justification = "The caller gets the task, and awaits it once.")]
-    public bool RunSimple<TState>(
-        Func<TState, CancellationToken, ValueTask<T>> operation, TState state, out T result, out ValueTask<T> task)
-    {
-        task = default;
-        try
-        {
-            var running = operation(state, Token);
-            if (!running.IsCompletedSuccessfully)
-            {
-                result = default!;
-                task = running.IsFaulted ? Fail(running) : Follow(running);
-                return false;
-            }
-            result = running.Result;
-        }
-        catch (Exception e)
-        {
-            result = default!;
-            task = Fail(e);
-            return false;
-        }
-        if (!TryEnd(_version))
-        {
-            task = Pending();
-            return false;
-        }
-        ReportUntracedSuccess();
-        Release();
-        return true;
     }
 
     /// <summary>Ends the call with a result that the operation returned without waiting.</summary>
@@ -320,11 +281,17 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
 
     private Exception Report(Exception exception)
     {
+        // Some drivers answer a cancellation with an exception of their own, so its type does not matter.
+        if (_caller.IsCancellationRequested)
+        {
+            ReportCancellation();
+            return exception;
+        }
         var outcome = Outcome.Neutral;
         var now = Now;
         try
         {
-            outcome = Classify(exception, now - StartedAt);
+            outcome = CallOptions.Of(_options, exception, now - StartedAt);
         }
         catch (Exception e)
         {
@@ -334,9 +301,12 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         return exception;
     }
 
-    // Some drivers answer a cancellation with an exception of their own, so its type does not matter.
-    private Outcome Classify(Exception exception, TimeSpan took) =>
-        _caller.IsCancellationRequested ? Outcome.Neutral : CallOptions.Of(_options, exception, took);
+    private void ReportCancellation()
+    {
+        var now = Now;
+        var isLate = now - StartedAt >= _options?.CancellationFailsAfter;
+        Report(isLate ? Outcome.Failure : Outcome.Neutral, FailureCause.Timeout, now);
+    }
 
     private void CancelIfMissed()
     {
@@ -349,7 +319,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     {
         if (!TryEnd(_version))
             return;
-        Report(Outcome.Neutral, default, Now);
+        ReportCancellation();
         Abandon(new OperationCanceledException(_caller));
     }
 
@@ -387,17 +357,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         if (_caller.CanBeCanceled)
             (_registration, _caller) = (default, default);
         _options = null;
-        Release();
-    }
-
-    private void Release()
-    {
-        if (!_cancellation.TryReset())
-        {
-            LeaveCache();
-            Table.Remove(this);
-        }
-        else if (_isLent)
+        if (_isLent)
             _isLent = false;
         else
             EnterCache();

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
 using CretoAkka.Metrics;
@@ -30,6 +29,7 @@ internal abstract class PermitSlot(SlotTable table)
     private TimeSpan _timeout;
     private CallTiming _timing;
     private Admission _admission;
+    private LatencyRecorder? _samples;
     private bool _voided;
 
     // Which processor's counter gets the outcomes of this slot: one that used the slot recently. To look up the current
@@ -87,18 +87,27 @@ internal abstract class PermitSlot(SlotTable table)
     /// </remarks>
     /// <param name="gate">The gate of the peer.</param>
     /// <param name="admission">What the outcome is bound to.</param>
+    /// <param name="samples">Gets the latency. Null: the use is a health check, and no call.</param>
     /// <param name="now">The time; null: the clock is read only if somebody needs the duration.</param>
     /// <param name="timeout">How long the permit is valid.</param>
     /// <param name="isTimed">Whether somebody needs to know how long it runs.</param>
     public int Start(
-        CircuitGate gate, in Admission admission, TimeSpan? now, TimeSpan timeout, bool isTimed = false)
+        CircuitGate gate,
+        in Admission admission,
+        LatencyRecorder? samples,
+        TimeSpan? now,
+        TimeSpan timeout,
+        bool isTimed = false)
     {
+        table.Expect(timeout);
         // Written only if they change: the garbage collector has to record every reference that is stored.
         // A counter belongs to one generation of one gate.
         if (admission.Counter is null || !ReferenceEquals(_admission.Counter, admission.Counter))
             (Gate, _admission) = (gate, admission);
+        if (!ReferenceEquals(_samples, samples))
+            _samples = samples;
         (_timeout, _voided) = (timeout, false);
-        var isSample = gate.Latency.Chooses(_turn += TurnStep);
+        var isSample = samples is not null && samples.Chooses(_turn += TurnStep);
         if (isSample || isTimed || now is not null)
         {
             (_timing, _startedAt) = (isSample ? CallTiming.Sampled : CallTiming.Timed, now ?? gate.Now);
@@ -151,12 +160,13 @@ internal abstract class PermitSlot(SlotTable table)
     {
         if (_voided)
             return CompletionReply.Stale;
+        if (_samples is not { } samples)
+            return Gate.CompleteCheck(_admission, outcome, cause);
         if (outcome != Outcome.Neutral)
-            Measure(outcome, cause, now);
-        var deadline = new TimeSpan(_deadline); // The first: it is not voided.
+            Measure(samples, outcome, cause, now);
         if (outcome == Outcome.Success && _timing != CallTiming.Untimed && Gate.IsSlow(now - _startedAt))
             return Gate.CompleteSlow(_admission);
-        return Gate.Complete(_admission, outcome, cause, deadline, _place);
+        return Gate.Complete(_admission, outcome, cause, new TimeSpan(_deadline), _place);
     }
 
     /// <summary>Ends the permit if its deadline has passed.</summary>
@@ -184,7 +194,7 @@ internal abstract class PermitSlot(SlotTable table)
         }
         if ((word & Running) == 0 || Interlocked.CompareExchange(ref _word, word | Voiding, word) != word)
             return;
-        Gate.Complete(_admission, Outcome.Neutral, default, FirstDeadline);
+        ReportBare(Outcome.Neutral, default, now);
         _voided = true;
         (_seen, _seenSince) = (word, now);
         Volatile.Write(ref _deadline, NodeClock.Later(now, _timeout).Ticks);
@@ -213,20 +223,6 @@ internal abstract class PermitSlot(SlotTable table)
         return false;
     }
 
-    /// <summary>Does what <see cref="Report"/> does for a success without a trace, in fewer steps.</summary>
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    protected void ReportUntracedSuccess()
-    {
-        if (_timing != CallTiming.Untimed || _voided)
-        {
-            ReportRareSuccess();
-            return;
-        }
-        var gate = Gate;
-        gate.Latency.Answered(table.SweptAt);
-        gate.Complete(_admission, Outcome.Success, FailureCause.Result, TimeSpan.MaxValue, _place);
-    }
-
     /// <summary>Sets the deadline of an untimed call whose operation has returned a task that still runs.</summary>
     protected void GoesOn()
     {
@@ -242,22 +238,21 @@ internal abstract class PermitSlot(SlotTable table)
     {
     }
 
-    // Not inlined: every simple call would have to clear the stack space of this method.
-    [MethodImpl(MethodImplOptions.NoInlining)]
-    private void ReportRareSuccess() => ReportBare(Outcome.Success, FailureCause.Result, Now);
-
     // An exception is not an answer, so its latency is no sample. Otherwise connections that fail at once would shorten
     // the timeout of those that succeed.
-    private void Measure(Outcome outcome, FailureCause cause, TimeSpan now)
+    private void Measure(LatencyRecorder samples, Outcome outcome, FailureCause cause, TimeSpan now)
     {
         var isAnswer = outcome == Outcome.Success || cause == FailureCause.Result;
         if (isAnswer)
+        {
             Gate.Latency.Answered(now);
+            samples.CountAnswer();
+        }
         if (_timing == CallTiming.Untimed)
             return;
         var latency = now - _startedAt;
         if (_timing == CallTiming.Sampled && (isAnswer || cause == FailureCause.Timeout))
-            Gate.Latency.Keep(latency);
+            samples.Keep(latency);
         if (Gate.Latency.IsObserved)
             Gate.Latency.Observe(latency, Status(outcome, cause));
     }

@@ -17,6 +17,8 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
     // A longer gap between two sweeps means that this process was paused, and not that its peers were silent.
     private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(250);
 
+    private const long MinTick = TimeSpan.TicksPerMillisecond;
+
     private readonly Lock _lock = new();
     private readonly Dictionary<PermitSlot, int> _places = [];
     private readonly Stack<int> _free = [];
@@ -25,12 +27,16 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
     // Queues, not stacks: the slots that were unused for longest are at the front, and steady use allocates nothing.
     private readonly ConcurrentDictionary<Type, ConcurrentQueue<PermitSlot>> _pools = new();
     private PermitSlot?[] _slots = new PermitSlot?[16];
-    private TimeSpan? _lastSweep;
+    private bool _hasSwept;
     private long _sweptAt;
+    private long _tick = tick.Ticks;
     private volatile bool _closed;
 
     /// <summary>The interval at which <see cref="Sweep"/> is called.</summary>
-    public TimeSpan Tick => tick;
+    public TimeSpan Tick => new(Volatile.Read(ref _tick));
+
+    /// <summary>Called when <see cref="Tick"/> has become shorter.</summary>
+    public Action? TickShortened { get; set; }
 
     /// <summary>The time of the last sweep: a clock that costs nothing to read, and is up to one tick slow.</summary>
     public TimeSpan SweptAt => new(Volatile.Read(ref _sweptAt));
@@ -51,6 +57,14 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
     /// <inheritdoc/>
     public HashSet<CircuitGate> Called() => Volatile.Read(ref _slots)
         .Where(static slot => slot is { IsRunning: true }).Select(static slot => slot!.Gate).ToHashSet();
+
+    /// <summary>Makes sure that a deadline with this timeout is noticed in time.</summary>
+    public void Expect(TimeSpan timeout)
+    {
+        var current = Volatile.Read(ref _tick);
+        if (timeout.Ticks < current * NodeClock.TicksPerTimeout && current > MinTick)
+            Shorten(timeout);
+    }
 
     /// <summary>Returns a slot of that type that is not in use, if there is one.</summary>
     public bool TryTake<TSlot>([MaybeNullWhen(false)] out TSlot slot) where TSlot : PermitSlot
@@ -113,8 +127,9 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
     public void Sweep()
     {
         var now = clock.Now;
-        var paused = now - _lastSweep > Longer(LongestPause, 2 * tick);
-        _lastSweep = now;
+        var longest = Longer(LongestPause, 2 * Tick); // Read first: see Shorten.
+        var paused = _hasSwept && now - SweptAt > longest;
+        _hasSwept = true;
         Volatile.Write(ref _sweptAt, now.Ticks);
         _leaving.Clear(); // Nobody is in it twice, whatever a sweep before this threw.
         foreach (var slot in Volatile.Read(ref _slots))
@@ -140,6 +155,21 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
         Interlocked.MemoryBarrierProcessWide();
         foreach (var slot in Volatile.Read(ref _slots))
             slot?.Close();
+    }
+
+    // The interval at least halves, so that timeouts which shrink little by little restart the timer only a few times.
+    // It never grows again: it would save few wake-ups, and a short timeout is likely to come back.
+    private void Shorten(TimeSpan timeout)
+    {
+        lock (_lock)
+        {
+            var wanted = Math.Max(MinTick, timeout.Ticks / NodeClock.TicksPerTimeout);
+            if (wanted >= _tick)
+                return;
+            Volatile.Write(ref _sweptAt, clock.Now.Ticks); // The long interval that ends here was no pause.
+            Volatile.Write(ref _tick, Math.Max(MinTick, Math.Min(wanted, _tick / 2)));
+        }
+        TickShortened?.Invoke();
     }
 
     // A permit that starts meanwhile is either noticed by the second check, or sees that its slot was removed, and adds

@@ -23,9 +23,10 @@ internal sealed class CircuitGate
     private readonly PeerCounters _counters;
     private readonly FailureWindows _windows;
     private readonly IsolationLease _lease;
+    private readonly TimeSpan _probeInterval;
 
-    // Created on first use: most circuits never open.
-    private List<TimeSpan>? _probeDeadlines;
+    // Null unless a call has come in this half-open generation.
+    private CallProbes? _probes;
 
     private CircuitPolicy _policy;
     private Circuit _circuit;
@@ -43,18 +44,21 @@ internal sealed class CircuitGate
     /// Receives notices of each change. Called under the lock, so it must only enqueue. Null: nobody does.
     /// </param>
     /// <param name="budget">Limits how many circuits of the node may open; null: no limit.</param>
+    /// <param name="probeInterval">How long an open period lasts at least; null: the default.</param>
     public CircuitGate(
         PeerId peer,
         PeerSettings settings,
         NodeClock clock,
         Action<CircuitGate, IGateNotice>? notify,
         FailureRateRule? sessionRule = null,
-        SharedBudget? budget = null)
+        SharedBudget? budget = null,
+        TimeSpan? probeInterval = null)
     {
         Peer = new(peer, settings);
         _counters = Peer.Counters;
         _windows = new(settings, sessionRule);
         _lease = new(peer, budget);
+        _probeInterval = probeInterval ?? CretoSettings.Reference.Session.ProbeInterval;
         _policy = settings.Circuit;
         _clock = clock;
         _notify = notify;
@@ -69,12 +73,15 @@ internal sealed class CircuitGate
     /// <summary>The peer's latencies and the timeout that follows them.</summary>
     public LatencyRecorder Latency { get; }
 
+    /// <summary>The same for each kind of call.</summary>
+    public CallKinds Kinds { get; } = new();
+
     /// <summary>Whether this node reaches the peer.</summary>
     public PeerReach Reach => Circuit switch
     {
         { State: not CircuitState.Closed } => PeerReach.CutOff,
         { IsSuspected: true } => PeerReach.Suspected,
-        _ when Peer is { TakesMessages: true, HasSession: true, Signs.HeardAt: null } => PeerReach.NotHeard,
+        _ when Peer is { IsPinged: true, Signs.HeardAt: null } => PeerReach.NotHeard,
         _ => PeerReach.Reached,
     };
 
@@ -99,6 +106,28 @@ internal sealed class CircuitGate
             var now = AdvanceTime();
             return Commit(_circuit.Step(input, now, _policy), now);
         }
+    }
+
+    /// <summary>The peer answered a ping or a health check that left while the circuit was open.</summary>
+    /// <param name="generation">The circuit's generation at that time.</param>
+    public void Answer(long generation)
+    {
+        lock (_lock)
+        {
+            var now = AdvanceTime();
+            var wait = _circuit.OpenedBy == OutcomeSource.Calls ? _probeInterval : TimeSpan.Zero;
+            Commit(_circuit.Step(CircuitInput.Answer(generation, wait), now, _policy), now);
+        }
+    }
+
+    /// <summary>
+    /// A peer that is not pinged may be back. This ends the open period, but not before one probe interval has passed:
+    /// otherwise a peer that fails again and again would never be left alone.
+    /// </summary>
+    public void MayBeBack()
+    {
+        if (Circuit is { State: CircuitState.Open } open)
+            Apply(CircuitInput.Answer(open.Generation, _probeInterval));
     }
 
     /// <summary>An operator starts the circuit anew.</summary>
@@ -202,7 +231,7 @@ internal sealed class CircuitGate
         if (TryAdmitFreely(out admission))
             return null;
         var circuit = _published.Circuit;
-        if (circuit.State == CircuitState.Open && !(circuit.Deadline <= now))
+        if (circuit.State == CircuitState.Open && !(circuit.Deadline <= now) && !IsLastResort(circuit, now))
         {
             admission = default;
             _counters.IncrementRejected();
@@ -218,20 +247,29 @@ internal sealed class CircuitGate
         Peer.Id, refusing.State, refusing.Mode, refusing.TripCause,
         EarliestProbeDeadline(refusing) is { } deadline ? NodeClock.Until(deadline, now) : refusing.RetryAfter(now));
 
+    private bool IsLastResort(Circuit circuit, TimeSpan now) =>
+        circuit is { State: CircuitState.Open, Mode: CircuitMode.Automatic }
+        && now - circuit.EnteredAt >= _probeInterval
+        && _lease.IsNeededForQuorum;
+
     private Circuit? Probe(TimeSpan now, TimeSpan timeout, out Admission admission)
     {
         lock (_lock)
         {
             var entered = AdvanceTime();
-            var reply = Commit(_circuit.Step(CircuitInput.Admit(timeout), entered, _policy), entered);
+            if (IsLastResort(_circuit, entered))
+                Commit(_circuit.Step(CircuitInput.LastResort(), entered, _policy), entered);
+            var probes = _circuit.State == CircuitState.HalfOpen ? _probes ??= new(_probeInterval) : null;
+            var isAdmitted = probes?.Allows(_circuit, Peer.HealthCheck is not null, now) is not false
+                && Commit(_circuit.Step(CircuitInput.Admit(timeout), entered, _policy), entered)
+                    == CircuitReply.Admitted;
             admission = new(_circuit.Generation, _circuit.State == CircuitState.Closed ? _published.Counter : null);
-            if (reply != CircuitReply.Admitted)
+            if (!isAdmitted)
             {
                 _counters.IncrementRejected();
                 return _circuit;
             }
-            if (_circuit.State == CircuitState.HalfOpen)
-                (_probeDeadlines ??= []).Add(NodeClock.Later(now, timeout)); // As its slot has it.
+            probes?.Add(now, timeout);
             return null;
         }
     }
@@ -241,11 +279,7 @@ internal sealed class CircuitGate
         if (refusing.State != CircuitState.HalfOpen)
             return null;
         lock (_lock)
-        {
-            return _circuit.Generation == refusing.Generation && _probeDeadlines is { Count: > 0 }
-                ? _probeDeadlines.Min()
-                : null;
-        }
+            return _circuit.Generation == refusing.Generation ? _probes?.EarliestDeadline : null;
     }
 
     // Outcomes.
@@ -275,7 +309,7 @@ internal sealed class CircuitGate
         {
             var now = AdvanceTime();
             if (admission.Generation == _circuit.Generation)
-                _probeDeadlines?.Remove(deadline);
+                _probes?.Remove(deadline);
             if (outcome == Outcome.Failure)
                 return Fail(admission.Generation, cause, OutcomeSource.Calls, now);
             var input = outcome == Outcome.Success
@@ -436,7 +470,7 @@ internal sealed class CircuitGate
         return step.Reply == CircuitReply.Stale ? CompletionReply.Stale : CompletionReply.Recorded;
     }
 
-    // Outcomes of a session's pings and markers. Their failures are counted apart from those of calls.
+    // Outcomes of pings, markers and health checks. Their failures are counted apart from those of calls.
 
     /// <summary>How far apart markers leave: the session's rule looks back far enough to judge by them.</summary>
     public void MarkersEvery(TimeSpan interval) => _windows.MarkersEvery(interval);
@@ -452,7 +486,7 @@ internal sealed class CircuitGate
         lock (_lock)
         {
             now = AdvanceTime();
-            var reply = Commit(_circuit.Step(CircuitInput.Admit(timeout), now, _policy), now);
+            var reply = Commit(_circuit.Step(CircuitInput.Admit(timeout, OutcomeSource.Session), now, _policy), now);
             admission = new(_circuit.Generation, null);
             return reply == CircuitReply.Admitted;
         }
@@ -492,6 +526,26 @@ internal sealed class CircuitGate
                 : CircuitInput.Ignore(generation);
             return Settle(_circuit.Step(input, now, _policy), outcome, cause, now);
         }
+    }
+
+    /// <summary>Asks to run a health check. One that runs while the circuit is open needs no permit.</summary>
+    public bool TryAdmitCheck(TimeSpan now, TimeSpan timeout, out Admission admission)
+    {
+        if (TryAdmitProbe(now, timeout, out admission))
+            return true;
+        var circuit = Circuit;
+        admission = new(circuit.Generation, null, HasPermit: false);
+        return circuit is { State: CircuitState.Open, Mode: CircuitMode.Automatic };
+    }
+
+    /// <summary>A health check ended.</summary>
+    public CompletionReply CompleteCheck(in Admission admission, Outcome outcome, FailureCause cause)
+    {
+        if (admission.HasPermit)
+            return CompleteProbe(admission, outcome, cause);
+        if (outcome == Outcome.Success)
+            Answer(admission.Generation);
+        return CompletionReply.Recorded;
     }
 
     // Before the circuit leaves Closed, the node's isolation budget must have room for it. All of this runs under the
@@ -724,10 +778,12 @@ internal sealed class CircuitGate
         _published.Counter.Seal();
         _counters.AddSuccesses(_published.Counter.Count - _flushed);
         _flushed = 0;
-        _probeDeadlines?.Clear();
+        _probes = null;
         _windows.StartGeneration(keepOutcomes: renewed);
         if (after is { State: CircuitState.Open, Mode: CircuitMode.Automatic } && before.State != CircuitState.Open)
             Peer.Signs.Tripped(now);
+        if (after is { State: CircuitState.Closed, IsSuspected: false } && before.State != CircuitState.Closed)
+            BeginRecovery();
 
         _published = new(after);
         if (after is { State: CircuitState.Closed, Mode: CircuitMode.Automatic } && _lease.IsCharged)
@@ -736,6 +792,16 @@ internal sealed class CircuitGate
             _counters.Increment(before.State, after.State);
         if (before.State != after.State || before.Mode != after.Mode)
             Tell(TransitionFrom(before.State, after, now));
+        if (after.State == CircuitState.HalfOpen)
+            Peer.HealthCheck?.Actor.Tell(new ProbeWanted(this), ActorRefs.NoSender);
+    }
+
+    private void BeginRecovery()
+    {
+        var answers = Peer.Settings.AdaptiveTimeout?.MinSamples ?? 0;
+        Latency.BeginRecovery(answers);
+        foreach (var kind in Kinds.All)
+            kind.BeginRecovery(answers);
     }
 
     private CircuitTransition TransitionFrom(CircuitState before, Circuit after, TimeSpan now) =>
@@ -751,7 +817,8 @@ internal sealed class CircuitGate
 /// <summary>What the outcome of an admitted use is bound to.</summary>
 /// <param name="Generation">The circuit's generation at admission.</param>
 /// <param name="Counter">Where a success is counted without a lock; null for a probe.</param>
-internal readonly record struct Admission(long Generation, GenerationCounter? Counter);
+/// <param name="HasPermit">False for a health check of an open circuit, whose outcome does not count.</param>
+internal readonly record struct Admission(long Generation, GenerationCounter? Counter, bool HasPermit = true);
 
 /// <summary>What is remembered of a peer that was removed.</summary>
 /// <param name="Circuit">Its circuit as it was.</param>

@@ -52,6 +52,9 @@ internal sealed record SuccessWhileOpen(PeerId Peer) : IGateNotice;
 /// <summary>The moment at which time alone changes the circuit has moved.</summary>
 internal sealed record DeadlineMoved(PeerId Peer) : IGateNotice;
 
+/// <summary>Tells the actor of a health check that the circuit is half-open.</summary>
+internal sealed record ProbeWanted(CircuitGate Gate) : IPossiblyHarmful;
+
 /// <summary>The first message to an actor: the gate refers to it now.</summary>
 /// <param name="Missed">The transition that the previous actor did not announce; null: there is none.</param>
 internal sealed record ActorAttached(CircuitTransition? Missed) : IPossiblyHarmful;

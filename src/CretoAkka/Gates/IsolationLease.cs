@@ -20,6 +20,12 @@ internal sealed class IsolationLease(PeerId peer, SharedBudget? budget)
     /// <summary>Whether the peer is proven faulty.</summary>
     public bool IsCharged => budget?.Charges.Contains(peer.Value) is true;
 
+    /// <summary>Whether the peer is a member, and those that this node reaches are no quorum. Needs no lock.</summary>
+    public bool IsNeededForQuorum =>
+        budget?.Now.Membership is { } members
+        && members.WeightOf(peer.Value) > 0
+        && budget.Reached(members) < members.Rule.Quorum;
+
     /// <summary>Takes the slot.</summary>
     /// <returns>Why the circuit may not open; None if it may.</returns>
     public IsolationRefusal TryTake(IsolationRank rank, OutcomeAverage average, TimeSpan now, bool isOverride = false)

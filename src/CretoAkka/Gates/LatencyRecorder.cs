@@ -30,23 +30,31 @@ internal sealed class LatencyRecorder
     private int _chosen;
 
     private long _timeout;
+    private int _answersToRecover;
     private long _lastAnswer = Never;
     private volatile LatencyStats _stats = Nothing;
 
     /// <summary>Starts without samples, at the base timeout.</summary>
-    public LatencyRecorder(PeerSettings settings)
+    public LatencyRecorder(PeerSettings settings, string kind = "")
     {
+        Kind = kind;
         // A fixed timeout uses no samples, but the settings may change to an adaptive one later.
         _ring = new SampleRing((settings.AdaptiveTimeout ?? AdaptiveTimeoutPolicy.Default).MaxSamples);
         _timeout = (settings.AdaptiveTimeout?.BaseTimeout ?? settings.RequestTimeout).Ticks;
     }
 
-    /// <summary>How long a call to the peer may take now.</summary>
+    /// <summary>The kind of the calls that it records; empty: pings, reports and calls that name no kind.</summary>
+    public string Kind { get; }
+
+    /// <summary>The timeout that follows the latencies.</summary>
     public TimeSpan Timeout
     {
         get => new(Volatile.Read(ref _timeout)); // Of all 64 bits, and no locked instruction as Interlocked's is.
         set => Volatile.Write(ref _timeout, value.Ticks);
     }
+
+    /// <summary>Whether too few calls were answered since the peer's outage to trust <see cref="Timeout"/>.</summary>
+    public bool IsRecovering => Volatile.Read(ref _answersToRecover) > 0;
 
     /// <summary>The metrics system that also gets each latency; null: none.</summary>
     public IPeerMetrics? Metrics { get; set; }
@@ -69,6 +77,16 @@ internal sealed class LatencyRecorder
     /// no new samples.
     /// </summary>
     public bool IsChoosing => Volatile.Read(ref _share) < uint.MaxValue;
+
+    /// <summary>An outage has ended. The recovery lasts until so many calls are answered.</summary>
+    public void BeginRecovery(int answers) => Volatile.Write(ref _answersToRecover, answers);
+
+    /// <summary>Counts an answered call toward the end of the recovery.</summary>
+    public void CountAnswer()
+    {
+        if (IsRecovering)
+            Interlocked.Decrement(ref _answersToRecover);
+    }
 
     /// <summary>Whether the latency of a call that starts now is a sample.</summary>
     /// <param name="turn">A number of the call. The numbers of many calls are spread evenly.</param>

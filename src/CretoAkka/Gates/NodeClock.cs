@@ -4,6 +4,9 @@ namespace CretoAkka.Gates;
 /// <remarks>It starts at zero, so that rounding does not move deadlines.</remarks>
 internal sealed class NodeClock(TimeProvider time)
 {
+    /// <summary>How many ticks of a timer fit into the shortest timeout that it watches.</summary>
+    public const int TicksPerTimeout = 10;
+
     private const long NanosecondsPerSecond = 1_000_000_000;
 
     private readonly long _origin = time.GetTimestamp();

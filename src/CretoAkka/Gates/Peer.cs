@@ -17,6 +17,7 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     private volatile IPeerTransport? _ownTransport;
     private volatile IActorRef _actor = ActorRefs.Nobody;
     private volatile bool _needsRestart;
+    private volatile HealthCheck? _healthCheck;
 
     /// <summary>The name of the peer.</summary>
     public PeerId Id => id;
@@ -39,6 +40,12 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// <summary>Whether messages to the peer are numbered and acknowledged.</summary>
     public bool HasSession => Settings.Session && OwnTransport is not { CarriesSessions: false };
 
+    /// <summary>Whether the library pings the peer: it takes messages, and has a session for them.</summary>
+    public bool IsPinged => TakesMessages && HasSession;
+
+    /// <summary>The application's health check; null: there is none, or pings do its work.</summary>
+    public HealthCheck? HealthCheck { get => IsPinged ? null : _healthCheck; set => _healthCheck = value; }
+
     /// <summary>
     /// Whether the circuit can only close after this process or that of the peer has restarted, because Akka.Remote has
     /// quarantined their connection.
@@ -60,3 +67,8 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// <summary>Who subscribed to the actor's transitions. Only for the actor.</summary>
     public ImmutableHashSet<IActorRef> Subscribers { get; set; } = [];
 }
+
+/// <summary>A function of the application that asks a peer whether it is there.</summary>
+/// <param name="Ask">The function.</param>
+/// <param name="Actor">The actor that calls it. It is told when the circuit becomes half-open.</param>
+internal sealed record HealthCheck(Func<CancellationToken, Task<bool>> Ask, IActorRef Actor);

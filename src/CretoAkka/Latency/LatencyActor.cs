@@ -1,4 +1,5 @@
 using Akka.Actor;
+using CretoAkka.Configuration;
 using CretoAkka.Gates;
 
 namespace CretoAkka.Latency;
@@ -8,7 +9,8 @@ namespace CretoAkka.Latency;
 internal sealed class LatencyActor : ReceiveActor
 {
     private readonly PeerTimeouts _timeouts = new();
-    private readonly ICancelable _ticks;
+    private ICancelable? _ticks;
+    private TimeSpan _tick;
 
     /// <summary>Creates the actor.</summary>
     public static Props Props(TimeSpan tick) => Akka.Actor.Props.Create(() => new LatencyActor(tick));
@@ -16,21 +18,39 @@ internal sealed class LatencyActor : ReceiveActor
     /// <summary>For <see cref="Props"/> only.</summary>
     public LatencyActor(TimeSpan tick)
     {
-        Receive<Track>(m => _timeouts.Add(m.Gate));
-        Receive<Follow>(m => _timeouts.Update(m.Gate));
+        Receive<Track>(m => OnTrack(m.Gate));
+        Receive<Follow>(m => OnTrack(m.Gate));
         Receive<Forget>(m => _timeouts.Remove(m.Peer));
         Receive<Begin>(m => _timeouts.BeginIncarnation(m.Peer));
         Receive<Tick>(_ => _timeouts.Recompute());
+        Schedule(tick);
+    }
+
+    /// <summary>Returns the interval at which the shortest timeout of these settings needs attention.</summary>
+    public static TimeSpan TickOf(PeerSettings settings) =>
+        (settings.AdaptiveTimeout?.MinTimeout ?? settings.RequestTimeout) / NodeClock.TicksPerTimeout;
+
+    /// <inheritdoc/>
+    protected override void PostStop() => _ticks?.Cancel();
+
+    private void OnTrack(CircuitGate gate)
+    {
+        _timeouts.Track(gate);
+        if (TickOf(gate.Peer.Settings) is var tick && tick < _tick)
+            Schedule(tick);
+    }
+
+    private void Schedule(TimeSpan tick)
+    {
+        _ticks?.Cancel();
         var (self, timeouts) = (Self, _timeouts);
+        _tick = tick;
         _ticks = Context.System.Scheduler.Advanced.ScheduleRepeatedlyCancelable(tick, tick, () =>
         {
             if (timeouts.IsDue)
                 self.Tell(Tick.Instance, ActorRefs.NoSender);
         });
     }
-
-    /// <inheritdoc/>
-    protected override void PostStop() => _ticks.Cancel();
 
     /// <summary>A peer was added.</summary>
     internal sealed record Track(CircuitGate Gate) : IPossiblyHarmful;

@@ -5,50 +5,43 @@ using CretoAkka.Gates;
 namespace CretoAkka.Latency;
 
 /// <summary>
-/// The adaptive timeouts of all peers. <see cref="Recompute"/> reads the latencies that the gates have recorded, and
-/// puts each peer's timeout in force. Not thread-safe, except <see cref="IsDue"/>.
+/// The adaptive timeouts of all peers, one for each kind of call. <see cref="Recompute"/> reads the latencies that the
+/// gates have recorded, and puts each timeout in force. Not thread-safe, except <see cref="IsDue"/>.
 /// </summary>
 /// <remarks>Peers without new samples cost nothing, because most peers are idle most of the time.</remarks>
 internal sealed class PeerTimeouts
 {
-    private readonly Dictionary<PeerId, TrackedPeer> _peers = [];
+    private readonly Dictionary<PeerId, TrackedPeer[]> _peers = [];
     private readonly ConcurrentQueue<TrackedPeer> _news = [];
     private readonly List<TrackedPeer> _read = [];
 
-    // The peers whose timeout depends on those of the others.
+    // The timeouts that depend on those of the other peers, and the median of each of their kinds.
     private readonly HashSet<TrackedPeer> _limited = [];
+    private readonly Dictionary<string, TimeSpan> _medians = new(StringComparer.Ordinal);
     private volatile bool _moved;
 
     /// <summary>Whether <see cref="Recompute"/> would do anything. Any thread may ask.</summary>
     public bool IsDue => _moved || !_news.IsEmpty;
 
-    /// <summary>Adds a peer. A peer whose settings have no adaptive timeout keeps its request timeout.</summary>
-    public void Add(CircuitGate gate)
+    /// <summary>
+    /// Adds a peer, or applies its changed settings and new kinds. A peer whose settings have no adaptive timeout keeps
+    /// its request timeout.
+    /// </summary>
+    public void Track(CircuitGate gate)
     {
-        if (gate.Peer.Settings.AdaptiveTimeout is not { } policy)
+        LatencyRecorder[] recorders = [gate.Latency, .. gate.Kinds.All];
+        var settings = gate.Peer.Settings;
+        if (settings.AdaptiveTimeout is { } policy)
+        {
+            _peers[gate.Peer.Id] = Array.ConvertAll(recorders, recorder => Track(gate, recorder, policy));
             return;
-        var peer = new TrackedPeer(gate, new PeerTimeout(policy), _news);
-        gate.Latency.Reader = _peers[gate.Peer.Id] = peer;
-        peer.HasNews(); // Samples may have come before.
-    }
-
-    /// <summary>Applies the changed settings of a peer.</summary>
-    public void Update(CircuitGate gate)
-    {
-        if (gate.Peer.Settings.AdaptiveTimeout is not { } policy)
-        {
-            Remove(gate.Peer.Id);
-            gate.Latency.Forget();
-            gate.Latency.Timeout = gate.Peer.Settings.RequestTimeout;
         }
-        else if (_peers.TryGetValue(gate.Peer.Id, out var peer))
+        Remove(gate.Peer.Id);
+        foreach (var recorder in recorders)
         {
-            peer.Timeout.Follow(policy);
-            peer.HasNews();
+            recorder.Forget();
+            recorder.Timeout = settings.RequestTimeout;
         }
-        else
-            Add(gate);
-        _moved = true;
     }
 
     /// <summary>Removes a peer.</summary>
@@ -56,8 +49,11 @@ internal sealed class PeerTimeouts
     {
         if (!_peers.Remove(peer, out var removed))
             return;
-        removed.Gate.Latency.Reader = null;
-        _limited.Remove(removed);
+        foreach (var kind in removed)
+        {
+            kind.Recorder.Reader = null;
+            _limited.Remove(kind);
+        }
         _moved = true;
     }
 
@@ -67,11 +63,12 @@ internal sealed class PeerTimeouts
     /// </summary>
     public void BeginIncarnation(PeerId peer)
     {
-        if (!_peers.TryGetValue(peer, out var tracked))
-            return;
-        tracked.Gate.Latency.Drain(tracked.Timeout); // These samples belong to the time before.
-        tracked.Timeout.BeginIncarnation();
-        tracked.HasNews();
+        foreach (var kind in _peers.GetValueOrDefault(peer, []))
+        {
+            kind.Recorder.Drain(kind.Timeout); // These samples belong to the time before.
+            kind.Timeout.BeginIncarnation();
+            kind.HasNews();
+        }
     }
 
     /// <summary>Puts in force what the latencies recorded so far ask for.</summary>
@@ -82,13 +79,31 @@ internal sealed class PeerTimeouts
         Read();
         // One new sample may change the median, and with it every timeout that it limits. So does a timeout that has
         // moved.
-        var median = _limited.Count > 0 ? PeerTimeout.MedianOf(_peers.Values.Select(p => p.Timeout)) : TimeSpan.Zero;
+        _medians.Clear();
+        foreach (var peer in _limited)
+        {
+            if (!_medians.ContainsKey(peer.Recorder.Kind))
+                _medians[peer.Recorder.Kind] = MedianOf(peer.Recorder.Kind);
+        }
         _moved = false;
         foreach (var peer in _read)
-            Apply(peer, median);
+            Apply(peer);
         foreach (var peer in _limited)
-            Apply(peer, median);
+            Apply(peer);
     }
+
+    private TrackedPeer Track(CircuitGate gate, LatencyRecorder recorder, AdaptiveTimeoutPolicy policy)
+    {
+        if (recorder.Reader is TrackedPeer tracked)
+            tracked.Timeout.Follow(policy);
+        else
+            recorder.Reader = tracked = new(gate, recorder, new PeerTimeout(policy), _news);
+        tracked.HasNews(); // Samples may have come before.
+        return tracked;
+    }
+
+    private TimeSpan MedianOf(string kind) => PeerTimeout.MedianOf(
+        _peers.Values.SelectMany(kinds => kinds).Where(p => p.Recorder.Kind == kind).Select(p => p.Timeout));
 
     private void Read()
     {
@@ -96,9 +111,11 @@ internal sealed class PeerTimeouts
         for (var left = _news.Count; left > 0 && _news.TryDequeue(out var peer); left--)
         {
             peer.BeginReading();
-            if (_peers.GetValueOrDefault(peer.Gate.Peer.Id) != peer)
+            if (peer.Recorder.Reader != peer)
                 continue; // It was removed.
-            var (latency, timeout) = (peer.Gate.Latency, peer.Timeout);
+            if (_peers[peer.Gate.Peer.Id].Length <= peer.Gate.Kinds.All.Length)
+                Track(peer.Gate); // A call has named a new kind.
+            var (latency, timeout) = (peer.Recorder, peer.Timeout);
             if (latency.Drain(timeout) > 0)
             {
                 timeout.Expire(peer.Gate.Now);
@@ -114,25 +131,29 @@ internal sealed class PeerTimeouts
         }
     }
 
-    private void Apply(TrackedPeer peer, TimeSpan median)
+    private void Apply(TrackedPeer peer)
     {
         var before = peer.Timeout.InForce;
-        peer.Gate.Latency.Timeout = peer.Timeout.Recompute(median);
+        peer.Recorder.Timeout = peer.Timeout.Recompute(_medians.GetValueOrDefault(peer.Recorder.Kind));
         _moved |= peer.Timeout.InForce != before;
     }
 }
 
-/// <summary>A peer with an adaptive timeout. It enters a queue when it has something to read.</summary>
+/// <summary>One adaptive timeout of a peer. It enters a queue when it has something to read.</summary>
 /// <param name="gate">The gate of the peer.</param>
+/// <param name="recorder">The latencies of one kind of its calls.</param>
 /// <param name="timeout">Its timeout.</param>
 /// <param name="news">The queue.</param>
-internal sealed class TrackedPeer(CircuitGate gate, PeerTimeout timeout, ConcurrentQueue<TrackedPeer> news)
-    : ISampleReader
+internal sealed class TrackedPeer(
+    CircuitGate gate, LatencyRecorder recorder, PeerTimeout timeout, ConcurrentQueue<TrackedPeer> news) : ISampleReader
 {
     private int _isQueued;
 
     /// <summary>The gate of the peer.</summary>
     public CircuitGate Gate => gate;
+
+    /// <summary>The latencies that the timeout follows.</summary>
+    public LatencyRecorder Recorder => recorder;
 
     /// <summary>Its timeout. Only for the one reader.</summary>
     public PeerTimeout Timeout => timeout;

@@ -94,7 +94,7 @@ internal sealed class ProbeReporter(CircuitGate gate, Action newIncarnation) : I
     }
 
     /// <inheritdoc/>
-    public void Answer(long generation, TimeSpan now) => gate.Apply(CircuitInput.Answer(generation));
+    public void Answer(long generation, TimeSpan now) => gate.Answer(generation);
 
     /// <inheritdoc/>
     public void CountBulk(bool arrived, TimeSpan now) => gate.CountBulk(arrived);

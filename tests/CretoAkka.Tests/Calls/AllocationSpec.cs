@@ -9,7 +9,7 @@ using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Calls;
 
-/// <summary>What a use costs in memory once it is warm: nothing.</summary>
+/// <summary>What a use costs in memory once it is warm: nothing but the source of the token of a call.</summary>
 /// <remarks>
 /// Bytes are counted on the thread that allocates them, so other tests do not disturb. A single thread runs all turns
 /// of an asynchronous operation, and the least of several runs counts: what the runtime itself allocates now and then,
@@ -27,15 +27,21 @@ public class AllocationSpec : CircuitTestKit
 
     private static readonly PeerId Node2 = "node-2";
 
+    private static readonly long Tokens = Least(() =>
+    {
+        for (var i = 0; i < Times; i++)
+            GC.KeepAlive(new CancellationTokenSource());
+    });
+
     [Fact]
-    public void A_call_that_completes_at_once_allocates_nothing() => Assert.Equal(0, Least(() =>
+    public void A_call_that_completes_at_once_allocates_only_its_token() => Assert.Equal(Tokens, Least(() =>
     {
         for (var i = 0; i < Times; i++)
             Assert.True(Circuits.ExecuteAsync(Node2, static (s, _) => new ValueTask<int>(s), i).IsCompletedSuccessfully);
     }));
 
     [Fact]
-    public void A_call_allocates_nothing_though_somebody_listens_to_its_latency()
+    public void A_call_allocates_only_its_token_though_somebody_listens_to_its_latency()
     {
         var heard = 0;
         using var listener = new MeterListener
@@ -48,7 +54,7 @@ public class AllocationSpec : CircuitTestKit
         };
         listener.SetMeasurementEventCallback<double>((_, _, _, _) => heard++);
         listener.Start();
-        Assert.Equal(0, Least(() =>
+        Assert.Equal(Tokens, Least(() =>
         {
             for (var i = 0; i < Times; i++)
                 Assert.True(Circuits.TryExecuteAsync(Node2, static _ => new ValueTask<int>(1)).Result.Succeeded);
@@ -57,17 +63,17 @@ public class AllocationSpec : CircuitTestKit
     }
 
     [Fact]
-    public void A_call_without_a_result_that_completes_at_once_allocates_nothing() => Assert.Equal(0, Least(() =>
+    public void A_call_without_a_result_allocates_only_its_token() => Assert.Equal(Tokens, Least(() =>
     {
         for (var i = 0; i < Times; i++)
             Assert.True(Circuits.ExecuteAsync(Node2, static (_, _) => default(ValueTask), i).IsCompletedSuccessfully);
     }));
 
     [Fact]
-    public void A_call_whose_caller_can_cancel_allocates_nothing()
+    public void A_call_whose_caller_can_cancel_allocates_only_its_token()
     {
         using var caller = new CancellationTokenSource();
-        Assert.Equal(0, Least(() =>
+        Assert.Equal(Tokens, Least(() =>
         {
             for (var i = 0; i < Times; i++)
             {
@@ -115,7 +121,7 @@ public class AllocationSpec : CircuitTestKit
             for (var i = 0; i < Times; i++)
                 Assert.True(Circuits.ExecuteAsync(Node2, static (s, _) => new ValueTask<int>(s), failed).IsFaulted);
         });
-        Assert.InRange(ours / Times, 1, NextCircuit);
+        Assert.InRange((ours - Tokens) / Times, 1, NextCircuit);
     }
 
     [Fact]
@@ -126,7 +132,7 @@ public class AllocationSpec : CircuitTestKit
     }));
 
     [Fact]
-    public void An_operation_that_goes_on_costs_no_byte_more_than_without_the_circuit()
+    public void An_operation_that_goes_on_costs_only_its_token_more_than_without_the_circuit()
     {
         // Under a context of the test's own, turns would go on elsewhere.
         var before = SynchronizationContext.Current;
@@ -136,7 +142,7 @@ public class AllocationSpec : CircuitTestKit
             var turns = new Turns();
             var bare = Many(times => turns.Finish(Bare(turns, times)));
             Assert.InRange(bare, Times, long.MaxValue); // It does go on: its state is on the heap each time.
-            Assert.Equal(bare, Many(times => turns.Finish(Called(turns, times))));
+            Assert.Equal(bare + Tokens, Many(times => turns.Finish(Called(turns, times))));
         }
         finally
         {

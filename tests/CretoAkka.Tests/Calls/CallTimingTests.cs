@@ -180,36 +180,12 @@ public sealed class CallTimingTests
     }
 
     [Fact]
-    [Trait("Decision", "D16")]
-    public void A_simple_call_counts_as_an_answer_though_it_is_not_timed()
-    {
-        var gate = Gate(TestSettings.Peer);
-        ReadingsOf(gate, Many);
-        for (var round = 0; round < 100; round++)
-        {
-            Pass(Timeout);
-            Assert.True(BeginSimple(gate).RunSimple(static (result, _) => new(result), 1, out _, out _));
-            Assert.InRange(_clock.Now - gate.Latency.LastAnswer!.Value, TimeSpan.Zero, Tick);
-        }
-    }
-
-    [Fact]
-    [Trait("Decision", "D9")]
-    public void A_simple_call_ends_at_the_adaptive_timeout()
-    {
-        var gate = Gate(TestSettings.Peer);
-        gate.Latency.Timeout = 7 * Tick;
-
-        Assert.Equal(7 * Tick, EndOf(BeginSimple(gate).Follow(new(Never.Task))));
-    }
-
-    [Fact]
     [Trait("Decision", "D5")]
-    public void A_simple_call_that_starts_after_the_last_sweep_is_cancelled()
+    public void A_call_that_starts_after_the_last_sweep_is_cancelled()
     {
         _table.Close();
 
-        Assert.True(BeginSimple(Gate(TestSettings.Peer)).Follow(new(Never.Task)).IsCanceled);
+        Assert.True(Begin(Gate(TestSettings.Peer), Timeout).Follow(new(Never.Task)).IsCanceled);
     }
 
     // Its circuit stays closed whatever fails.
@@ -223,15 +199,7 @@ public sealed class CallTimingTests
     {
         var slot = CallSlot<int>.Rent(_table);
         Assert.True(gate.TryAdmitFreely(out var admission));
-        slot.Begin(gate, admission, null, timeout, options, default);
-        return slot;
-    }
-
-    private CallSlot<int> BeginSimple(CircuitGate gate)
-    {
-        var slot = CallSlot<int>.Rent(_table);
-        Assert.True(gate.TryAdmitFreely(out var admission));
-        slot.BeginSimple(gate, admission);
+        slot.Begin(gate, admission, gate.Latency, null, timeout, options, default);
         return slot;
     }
 

@@ -9,10 +9,10 @@ public sealed class NestedCallTests() : CircuitTestKit(TestSettings.Peer)
     private static readonly PeerId Peer = "nested";
 
     [Fact]
-    public async Task Calls_that_run_at_the_same_time_never_share_a_slot_whether_they_wait_or_not()
+    public async Task Calls_that_run_at_the_same_time_each_have_their_own_token_and_outcome_whether_they_wait_or_not()
     {
         var random = new Random(2);
-        var running = new HashSet<CancellationToken>(); // Each slot has its own token.
+        var tokens = new HashSet<CancellationToken>();
         var answer = new TaskCompletionSource<int>();
         var calls = new List<Task<int>>();
 
@@ -27,12 +27,11 @@ public sealed class NestedCallTests() : CircuitTestKit(TestSettings.Peer)
 
         ValueTask<int> Operation(int depth, CancellationToken token)
         {
-            Assert.True(running.Add(token));
+            Assert.True(tokens.Add(token));
             for (var inner = random.Next(depth + 1); inner > 0; inner--)
                 Call(depth - 1);
             if (random.Next(4) == 0)
                 return new(answer.Task);
-            running.Remove(token);
             return new(1);
         }
     }

@@ -118,7 +118,7 @@ public class SlotRetirementTests
     {
         var slot = CallSlot<int>.Rent(table);
         Assert.True(_gate.TryAdmit(_clock.Now, Timeout, out var admission));
-        slot.Begin(_gate, admission, _clock.Now, Timeout, null, caller);
+        slot.Begin(_gate, admission, _gate.Latency, _clock.Now, Timeout, null, caller);
         return slot;
     }
 }

@@ -88,7 +88,7 @@ public class SlotTableTests
         _table.Sweep();
         var slot = CallSlot<int>.Rent(_table);
         _gate.TryAdmit(_clock.Now, TimeSpan.MaxValue, out var admission);
-        slot.Begin(_gate, admission, _clock.Now, TimeSpan.MaxValue, null, default);
+        slot.Begin(_gate, admission, _gate.Latency, _clock.Now, TimeSpan.MaxValue, null, default);
         var call = slot.Follow(new(new TaskCompletionSource<int>().Task));
         Pass(Timeout);
         Assert.False(call.IsCompleted);
@@ -124,7 +124,7 @@ public class SlotTableTests
     {
         var slot = CallSlot<int>.Rent(table);
         Assert.True(_gate.TryAdmit(_clock.Now, Timeout, out var admission));
-        slot.Begin(_gate, admission, _clock.Now, Timeout, null, caller);
+        slot.Begin(_gate, admission, _gate.Latency, _clock.Now, Timeout, null, caller);
         return slot;
     }
 

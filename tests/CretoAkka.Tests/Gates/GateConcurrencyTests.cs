@@ -168,7 +168,7 @@ public class GateConcurrencyTests
             {
                 var slot = PlainSlot.Rent(table);
                 gate.TryAdmit(clock.Now, TimeSpan.FromTicks(5), out var admission);
-                var version = slot.Start(gate, admission, clock.Now, TimeSpan.FromTicks(5));
+                var version = slot.Start(gate, admission, gate.Latency, clock.Now, TimeSpan.FromTicks(5));
                 if (slot.TryEnd(version) && slot.Finish(Outcome.Success) == CompletionReply.Recorded)
                     Interlocked.Increment(ref won);
                 Assert.False(slot.TryEnd(version));

@@ -47,7 +47,8 @@ public sealed class GateProbeTests
         _world.Call("n1", Outcome.Neutral);
         Assert.True(Gate.TryAdmitProbe(Gate.Now, Second, out _) && Gate.TryAdmitProbe(Gate.Now, Second, out _));
 
-        Assert.Equal(TestSettings.OpenTimeout, RetryAfter());
+        // Calls opened the circuit, so the period of the pings follows the one in which it waits for calls.
+        Assert.Equal(2 * TestSettings.OpenTimeout, RetryAfter());
     }
 
     private TimeSpan? RetryAfter() => Gate.Rejection(Gate.Admit(Gate.Now, Second, out _)!, Gate.Now).RetryAfter;

@@ -35,7 +35,7 @@ public sealed class ReadingCostSpec
         var (timeouts, clock) = (new PeerTimeouts(), new NodeClock(new ManualTime()));
         var gates = Enumerable.Range(0, 1_000)
             .Select(i => new CircuitGate($"node-{i}", CretoSettings.Reference.Default, clock, null)).ToList();
-        gates.ForEach(timeouts.Add);
+        gates.ForEach(timeouts.Track);
         Settle();
 
         for (var i = 0; i < 10; i++)
@@ -60,7 +60,7 @@ public sealed class ReadingCostSpec
     {
         var (timeouts, clock) = (new PeerTimeouts(), new NodeClock(new ManualTime()));
         var gate = new CircuitGate("node-2", CretoSettings.Reference.Default, clock, null);
-        timeouts.Add(gate);
+        timeouts.Track(gate);
         for (var turn = 0u; turn < 100_000; turn++)
         {
             if (gate.Latency.Chooses(turn * 0x9E3779B9))

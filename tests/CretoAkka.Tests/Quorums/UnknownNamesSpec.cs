@@ -45,7 +45,7 @@ public class UnknownNamesSpec : CircuitTestKit
         Assert.Equal(peers, Circuits.GetStats().Count);
         Assert.Equal(peers, series.Count);
         Assert.Equal(actors, Actors());
-        Assert.InRange(actors, peers, peers + 4); // latencies, fallback, what the network says, the primary
+        Assert.InRange(actors, peers, peers + 5); // latency, fallback, remote, primary, checks
         Assert.True(growth < MostBytes, $"{growth} bytes more");
     }
 

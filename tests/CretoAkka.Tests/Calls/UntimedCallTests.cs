@@ -4,8 +4,8 @@ using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Calls;
 
-/// <summary>A call without options takes a shorter path. It must end like a call with empty options.</summary>
-public sealed class SimpleCallTests : CircuitTestKit
+/// <summary>Most calls to a busy peer do not read the clock. They must end like the calls that do.</summary>
+public sealed class UntimedCallTests : CircuitTestKit
 {
     // After so many calls in one tick, hardly any call reads the clock.
     private const int Many = 10_000;

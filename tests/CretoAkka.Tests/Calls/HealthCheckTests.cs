@@ -1,0 +1,199 @@
+using CretoAkka.Calls;
+using CretoAkka.Core.Circuits;
+using CretoAkka.Peers;
+using CretoAkka.Tests.Support;
+
+namespace CretoAkka.Tests.Calls;
+
+[Trait("Decision", "D25")]
+public sealed class HealthCheckTests : CallingNodeTest
+{
+    private int _checks;
+    private volatile Func<CancellationToken, Task<bool>> _answer = Answers;
+
+    public HealthCheckTests()
+    {
+        Circuits.UpdateSettings(
+            Circuits.Settings.Default with { HealthCheck = new() { Interval = Seconds(0.25), Timeout = Seconds(0.2) } });
+        Circuits.SetHealthCheck("b", token =>
+        {
+            Interlocked.Increment(ref _checks);
+            return _answer(token);
+        });
+        Virtual.Settle();
+    }
+
+    [Fact]
+    public void An_idle_peer_is_checked_once_in_each_interval() => Assert.Equal(8, ChecksDuring(() => Pass(2)));
+
+    [Fact]
+    public void A_peer_that_answers_calls_is_not_checked() => Assert.Equal(0, ChecksDuring(() => Heartbeats(2)));
+
+    [Fact]
+    public void A_peer_that_hangs_is_cut_off_before_any_call_needs_it()
+    {
+        _answer = Hangs;
+        Pass(5 * 0.25 + 0.2);
+
+        Assert.Equal((CircuitState.Open, 5), (State("b"), Circuits.GetStats("b").Timeouts));
+        Assert.False(Call("b", Outcome.Success));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_check_that_throws_or_says_no_is_a_failure(bool throws)
+    {
+        _answer = _ => throws ? throw new IOException() : Task.FromResult(false);
+        Pass(5 * 0.25);
+
+        Assert.Equal(CircuitState.Open, State("b"));
+    }
+
+    [Fact]
+    public void Checks_go_on_while_the_circuit_is_open_but_their_failures_do_not_count()
+    {
+        OpenByChecks();
+        var before = Circuits.GetStats("b");
+
+        Assert.Equal(8, ChecksDuring(() => Pass(2)));
+
+        var after = Circuits.GetStats("b");
+        Assert.Equal((before.Failures, before.Stale), (after.Failures, after.Stale));
+    }
+
+    [Fact]
+    public void The_first_check_after_the_peer_is_back_leads_to_a_closed_circuit_at_once()
+    {
+        OpenByChecks();
+
+        _answer = Answers;
+        Pass(0.25);
+        Virtual.Settle();
+
+        Virtual.Transitions.Expect("b", CircuitState.Open, CircuitState.HalfOpen, CircuitState.Closed);
+    }
+
+    [Fact]
+    public void If_checks_opened_the_circuit_only_they_probe_it_and_with_their_own_timeout()
+    {
+        OpenByChecks();
+        _answer = Hangs;
+        Pass(1);
+        Circuits.Hint("b", PeerHint.MayBeBack);
+        Virtual.Settle();
+
+        Assert.Equal(CircuitState.HalfOpen, State("b"));
+        Assert.False(Call("b", Outcome.Success));
+        Assert.False(Circuits.TryAcquire("b", out _));
+        Pass(0.45);
+        Assert.Equal((CircuitState.Open, TransitionCause.ProbeFailed), (State("b"), Circuits.GetStats("b").Cause));
+    }
+
+    [Fact]
+    public void If_calls_opened_the_circuit_checks_end_the_open_period_but_only_calls_close_it()
+    {
+        Trip("b");
+        Pass(5);
+        Assert.Equal(CircuitState.HalfOpen, State("b"));
+        Assert.Equal(4, ChecksDuring(() => Pass(1)));
+
+        Calls("b", Outcome.Success, 2);
+
+        Assert.Equal(CircuitState.Closed, State("b"));
+    }
+
+    [Fact]
+    public void Failed_checks_with_answered_calls_between_them_are_not_consecutive()
+    {
+        _answer = _ => Task.FromResult(false);
+        for (var round = 0; round < 4; round++)
+        {
+            Pass(0.75);
+            Heartbeats(0.5);
+        }
+
+        Assert.Equal(0, Circuits.GetStats("b").Trips);
+        Assert.True(Circuits.GetStats("b").Failures > 5);
+    }
+
+    [Fact]
+    public void Fast_checks_do_not_shorten_the_timeout_of_calls()
+    {
+        Pass(10);
+
+        Assert.Equal(Seconds(10), Circuits.GetTimeout("b"));
+    }
+
+    [Fact]
+    public void A_check_that_outlasts_the_interval_is_not_joined_by_another()
+    {
+        var settings = Circuits.GetSettings("b");
+        Circuits.UpdateSettings("b", settings with { HealthCheck = settings.HealthCheck with { Timeout = Seconds(2) } });
+        _answer = Hangs;
+
+        Assert.Equal(1, ChecksDuring(() => Pass(2)));
+    }
+
+    [Fact]
+    public void Checks_end_when_the_peer_is_removed()
+    {
+        Circuits.RemovePeer("b");
+        Circuits.AddPeer("b");
+
+        Assert.Equal(0, ChecksDuring(() => Pass(2)));
+    }
+
+    [Fact]
+    public void A_circuit_that_an_operator_holds_open_is_not_checked()
+    {
+        Circuits.ForceOpen("b");
+
+        Assert.Equal(0, ChecksDuring(() => Pass(2)));
+    }
+
+    [Fact]
+    public void Once_the_check_is_withdrawn_calls_probe_the_circuit_that_it_opened()
+    {
+        OpenByChecks();
+        Circuits.SetHealthCheck("b", null);
+
+        Assert.Equal(0, ChecksDuring(() => Pass(30)));
+        Calls("b", Outcome.Success, 2);
+        Assert.Equal(CircuitState.Closed, State("b"));
+    }
+
+    [Fact]
+    public void A_peer_with_a_session_refuses_a_check_and_says_why()
+    {
+        Circuits.AddPeer("c", "akka.tcp://c@127.0.0.1:1/user/replica");
+
+        var refusal = Assert.Throws<ArgumentException>(() => Circuits.SetHealthCheck("c", Answers));
+
+        Assert.Contains("has a session", refusal.Message, StringComparison.Ordinal);
+    }
+
+    private static Task<bool> Answers(CancellationToken token) => Task.FromResult(true);
+
+    private static Task<bool> Hangs(CancellationToken token) => new TaskCompletionSource<bool>().Task;
+
+    private void OpenByChecks()
+    {
+        _answer = _ => Task.FromResult(false);
+        Pass(5 * 0.25);
+        Assert.Equal(CircuitState.Open, State("b"));
+    }
+
+    private void Heartbeats(double seconds)
+    {
+        for (var i = 0; i < seconds / 0.05; i++, Pass(0.05))
+            Calls("b", Outcome.Success, 1);
+    }
+
+    private int ChecksDuring(Action act)
+    {
+        var before = Volatile.Read(ref _checks);
+        act();
+        return Volatile.Read(ref _checks) - before;
+    }
+}

@@ -1,0 +1,114 @@
+using CretoAkka.Calls;
+using CretoAkka.Core.Circuits;
+using CretoAkka.Quorums;
+using CretoAkka.Tests.Support;
+
+namespace CretoAkka.Tests.Calls;
+
+/// <summary>Calls to an open circuit while the members that this node reaches are no quorum.</summary>
+[Trait("Decision", "D13")]
+public sealed class LastResortTests() : CallingNodeTest(ThreeMembers + "\ncreto.quorum.max-unknown-peers = 1")
+{
+    [Fact]
+    public void While_a_quorum_is_reached_an_open_circuit_refuses_calls()
+    {
+        Trip("b");
+        Pass(5);
+
+        Assert.False(Call("b", Outcome.Success));
+    }
+
+    [Fact]
+    public void Without_a_quorum_the_circuit_stays_open_until_a_call_comes_and_admits_it()
+    {
+        Trip("b");
+        Trip("c");
+        Pass(5);
+        Assert.Equal(CircuitState.Open, State("b"));
+
+        Assert.True(Call("b", Outcome.Success));
+
+        Assert.Equal((CircuitState.HalfOpen, TransitionCause.LastResort), (State("b"), Circuits.GetStats("b").Cause));
+    }
+
+    [Theory]
+    [InlineData(Outcome.Failure)]
+    [InlineData(Outcome.Neutral)]
+    public void One_call_is_admitted_in_each_probe_interval(Outcome outcome)
+    {
+        Trip("b");
+        Trip("c");
+        var admitted = new List<int>();
+
+        for (var tenth = 0; tenth <= 50; tenth++, Pass(0.1))
+        {
+            if (Call("b", outcome))
+                admitted.Add(tenth);
+        }
+
+        Assert.Equal([10, 20, 30, 40, 50], admitted);
+    }
+
+    [Fact]
+    public void A_probe_that_hangs_lets_no_second_call_in_before_the_next_interval()
+    {
+        Trip("b");
+        Trip("c");
+        Pass(1);
+
+        Assert.False(Hang("b").IsCompleted);
+        Assert.False(Call("b", Outcome.Success));
+        Pass(1);
+        Assert.True(Call("b", Outcome.Success));
+    }
+
+    [Fact]
+    public void A_peer_that_recovers_frees_its_place_for_the_one_that_is_down()
+    {
+        Trip("b");
+        Trip("c");
+        Pass(1);
+
+        Calls("b", Outcome.Success, 2);
+        Trip("c");
+
+        Assert.Equal((CircuitState.Closed, CircuitState.Open), (State("b"), State("c")));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_forced_or_quarantined_circuit_is_no_last_resort(bool isForced)
+    {
+        _ = isForced ? Circuits.ForceOpen("b") : Circuits.ReportEvidence("b", EvidenceKind.Equivocation);
+        Trip("c");
+        Pass(5);
+
+        Assert.False(Call("b", Outcome.Success));
+    }
+
+    [Fact]
+    public void A_peer_that_is_no_member_is_no_last_resort()
+    {
+        Trip("client");
+        Trip("b");
+        Trip("c");
+        Pass(5);
+
+        Assert.False(Call("client", Outcome.Success));
+    }
+
+    [Fact]
+    public void A_last_resort_admits_a_call_although_health_checks_opened_the_circuit()
+    {
+        Circuits.SetHealthCheck("b", _ => Task.FromResult(false));
+        Pass(5);
+        Trip("c");
+        Pass(1);
+        Assert.Equal(CircuitState.Open, State("b"));
+
+        Calls("b", Outcome.Success, 2);
+
+        Assert.Equal(CircuitState.Closed, State("b"));
+    }
+}
