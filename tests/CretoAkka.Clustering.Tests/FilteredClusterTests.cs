@@ -1,5 +1,9 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Cluster;
+using Akka.Configuration;
+using Akka.Event;
+using Akka.Remote;
 using Akka.TestKit.Xunit2;
 
 namespace CretoAkka.Clustering.Tests;
@@ -8,25 +12,22 @@ namespace CretoAkka.Clustering.Tests;
 [Trait("Decision", "D18")]
 public sealed class FilteredClusterTests : TestKit
 {
-    private const string Filtered = """
+    private const string Local = """
         akka {
           loglevel = ERROR
           stdout-loglevel = OFF
           actor.provider = cluster
           remote {
             log-remote-lifecycle-events = off
-            untrusted-mode = on
-            trusted-selection-paths = [
-              "/system/cluster/core/daemon", "/system/cluster/heartbeatReceiver",
-              "/system/cluster/core/daemon/firstSeedNodeProcess", "/system/cluster/core/daemon/joinSeedNodeProcess"]
-            adapters.creto = "CretoAkka.Sessions.RemoteFilter,CretoAkka"
-            dot-netty.tcp { hostname = 127.0.0.1, port = 0, applied-adapters = ["creto"] }
+            dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
           }
           cluster {
             gossip-interval = 200ms
             leader-actions-interval = 200ms
             periodic-tasks-initial-delay = 200ms
             log-info = off
+            failure-detector.heartbeat-interval = 200ms
+            failure-detector.implementation-class = "CretoAkka.Clustering.Tests.Answered, CretoAkka.Clustering.Tests"
             downing-provider-class = ""
             run-coordinated-shutdown-when-down = off
           }
@@ -36,13 +37,17 @@ public sealed class FilteredClusterTests : TestKit
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(40);
 
+    private static readonly Config Filtered = ConfigurationFactory.ParseString(FirstSnippet()).WithFallback(Local);
+
     private readonly ActorSystem[] _systems =
         [.. Enumerable.Range(0, 3).Select(_ => ActorSystem.Create("filtered", Filtered))];
 
     [Fact]
-    public void Members_join_by_their_seed_node_and_hear_each_other()
+    public void With_the_settings_of_the_page_on_security_members_join_and_answer_heartbeats()
     {
         var clusters = Array.ConvertAll(_systems, Cluster.Get);
+        Assert.True(Filtered.GetBoolean("akka.remote.untrusted-mode"));
+        Assert.Equal(["creto"], Filtered.GetStringList("akka.remote.dot-netty.tcp.applied-adapters"));
 
         foreach (var cluster in clusters)
             cluster.JoinSeedNodes([clusters[0].SelfAddress]);
@@ -50,14 +55,14 @@ public sealed class FilteredClusterTests : TestKit
         foreach (var cluster in clusters)
             AwaitAssert(
                 () => Assert.Equal(3, cluster.State.Members.Count(member => member.Status == MemberStatus.Up)), Patience);
-        // Beyond the failure detector's first patience: heartbeats are answered.
-        foreach (var cluster in clusters)
-            AwaitAssert(
-                () => Assert.All(
-                    clusters.Where(other => other != cluster),
-                    other => Assert.True(cluster.FailureDetector.IsMonitoring(other.SelfAddress))),
-                Patience);
-        Assert.All(clusters, cluster => Assert.Empty(cluster.State.Unreachable));
+        // Each member has a detector for each other one. Akka.Cluster makes up its first heartbeat.
+        AwaitAssert(() => Assert.Equal(3 * 2, Answered.All.Count(detector => detector.Heartbeats > 3)), Patience);
+    }
+
+    private static string FirstSnippet()
+    {
+        using var page = new StreamReader(typeof(Answered).Assembly.GetManifestResourceStream("security.md")!);
+        return page.ReadToEnd().Split("```hocon")[1].Split("```")[0];
     }
 
     protected override void AfterAll()
@@ -66,4 +71,23 @@ public sealed class FilteredClusterTests : TestKit
             Shutdown(system);
         base.AfterAll();
     }
+}
+
+/// <summary>A failure detector that only counts the answers to heartbeats.</summary>
+public sealed class Answered : FailureDetector
+{
+    private int _heartbeats;
+
+    /// <summary>Akka creates it by its name, with these arguments.</summary>
+    public Answered(Config config, EventStream events) => All.Add(this);
+
+    public static ConcurrentBag<Answered> All { get; } = [];
+
+    public int Heartbeats => Volatile.Read(ref _heartbeats);
+
+    public override bool IsAvailable => true;
+
+    public override bool IsMonitoring => true;
+
+    public override void HeartBeat() => Interlocked.Increment(ref _heartbeats);
 }
