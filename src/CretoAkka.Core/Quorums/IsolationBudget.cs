@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 
@@ -32,25 +31,21 @@ namespace CretoAkka.Core.Quorums;
 public sealed class IsolationBudget
 {
     private readonly IsolationPolicy _policy;
-    private readonly ImmutableDictionary<string, IsolationHolder> _holders;
+    private readonly IsolatedPeers _isolated;
 
     /// <summary>Creates a budget from which no peer has taken anything.</summary>
     /// <param name="policy">The settings.</param>
     /// <param name="membership">The members; null if they are not known, which means that there is no limit.</param>
     public IsolationBudget(IsolationPolicy policy, Membership? membership = null)
-        : this(policy, membership, ImmutableDictionary<string, IsolationHolder>.Empty, false)
+        : this(policy, membership, IsolatedPeers.None, false)
     {
     }
 
     private IsolationBudget(
-        IsolationPolicy policy,
-        Membership? membership,
-        ImmutableDictionary<string, IsolationHolder> holders,
-        bool isLocalIsolationSuspected)
+        IsolationPolicy policy, Membership? membership, IsolatedPeers isolated, bool isLocalIsolationSuspected)
     {
-        (_policy, Membership, _holders) = (policy, membership, holders);
+        (_policy, Membership, _isolated) = (policy, membership, isolated);
         IsLocalIsolationSuspected = isLocalIsolationSuspected;
-        Used = holders.Keys.Aggregate(Int128.Zero, (sum, peer) => sum + WeightOf(peer));
     }
 
     /// <summary>The members; null if they are not known, which means that there is no limit.</summary>
@@ -67,7 +62,7 @@ public sealed class IsolationBudget
         : Int128.Min(_policy.MaxOpen ?? rule.Faulty, rule.Total - rule.Quorum);
 
     /// <summary>The weight that is isolated now.</summary>
-    public Int128 Used { get; }
+    public Int128 Used => _isolated.Weight;
 
     /// <summary>
     /// The weight that is isolated beyond the limit, because an operator command overrode the budget, or because the
@@ -76,13 +71,13 @@ public sealed class IsolationBudget
     public Int128 Excess => Limit is { } limit && Used > limit ? Used - limit : 0;
 
     /// <summary>The isolated peers.</summary>
-    public IEnumerable<IsolationHolder> Holders => _holders.Values;
+    public IEnumerable<IsolationHolder> Holders => _isolated.All;
 
     /// <summary>Looks up an isolated peer.</summary>
     /// <param name="peer">The name of the peer.</param>
     /// <param name="holder">How the peer is isolated.</param>
     /// <returns>False if the peer is not isolated.</returns>
-    public bool TryGet(string peer, out IsolationHolder holder) => _holders.TryGetValue(peer, out holder);
+    public bool TryGet(string peer, out IsolationHolder holder) => _isolated.TryGet(peer, out holder);
 
     /// <summary>Decides whether a peer may be isolated, and which circuits must close before.</summary>
     /// <remarks>
@@ -109,7 +104,7 @@ public sealed class IsolationBudget
         if (missing <= 0)
             return new(IsolationRefusal.None, []);
 
-        var evicted = Evict(missing, _holders.Values.Where(h => GivesWay(h, request, now)));
+        var evicted = Evict(missing, GivingWay(request, now));
         return evicted is null ? new(IsolationRefusal.BudgetSpent, []) : new(IsolationRefusal.None, evicted);
     }
 
@@ -129,10 +124,10 @@ public sealed class IsolationBudget
         if (IsLocalIsolationSuspected && request.Rank == IsolationRank.Open || Missing(request) > 0
             || request.Peer == Membership?.Self)
             return false;
-        var holder = _holders.TryGetValue(request.Peer, out var held)
+        var holder = TryGet(request.Peer, out var held)
             ? held with { Rank = request.Rank, RankedSince = now, IsOverride = held.IsOverride || request.IsOverride }
             : new(request.Peer, request.Rank, request.Badness, now, now, request.IsOverride);
-        next = With(_holders.SetItem(request.Peer, holder));
+        next = With(holder);
         return true;
     }
 
@@ -142,29 +137,31 @@ public sealed class IsolationBudget
     /// <param name="now">The current monotonic time.</param>
     /// <returns>The same object if the peer is not isolated, or has this rank already.</returns>
     public IsolationBudget Rerank(string peer, IsolationRank rank, TimeSpan now) =>
-        _holders.TryGetValue(peer, out var held) && held.Rank != rank
-            ? With(_holders.SetItem(peer, held with { Rank = rank, RankedSince = now }))
+        TryGet(peer, out var held) && held.Rank != rank
+            ? With(held with { Rank = rank, RankedSince = now })
             : this;
 
     /// <summary>Gives a peer's weight back, because its circuit has closed.</summary>
     /// <param name="peer">The name of the peer.</param>
     /// <returns>The same object if the peer is not isolated.</returns>
     public IsolationBudget GiveBack(string peer) =>
-        _holders.ContainsKey(peer) ? With(_holders.Remove(peer)) : this;
+        TryGet(peer, out _) ? With(_isolated.Remove(peer, WeightOf(peer))) : this;
 
     /// <summary>Applies new settings. The isolated peers stay.</summary>
     /// <param name="policy">The new settings.</param>
     public IsolationBudget Under(IsolationPolicy policy) =>
-        policy == _policy ? this : new(policy, Membership, _holders, IsLocalIsolationSuspected);
+        policy == _policy ? this : new(policy, Membership, _isolated, IsLocalIsolationSuspected);
 
     /// <summary>Sets <see cref="IsLocalIsolationSuspected"/>.</summary>
     /// <param name="localIsolation">Whether this node itself seems to be isolated.</param>
     public IsolationBudget Suspecting(bool localIsolation) => localIsolation == IsLocalIsolationSuspected
         ? this
-        : new(_policy, Membership, _holders, localIsolation);
+        : new(_policy, Membership, _isolated, localIsolation);
 
-    private IsolationBudget With(ImmutableDictionary<string, IsolationHolder> holders) =>
-        new(_policy, Membership, holders, IsLocalIsolationSuspected);
+    private IsolationBudget With(IsolationHolder holder) => With(_isolated.Set(holder, WeightOf(holder.Peer)));
+
+    private IsolationBudget With(IsolatedPeers isolated) =>
+        new(_policy, Membership, isolated, IsLocalIsolationSuspected);
 
     private long WeightOf(string peer) => Membership?.WeightOf(peer) ?? 0;
 
@@ -190,8 +187,9 @@ public sealed class IsolationBudget
                     $"Epoch {membership.Epoch} must be higher than epoch {Membership.Epoch}, which is in force."),
                 nameof(membership));
         }
-        var next = new IsolationBudget(_policy, membership, _holders, IsLocalIsolationSuspected);
-        var automatic = _holders.Values.Where(h => h.IsAutomatic).ToList();
+        var reweighed = Holders.Aggregate(IsolatedPeers.None, (all, h) => all.Set(h, membership.WeightOf(h.Peer)));
+        var next = new IsolationBudget(_policy, membership, reweighed, IsLocalIsolationSuspected);
+        var automatic = Holders.Where(h => h.IsAutomatic).ToList();
         evictions = next.Excess == 0 ? [] : next.Evict(next.Excess, automatic) ?? Ordered(automatic);
         return next;
     }
@@ -200,22 +198,18 @@ public sealed class IsolationBudget
     // isolated needs nothing more.
     private Int128 Missing(in IsolationRequest request)
     {
-        if (Limit is not { } limit || request.IsOverride || _holders.ContainsKey(request.Peer))
+        if (Limit is not { } limit || request.IsOverride || TryGet(request.Peer, out _))
             return 0;
         var weight = WeightOf(request.Peer);
         return weight == 0 ? 0 : Used + weight - limit;
     }
 
-    private bool GivesWay(in IsolationHolder holder, in IsolationRequest request, TimeSpan now)
-    {
-        if (!holder.IsAutomatic || WeightOf(holder.Peer) == 0)
-            return false;
-        if (request.Rank != IsolationRank.Open)
-            return true;
-        if (holder.Rank == IsolationRank.HalfOpen && now - holder.RankedSince >= _policy.Hold)
-            return true;
-        return now - holder.HeldSince >= _policy.Hold && request.Badness - holder.Badness >= _policy.Margin;
-    }
+    private IEnumerable<IsolationHolder> GivingWay(IsolationRequest request, TimeSpan now) =>
+        request.Rank != IsolationRank.Open
+            ? _isolated.Evictable
+            : _isolated.Evictable.TakeWhile(holder => now - holder.HeldSince >= _policy.Hold).Where(holder =>
+                (holder.Rank == IsolationRank.HalfOpen && now - holder.RankedSince >= _policy.Hold)
+                || request.Badness - holder.Badness >= _policy.Margin);
 
     // Chooses as few circuits as possible: one that is no longer needed after a heavier one was added stays isolated.
     // Null if not even all candidates make enough room.

@@ -17,6 +17,14 @@ public sealed class Membership
     /// <param name="model">What faulty members may do.</param>
     /// <exception cref="ArgumentException">A weight is less than 1, or this node is not one of the members.</exception>
     public Membership(long epoch, string self, IReadOnlyDictionary<string, long> weights, FaultModel model)
+        : this(epoch, self, weights, model, StringComparer.Ordinal)
+    {
+    }
+
+    // With a comparer of names, through which a test counts the lookups.
+    internal Membership(
+        long epoch, string self, IReadOnlyDictionary<string, long> weights, FaultModel model,
+        IEqualityComparer<string> names)
     {
         if (!weights.ContainsKey(self))
             throw new ArgumentException($"This node, '{self}', is not among the members.", nameof(weights));
@@ -28,7 +36,7 @@ public sealed class Membership
             total += weight;
         }
         (Epoch, Self, Model, Rule) = (epoch, self, model, QuorumRule.Of(model, total));
-        _weights = weights.ToFrozenDictionary();
+        _weights = weights.ToFrozenDictionary(names);
     }
 
     /// <summary>The number of the epoch. A later membership has a higher one.</summary>

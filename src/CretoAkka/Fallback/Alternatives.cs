@@ -23,27 +23,26 @@ internal sealed class Alternatives(
     /// <summary>The same limit in bytes.</summary>
     public long RoomInBytes { get; } = bounds.MaxQueueBytes / PartForOthers;
 
-    /// <summary>The healthy peers that take messages and have room for more.</summary>
-    public IReadOnlyList<PeerId> Healthy =>
-        Rank(gates.Where(gate => gate.Peer.TakesMessages && IsHealthy(gate) && HasRoom(gate)));
+    /// <summary>Returns a ranking of the healthy peers that take messages and have room for more.</summary>
+    public Ranking ForAnswers() => new(gates, gate => gate.Peer.TakesMessages && IsHealthy(gate) && HasRoom(gate));
 
-    /// <summary>The healthy peers that can carry a message to another peer, and have room for more.</summary>
-    public IReadOnlyList<PeerId> Carriers => Rank(gates.Where(gate =>
-        gate.Peer.Address is not null && gate.Peer.Settings.Session && IsHealthy(gate) && HasRoom(gate)));
+    /// <summary>Returns a ranking of the healthy peers that can carry a message, and have room for more.</summary>
+    public Ranking ForCarrying() => new(
+        gates, gate => gate.Peer.Address is not null && gate.Peer.Settings.Session && IsHealthy(gate) && HasRoom(gate));
 
     /// <summary>Returns the candidates that can replace a peer, healthiest first.</summary>
     public IReadOnlyList<PeerId> Among(IEnumerable<CircuitGate> candidates, PeerId failed) =>
-        Rank(candidates.Where(gate => gate.Peer.Id != failed && IsHealthy(gate)));
-
-    private IReadOnlyList<PeerId> Rank(IEnumerable<CircuitGate> candidates) =>
-        PeerHealth.Rank([.. candidates], clock.Now);
+    [
+        .. PeerHealth.Rank([.. candidates.Where(gate => gate.Peer.Id != failed && IsHealthy(gate))], clock.Now)
+            .Select(gate => gate.Peer.Id),
+    ];
 
     private bool HasRoom(CircuitGate gate) =>
         gate.Peer.Counters.MessageStats is { Queued: var messages, QueuedBytes: var bytes }
         && messages < Room && bytes < RoomInBytes;
 
     private bool IsHealthy(CircuitGate gate) =>
-        gate.Peer.Id != self && gate.Circuit is { AdmitsFreely: true, IsSuspected: false };
+        gate.Peer.Id != self && !gate.IsRetired && gate.Circuit is { AdmitsFreely: true, IsSuspected: false };
 }
 
 /// <summary>Orders peers by their <see cref="HealthScore"/>, which rests on recent outcomes and latencies.</summary>
@@ -56,7 +55,7 @@ internal static class PeerHealth
     /// Returns the healthiest peer first. Equally healthy peers are ordered by name, so that every node gets the same
     /// order.
     /// </summary>
-    public static IReadOnlyList<PeerId> Rank(IReadOnlyCollection<CircuitGate> gates, TimeSpan now)
+    public static IReadOnlyList<CircuitGate> Rank(IReadOnlyCollection<CircuitGate> gates, TimeSpan now)
     {
         var reference = AdaptiveTimeout.MedianOf(
             [.. gates.Where(g => g.Latency.Stats.Samples > 0).Select(g => g.Latency.Stats.P50)]);
@@ -64,8 +63,7 @@ internal static class PeerHealth
         [
             .. gates
                 .OrderByDescending(gate => Math.Round(Score(gate, reference, now), Digits))
-                .ThenBy(gate => gate.Peer.Id.Value, StringComparer.Ordinal)
-                .Select(gate => gate.Peer.Id),
+                .ThenBy(gate => gate.Peer.Id.Value, StringComparer.Ordinal),
         ];
     }
 

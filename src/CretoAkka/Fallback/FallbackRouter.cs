@@ -19,6 +19,8 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
     private readonly Alternatives _peers;
     private readonly HeldMessages _held;
     private readonly NodeClock _clock;
+    private readonly Ranking _forAnswers;
+    private readonly Ranking _forCarrying;
 
     /// <summary>Creates the actor.</summary>
     /// <param name="peers">Finds the peers that can answer or carry a message.</param>
@@ -31,6 +33,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
     public FallbackRouter(Alternatives peers, HeldMessages held, NodeClock clock)
     {
         (_peers, _held, _clock) = (peers, held, clock);
+        (_forAnswers, _forCarrying) = (peers.ForAnswers(), peers.ForCarrying());
         Receive<HeldMessage>(Route);
         Receive<Look>(_ => GiveAll());
         Receive<AdvanceWatermark>(mark => _held.AdvanceWatermark(mark, clock.Now));
@@ -53,8 +56,12 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
 
     private void Route(HeldMessage message)
     {
-        if (TryGive(message, Candidates(message.Carried is not null), isAnswered: false))
+        var ranking = message.Carried is null ? _forAnswers : _forCarrying;
+        if (ranking.Best(_clock.Now) is { } healthiest)
+        {
+            Give(message, ranking, healthiest, isAnswered: false);
             return;
+        }
         // A suspected peer is still reachable. If a message cannot be held, the peer's own circuit reports the reason.
         if ((message.Carried is not null && message.Gate.Circuit.AdmitsFreely)
             || _held.Hold(message, _clock.Now) is not { } reply)
@@ -65,51 +72,55 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         message.Gate.Peer.Counters.Increment(FallbackKind.Queued);
         if (message.Message.Receipt)
             message.Sender.Tell(reply, message.Gate.Peer.Actor);
-        if (!_held.IsEmpty && !Timers.IsTimerActive(Look.Instance))
-            Timers.StartPeriodicTimer(Look.Instance, Look.Instance, Interval);
+        if (!Timers.IsTimerActive(Look.Instance))
+            LookLater();
     }
 
     private void GiveAll()
     {
         _held.Expire(_clock.Now);
-        GiveAll(carried: false);
-        GiveAll(carried: true);
-        if (_held.IsEmpty)
-            Timers.Cancel(Look.Instance);
+        GiveAll(_forAnswers, carried: false);
+        GiveAll(_forCarrying, carried: true);
+        LookLater();
     }
 
     // Any healthy peer may get the messages, but no more at once than leaves room for its own.
-    private void GiveAll(bool carried)
+    private void GiveAll(Ranking ranking, bool carried)
     {
-        if (Candidates(carried) is not { Count: > 0 } candidates)
+        if (_held.IsEmpty || ranking.Best(_clock.Now) is not { } healthiest)
             return;
         var least = _held.Stats.QueuedBytes - _peers.RoomInBytes;
         for (var i = 0; i < _peers.Room && _held.Stats.QueuedBytes > least; i++)
         {
             if (!_held.TryTake(carried, _clock.Now, out var message))
                 return;
-            TryGive(message, candidates, isAnswered: true);
+            Give(message, ranking, healthiest, isAnswered: true);
         }
+    }
+
+    private void LookLater()
+    {
+        var delay = _forAnswers.WasReused || _forCarrying.WasReused ? Ranking.MaxAge : Interval;
+        if (_held.IsEmpty)
+            Timers.Cancel(Look.Instance);
+        else
+            Timers.StartSingleTimer(Look.Instance, Look.Instance, delay);
     }
 
     private static void GiveBack(HeldMessage held, bool isReceiptWanted) => Context.Parent.Tell(
         held.Message with { Traits = held.Message.Traits! with { Substitutable = false }, Receipt = isReceiptWanted },
         held.Sender);
 
-    private IReadOnlyList<PeerId> Candidates(bool carried) => carried ? _peers.Carriers : _peers.Healthy;
-
     // Prefers the message's own peer if it is healthy again, otherwise takes the healthiest other one.
-    private static bool TryGive(HeldMessage held, IReadOnlyList<PeerId> candidates, bool isAnswered)
+    private static void Give(HeldMessage held, Ranking ranking, CircuitGate healthiest, bool isAnswered)
     {
-        if (candidates.Count == 0)
-            return false;
         var (message, own) = (held.Message, held.Message.Peer);
-        var best = candidates.Contains(own) ? own : candidates[0];
+        var best = ranking.IsEligible(held.Gate) ? own : healthiest.Peer.Id;
         var tellsMore = message.Receipt && (!isAnswered || held.Sender.TakesSeveral());
         if (best == own)
         {
             Context.Parent.Tell(message with { Receipt = tellsMore }, held.Sender);
-            return true;
+            return;
         }
         // A message is given to another peer only once, so it is not substitutable from now on.
         var traits = message.Traits! with { Substitutable = false };
@@ -121,7 +132,6 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         held.Gate.Peer.Counters.Increment(held.Carried is null ? FallbackKind.Forwarded : FallbackKind.Relayed);
         if (tellsMore)
             held.Sender.Tell(new Forwarded(own, best), held.Gate.Peer.Actor);
-        return true;
     }
 
     /// <summary>A peer may be healthy again.</summary>

@@ -668,6 +668,9 @@ internal sealed class CircuitGate
 
     // Peers that leave and come back.
 
+    /// <summary>Whether the peer was removed.</summary>
+    public bool IsRetired => _lease.IsRetired;
+
     /// <summary>Removes the peer. Outcomes that arrive later change nothing outside this gate.</summary>
     /// <returns>The record to restore if the peer comes back.</returns>
     public CircuitRecord Retire()

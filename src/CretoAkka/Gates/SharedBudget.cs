@@ -23,10 +23,13 @@ internal sealed class SharedBudget(
     LocalIsolation? isolation = null,
     Action? freed = null)
 {
+    private const int MembersPerTrip = 64;
+
     private IsolationBudget _budget = new(policy);
     private Charges _charges = Charges.None;
     private long _refusals;
     private long _evictions;
+    private long _trips;
 
     /// <summary>The budget as it is now.</summary>
     public IsolationBudget Now => Volatile.Read(ref _budget);
@@ -44,7 +47,7 @@ internal sealed class SharedBudget(
     /// <returns>Why it may not be cut off; None where it now counts as such.</returns>
     public IsolationRefusal TryTake(in IsolationRequest request, TimeSpan now)
     {
-        if (request.Rank == IsolationRank.Open)
+        if (request.Rank == IsolationRank.Open && IsCheckDue())
             LookAtOurselves(now);
         while (true)
         {
@@ -62,6 +65,11 @@ internal sealed class SharedBudget(
                 return IsolationRefusal.None;
         }
     }
+
+    // The check reads all members. In a very large group only every few trips make it, or all trips together would take
+    // quadratic time. A circuit that opens between two checks is reconsidered like one that opened before the first.
+    private bool IsCheckDue() =>
+        Interlocked.Increment(ref _trips) % (1 + ((Now.Membership?.Weights.Count ?? 0) / MembersPerTrip)) == 0;
 
     /// <summary>Returns the weight of the members that this node reaches, itself included.</summary>
     public Int128 Reached(Membership members) => Reached(members, Now, without: null);

@@ -1,0 +1,44 @@
+using CretoAkka.Gates;
+
+namespace CretoAkka.Fallback;
+
+/// <summary>Finds the healthiest eligible peer, at a cost that hardly grows with the peers. Not thread-safe.</summary>
+/// <remarks>
+/// To rank them reads all peers. So a node with many peers uses one order for several messages, and for a short time.
+/// Only the order may be out of date: whether a peer is eligible is checked each time.
+/// </remarks>
+/// <param name="gates">All peers.</param>
+/// <param name="isEligible">Whether a peer may be chosen now.</param>
+internal sealed class Ranking(IEnumerable<CircuitGate> gates, Func<CircuitGate, bool> isEligible)
+{
+    /// <summary>How long an order is used at most.</summary>
+    public static readonly TimeSpan MaxAge = TimeSpan.FromMilliseconds(100);
+
+    // An order is used once more for each so many peers. A node with fewer ranks them for every message.
+    private const int PeersPerUse = 16;
+
+    private Queue<CircuitGate> _order = [];
+    private TimeSpan _rankedAt;
+    private int _usesLeft;
+
+    /// <summary>Whether the last answer came from an earlier order, which may lack an eligible peer.</summary>
+    public bool WasReused { get; private set; }
+
+    /// <summary>Returns whether a peer may be chosen now.</summary>
+    public bool IsEligible(CircuitGate gate) => isEligible(gate);
+
+    /// <summary>Returns the healthiest eligible peer; null if there is none.</summary>
+    public CircuitGate? Best(TimeSpan now)
+    {
+        WasReused = _usesLeft-- > 0 && now - _rankedAt < MaxAge;
+        if (!WasReused)
+        {
+            var all = gates.ToList();
+            _order = new(PeerHealth.Rank(all.FindAll(IsEligible), now));
+            (_rankedAt, _usesLeft) = (now, all.Count / PeersPerUse);
+        }
+        while (_order.TryPeek(out var first) && !isEligible(first))
+            _order.Dequeue();
+        return _order.TryPeek(out var best) ? best : null;
+    }
+}
