@@ -92,11 +92,12 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
             ActorCreation.Create(Supervisor, LatencyActor.Props(_slots.Tick), "latency"),
             ActorCreation.Create(
                 Supervisor, FallbackRouter.Props(_alternatives, _held, clock), "fallback"),
-            ActorCreation.Create(Supervisor, RemoteSensor.Props(_peers.Find, _node.Publish), "remote"),
+            ActorCreation.Create(
+                Supervisor, RemoteSensor.Props(_peers.Addresses, _peers.Find, _node.Publish), "remote"),
             _primary = ActorCreation.Create(
                 Supervisor, PrimaryWatch.Props(_peers.Find, _budget, clock, _node), "primary")));
         _checks = ActorCreation.Create(Supervisor, HealthCheckActor.Props(_peers, _calls), "checks");
-        InboundEntryPoint.Open(system, name, _peers.Find, Supervisor);
+        InboundEntryPoint.Open(system, _peers, _node, Supervisor);
         Schedule(system, meter);
         if (setup.Time == TimeProvider.System) // Another time may stand still while the system waits for it.
             ShutdownFlush.Register(system, Supervisor, settings.Session.FlushTimeout, _log);

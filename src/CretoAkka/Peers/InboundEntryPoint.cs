@@ -1,6 +1,5 @@
 using Akka.Actor;
 using CretoAkka.AkkaInternals;
-using CretoAkka.Gates;
 using CretoAkka.Sessions;
 
 namespace CretoAkka.Peers;
@@ -14,28 +13,27 @@ namespace CretoAkka.Peers;
     "Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
 internal sealed class InboundEntryPoint : DirectActorRef
 {
-    private readonly Func<PeerId, CircuitGate?> _find;
+    private readonly PeerTable _peers;
+    private readonly InboundNames _names;
     private readonly IActorRef _supervisor;
 
-    private InboundEntryPoint(
-        ExtendedActorSystem system, string name, Func<PeerId, CircuitGate?> find, IActorRef supervisor)
-        : base(system.Provider.RootPath / "temp" / name, system.Provider) =>
-        (_find, _supervisor) = (find, supervisor);
+    private InboundEntryPoint(ExtendedActorSystem system, PeerTable peers, LinkNode node, IActorRef supervisor)
+        : base(system.Provider.RootPath / "temp" / supervisor.Path.Name, system.Provider) =>
+        (_peers, _names, _supervisor) = (peers, new(peers, node), supervisor);
 
     /// <summary>Opens the entry point. It stays open until the actor system terminates.</summary>
-    public static void Open(
-        ExtendedActorSystem system, string name, Func<PeerId, CircuitGate?> find, IActorRef supervisor)
+    public static void Open(ExtendedActorSystem system, PeerTable peers, LinkNode node, IActorRef supervisor)
     {
-        var entryPoint = new InboundEntryPoint(system, name, find, supervisor);
+        var entryPoint = new InboundEntryPoint(system, peers, node, supervisor);
         system.Provider.RegisterTempActor(entryPoint, entryPoint.Path);
     }
 
     /// <inheritdoc/>
     protected override void TellInternal(object message, IActorRef sender)
     {
-        if (message is not SessionProtocol.IInbound { From: { Length: > 0 and <= PeerId.MaxLength } name })
-            Provider.DeadLetters.Tell(message, sender);
+        if (message is SessionProtocol.IInbound inbound && _names.Of(inbound, sender) is { } peer)
+            (_peers.Find(peer)?.Peer.Actor ?? _supervisor).Tell(message, sender);
         else
-            (_find(name)?.Peer.Actor ?? _supervisor).Tell(message, sender);
+            Provider.DeadLetters.Tell(message, sender);
     }
 }

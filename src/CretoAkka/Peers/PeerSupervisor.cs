@@ -34,6 +34,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     private readonly PeerTable _peers;
     private readonly QuorumWatch _quorum;
     private readonly LinkNode _node;
+    private readonly InboundNames _names;
 
     internal static Props Props(IPeerCommands commands, PeerTable peers, QuorumWatch quorum, LinkNode node) =>
         Akka.Actor.Props.Create(() => new PeerSupervisor(commands, peers, quorum, node));
@@ -42,6 +43,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     public PeerSupervisor(IPeerCommands commands, PeerTable peers, QuorumWatch quorum, LinkNode node)
     {
         (_commands, _peers, _quorum, _node) = (commands, peers, quorum, node);
+        _names = new(peers, node);
         Receive<SessionProtocol.IInbound>(HandleInbound);
         Receive<EvidenceStands>(_ => quorum.QuarantineCharged());
         Receive<BudgetFreed>(_ => quorum.QuarantineCharged());
@@ -139,9 +141,8 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     // The sender chooses the name, so it gets no more than a circuit, within the limits.
     private void HandleInbound(SessionProtocol.IInbound message)
     {
-        if (message.From.Length is 0 or > PeerId.MaxLength)
+        if (_names.Of(message, Sender) is not { } peer)
             return;
-        PeerId peer = message.From;
         if (_peers.Find(peer) is { } known)
             known.Peer.Actor.Forward(message);
         else if (peer.Value == _node.Name)

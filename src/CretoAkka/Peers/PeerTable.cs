@@ -67,6 +67,9 @@ internal sealed class PeerTable
     /// <summary>The settings of this node. A peer may have its own.</summary>
     public CretoSettings Settings => _settings;
 
+    /// <summary>The peers at each address.</summary>
+    public AddressBook Addresses { get; } = new();
+
     /// <summary>The gates of all peers.</summary>
     public IEnumerable<CircuitGate> Gates => _gates.Select(pair => pair.Value);
 
@@ -161,7 +164,8 @@ internal sealed class PeerTable
             if (gate.Peer.Address == address)
                 return;
             gate.Peer.Address = address;
-            _context.Sensor.Tell(RemoteSensor.Located.Of(gate.Peer.Id, address));
+            Addresses.Put(gate.Peer.Id, address);
+            _context.Sensor.Tell(new RemoteSensor.Moved(gate.Peer.Id));
             gate.Peer.Actor.Tell(new CircuitActor.Move(address));
         }
     }
@@ -199,7 +203,8 @@ internal sealed class PeerTable
             _namedInCodeFirst.Remove(peer);
             _records.Keep(peer, gate.Retire(), _clock.Now);
             _export.Remove(gate);
-            _context.Sensor.Tell(new RemoteSensor.Lost(peer));
+            Addresses.Remove(peer);
+            _context.Sensor.Tell(new RemoteSensor.Moved(peer));
             _context.Latency.Tell(new LatencyActor.Forget(peer));
             _context.Node.MessageLog.Forget(peer);
             gate.Peer.Actor.Tell(CircuitActor.Leave.Instance);
@@ -416,10 +421,10 @@ internal sealed class PeerTable
             _export.Add(gate);
             _links[peer] = new KeptLink();
             Start(gate);
-            if (gate.Peer.Address is { } address)
-                _context.Sensor.Tell(RemoteSensor.Located.Of(peer, address));
             _context.Latency.Tell(new LatencyActor.Track(gate));
             _gates[peer] = gate;
+            if (gate.Peer.Address is { } address)
+                Addresses.Put(peer, address);
             _count++;
             Remember(gate);
             return gate;

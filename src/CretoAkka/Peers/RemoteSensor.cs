@@ -20,31 +20,23 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
     // accepted, so one of the processes has restarted.
     private static readonly TimeSpan Accepted = TimeSpan.FromSeconds(1);
 
-    private readonly AddressBook _book = new();
+    private readonly AddressBook _book;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Func<PeerId, CircuitGate?> _find;
     private readonly Action<object> _publish;
 
     /// <summary>Returns the props of the actor. Its parent must be the supervisor, which receives the hints.</summary>
+    /// <param name="book">The addresses of the peers.</param>
     /// <param name="find">Returns the gate of a peer; null if the peer is unknown.</param>
     /// <param name="publish">Publishes an event of the circuits.</param>
-    public static Props Props(Func<PeerId, CircuitGate?> find, Action<object> publish) =>
-        Akka.Actor.Props.Create(() => new RemoteSensor(find, publish));
+    public static Props Props(AddressBook book, Func<PeerId, CircuitGate?> find, Action<object> publish) =>
+        Akka.Actor.Props.Create(() => new RemoteSensor(book, find, publish));
 
     /// <summary>For <see cref="Props"/> only.</summary>
-    public RemoteSensor(Func<PeerId, CircuitGate?> find, Action<object> publish)
+    public RemoteSensor(AddressBook book, Func<PeerId, CircuitGate?> find, Action<object> publish)
     {
-        (_find, _publish) = (find, publish);
-        Receive<Located>(m =>
-        {
-            _book.Put(m.Peer, m.Address);
-            EndQuarantine(m.Peer);
-        });
-        Receive<Lost>(m =>
-        {
-            _book.Remove(m.Peer);
-            EndQuarantine(m.Peer);
-        });
+        (_book, _find, _publish) = (book, find, publish);
+        Receive<Moved>(m => EndQuarantine(m.Peer));
         Receive<AssociatedEvent>(m => Associate(m.RemoteAddress));
         Receive<AssociationEvent>(m => Hint(m.RemoteAddress, PeerHint.MayBeGone));
         Receive<QuarantinedEvent>(m => Quarantine(m.Address, byPeer: false));
@@ -105,44 +97,6 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
 
     private sealed record ConnectionAccepted(PeerId Peer) : IPossiblyHarmful;
 
-    /// <summary>A peer was removed.</summary>
-    internal sealed record Lost(PeerId Peer) : IPossiblyHarmful;
-
-    /// <summary>The address of a peer was set or changed.</summary>
-    internal sealed record Located(PeerId Peer, Address Address) : IPossiblyHarmful
-    {
-        public static Located Of(PeerId peer, string path) => new(peer, Sessions.RemoteTransport.Parse(path).Address);
-    }
-}
-
-/// <summary>Maps node addresses to peers. Not thread-safe.</summary>
-internal sealed class AddressBook
-{
-    private readonly Dictionary<PeerId, Address> _homes = [];
-    private readonly Dictionary<Address, HashSet<PeerId>> _tenants = [];
-
-    /// <summary>Sets the address of a peer.</summary>
-    public void Put(PeerId peer, Address address)
-    {
-        Remove(peer);
-        _homes[peer] = address;
-        if (!_tenants.TryGetValue(address, out var tenants))
-            _tenants[address] = tenants = [];
-        tenants.Add(peer);
-    }
-
-    /// <summary>Removes a peer.</summary>
-    public void Remove(PeerId peer)
-    {
-        if (!_homes.Remove(peer, out var address))
-            return;
-        var tenants = _tenants[address];
-        tenants.Remove(peer);
-        if (tenants.Count == 0)
-            _tenants.Remove(address);
-    }
-
-    /// <summary>Returns the peers at an address.</summary>
-    public IReadOnlyCollection<PeerId> At(Address address) =>
-        _tenants.TryGetValue(address, out var tenants) ? tenants : [];
+    /// <summary>A peer got another address, or was removed.</summary>
+    internal sealed record Moved(PeerId Peer) : IPossiblyHarmful;
 }

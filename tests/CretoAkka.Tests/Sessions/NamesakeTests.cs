@@ -9,6 +9,31 @@ namespace CretoAkka.Tests.Sessions;
 [Trait("Decision", "D19")]
 public sealed class NamesakeTests : RemoteNetworkTest
 {
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Nodes_that_only_have_the_name_of_one_actor_system_are_told_apart_by_address(bool knowsSenders)
+    {
+        var receiver = Node("cluster", isNamed: false);
+        var target = CreateTestProbe(receiver, "target");
+        var senders = Enumerable.Range(0, 3).Select(_ => Node("cluster", isNamed: false))
+            .ToDictionary(node => knowsSenders ? $"at {node.Port}" : node.Address.HostPort());
+        foreach (var (name, sender) in senders)
+        {
+            if (knowsSenders)
+                receiver.Circuits.AddPeer(name, sender.AddressOf("target"));
+            sender.Circuits.AddPeer("receiver", receiver.AddressOf("target"));
+            sender.Circuits.Send("receiver", name);
+        }
+
+        for (var i = 0; i < senders.Count; i++)
+        {
+            var name = target.ExpectMsg<string>(TimeSpan.FromSeconds(20));
+            Assert.StartsWith($"circuit-{Uri.EscapeDataString(name)}-", target.LastSender.Path.ToString().Split('/')[5], StringComparison.Ordinal);
+        }
+        Assert.Equal(senders.Keys.ToHashSet(), receiver.Circuits.GetPeers().Select(peer => peer.Peer.Value).ToHashSet());
+    }
+
     [Fact]
     public void A_node_that_has_the_name_of_a_peer_elsewhere_is_named_with_both_addresses()
     {

@@ -46,14 +46,15 @@ public abstract class RemoteNetworkTest : TestKit
         PeerSettings? peer = null,
         TimeSpan? probeInterval = null,
         string more = "",
-        Action<ActorSystem>? before = null)
+        Action<ActorSystem>? before = null,
+        bool isNamed = true)
     {
         peer ??= TestSettings.Peer with
         {
             Circuit = CircuitPolicy.Default with { OpenTimeout = TimeSpan.FromSeconds(2) },
             Session = true,
         };
-        var settings = TestSettings.Of(peer) with { Node = name };
+        var settings = TestSettings.Of(peer) with { Node = isNamed ? name : "" };
         settings = settings with
         {
             Session = settings.Session with

@@ -1,0 +1,36 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using Akka.Actor;
+
+namespace CretoAkka.Peers;
+
+/// <summary>Maps node addresses to peers. Any thread may read it, and one at a time may change it.</summary>
+internal sealed class AddressBook
+{
+    private readonly Dictionary<PeerId, Address> _addresses = [];
+    private readonly ConcurrentDictionary<Address, ImmutableList<PeerId>> _peers = [];
+
+    /// <summary>Sets the address of a peer.</summary>
+    /// <param name="peer">The peer.</param>
+    /// <param name="path">The path of its target actor.</param>
+    public void Put(PeerId peer, string path)
+    {
+        Remove(peer);
+        var address = _addresses[peer] = Sessions.RemoteTransport.Parse(path).Address;
+        _peers[address] = At(address).Add(peer);
+    }
+
+    /// <summary>Removes a peer.</summary>
+    public void Remove(PeerId peer)
+    {
+        if (!_addresses.Remove(peer, out var address))
+            return;
+        if (At(address).Remove(peer) is { IsEmpty: false } others)
+            _peers[address] = others;
+        else
+            _peers.TryRemove(address, out _);
+    }
+
+    /// <summary>Returns the peers at an address, in the order in which they got it.</summary>
+    public ImmutableList<PeerId> At(Address address) => _peers.GetValueOrDefault(address, []);
+}
