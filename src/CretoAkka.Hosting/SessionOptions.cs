@@ -42,6 +42,12 @@ public sealed class SessionOptions
     /// </summary>
     public IList<string> Messages { get; } = [];
 
+    /// <summary>
+    /// Whether sessions carry every message that Akka.Remote could; default false. A peer can then make this node
+    /// create any type. Key <c>trusted-peers</c>.
+    /// </summary>
+    public bool? TrustedPeers { get; set; }
+
     /// <summary>The failure rate that opens a circuit, for sessions. Section <c>failure-rate</c>.</summary>
     public SessionFailureRateOptions FailureRate { get; } = new();
 }

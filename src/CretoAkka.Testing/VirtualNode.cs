@@ -19,24 +19,6 @@ public sealed class VirtualNode : IDisposable
         akka.stdout-loglevel = OFF
         akka.loggers = []
         akka.coordinated-shutdown.run-by-clr-shutdown-hook = off
-        # What Akka.Remote would set, and may cross between nodes.
-        akka.actor {
-          serializers {
-            primitive = "Akka.Remote.Serialization.PrimitiveSerializers, Akka.Remote"
-            proto = "Akka.Remote.Serialization.ProtobufSerializer, Akka.Remote"
-          }
-          serialization-bindings {
-            "Google.Protobuf.IMessage, Google.Protobuf" = proto
-            "System.String" = primitive
-            "System.Int32" = primitive
-            "System.Int64" = primitive
-          }
-          serialization-settings.primitive.use-legacy-behavior = on
-          serialization-identifiers {
-            "Akka.Remote.Serialization.ProtobufSerializer, Akka.Remote" = 2
-            "Akka.Remote.Serialization.PrimitiveSerializers, Akka.Remote" = 17
-          }
-        }
         """;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);

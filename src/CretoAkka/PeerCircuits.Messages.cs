@@ -134,6 +134,7 @@ public sealed partial class PeerCircuits
     {
         ArgumentNullException.ThrowIfNull(assembly);
         _node.Codec.Register(messages => messages.With(assembly));
+        _registrations.CheckSoon(MessageTable.Empty.With(assembly).Types);
     }
 
     /// <summary>
@@ -142,8 +143,11 @@ public sealed partial class PeerCircuits
     /// </summary>
     /// <typeparam name="T">A concrete type. It does not have to be a record.</typeparam>
     public void RegisterMessage<T>()
-        where T : notnull =>
+        where T : notnull
+    {
         _node.Codec.Register(static messages => messages.With(typeof(T)));
+        _registrations.CheckSoon([typeof(T)]);
+    }
 
     /// <summary>
     /// Returns how many messages wait for a peer, and how the others ended, as of its last message. For an unknown peer

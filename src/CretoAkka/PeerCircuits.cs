@@ -48,6 +48,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
     private readonly SharedBudget _budget;
     private readonly SlotTable _slots;
     private readonly LinkNode _node;
+    private readonly RegistrationCheck _registrations;
     private readonly IActorRef _primary;
 
     internal PeerCircuits(
@@ -65,6 +66,9 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
         AkkaDefaults.Inject(system, settings.Session.FlushTimeout);
         var clock = new NodeClock(setup.Time);
         _node = CreateNode(system, settings, setup, clock);
+        _registrations = new RegistrationCheck(_node.Codec, system.Scheduler, _log);
+        _registrations.CheckNow(
+            [.. setup.Messages.Types, .. MessageNames.NamedIn(settings.Session, setup.Application)]);
         _slots = new SlotTable(clock, settings.Peers.Values.Append(settings.Default).Min(LatencyActor.TickOf));
 
         var isolation = new LocalIsolation(
@@ -211,7 +215,8 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
             new PayloadCodec(
                 system,
                 (int)(frame ?? DefaultFrameSize) - FrameOverhead,
-                MessageNames.TableOf(setup.Messages, setup.Application, settings.Session)),
+                MessageNames.TableOf(setup.Messages, setup.Application, settings.Session),
+                settings.Session.TrustedPeers),
             new TraitsTable(setup.Traits),
             new QueueBudget(settings.Fallback.MaxTotalBytes),
             address => setup.Connect?.Invoke(system, address)

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
+using CretoAkka.AkkaInternals;
 
 namespace CretoAkka.Configuration;
 
@@ -24,8 +25,8 @@ internal static class AkkaDefaults
     /// <summary>Adds the settings below the configuration of a running actor system.</summary>
     /// <remarks>
     /// They are added as configuration and not in code, because Akka creates its serializers again whenever an
-    /// extension adds configuration, as Akka.Persistence and Akka.Streams do. Serializers registered in code would be
-    /// lost.
+    /// extension adds configuration, as Akka.Persistence and Akka.Streams do. The serializers that the application
+    /// has added in code are kept.
     /// </remarks>
     /// <param name="system">The actor system.</param>
     /// <param name="flushTimeout">The duration that the phase of the flush must allow.</param>
@@ -44,7 +45,8 @@ internal static class AkkaDefaults
             akka.Items[section] = config.GetValue($"akka.{section}");
         var root = new HoconObject();
         root.Items["akka"] = ValueOf(akka);
-        system.Settings.InjectTopLevelFallback(new Config(new HoconRoot(ValueOf(root))));
+        SerializerTables.KeepDuring(
+            system, () => system.Settings.InjectTopLevelFallback(new Config(new HoconRoot(ValueOf(root)))));
     }
 
     private static HoconValue ValueOf(HoconObject section)

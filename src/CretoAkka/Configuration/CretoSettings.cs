@@ -246,6 +246,12 @@ public sealed record SessionSettings
     }
 
     /// <summary>
+    /// Whether sessions carry every message that Akka.Remote could, by Akka's own serializers. A peer can then make
+    /// this node create any type. Key <c>trusted-peers</c>.
+    /// </summary>
+    public bool TrustedPeers { get; init; }
+
+    /// <summary>
     /// The failure rate that opens the circuit, for sessions; null: the rule is off. Section <c>failure-rate</c>.
     /// </summary>
     public required FailureRateRule? FailureRate { get; init; }

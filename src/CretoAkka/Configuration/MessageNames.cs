@@ -17,6 +17,14 @@ internal static class MessageNames
     public static MessageTable TableOf(MessageTable registered, Assembly? application, SessionSettings settings)
     {
         var table = application is null ? registered : registered.With(application);
+        return table.With(NamedIn(settings, application));
+    }
+
+    /// <summary>Returns the types that the settings name.</summary>
+    /// <exception cref="CretoConfigurationException">A name matches no assembly or type.</exception>
+    public static IEnumerable<Type> NamedIn(SessionSettings settings, Assembly? application)
+    {
+        var table = MessageTable.Empty;
         foreach (var name in settings.Messages)
         {
             if (Load(name) is { } assembly)
@@ -29,7 +37,7 @@ internal static class MessageNames
                     "the name of an assembly of this program, or the full name of a type whose assembly has the"
                     + " first part of that name"));
         }
-        return table;
+        return table.Types;
     }
 
     // The name of a type's assembly usually is, or begins, the namespace of the type.

@@ -28,7 +28,7 @@ public static class CircuitProtocol
     }
 
     /// <summary>A reply from a circuit to the sender of a command.</summary>
-    public interface IReply;
+    public interface IReply : INoSerializationVerificationNeeded;
 
     /// <summary>An event about a circuit. It is published after the change that it describes.</summary>
     public interface IEvent : IPossiblyHarmful

@@ -1,9 +1,12 @@
+using System.Collections;
 using System.Collections.Frozen;
 using System.Collections.Immutable;
+using System.Numerics;
+using System.Runtime.CompilerServices;
 
 namespace CretoAkka.Payloads;
 
-/// <summary>Sorts the types that members of a message may have: simple values, lists and sets, dictionaries.</summary>
+/// <summary>Sorts the types that members of a message may have: simple values, collections, tuples and others.</summary>
 internal static class MemberTypes
 {
     private static readonly FrozenSet<Type> Simple = ((Type[])
@@ -12,7 +15,7 @@ internal static class MemberTypes
         typeof(byte), typeof(sbyte), typeof(short), typeof(ushort), typeof(int), typeof(uint), typeof(long),
         typeof(ulong), typeof(Int128), typeof(UInt128), typeof(Half), typeof(float), typeof(double), typeof(decimal),
         typeof(DateTime), typeof(DateTimeOffset), typeof(DateOnly), typeof(TimeOnly), typeof(TimeSpan),
-        typeof(byte[]), typeof(Memory<byte>), typeof(ReadOnlyMemory<byte>),
+        typeof(byte[]), typeof(Memory<byte>), typeof(ReadOnlyMemory<byte>), typeof(BigInteger),
     ]).ToFrozenSet();
 
     private static readonly FrozenSet<Type> Lists = ((Type[])
@@ -51,6 +54,22 @@ internal static class MemberTypes
     public static (Type Key, Type Value)? EntryOf(Type type) => Is(type, Dictionaries)
         ? (type.GenericTypeArguments[0], type.GenericTypeArguments[1])
         : null;
+
+    /// <summary>Returns whether a type is a tuple of the runtime, or a key with a value.</summary>
+    public static bool IsTuple(Type type) => type.IsConstructedGenericType
+        && type.Assembly == typeof(ITuple).Assembly
+        && (type.IsAssignableTo(typeof(ITuple)) || type.GetGenericTypeDefinition() == typeof(KeyValuePair<,>));
+
+    /// <summary>Returns whether the values of a member have subtypes of its type, which is abstract.</summary>
+    public static bool HasSubtypes(Type type) => type.IsAbstract && !type.IsAssignableTo(typeof(IEnumerable));
+
+    /// <summary>Returns whether a type is an <see cref="ImmutableArray{T}"/>.</summary>
+    public static bool IsImmutableArray(Type type) =>
+        type.IsConstructedGenericType && type.GetGenericTypeDefinition() == typeof(ImmutableArray<>);
+
+    /// <summary>Returns whether a value is a default <see cref="ImmutableArray{T}"/>, which throws when used.</summary>
+    public static bool IsDefaultArray(object value) =>
+        IsImmutableArray(value.GetType()) && value.Equals(RuntimeHelpers.GetUninitializedObject(value.GetType()));
 
     private static bool Is(Type type, FrozenSet<Type> definitions) =>
         type.IsConstructedGenericType && definitions.Contains(type.GetGenericTypeDefinition());

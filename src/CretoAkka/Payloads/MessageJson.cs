@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -6,10 +7,10 @@ using System.Text.Json.Serialization.Metadata;
 namespace CretoAkka.Payloads;
 
 /// <summary>
-/// Writes and reads messages as JSON. It holds the public members by name, and nothing that selects a type. The input
-/// may come from a malicious peer. Thread-safe.
+/// Writes and reads the messages of one table as JSON, which holds their members by name. The input may come from a
+/// malicious peer, and can select no type outside the table. Thread-safe.
 /// </summary>
-internal static class MessageJson
+internal sealed class MessageJson(MessageTable table)
 {
     /// <summary>The maximum nesting depth of a message.</summary>
     public const int MaxDepth = 32;
@@ -23,38 +24,64 @@ internal static class MessageJson
     // The shortest entry has six characters: "1":1 and a comma.
     private const int LeastEntry = 6;
 
-    private static readonly JsonSerializerOptions Options = MakeOptions();
+    private readonly ConcurrentDictionary<Type, MessageShape?> _shapes = [];
+
+    /// <summary>The types of messages and of their members.</summary>
+    public MessageTable Table => table;
+
+    // Created on first use, because many nodes have serializers for all their messages.
+    private JsonSerializerOptions Options => LazyInitializer.EnsureInitialized(ref field, MakeOptions);
+
+    /// <summary>Returns how messages of a type travel; null if the type is not in the table.</summary>
+    public MessageShape? ShapeOf(Type type) => _shapes.GetOrAdd(
+        type, static (one, json) => json.Table.Contains(one) ? MessageRules.ShapeOf(one, json) : null, this);
 
     /// <summary>Returns how the members of a type are written and read.</summary>
     /// <exception cref="InvalidOperationException">System.Text.Json does not support the type.</exception>
     /// <exception cref="NotSupportedException">System.Text.Json does not support the type.</exception>
-    public static JsonTypeInfo TypeOf(Type type) => Options.GetTypeInfo(type);
+    public JsonTypeInfo TypeOf(Type type) => Options.GetTypeInfo(type);
 
     /// <summary>Writes a message.</summary>
     /// <exception cref="JsonException">
-    /// The message is nested too deeply, or has a value that its declaration does not allow.
+    /// The message is nested too deeply, has a value that its declaration does not allow, or would arrive changed.
     /// </exception>
-    public static byte[] Write(object message, JsonTypeInfo type)
+    public static byte[] Write(object message, MessageShape shape)
     {
-        var written = JsonSerializer.SerializeToUtf8Bytes(message, type);
+        var written = JsonSerializer.SerializeToUtf8Bytes(message, shape.Json!);
         CheckEntries(written);
+        // This escape is written in place of half a surrogate pair.
+        var mayHaveBrokenText = written.AsSpan().IndexOf("\\uFFFD"u8) >= 0;
+        if (shape.NeedsReadBack || mayHaveBrokenText)
+            ReadBack(message, JsonSerializer.Deserialize(written, shape.Json!)!, mayHaveBrokenText);
         return written;
+    }
+
+    private static void ReadBack(object message, object copy, bool mayHaveBrokenText)
+    {
+        if (StateComparer.FirstDifference(message, copy) is not { } field)
+            return;
+        throw new JsonException(
+            $"The member '{StateFields.NameOf(field)}' of {field.DeclaringType!.Name} would arrive changed. "
+            + (mayHaveBrokenText
+                ? "A text must not hold half of a surrogate pair: send such data as bytes."
+                : "To send it, make it a constructor parameter that is stored unchanged, or mark it with [JsonInclude]."
+                    + " If it is a cache, mark it with [JsonIgnore]."));
     }
 
     /// <summary>Reads a message. Exceptions from the constructor of the message are passed on.</summary>
     /// <exception cref="JsonException">The text is not a message of this type.</exception>
-    public static object? Read(ReadOnlySpan<byte> bytes, JsonTypeInfo type)
+    public static object? Read(ReadOnlySpan<byte> bytes, MessageShape shape)
     {
         CheckEntries(bytes);
-        return JsonSerializer.Deserialize(bytes, type);
+        return JsonSerializer.Deserialize(bytes, shape.Json!);
     }
 
-    private static JsonSerializerOptions MakeOptions()
+    private JsonSerializerOptions MakeOptions()
     {
         var options = new JsonSerializerOptions
         {
             TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { MemberContract.Apply } },
-            Converters = { new PeerIdConverter() },
+            Converters = { new PeerIdConverter(), new BigIntegerConverter(), new SubtypeConverters(this) },
             Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, // No page shows it.
             NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
             IncludeFields = true,
@@ -83,19 +110,9 @@ internal static class MessageJson
     }
 }
 
-/// <summary>Writes the peers in a message by their names.</summary>
-internal sealed class PeerIdConverter : JsonConverter<PeerId>
-{
-    public override PeerId Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        reader.GetString() is { Length: > 0 } name ? new PeerId(name) : default;
-
-    public override void Write(Utf8JsonWriter writer, PeerId value, JsonSerializerOptions options) =>
-        writer.WriteStringValue(value.Value);
-
-    public override PeerId ReadAsPropertyName(
-        ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        Read(ref reader, typeToConvert, options);
-
-    public override void WriteAsPropertyName(Utf8JsonWriter writer, PeerId value, JsonSerializerOptions options) =>
-        writer.WritePropertyName(value.Value);
-}
+/// <summary>How the messages of one type travel as JSON.</summary>
+/// <param name="Name">The name of the type between nodes.</param>
+/// <param name="Json">How its members are written and read; null if it has a flaw.</param>
+/// <param name="Flaw">Why the type needs a serializer of its own, as a clause; null if it needs none.</param>
+/// <param name="NeedsReadBack">Whether only reading a message back can show that it arrives unchanged.</param>
+internal sealed record MessageShape(string Name, JsonTypeInfo? Json, string? Flaw, bool NeedsReadBack);

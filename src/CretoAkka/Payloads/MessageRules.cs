@@ -1,20 +1,33 @@
 using System.Reflection;
-using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
 namespace CretoAkka.Payloads;
 
 /// <summary>
-/// Finds out why messages of a type need a serializer of their own: a member could have any type, or would not arrive.
-/// It checks the type and the types of all its members. Create one instance for each question.
+/// Checks a type and the types of all its members. It finds out whether its messages need a serializer of their own,
+/// and whether they have fields that may not arrive.
 /// </summary>
-/// <param name="table">The types that members may have, besides simple values, lists and dictionaries.</param>
-internal sealed class MessageRules(MessageTable table)
+internal sealed class MessageRules
 {
+    private readonly MessageJson _json;
     private readonly HashSet<Type> _seen = [];
+    private readonly Queue<Type> _subtypes = [];
+    private bool _needsReadBack;
 
-    /// <summary>Returns the reason, as a clause; null if the type needs no serializer.</summary>
-    public string? FlawOf(Type type)
+    private MessageRules(MessageJson json) => _json = json;
+
+    /// <summary>Returns how messages of a type travel.</summary>
+    public static MessageShape ShapeOf(Type type, MessageJson json)
+    {
+        var rules = new MessageRules(json);
+        var flaw = rules.FlawOf(type);
+        // A subtype with a flaw stops only the messages that contain it.
+        while (flaw is null && rules._subtypes.TryDequeue(out var subtype))
+            rules.FlawOf(subtype);
+        return new(MessageTable.NameOf(type), flaw is null ? json.TypeOf(type) : null, flaw, rules._needsReadBack);
+    }
+
+    private string? FlawOf(Type type)
     {
         if (!_seen.Add(type))
             return null; // It is being looked at, or nothing was wrong with it.
@@ -22,7 +35,7 @@ internal sealed class MessageRules(MessageTable table)
             return $"{type.Name} is abstract, an interface or an open generic type";
         try
         {
-            return FlawOf(type, MessageJson.TypeOf(type));
+            return FlawOf(type, _json.TypeOf(type));
         }
         catch (Exception e) when (e is InvalidOperationException or NotSupportedException)
         {
@@ -34,8 +47,8 @@ internal sealed class MessageRules(MessageTable table)
     {
         if (json.Kind != JsonTypeInfoKind.Object)
             return $"{type.Name} is a collection, or has a JSON converter of its own";
+        _needsReadBack |= !MemberContract.CarriesAllFields(json);
         return ConstructorFlaw(type, json)
-            ?? LostMember(type, json)
             ?? json.Properties.Select(member => FlawOf(type, member)).FirstOrDefault(flaw => flaw is not null);
     }
 
@@ -50,22 +63,6 @@ internal sealed class MessageRules(MessageTable table)
             ? $"the constructor of {type.Name} takes '{lost.Name}', which is not a public member"
             : null;
     }
-
-    // A member that the constructor sets or a getter computes need not be sent. A value that other code has set would
-    // be lost.
-    private static string? LostMember(Type type, JsonTypeInfo json)
-    {
-        var sent = json.Properties.Select(member => member.AttributeProvider).ToHashSet();
-        var lost = type.GetProperties(BindingFlags.Public | BindingFlags.Instance).FirstOrDefault(property =>
-            property is { GetMethod.IsPublic: true }
-            && !sent.Contains(property)
-            && !property.IsDefined(typeof(JsonIgnoreAttribute))
-            && (property.SetMethod is { IsPublic: false } || (type.IsValueType && IsStored(property))));
-        return lost is null ? null : $"only {type.Name} itself can set its member '{lost.Name}'";
-    }
-
-    private static bool IsStored(PropertyInfo property) => property.DeclaringType!.GetField(
-        $"<{property.Name}>k__BackingField", BindingFlags.NonPublic | BindingFlags.Instance) is not null;
 
     private string? FlawOf(Type type, JsonPropertyInfo member) => member.CustomConverter is not null
         ? $"the member '{member.Name}' of {type.Name} has a JSON converter of its own"
@@ -88,12 +85,24 @@ internal sealed class MessageRules(MessageTable table)
                 ? MemberFlaw(value, member)
                 : $"{member} is a dictionary whose keys are of type {key.Name}";
         }
-        return table.Contains(type) ? FlawOf(type) : $"{member} {Unknown(type)}";
+        if (MemberTypes.HasSubtypes(type))
+            return AddSubtypes(type) ? null : $"{member} {Unknown(type)}";
+        return MemberTypes.IsTuple(type) || _json.Table.Contains(type) ? FlawOf(type) : $"{member} {Unknown(type)}";
     }
 
-    private static string Unknown(Type type) => type == typeof(object)
-        ? "is of type object, which allows anything"
-        : $"is of type {type.Name}, which is neither a simple value nor a known message";
+    private bool AddSubtypes(Type type)
+    {
+        var subtypes = _json.Table.Types.Where(known => !known.IsAbstract && known.IsAssignableTo(type)).ToList();
+        subtypes.ForEach(_subtypes.Enqueue);
+        return subtypes.Count > 0;
+    }
+
+    private static string Unknown(Type type) => type switch
+    {
+        _ when type == typeof(object) => "is of type object, which allows anything",
+        { IsAbstract: true } => $"is of type {type.Name}, of which no subtype is a known message",
+        _ => $"is of type {type.Name}, which is neither a simple value nor a known message",
+    };
 
     // The hash codes of texts differ from process to process, so a peer cannot predict them.
     private static bool HasSafeHash(Type type) => type == typeof(string) || type == typeof(PeerId);

@@ -21,6 +21,9 @@ internal sealed class MessageTable
 
     private MessageTable(ImmutableDictionary<string, Type> types) => _types = types;
 
+    /// <summary>The types in the table.</summary>
+    public IEnumerable<Type> Types => _types.Values;
+
     /// <summary>
     /// Returns this table with the concrete records of an assembly, except those that never leave a node.
     /// </summary>

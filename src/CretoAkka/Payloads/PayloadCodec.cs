@@ -1,8 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Runtime.InteropServices;
-using System.Runtime.Serialization;
-using System.Text.Json.Serialization.Metadata;
+using System.Text.Json;
 using Akka.Actor;
 using Akka.Dispatch.SysMsg;
 using Akka.Serialization;
@@ -16,7 +15,9 @@ namespace CretoAkka.Payloads;
 /// <param name="system">The actor system with the serializers.</param>
 /// <param name="maxBytes">The maximum size of a message with its manifest, which the transport sets.</param>
 /// <param name="messages">The types that need no serializer of their own; null: none.</param>
-internal sealed class PayloadCodec(ExtendedActorSystem system, int maxBytes, MessageTable? messages = null)
+/// <param name="trustsPeers">Whether all other messages travel too, by the serializers that Akka.Remote uses.</param>
+internal sealed class PayloadCodec(
+    ExtendedActorSystem system, int maxBytes, MessageTable? messages = null, bool trustsPeers = false)
 {
     /// <summary>The Akka key that limits the size of a frame.</summary>
     public const string FrameSizeKey = "akka.remote.dot-netty.tcp.maximum-frame-size";
@@ -26,18 +27,14 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, int maxBytes, Mes
     /// </summary>
     public const int JsonMessage = 38_272;
 
-    // Akka reserves the numbers up to this one. Most of its serializers create any type that the data names.
-    private const int LastOfAkka = 40;
-    private const int Protobuf = 2;
-    private const int Bytes = 4;
-    private const int Primitives = 17;
+    private const string TrustKey = "creto.session.trusted-peers";
+    private const string OrTrust = $" If no peer lies, you can set {TrustKey} = on, on all nodes.";
 
-    // The fallback serializer for types without a binding. It creates any type that the data names, and peers may be
-    // malicious.
-    private readonly int? _catchAll = CatchAllOf(system);
+    private static readonly string FailureName = MessageTable.NameOf(typeof(Status.Failure));
 
+    private readonly AdmittedSerializers _serializers = new(system);
     private readonly Lock _registering = new();
-    private volatile KnownTypes _known = new(messages ?? MessageTable.Empty, []);
+    private volatile KnownTypes _known = new(new(messages ?? MessageTable.Empty), []);
 
     /// <summary>The maximum size in bytes of a message with its manifest.</summary>
     public int MaxBytes => maxBytes;
@@ -46,8 +43,14 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, int maxBytes, Mes
     public void Register(Func<MessageTable, MessageTable> more)
     {
         lock (_registering)
-            _known = new(more(_known.Messages), []);
+            _known = new(new(more(_known.Json.Table)), []);
     }
+
+    /// <summary>Returns why no value of a registered type can be sent, as a clause; null if values can.</summary>
+    public string? FlawOf(Type type) =>
+        trustsPeers || type.IsAbstract || MemberTypes.IsSimple(type) || _serializers.CanWrite(type)
+            ? null
+            : _known.Json.ShapeOf(type)?.Flaw;
 
     /// <summary>Writes a message, or returns the reason why it cannot be sent.</summary>
     /// <param name="payload">The message.</param>
@@ -64,9 +67,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, int maxBytes, Mes
         }
         try
         {
-            var message = isPlain
-                ? WriteBy(system.Serialization.FindSerializerFor(payload), payload)
-                : WriteForSession(payload, out refusal);
+            var message = isPlain ? WritePlain(payload) : WriteForSession(payload, out refusal);
             if (message?.Bytes <= maxBytes)
                 written = message;
             else if (message is not null)
@@ -87,20 +88,59 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, int maxBytes, Mes
 
     private Outgoing? WriteForSession(object payload, out string? refusal)
     {
+        refusal = null;
+        if (payload is Status.Failure { Cause: var cause })
+            return new(JsonMessage, FailureName, JsonSerializer.SerializeToUtf8Bytes(TextOf(cause)), payload);
         var format = FormatOf(payload.GetType());
-        refusal = format.Refusal;
-        if (format.Serializer is { } serializer)
-            return WriteBy(serializer, payload);
-        return format.Json is { } json
-            ? new(JsonMessage, format.Name, MessageJson.Write(payload, json), payload)
-            : null;
+        if (format.Writer is var (serializer, number))
+            return WriteBy(serializer, number, payload);
+        try
+        {
+            if (format.Shape is { } shape)
+                return new(JsonMessage, shape.Name, MessageJson.Write(payload, shape), payload);
+            refusal = format.Refusal;
+        }
+        catch (JsonException e)
+        {
+            refusal = $"A {payload.GetType().Name} cannot be serialized: {e.Message}";
+        }
+        return WriteForTrusted(payload, ref refusal);
     }
 
-    private Outgoing WriteBy(Serializer serializer, object payload)
+    // JSON comes first, so that the key can be turned on at one node after the other.
+    private Outgoing? WriteForTrusted(object payload, ref string? refusal)
+    {
+        if (!MessageTable.Travels(payload.GetType()))
+            refusal = $"A {payload.GetType().Name} stays on its node: it is an INoSerializationVerificationNeeded.";
+        else if (!trustsPeers)
+            refusal += OrTrust;
+        else if (_serializers.AkkaSerializerOf(payload.GetType()) is { } serializer)
+        {
+            refusal = null;
+            return WriteBy(serializer, serializer.Identifier, payload);
+        }
+        return null;
+    }
+
+    private static string TextOf(Exception? cause) => cause switch
+    {
+        null => "It failed without an exception.",
+        PeerFailureException => cause.Message,
+        AggregateException { InnerExceptions: [var only] } => TextOf(only),
+        _ => $"{cause.GetType().Name}: {cause.Message}",
+    };
+
+    private Outgoing WritePlain(object payload)
+    {
+        var serializer = system.Serialization.FindSerializerFor(payload);
+        return WriteBy(serializer, serializer.Identifier, payload);
+    }
+
+    private Outgoing WriteBy(Serializer serializer, int number, object payload)
     {
         var data = Serialization.WithTransport(
             system, (serializer, payload), static m => m.serializer.ToBinary(m.payload));
-        return new(serializer.Identifier, Serialization.ManifestFor(serializer, payload), data, payload);
+        return new(number, Serialization.ManifestFor(serializer, payload), data, payload);
     }
 
     /// <summary>Reads a message; null if this node cannot read it, or if no peer may send it.</summary>
@@ -112,16 +152,11 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, int maxBytes, Mes
     public object? Read(in Payload payload, out string? refusal)
     {
         refusal = null;
-        if (IsRefused(payload.Serializer))
-        {
-            refusal = "its serializer would create any type that the sender names";
-            return null;
-        }
         try
         {
             var message = payload.Serializer == JsonMessage
                 ? ReadJson(payload, out refusal)
-                : system.Serialization.Deserialize(ArrayOf(payload), payload.Serializer, payload.Manifest);
+                : ReadBySerializer(payload, out refusal);
             if (message is not null && !IsForActorsThemselves(message))
                 return message;
             refusal ??= "it controls actors, or is empty";
@@ -135,16 +170,36 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, int maxBytes, Mes
         return null;
     }
 
+    private object? ReadBySerializer(in Payload payload, out string? refusal)
+    {
+        if (_serializers.TryAdmit(payload.Serializer, payload.Manifest, out var reader, out refusal))
+            return reader.Read(system, ArrayOf(payload), payload.Manifest);
+        if (!trustsPeers)
+        {
+            refusal += $", and {TrustKey} is off";
+            return null;
+        }
+        refusal = null;
+        var message = system.Serialization.Deserialize(ArrayOf(payload), payload.Serializer, payload.Manifest);
+        return message is INoSerializationVerificationNeeded ? null : message;
+    }
+
     private object? ReadJson(in Payload payload, out string? refusal)
     {
-        if (_known.Messages.Find(payload.Manifest) is not { } type)
+        refusal = null;
+        if (payload.Manifest == FailureName)
+        {
+            var text = JsonSerializer.Deserialize<string>(payload.Data.Span);
+            return new Status.Failure(new PeerFailureException(text ?? ""));
+        }
+        if (_known.Json.Table.Find(payload.Manifest) is not { } type)
         {
             refusal = "this node does not know the type. Add it with RegisterMessage or creto.session.messages";
             return null;
         }
         var format = FormatOf(type);
-        refusal = format.Serializer is null ? format.Refusal : "only this node has a serializer for this type";
-        return format.Json is { } json ? MessageJson.Read(payload.Data.Span, json) : null;
+        refusal = format.Writer is null ? format.Refusal : "only this node has a serializer for this type";
+        return format.Shape is { } shape ? MessageJson.Read(payload.Data.Span, shape) : null;
     }
 
     // Determines once for each type how its messages are written and read.
@@ -153,44 +208,28 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, int maxBytes, Mes
         var known = _known;
         return known.Formats.TryGetValue(type, out var format)
             ? format
-            : known.Formats.GetOrAdd(type, Find(type, known.Messages));
+            : known.Formats.GetOrAdd(type, Find(type, known.Json));
     }
 
-    private Format Find(Type type, MessageTable known)
+    private Format Find(Type type, MessageJson json)
     {
-        var name = MessageTable.NameOf(type);
-        if (SerializerOf(type) is { } serializer)
-            return new(name) { Serializer = serializer };
-        if (!known.Contains(type))
+        if (_serializers.WriterOf(type) is { } writer)
+            return new() { Writer = writer };
+        return json.ShapeOf(type) switch
         {
-            return new(name)
+            null => new()
             {
                 Refusal = $"This node does not know {type.Name} as a message, and has no serializer for it. Add it"
                     + " on both nodes, with RegisterMessage or in creto.session.messages, or name a serializer in"
                     + " akka.actor.serialization-bindings.",
-            };
-        }
-        return new MessageRules(known).FlawOf(type) is { } flaw
-            ? new(name)
+            },
+            { Flaw: { } flaw } => new()
             {
                 Refusal = $"A {type.Name} needs its own serializer, because {flaw}. Name one in"
                     + " akka.actor.serialization-bindings.",
-            }
-            : new(name) { Json = MessageJson.TypeOf(type) };
-    }
-
-    // Returns null if there is no serializer that is safe for messages between peers.
-    private Serializer? SerializerOf(Type type)
-    {
-        try
-        {
-            var found = system.Serialization.FindSerializerForType(type);
-            return IsRefused(found.Identifier) ? null : found;
-        }
-        catch (SerializationException)
-        {
-            return null; // Where akka.actor.serialization-settings.allow-unregistered-types is off.
-        }
+            },
+            var shape => new() { Shape = shape },
+        };
     }
 
     // Copies the bytes if others share them, because a serializer may keep the array that it reads.
@@ -202,22 +241,6 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, int maxBytes, Mes
             ? whole
             : payload.Data.ToArray();
 
-    private bool IsRefused(int serializer) => serializer == _catchAll
-        || serializer is >= 0 and <= LastOfAkka and not (Protobuf or Bytes or Primitives);
-
-    /// <summary>The number of the serializer of types without a binding; null: none.</summary>
-    internal static int? CatchAllOf(ExtendedActorSystem system)
-    {
-        try
-        {
-            return system.Serialization.FindSerializerForType(typeof(object))?.Identifier;
-        }
-        catch (Exception e) when (e is not OutOfMemoryException)
-        {
-            return null; // The system has none, or does not let it be used.
-        }
-    }
-
     /// <summary>
     /// Returns whether a message controls actors instead of carrying data. Such messages are never sent.
     /// </summary>
@@ -225,14 +248,14 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, int maxBytes, Mes
     public static bool IsForActorsThemselves(object message) =>
         message is IPossiblyHarmful or IAutoReceivedMessage or ISystemMessage or INotAPayload;
 
-    private sealed record KnownTypes(MessageTable Messages, ConcurrentDictionary<Type, Format> Formats);
+    private sealed record KnownTypes(MessageJson Json, ConcurrentDictionary<Type, Format> Formats);
 
     // Exactly one of the three properties is set.
-    private sealed record Format(string Name)
+    private sealed record Format
     {
-        public Serializer? Serializer { get; init; }
+        public (Serializer Serializer, int Number)? Writer { get; init; }
 
-        public JsonTypeInfo? Json { get; init; }
+        public MessageShape? Shape { get; init; }
 
         public string? Refusal { get; init; }
     }

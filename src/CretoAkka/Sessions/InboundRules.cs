@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Globalization;
 using System.Text;
 using Akka.Actor;
 using Akka.Event;
@@ -18,22 +17,16 @@ namespace CretoAkka.Sessions;
 /// </remarks>
 internal sealed class InboundRules(ExtendedActorSystem system)
 {
-    // Akka reserves the numbers up to this one, and Hyperion has one below 0.
-    private const int LastOfAkka = 40;
     private const int Hyperion = -5;
-    private const int Protobuf = 2;
-    private const int Bytes = 4;
     private const int Cluster = 5;
     private const int Selection = 6;
-    private const int Primitives = 17;
 
     private const int MostReasons = 100;
 
     private readonly HashSet<string> _trusted =
         [.. system.Settings.Config.GetStringList("akka.remote.trusted-selection-paths", [])];
 
-    // The serializers are made later than the transport.
-    private readonly Lazy<int?> _catchAll = new(() => PayloadCodec.CatchAllOf(system));
+    private readonly AdmittedSerializers _serializers = new(system);
     private readonly ConcurrentDictionary<string, bool> _said = new(StringComparer.Ordinal);
 
     /// <summary>Whether a message may come in. If not, the log says why, once for each reason.</summary>
@@ -72,22 +65,22 @@ internal sealed class InboundRules(ExtendedActorSystem system)
         var recipient = envelope[fields[1]];
         var payload = envelope[fields[2]];
         // ActorRefData: 1 path.
-        return TryFind(recipient, fields) && TryReadPayload(payload, out var serializer, out var content)
-            ? WhyKeptOut(serializer, content, recipient[fields[1]])
+        return TryFind(recipient, fields) && TryReadPayload(payload, out var read)
+            ? WhyKeptOut(read, recipient[fields[1]])
             : malformed;
     }
 
-    private string? WhyKeptOut(int serializer, ReadOnlySpan<byte> content, ReadOnlySpan<byte> recipient)
+    private string? WhyKeptOut(RemotePayload payload, ReadOnlySpan<byte> recipient)
     {
-        if (serializer == CretoSerializer.Number)
+        if (payload.Serializer == CretoSerializer.Number)
             return null;
-        if (serializer == Selection)
-            return WhySelectionRefused(content);
-        if (IsRefused(serializer))
-            return FlawOf(serializer);
+        if (payload.Serializer == Selection)
+            return WhySelectionRefused(payload.Content);
+        if (FlawOf(payload) is { } flaw)
+            return flaw;
         var path = PathOf(Encoding.UTF8.GetString(recipient));
         return path.StartsWith("/temp/", StringComparison.Ordinal) || _trusted.Contains(path)
-            || (serializer == Cluster && path.StartsWith("/system/cluster/", StringComparison.Ordinal))
+            || (payload.Serializer == Cluster && path.StartsWith("/system/cluster/", StringComparison.Ordinal))
             ? null
             : $"akka.remote.trusted-selection-paths does not contain {path}.";
     }
@@ -108,29 +101,36 @@ internal sealed class InboundRules(ExtendedActorSystem system)
     private string? WhySelectionRefused(ReadOnlySpan<byte> selection)
     {
         Span<Range> fields = stackalloc Range[2];
-        return !TryFind(selection, fields) || !TryReadPayload(selection[fields[1]], out var serializer, out _)
-            ? "it is not a selection of actors."
-            : IsRefused(serializer) ? FlawOf(serializer) : null;
+        return TryFind(selection, fields) && TryReadPayload(selection[fields[1]], out var payload)
+            ? FlawOf(payload)
+            : "it is not a selection of actors.";
     }
 
-    private bool IsRefused(int serializer) =>
-        serializer is Hyperion or (>= 0 and <= LastOfAkka and not (Protobuf or Bytes or Cluster or Primitives))
-        || serializer == _catchAll.Value;
-
-    private static string FlawOf(int serializer) =>
-        string.Create(CultureInfo.InvariantCulture, $"serializer {serializer}")
-        + " can write messages that control actors, or create any type that the sender names. Bind a serializer of your"
-        + " own for messages between nodes.";
-
-    // Payload: 1 message, 2 serializerId.
-    private static bool TryReadPayload(ReadOnlySpan<byte> payload, out int serializer, out ReadOnlySpan<byte> content)
+    // Hyperion creates any type that its bytes name, whatever it is bound to.
+    private string? FlawOf(RemotePayload payload)
     {
-        Span<Range> fields = stackalloc Range[3];
+        if (payload.Serializer == Cluster)
+            return null;
+        var refusal = "serializer -5 creates any type that the sender names";
+        return payload.Serializer != Hyperion
+            && _serializers.TryAdmit(payload.Serializer, Encoding.UTF8.GetString(payload.Manifest), out _, out refusal)
+                ? null
+                : $"{refusal}. Bind a serializer of your own for messages between nodes.";
+    }
+
+    // Payload: 1 message, 2 serializerId, 3 messageManifest.
+    private static bool TryReadPayload(ReadOnlySpan<byte> payload, out RemotePayload read)
+    {
+        Span<Range> fields = stackalloc Range[4];
         var isRead = TryFind(payload, fields);
-        content = payload[fields[1]];
         var at = 0;
         isRead &= ProtobufFields.TryReadNumber(payload[fields[2]], ref at, out var number);
-        serializer = unchecked((int)number);
+        read = new()
+        {
+            Content = payload[fields[1]],
+            Serializer = unchecked((int)number),
+            Manifest = payload[fields[3]],
+        };
         return isRead;
     }
 
@@ -153,5 +153,14 @@ internal sealed class InboundRules(ExtendedActorSystem system)
             }
         }
         return true;
+    }
+
+    private readonly ref struct RemotePayload
+    {
+        public ReadOnlySpan<byte> Content { get; init; }
+
+        public int Serializer { get; init; }
+
+        public ReadOnlySpan<byte> Manifest { get; init; }
     }
 }

@@ -58,6 +58,7 @@ public sealed class ReferenceTests
         { "session.ack", "processed" },
         { "session.flush-timeout", "0s" },
         { "session.messages", "MyApp.Messages, MyApp.Vote" },
+        { "session.trusted-peers", "on" },
         { "session.failure-rate.enabled", "off" },
         { "session.failure-rate.rate", "0.6" },
         { "session.failure-rate.min-outcomes", "21" },

@@ -109,7 +109,7 @@ public sealed class HostileJsonProperties : IDisposable
 
     private static string Many(string what) => string.Join(',', Enumerable.Repeat(what, (FrameLimit - 100) / (what.Length + 1)));
 
-    // JSON holds no half of a surrogate pair: such a text arrives with U+FFFD in its place.
+    // JSON holds no half of a surrogate pair: such a text is refused.
     private static string Valid(string text) => string.Concat(text.EnumerateRunes());
 
     private sealed record Vote(int View, int Number);

@@ -13,6 +13,8 @@ namespace CretoAkka.Tests.Payloads;
 [Trait("Decision", "D18")]
 public sealed class JsonMessagesTests : IDisposable
 {
+    private const string OrTrust = " If no peer lies, you can set creto.session.trusted-peers = on, on all nodes.";
+
     private readonly ExtendedActorSystem _system = (ExtendedActorSystem)ActorSystem.Create(
         "json",
         ConfigurationFactory.ParseString("akka.loglevel = OFF\nakka.stdout-loglevel = OFF\n" + PlainSerializer.Hocon));
@@ -153,7 +155,7 @@ public sealed class JsonMessagesTests : IDisposable
     {
         var codec = Codec();
         Assert.Equal(
-            "A Ballot cannot be serialized: It has a DerivedVote where the type declares a Vote.",
+            "A Ballot cannot be serialized: It has a DerivedVote where the type declares a Vote." + OrTrust,
             Refusal(codec, new Ballot("a", new DerivedVote(1, 2, 3))));
         Assert.Equal(new DerivedVote(1, 2, 3), Pass(codec, new DerivedVote(1, 2, 3)));
     }
@@ -161,12 +163,11 @@ public sealed class JsonMessagesTests : IDisposable
     public static TheoryData<object, string> Flawed => new()
     {
         { new Anything(1), "the member 'Body' of Anything is of type object, which allows anything" },
-        { new Addressed(ActorRefs.Nobody), "the member 'From' of Addressed is of type IActorRef, which is neither a simple value nor a known message" },
+        { new Addressed(ActorRefs.Nobody), "the member 'From' of Addressed is of type IActorRef, of which no subtype is a known message" },
         { new Holder(new Unregistered(1)), "the member 'One' of Holder is of type Unregistered, which is neither a simple value nor a known message" },
         { new Outer(new Anything(1)), "the member 'Body' of Anything is of type object, which allows anything" },
         { new Numbered([1]), "the member 'All' of Numbered is a set of Int32, whose hash codes a peer can make collide: use a list" },
         { new Twofold(1), "Twofold does not have exactly one public constructor: mark one with [JsonConstructor]" },
-        { new Secretive(1), "only Secretive itself can set its member 'Count'" },
         { new Converted(1), "Converted is a collection, or has a JSON converter of its own" },
     };
 
@@ -174,7 +175,7 @@ public sealed class JsonMessagesTests : IDisposable
     [MemberData(nameof(Flawed))]
     public void A_type_that_does_not_qualify_is_refused_with_the_reason(object message, string reason) => Assert.Equal(
         $"A {message.GetType().Name} needs its own serializer, because {reason}."
-        + " Name one in akka.actor.serialization-bindings.",
+        + " Name one in akka.actor.serialization-bindings." + OrTrust,
         Refusal(Codec(), message));
 
     [Fact]
@@ -183,7 +184,7 @@ public sealed class JsonMessagesTests : IDisposable
         var codec = new PayloadCodec(_system, 100_000);
         Assert.Equal(
             "This node does not know Unregistered as a message, and has no serializer for it. Add it on both nodes, with"
-            + " RegisterMessage or in creto.session.messages, or name a serializer in akka.actor.serialization-bindings.",
+            + " RegisterMessage or in creto.session.messages, or name a serializer in akka.actor.serialization-bindings." + OrTrust,
             Refusal(codec, new Unregistered(1)));
 
         codec.Register(messages => messages.With(typeof(Unregistered)));
@@ -201,7 +202,7 @@ public sealed class JsonMessagesTests : IDisposable
 
         var many = Enumerable.Range(0, MessageJson.MaxEntries + 1).ToDictionary(i => i, _ => 1);
         Assert.Equal(
-            "A Entries cannot be serialized: It has a dictionary of more than 1024 entries.", Refusal(codec, new Entries(many)));
+            "A Entries cannot be serialized: It has a dictionary of more than 1024 entries." + OrTrust, Refusal(codec, new Entries(many)));
         var json = $"{{\"All\":{{{string.Join(',', many.Keys.Select(key => $"\"{key}\":1"))}}}}}";
         Assert.Null(Read(codec, typeof(Entries), json, out var refusal));
         Assert.Equal("It has a dictionary of more than 1024 entries.", refusal);
@@ -244,7 +245,7 @@ public sealed class JsonMessagesTests : IDisposable
         typeof(Vote), typeof(DerivedVote), typeof(SealedVote), typeof(StructVote), typeof(Ballot), typeof(Numbers),
         typeof(Times), typeof(Others), typeof(Tree), typeof(Collections), typeof(Bound), typeof(Grown), typeof(GrownStruct),
         typeof(Texts), typeof(Anything), typeof(Addressed), typeof(Holder), typeof(Outer), typeof(Numbered), typeof(Twofold),
-        typeof(Secretive), typeof(Converted), typeof(Entries),
+        typeof(Converted), typeof(Entries),
     ];
 
     private static object? Pass(PayloadCodec codec, object message)
@@ -315,13 +316,6 @@ public sealed class JsonMessagesTests : IDisposable
         public Twofold(int a) : this(a, 0)
         {
         }
-    }
-
-    private sealed record Secretive(int View)
-    {
-        public int Count { get; private set; } = View;
-
-        public void Add() => Count++;
     }
 
     [JsonConverter(typeof(Converter))]

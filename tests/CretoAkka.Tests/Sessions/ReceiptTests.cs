@@ -110,7 +110,8 @@ public sealed class ReceiptTests : VirtualNetworkTest
         var (a, _) = Joined();
         Assert.Equal(
             "This node does not know Unregistered as a message, and has no serializer for it. Add it on both nodes, with"
-            + " RegisterMessage or in creto.session.messages, or name a serializer in akka.actor.serialization-bindings.",
+            + " RegisterMessage or in creto.session.messages, or name a serializer in akka.actor.serialization-bindings."
+                + " If no peer lies, you can set creto.session.trusted-peers = on, on all nodes.",
             Refusal(a, new Unregistered(1)));
     }
 

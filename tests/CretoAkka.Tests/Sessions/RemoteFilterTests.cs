@@ -74,6 +74,20 @@ public sealed class RemoteFilterTests : RemoteNetworkTest
     }
 
     [Fact]
+    public void A_message_for_the_protobuf_serializer_must_name_a_protobuf_type()
+    {
+        var rules = new InboundRules((ExtendedActorSystem)Sys);
+        var temp = Field(1, Field(1, "akka.tcp://a@127.0.0.1:1/temp/creto"u8));
+        byte[] good = [.. Payload(2), .. Field(3, "Google.Protobuf.WellKnownTypes.Empty, Google.Protobuf"u8)];
+        byte[] bad = [.. Payload(2), .. Field(3, "System.Text.StringBuilder, System.Private.CoreLib"u8)];
+
+        Assert.Null(rules.WhyRefused(Message(temp, Field(2, good))));
+        Assert.Contains("names a type", rules.WhyRefused(Message(temp, Field(2, bad))), Is);
+        Assert.Contains("names a type", rules.WhyRefused(Message(temp, Field(2, [.. Field(1, Field(1, bad)), 0x10, 6]))), Is);
+        Assert.Contains("serializer 4711 ", rules.WhyRefused(Message(temp, Field(2, Payload(4711)))), Is);
+    }
+
+    [Fact]
     public void No_bytes_do_harm()
     {
         var rules = new InboundRules((ExtendedActorSystem)Sys);

@@ -83,6 +83,8 @@ internal static class CretoKeys
         Key("session.flush-timeout", new Duration(TimeSpan.Zero, Ranges.LongestTime),
             d => d.Session.FlushTimeout, (d, v) => d.With(d.Session with { FlushTimeout = v })),
         Messages,
+        Key("session.trusted-peers", Choices.Switch,
+            d => d.Session.TrustedPeers, (d, v) => d.With(d.Session with { TrustedPeers = v })),
         Key("session.failure-rate.enabled", Choices.Switch,
             d => d.SessionRateOn, (d, v) => d with { SessionRateOn = v }),
         Key("session.failure-rate.rate", new Number(0, 1, aboveLeast: true),

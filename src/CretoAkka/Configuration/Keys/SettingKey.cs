@@ -16,6 +16,9 @@ internal abstract class SettingKey(string path)
 
     /// <summary>Whether the value may be a list.</summary>
     public abstract bool IsList { get; }
+
+    /// <summary>Returns whether a text is a value of this key, in range or not.</summary>
+    public abstract bool CanRead(string text);
 }
 
 /// <summary>A key whose value is stored in a <typeparamref name="TDraft"/>.</summary>
@@ -50,6 +53,8 @@ internal sealed class SettingKey<TDraft, T>(
 
     public override bool IsList => kind.IsList;
 
+    public override bool CanRead(string text) => kind.TryRead(text, out _, out _);
+
     public override bool TryApply(ref TDraft draft, string text, out string? meant)
     {
         if (!kind.TryRead(text, out var value, out meant) || !kind.Allows(value))
@@ -74,6 +79,8 @@ internal sealed class NestedKey<TOuter, TDraft>(
     public override bool IsSecret => inner.IsSecret;
 
     public override bool IsList => inner.IsList;
+
+    public override bool CanRead(string text) => inner.CanRead(text);
 
     public override bool TryApply(ref TOuter draft, string text, out string? meant)
     {

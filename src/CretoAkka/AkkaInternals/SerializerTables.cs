@@ -1,0 +1,54 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
+using Akka.Actor;
+using Akka.Serialization;
+
+namespace CretoAkka.AkkaInternals;
+
+/// <summary>
+/// Reads the serializers and bindings of an actor system. Akka has no public way to list those that were added in code.
+/// </summary>
+internal static class SerializerTables
+{
+    /// <summary>
+    /// Returns the types that have a serializer: those that are bound, and those that Akka has looked up so far.
+    /// </summary>
+    public static IReadOnlyDictionary<Type, Serializer> BindingsOf(Serialization serialization) =>
+        ByType(serialization);
+
+    /// <summary>Returns the serializer that reads messages with a number; null if there is none.</summary>
+    public static Serializer? ReaderOf(Serialization serialization, int number) =>
+        ByNumber(serialization).GetValueOrDefault(number);
+
+    /// <summary>
+    /// Changes the configuration of an actor system and keeps its serializers. Akka creates them again after each
+    /// change, from the configuration alone, and so forgets those that were added in code.
+    /// </summary>
+    /// <param name="system">The actor system.</param>
+    /// <param name="change">Changes the configuration.</param>
+    public static void KeepDuring(ExtendedActorSystem system, Action change)
+    {
+        var before = system.Serialization;
+        change();
+        var after = system.Serialization;
+        if (ReferenceEquals(before, after))
+            return;
+        var added = ByType(after).Keys.Where(type => !ByType(before).ContainsKey(type)).ToList();
+        foreach (var (name, serializer) in ByName(before).ToList())
+            ByName(after)[name] = serializer;
+        foreach (var (number, serializer) in ByNumber(before).ToList())
+            ByNumber(after)[number] = serializer;
+        // An earlier look-up of a type must not hide the binding that the change has added for it.
+        foreach (var (type, serializer) in ByType(before).Where(binding => !added.Exists(binding.Key.IsAssignableTo)))
+            ByType(after)[type] = serializer;
+    }
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_serializerMap")]
+    private static extern ref ConcurrentDictionary<Type, Serializer> ByType(Serialization serialization);
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_serializersById")]
+    private static extern ref Dictionary<int, Serializer> ByNumber(Serialization serialization);
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_serializersByName")]
+    private static extern ref Dictionary<string, Serializer> ByName(Serialization serialization);
+}

@@ -1,0 +1,170 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using System.Runtime.Serialization;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Remote.Serialization;
+using Akka.Serialization;
+using CretoAkka.AkkaInternals;
+using Google.Protobuf;
+
+namespace CretoAkka.Payloads;
+
+/// <summary>
+/// The serializers that may read the bytes of a peer: Akka's for bytes, text, numbers and Protobuf, and every one that
+/// the application has bound to its own types. Thread-safe.
+/// </summary>
+/// <remarks>
+/// Akka's other serializers write messages that control actors. Its default serializer, and any other that is bound to
+/// <see cref="object"/>, creates whatever type the bytes name.
+/// </remarks>
+internal sealed class AdmittedSerializers(ExtendedActorSystem system)
+{
+    /// <summary>The number of Akka's serializer for Protobuf.</summary>
+    public const int Protobuf = 2;
+
+    private const int Bytes = 4;
+    private const int Primitives = 17;
+
+    // A peer can spell the name of one type in many ways.
+    private const int MaxNames = 4096;
+
+    private static readonly Type[] ProtobufTypes = [typeof(IMessage)];
+    private static readonly string? AkkaCompany = CompanyOf(typeof(Serializer).Assembly);
+
+    // Only the configuration of Akka.Remote has the last two. Binding them for the whole actor system would change how
+    // the application stores its data.
+    private readonly ByteArraySerializer _bytes = new(system);
+    private readonly PrimitiveSerializers _primitives = new(system, Config.Empty);
+    private readonly ProtobufSerializer _protobuf = new(system);
+
+    private readonly ConcurrentDictionary<(int Number, string Manifest), Type> _named = [];
+    private volatile Bindings? _bindings;
+
+    /// <summary>Returns the admitted serializer that writes a type, and its number; null if there is none.</summary>
+    public (Serializer Serializer, int Number)? WriterOf(Type type) => AkkaSerializerOf(type) switch
+    {
+        { } found when found is PrimitiveSerializers || IsOfApplication(found) => (found, found.Identifier),
+        _ => BuiltInWriterOf(type),
+    };
+
+    /// <summary>Returns the serializer that Akka.Remote would use for a type; null if there is none.</summary>
+    public Serializer? AkkaSerializerOf(Type type)
+    {
+        try
+        {
+            return system.Serialization.FindSerializerForType(type);
+        }
+        catch (SerializationException)
+        {
+            return null; // Where akka.actor.serialization-settings.allow-unregistered-types is off.
+        }
+    }
+
+    /// <summary>
+    /// Returns whether an admitted serializer writes a type. It does not ask Akka, which would remember the answer and
+    /// ignore a later binding.
+    /// </summary>
+    public bool CanWrite(Type type) => BuiltInWriterOf(type) is not null
+        || Refresh().ByNumber.Values.Any(bound => bound.Types.Any(type.IsAssignableTo));
+
+    /// <summary>Finds the serializer for a message of a peer, and checks the type that the manifest names.</summary>
+    /// <param name="number">The number of the serializer, as the peer gives it.</param>
+    /// <param name="manifest">The manifest, as the peer gives it.</param>
+    /// <param name="reader">Reads the message.</param>
+    /// <param name="refusal">The reason as a clause; null if the message may be read.</param>
+    public bool TryAdmit(int number, string manifest, out Reader reader, [NotNullWhen(false)] out string? refusal)
+    {
+        (reader, refusal) = (default, null);
+        if ((ApplicationReaderOf(number) ?? BuiltInReaderOf(number)) is not var (serializer, _))
+            refusal = FormattableString.Invariant($"serializer {number} is not bound to a type of this application");
+        else if (serializer is SerializerWithStringManifest || (manifest.Length == 0 && serializer != _protobuf))
+            reader = new(serializer, null);
+        else if (TypeOf(number, manifest) is { } type)
+            reader = new(serializer, type);
+        else
+            refusal = FormattableString.Invariant($"it names a type that is not bound to serializer {number}");
+        return refusal is null;
+    }
+
+    private (Serializer, int)? BuiltInWriterOf(Type type) => type switch
+    {
+        _ when type == typeof(byte[]) => (_bytes, Bytes),
+        _ when type == typeof(string) || type == typeof(int) || type == typeof(long) => (_primitives, Primitives),
+        _ when type.IsAssignableTo(typeof(IMessage)) => (_protobuf, Protobuf),
+        _ => null,
+    };
+
+    private (Serializer Serializer, Type[] Types)? BuiltInReaderOf(int number) => number switch
+    {
+        Bytes => (_bytes, []),
+        Primitives => (_primitives, []),
+        Protobuf => (_protobuf, ProtobufTypes),
+        _ => null,
+    };
+
+    // The application may bind a serializer at any time, so an unknown number is looked up again.
+    private (Serializer Serializer, Type[] Types)? ApplicationReaderOf(int number)
+    {
+        var bindings = _bindings;
+        if (bindings?.Serialization != system.Serialization
+            || (!bindings.ByNumber.ContainsKey(number) && MayBeOfApplication(number)))
+            bindings = Refresh();
+        return bindings.ByNumber.TryGetValue(number, out var bound) ? bound : null;
+    }
+
+    private bool MayBeOfApplication(int number) => number is not (Bytes or Primitives or Protobuf)
+        && SerializerTables.ReaderOf(system.Serialization, number) is not null;
+
+    private Type? TypeOf(int number, string manifest)
+    {
+        if (_named.TryGetValue((number, manifest), out var type))
+            return type;
+        var bound = Refresh().ByNumber.TryGetValue(number, out var own) ? own : BuiltInReaderOf(number);
+        type = BoundTypes.Find(manifest, bound?.Types ?? []);
+        if (type is not null && _named.Count < MaxNames)
+            _named[(number, manifest)] = type;
+        return type;
+    }
+
+    // Of two serializers with one number, Akka reads with one only. The other must not vouch for it.
+    private Bindings Refresh()
+    {
+        var serialization = system.Serialization;
+        var byNumber =
+            from binding in SerializerTables.BindingsOf(serialization)
+            group binding by binding.Value.Identifier into bound
+            let reader = SerializerTables.ReaderOf(serialization, bound.Key)
+            where reader is not null && IsOfApplication(reader)
+            select KeyValuePair.Create(bound.Key, (reader, bound.Select(binding => binding.Key).ToArray()));
+        return _bindings = new(serialization, byNumber.ToDictionary());
+    }
+
+    private bool IsOfApplication(Serializer serializer) => !IsOfAkka(serializer.GetType().Assembly)
+        && SerializerTables.BindingsOf(system.Serialization).GetValueOrDefault(typeof(object))?.Identifier
+            != serializer.Identifier;
+
+    // Akka's modules bind their serializers themselves. Only an application binds those of Akka.Serialization.*.
+    private static bool IsOfAkka(Assembly assembly) =>
+        assembly.GetName().Name?.Split('.') is ["Akka"] or ["Akka", not "Serialization", ..]
+        && CompanyOf(assembly) == AkkaCompany;
+
+    private static string? CompanyOf(Assembly assembly) =>
+        assembly.GetCustomAttribute<AssemblyCompanyAttribute>()?.Company;
+
+    /// <summary>An admitted serializer, and the checked type of one message if the serializer needs it.</summary>
+    internal readonly record struct Reader(Serializer Serializer, Type? Type)
+    {
+        /// <summary>Reads the message. Exceptions of the serializer are passed on.</summary>
+        public object? Read(ExtendedActorSystem system, byte[] bytes, string manifest) => Serialization.WithTransport(
+            system,
+            (Reader: this, Bytes: bytes, Manifest: manifest),
+            static m => m.Reader.Serializer is SerializerWithStringManifest named
+                ? named.FromBinary(m.Bytes, m.Manifest)
+                : m.Reader.Serializer.FromBinary(m.Bytes, m.Reader.Type));
+    }
+
+    private sealed record Bindings(
+        Serialization Serialization, Dictionary<int, (Serializer Serializer, Type[] Types)> ByNumber);
+}

@@ -1,0 +1,119 @@
+using System.Collections.Immutable;
+using System.Reflection;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+
+namespace CretoAkka.Payloads;
+
+/// <summary>
+/// Checks what JSON does not preserve: a list of non-null texts must not hold null, and the value of a member must have
+/// the declared type. With a derived type, some of its members would be lost.
+/// </summary>
+internal static class MemberCheck
+{
+    private static readonly MethodInfo EachOf = MethodOf(nameof(Each));
+    private static readonly MethodInfo EachValueOf = MethodOf(nameof(EachValue));
+
+    /// <summary>
+    /// Returns a check that throws a <see cref="JsonException"/> if a message is not valid; null if nothing needs a
+    /// check.
+    /// </summary>
+    public static Action<object>? Of(JsonTypeInfo type)
+    {
+        var nullability = new NullabilityInfoContext();
+        var checks = new List<(Func<object, object?> Get, Action<object> Check)>();
+        foreach (var member in type.Properties)
+        {
+            if (member.Get is { } get && Of(member.PropertyType, Nullability(nullability, member)) is { } check)
+                checks.Add((get, check));
+        }
+        return checks.Count == 0 ? null : message =>
+        {
+            foreach (var (get, check) in checks)
+            {
+                if (get(message) is { } value)
+                    check(value);
+            }
+        };
+    }
+
+    private static NullabilityInfo? Nullability(NullabilityInfoContext context, JsonPropertyInfo member) =>
+        member.AttributeProvider switch
+        {
+            PropertyInfo property => context.Create(property),
+            FieldInfo field => context.Create(field),
+            _ => null,
+        };
+
+    private static Action<object>? Of(Type type, NullabilityInfo? said)
+    {
+        type = Nullable.GetUnderlyingType(type) ?? type;
+        if (type.IsPrimitive || MemberTypes.IsSimple(type))
+            return null;
+        if (MemberTypes.ElementOf(type) is { } element)
+            return Make(EachOf, [element], element, said?.ElementType ?? said?.GenericTypeArguments.FirstOrDefault());
+        if (MemberTypes.EntryOf(type) is var (key, value))
+            return Make(EachValueOf, [key, value], value, said?.GenericTypeArguments.LastOrDefault());
+        if (MemberTypes.IsTuple(type))
+            return EachItem(type, said);
+        return type.IsValueType || type.IsSealed || type.IsAbstract ? null : found => MustBe(type, found);
+    }
+
+    // A tuple has one field for each type argument. Only the member that has the tuple says which may be null.
+    private static Action<object> EachItem(Type tuple, NullabilityInfo? said)
+    {
+        var items = StateFields.AllOf(tuple).OrderBy(field => field.MetadataToken).Select((field, i) =>
+        {
+            var item = said?.GenericTypeArguments.ElementAtOrDefault(i);
+            return (Field: field, Check: Of(field.FieldType, item), MayBeNull: MayBeNull(field.FieldType, item));
+        }).ToArray();
+        return found =>
+        {
+            foreach (var (field, check, mayBeNull) in items)
+                Check(field.GetValue(found), check, mayBeNull);
+        };
+    }
+
+    private static bool MayBeNull(Type type, NullabilityInfo? said) =>
+        type.IsValueType || said?.ReadState != NullabilityState.NotNull;
+
+    private static Action<object>? Make(MethodInfo method, Type[] arguments, Type element, NullabilityInfo? said)
+    {
+        var check = Of(element, said);
+        var mayBeNull = MayBeNull(element, said);
+        return check is null && mayBeNull
+            ? null
+            : (Action<object>)method.MakeGenericMethod(arguments).Invoke(null, [check, mayBeNull])!;
+    }
+
+    private static Action<object> Each<T>(Action<object>? check, bool mayBeNull) => all =>
+    {
+        if (all is ImmutableArray<T> { IsDefault: true })
+            return;
+        foreach (var one in (IEnumerable<T>)all)
+            Check(one, check, mayBeNull);
+    };
+
+    private static Action<object> EachValue<TKey, TValue>(Action<object>? check, bool mayBeNull) => all =>
+    {
+        foreach (var (_, one) in (IEnumerable<KeyValuePair<TKey, TValue>>)all)
+            Check(one, check, mayBeNull);
+    };
+
+    private static void Check(object? one, Action<object>? check, bool mayBeNull)
+    {
+        if (one is not null)
+            check?.Invoke(one);
+        else if (!mayBeNull)
+            throw new JsonException("It has a null where the type does not allow null.");
+    }
+
+    private static void MustBe(Type declared, object found)
+    {
+        if (found.GetType() != declared)
+            throw new JsonException($"It has a {found.GetType().Name} where the type declares a {declared.Name}.");
+    }
+
+    private static MethodInfo MethodOf(string name) =>
+        typeof(MemberCheck).GetMethod(name, BindingFlags.NonPublic | BindingFlags.Static)!;
+}

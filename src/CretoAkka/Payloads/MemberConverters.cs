@@ -1,0 +1,91 @@
+using System.Numerics;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace CretoAkka.Payloads;
+
+/// <summary>Writes the peers in a message by their names.</summary>
+internal sealed class PeerIdConverter : JsonConverter<PeerId>
+{
+    public override PeerId Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        reader.GetString() is { Length: > 0 } name ? new PeerId(name) : default;
+
+    public override void Write(Utf8JsonWriter writer, PeerId value, JsonSerializerOptions options) =>
+        writer.WriteStringValue(value.Value);
+
+    public override PeerId ReadAsPropertyName(
+        ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        Read(ref reader, typeToConvert, options);
+
+    public override void WriteAsPropertyName(Utf8JsonWriter writer, PeerId value, JsonSerializerOptions options) =>
+        writer.WritePropertyName(value.Value);
+}
+
+/// <summary>
+/// Writes a <see cref="BigInteger"/> as its bytes in Base64. Parsing digits takes more than linear time, and a peer
+/// chooses how many there are.
+/// </summary>
+internal sealed class BigIntegerConverter : JsonConverter<BigInteger>
+{
+    public override BigInteger Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        new(reader.GetBytesFromBase64());
+
+    public override void Write(Utf8JsonWriter writer, BigInteger value, JsonSerializerOptions options) =>
+        writer.WriteBase64StringValue(value.ToByteArray());
+
+    public override BigInteger ReadAsPropertyName(
+        ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        new(Convert.FromBase64String(reader.GetString()!));
+
+    public override void WriteAsPropertyName(Utf8JsonWriter writer, BigInteger value, JsonSerializerOptions options) =>
+        writer.WritePropertyName(Convert.ToBase64String(value.ToByteArray()));
+}
+
+/// <summary>
+/// Writes a member of an abstract type as <c>{"Name.Of.Subtype": {...}}</c>. The name is only looked up in the table of
+/// messages.
+/// </summary>
+internal sealed class SubtypeConverters(MessageJson json) : JsonConverterFactory
+{
+    public override bool CanConvert(Type typeToConvert) => MemberTypes.HasSubtypes(typeToConvert);
+
+    public override JsonConverter CreateConverter(Type typeToConvert, JsonSerializerOptions options) =>
+        (JsonConverter)Activator.CreateInstance(typeof(Of<>).MakeGenericType(typeToConvert), json)!;
+
+    private sealed class Of<T>(MessageJson json) : JsonConverter<T>
+    {
+        public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+        {
+            if (reader.TokenType != JsonTokenType.StartObject
+                || !reader.Read()
+                || reader.TokenType != JsonTokenType.PropertyName)
+                throw new JsonException($"It does not say which {typeof(T).Name} it has.");
+            var name = reader.GetString()!;
+            var shape = ShapeOf(json.Table.Find(name), name);
+            reader.Read();
+            return JsonSerializer.Deserialize(ref reader, shape.Json!) is T value
+                && reader.Read()
+                && reader.TokenType == JsonTokenType.EndObject
+                    ? value
+                    : throw new JsonException($"It does not have exactly one {typeof(T).Name} there.");
+        }
+
+        public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options)
+        {
+            var shape = ShapeOf(value!.GetType(), value.GetType().Name);
+            writer.WriteStartObject();
+            writer.WritePropertyName(shape.Name);
+            JsonSerializer.Serialize(writer, value, shape.Json!);
+            writer.WriteEndObject();
+        }
+
+        private MessageShape ShapeOf(Type? type, string name)
+        {
+            if (type is null || !type.IsAssignableTo(typeof(T)) || json.ShapeOf(type) is not { } shape)
+                throw new JsonException(
+                    $"It has a {name}, which this node does not know as a {typeof(T).Name}. Add it with"
+                    + " RegisterMessage or creto.session.messages.");
+            return shape.Flaw is null ? shape : throw new JsonException($"It has a {name}, and {shape.Flaw}.");
+        }
+    }
+}

@@ -1,0 +1,74 @@
+using Akka.Actor;
+using Akka.Event;
+
+namespace CretoAkka.Payloads;
+
+/// <summary>
+/// Warns once of each type that the application has registered explicitly, but that cannot be sent. Thread-safe.
+/// </summary>
+internal sealed class RegistrationCheck(PayloadCodec codec, IScheduler scheduler, ILoggingAdapter log)
+{
+    // An assembly may have hundreds of records that were never meant as messages.
+    private const int MaxListed = 20;
+
+    private static readonly TimeSpan Delay = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _lock = new();
+    private readonly HashSet<Type> _registered = [];
+    private readonly List<Type> _unchecked = [];
+
+    /// <summary>Checks types at once.</summary>
+    public void CheckNow(IEnumerable<Type> types)
+    {
+        Add(types);
+        Check();
+    }
+
+    /// <summary>Checks types a moment later, because the next call may register the types of their members.</summary>
+    public void CheckSoon(IEnumerable<Type> types)
+    {
+        if (!Add(types))
+            return;
+        try
+        {
+            scheduler.Advanced.ScheduleOnce(Delay, Check);
+        }
+        catch (SchedulerException)
+        {
+            // The actor system has stopped, and sends no more messages.
+        }
+    }
+
+    // Returns whether the types are the first that wait for a check.
+    private bool Add(IEnumerable<Type> types)
+    {
+        lock (_lock)
+        {
+            var before = _unchecked.Count;
+            _unchecked.AddRange(types.Where(_registered.Add));
+            return before == 0 && _unchecked.Count > 0;
+        }
+    }
+
+    private void Check()
+    {
+        Type[] types;
+        lock (_lock)
+        {
+            types = [.. _unchecked.OrderBy(MessageTable.NameOf, StringComparer.Ordinal)];
+            _unchecked.Clear();
+        }
+        var flaws = (
+            from type in types
+            let flaw = codec.FlawOf(type)
+            where flaw is not null
+            select $"{type.Name}, because {flaw}").ToList();
+        if (flaws.Count > 0)
+            log.Warning(
+                "{Count} registered types cannot be sent: {Reasons}. Change them, name a serializer in "
+                + "akka.actor.serialization-bindings, or mark those that stay on this node with "
+                + "INoSerializationVerificationNeeded",
+                flaws.Count,
+                string.Join("; ", flaws.Take(MaxListed)) + (flaws.Count > MaxListed ? "; and others" : ""));
+    }
+}

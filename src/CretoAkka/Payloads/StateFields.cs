@@ -1,0 +1,56 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Text.Json.Serialization;
+
+namespace CretoAkka.Payloads;
+
+/// <summary>Finds the instance fields that hold the state of a message: all but its caches. Thread-safe.</summary>
+internal static class StateFields
+{
+    private const BindingFlags Declared =
+        BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+
+    private const string Backing = ">k__BackingField";
+
+    private static readonly ConditionalWeakTable<Type, FieldInfo[]> Known = [];
+
+    /// <summary>Returns the fields of a type and of its base classes, without caches.</summary>
+    public static FieldInfo[] Of(Type type) =>
+        Known.GetValue(type, static one => [.. AllOf(one).Where(field => !IsCache(field))]);
+
+    /// <summary>Returns the fields of a type and of its base classes.</summary>
+    public static IEnumerable<FieldInfo> AllOf(Type? type) =>
+        type is null ? [] : type.GetFields(Declared).Concat(AllOf(type.BaseType));
+
+    /// <summary>Returns the field in which a member stores its value; null if a property has no such field.</summary>
+    public static FieldInfo? Behind(ICustomAttributeProvider? member) => member switch
+    {
+        FieldInfo field => field.DeclaringType!.GetField(field.Name, Declared),
+        PropertyInfo property => property.DeclaringType!.GetField($"<{property.Name}{Backing}", Declared),
+        _ => null,
+    };
+
+    /// <summary>Returns the name of a field as it is written in the source code.</summary>
+    public static string NameOf(FieldInfo field) =>
+        field.Name.Split('<', '>') is ["", var name, _] ? name : field.Name;
+
+    private static bool IsCache(FieldInfo field)
+    {
+        var property = field.Name.EndsWith(Backing, StringComparison.Ordinal)
+            ? Array.Find(field.DeclaringType!.GetProperties(Declared), one => one.Name == NameOf(field))
+            : null;
+        return IsIgnored(field)
+            || (property is not null && IsIgnored(property))
+            || field.FieldType == typeof(Lock)
+            || (field.FieldType.IsGenericType && field.FieldType.GetGenericTypeDefinition() == typeof(Lazy<>))
+            || (field is { IsPrivate: true, IsInitOnly: false, DeclaringType.IsValueType: false }
+                && !field.IsDefined(typeof(JsonIncludeAttribute))
+                && (property is null || IsPrivateOrLazy(property)));
+    }
+
+    private static bool IsPrivateOrLazy(PropertyInfo property) =>
+        property.SetMethod is null || property.GetAccessors(nonPublic: true).All(accessor => accessor.IsPrivate);
+
+    private static bool IsIgnored(MemberInfo member) =>
+        member.GetCustomAttribute<JsonIgnoreAttribute>() is { Condition: JsonIgnoreCondition.Always };
+}
