@@ -48,6 +48,25 @@ public sealed class SectionTests
     }
 
     [Fact]
+    public void Words_and_durations_may_be_written_as_dotnet_writes_them_and_names_stay_as_they_are()
+    {
+        var settings = Read(
+            ("Node", "True"),
+            ("Quorum:FaultModel", "Crash"),
+            ("CircuitBreaker:Timeout", "00:00:12"),
+            ("CircuitBreaker:Peers:b:Mode", "ObserveOnly"),
+            ("CircuitBreaker:Peers:b:RequestTimeout", "00:00:01.5"));
+
+        Assert.Equal(
+            CretoConfiguration.Reference.WithText(
+                """
+                creto { node = "True", quorum.fault-model = crash, circuit-breaker.timeout = 12s }
+                creto.circuit-breaker.peers.b { mode = observe-only, request-timeout = 1500ms }
+                """, "test").ToSettings(),
+            settings);
+    }
+
+    [Fact]
     public void What_is_wrong_is_said_with_where_it_stands()
     {
         var problems = Over(("CircuitBreaker:Timeout", "30"), ("CircuitBreaker:Timeot", "30s")).Check();

@@ -82,6 +82,24 @@ public sealed class StartTests
     }
 
     [Fact]
+    public async Task The_circuits_can_be_injected()
+    {
+        await using var node = await Node.StartAsync((b, _) => b.WithCircuitBreakers(), services: s => s.AddPeerCircuits());
+
+        Assert.Same(node.Circuits, node.Services.GetRequiredService<PeerCircuits>());
+    }
+
+    [Fact]
+    public async Task Circuits_that_the_application_has_registered_itself_stay()
+    {
+        await using var node = await Node.StartAsync(
+            (b, _) => b.WithCircuitBreakers("bulk"),
+            services: s => s.AddSingleton(p => PeerCircuits.Get(p.GetRequiredService<Akka.Actor.ActorSystem>(), "bulk")).AddPeerCircuits());
+
+        Assert.Equal("bulk", node.Services.GetRequiredService<PeerCircuits>().Instance);
+    }
+
+    [Fact]
     public void A_worker_needs_no_web_server() => Assert.DoesNotContain(
         typeof(CretoOptions).Assembly.GetReferencedAssemblies(),
         name => name.Name!.StartsWith("Microsoft.AspNetCore", StringComparison.Ordinal));

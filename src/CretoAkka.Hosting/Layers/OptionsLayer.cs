@@ -5,6 +5,7 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using CretoAkka.Configuration;
+using CretoAkka.Configuration.Keys;
 using Microsoft.Extensions.Configuration;
 
 namespace CretoAkka.Hosting.Layers;
@@ -39,7 +40,8 @@ internal static class OptionsLayer
         _ => Text(value) is { } text ? [(key, text)] : Values(key, value).Prepend((key, null)),
     };
 
-    private static string? Text(object value) => value switch
+    /// <summary>Returns a simple value as HOCON writes it; null for any other.</summary>
+    public static string? Text(object value) => value switch
     {
         string text => text,
         bool on => on ? "on" : "off",
@@ -90,6 +92,10 @@ internal static class SectionLayer
         Values(root, inside: "", section).Aggregate(
             below, static (whole, v) => whole.WithValue(v.Key, v.Value, $"configuration {v.Path}"));
 
+    /// <summary>Returns the exception for a file of .NET's configuration that cannot be parsed.</summary>
+    public static CretoConfigurationException NotJson(string file, Exception cause) =>
+        new(ConfigurationProblem.OfText(new(file), $"it is not valid JSON: {cause.Message.TrimEnd('.')}", found: null));
+
     private static IEnumerable<(string Key, string Value, string Path)> Values(
         string key, string inside, IConfiguration section) =>
         from child in section.GetChildren()
@@ -122,7 +128,7 @@ internal static class SectionLayer
     private static IEnumerable<(string Key, string Value, string Path)> ValuesAt(
         string key, string inside, IConfigurationSection section) =>
         !OfNames.Contains(inside, StringComparer.Ordinal) && List(section) is { } list ? [(key, list, section.Path)]
-        : section.Value is { } value ? [(key, Word(value), section.Path)]
+        : section.Value is { } value ? [(key, InHocon(inside, value), section.Path)]
         : Values(key, inside, section);
 
     // .NET represents a list as keys that are numbers.
@@ -134,6 +140,17 @@ internal static class SectionLayer
         return isList ? $"[{string.Join(", ", items.Select(item => item.Value))}]" : null;
     }
 
-    // The value true in a JSON file arrives as True.
-    private static string Word(string value) => value is "True" or "False" ? value.ToLowerInvariant() : value;
+    // .NET writes True, ObserveOnly and 00:00:12 where HOCON has true, observe-only and 12s. A text that its key reads
+    // as it is, such as the name of a node, stays.
+    private static string InHocon(string path, string value)
+    {
+        var key = CretoKeys.All.Concat<SettingKey>(PeerKeys.Own).FirstOrDefault(known => known.Path == path);
+        if (key is null || key.CanRead(value))
+            return value;
+        var converted = value.Contains(':', StringComparison.Ordinal)
+            && TimeSpan.TryParse(value, CultureInfo.InvariantCulture, out var time)
+                ? OptionsLayer.Text(time)!
+                : Key.Of(value);
+        return key.CanRead(converted) ? converted : value;
+    }
 }
