@@ -25,7 +25,7 @@ internal static class ProjectReferences
             "CretoAkka.Prometheus", "CretoAkka.Simulation",
         ],
         ["CretoAkka.Experiments"] = ["CretoAkka.Replicas"],
-        ["CretoAkka.Node"] = ["CretoAkka.Experiments", "CretoAkka.Replicas", "CretoAkka.Simulation"],
+        ["CretoAkka.Node"] = ["CretoAkka.Experiments", "CretoAkka.Hosting", "CretoAkka.Replicas", "CretoAkka.Simulation"],
 
         // The samples, which nothing references: each what its reader would.
         ["BareNode"] = ["CretoAkka", "CretoAkka.Persistence"],

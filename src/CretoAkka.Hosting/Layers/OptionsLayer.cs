@@ -40,8 +40,7 @@ internal static class OptionsLayer
         _ => Text(value) is { } text ? [(key, text)] : Values(key, value).Prepend((key, null)),
     };
 
-    /// <summary>Returns a simple value as HOCON writes it; null for any other.</summary>
-    public static string? Text(object value) => value switch
+    private static string? Text(object value) => value switch
     {
         string text => text,
         bool on => on ? "on" : "off",
@@ -149,7 +148,7 @@ internal static class SectionLayer
             return value;
         var converted = value.Contains(':', StringComparison.Ordinal)
             && TimeSpan.TryParse(value, CultureInfo.InvariantCulture, out var time)
-                ? OptionsLayer.Text(time)!
+                ? Ranges.Time.Write(time)
                 : Key.Of(value);
         return key.CanRead(converted) ? converted : value;
     }

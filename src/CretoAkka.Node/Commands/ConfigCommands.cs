@@ -19,7 +19,7 @@ internal sealed class ConfigCommands : IConfigCommands
             error.Write(ConfigurationReport.Check(file.ToString(), problems));
             return ExitStatus.Misuse;
         }
-        if (DemoConfiguration.ProblemOf(file) is { } problem)
+        if (!AppSettingsFile.Is(file) && DemoConfiguration.ProblemOf(file) is { } problem)
         {
             error.WriteLine(problem);
             error.WriteLine($"{file}: 1 problem.");
@@ -30,11 +30,14 @@ internal sealed class ConfigCommands : IConfigCommands
         return 0;
     }
 
+    private static CretoConfiguration Load(FileInfo file) =>
+        AppSettingsFile.Is(file) ? AppSettingsFile.Load(file) : CretoConfiguration.Reference.With(file);
+
     private static ImmutableArray<ConfigurationProblem> ProblemsOf(FileInfo file)
     {
         try
         {
-            return CretoConfiguration.Reference.With(file).Check();
+            return Load(file).Check();
         }
         catch (CretoConfigurationException unreadable)
         {
@@ -46,9 +49,14 @@ internal sealed class ConfigCommands : IConfigCommands
     // its node is for that node alone, and not for the demo, which has four.
     private static void Warn(FileInfo file, TextWriter error)
     {
-        var configuration = CretoConfiguration.Reference.With(file);
+        var configuration = Load(file);
         ConfigurationWarnings.Write(configuration, error);
-        if (configuration.ToSettings().Node.Length == 0 && DemoConfiguration.ProblemInDemo(file) is { } refusal)
+        if (AppSettingsFile.Is(file))
+        {
+            if (!AppSettingsFile.SectionOf(file).GetChildren().Any())
+                error.WriteLine($"warning: {file} has no section {AppSettingsFile.Section}, so it changes no setting.");
+        }
+        else if (configuration.ToSettings().Node.Length == 0 && DemoConfiguration.ProblemInDemo(file) is { } refusal)
             error.WriteLine($"warning: the demo cannot use this file: {refusal}");
     }
 
@@ -57,9 +65,7 @@ internal sealed class ConfigCommands : IConfigCommands
     {
         try
         {
-            var configuration = CretoConfiguration.Reference;
-            if (file is not null)
-                configuration = configuration.With(file);
+            var configuration = file is null ? CretoConfiguration.Reference : Load(file);
             configuration.ToSettings();
             output.Write(ConfigurationReport.Show(configuration.Effective()));
             return 0;

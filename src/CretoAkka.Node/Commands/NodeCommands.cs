@@ -149,7 +149,10 @@ internal sealed class NodeCommands
 
     private static Command Config(IConfigCommands commands)
     {
-        var file = new Argument<FileInfo>("file") { Description = "A HOCON file, or a profile such as wan." };
+        var file = new Argument<FileInfo>("file")
+        {
+            Description = "A HOCON file, appsettings.json, or a profile such as wan.",
+        };
         var check = new Command("check", "Reports all mistakes in a file of settings.")
         {
             file,
@@ -158,7 +161,7 @@ internal sealed class NodeCommands
 
         var optional = new Argument<FileInfo?>("file")
         {
-            Description = "A HOCON file, or a profile such as wan. Without it, the defaults are printed.",
+            Description = "A HOCON file, appsettings.json, or a profile. Without it, the defaults are printed.",
             Arity = ArgumentArity.ZeroOrOne,
         };
         var show = new Command("show", "Prints the settings in force, and where each value comes from.") { optional };
