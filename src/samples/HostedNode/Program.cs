@@ -3,7 +3,6 @@
 //
 //   dotnet run -c Release --project src/samples/HostedNode
 
-using Akka.Actor;
 using Akka.Hosting;
 using CretoAkka;
 using CretoAkka.Hosting;
@@ -17,7 +16,7 @@ builder.Services.AddAkka("hosted", akka => akka.WithCircuitBreakers(
     builder.Configuration.GetSection("Creto"), // appsettings.json, environment, command line
     options => options.CircuitBreaker.FailureThreshold = 3)); // over all of them
 builder.Services.AddHealthChecks().AddCircuitBreakers(tags: ["ready"]);
-builder.Services.AddSingleton(services => PeerCircuits.Get(services.GetRequiredService<ActorSystem>()));
+builder.Services.AddPeerCircuits();
 builder.Services.AddHostedService<Asker>();
 await builder.Build().RunAsync();
 
