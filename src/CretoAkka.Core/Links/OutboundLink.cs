@@ -146,7 +146,7 @@ public sealed class OutboundLink<TItem, TPermit>
         if (_circuit.IsClosed && state != CircuitState.Closed)
             _whileOpen.Reset();
         _checks.StartGeneration();
-        _pings.Enter(state, now);
+        _pings.Enter(state, _restarts.IsDistrusted, now);
         _circuit.State = state;
         if (state == CircuitState.Closed)
             _session?.Markers.MeasureAnew();

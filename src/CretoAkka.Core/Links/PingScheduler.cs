@@ -32,7 +32,10 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
     private int _relapses;
     private bool _mustResolve;
 
-    public TimeSpan NextPing { get; private set; }
+    // Nothing brings a ping forward beyond this.
+    private TimeSpan _earliestPing;
+
+    public TimeSpan NextPing { get; private set => field = Times.Max(value, _earliestPing); }
 
     public TimeSpan? NextDeadline => _log.NextDeadline;
 
@@ -47,9 +50,10 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
     private bool MayPingEarly => circuit.State == CircuitState.Open && _relapses <= 1;
 
     /// <summary>Handles a new state of the circuit. Call it before <see cref="LinkCircuit.State"/> changes.</summary>
-    public void Enter(CircuitState state, TimeSpan now)
+    public void Enter(CircuitState state, bool isDistrusted, TimeSpan now)
     {
         _log.EndAll();
+        _earliestPing = TimeSpan.Zero;
         if (circuit.IsClosed && state != CircuitState.Closed)
         {
             var quiet = (now - _closedAt).Ticks / circuit.OpenTimeout.Ticks;
@@ -59,7 +63,7 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
         if (state == CircuitState.Closed)
             _closedAt = now;
         else if (state == CircuitState.Open)
-            CountTrip(now);
+            CountTrip(isDistrusted, now);
         else
             (NextPing, _mustResolve, IsFirstProbeDue) = (now + WaitForTurn(), true, true);
     }
@@ -173,9 +177,12 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
 
     // The counts stop where the interval is the longest. Otherwise a long outage would delay the pings of a peer for as
     // long as the outage lasted.
-    private void CountTrip(TimeSpan now)
+    private void CountTrip(bool isDistrusted, TimeSpan now)
     {
         NextPing = now + Interval(_trips) - (_trips == 0 ? TurnWithinInterval() : TimeSpan.Zero);
+        // Otherwise a peer that contradicts itself at each probe would change the state twice in each round trip.
+        if (isDistrusted && circuit.Circuit is { Cause: TransitionCause.ProbeFailed, LastFailure: FailureCause.Loss })
+            _earliestPing = NextPing;
         if (Interval(_trips - 1) < circuit.OpenTimeout)
             _trips++;
         _relapses = Math.Min(_relapses, Math.Max(_trips, 2));
