@@ -53,10 +53,10 @@ internal sealed class PeersCommand
         Command.SetAction((parsed, cancellation) =>
         {
             var (output, error) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
-            var width = output == Console.Out && RunConsole.SystemTerminal is { Profile.Width: var columns }
-                ? columns
-                : int.MaxValue;
-            return new PeersRun(Options(parsed), output, error, width).RunAsync(cancellation);
+            var (width, height) = output == Console.Out && RunConsole.SystemTerminal is { Profile: var screen }
+                ? (screen.Width, screen.Height)
+                : (int.MaxValue, int.MaxValue);
+            return new PeersRun(Options(parsed), output, error, width, height).RunAsync(cancellation);
         });
     }
 

@@ -53,7 +53,11 @@ internal static class CircuitText
 
     /// <summary>How many failures in a row, of how many that open the circuit.</summary>
     public static string Failures(CircuitReport circuit) =>
-        Text($"{circuit.ConsecutiveFailures} of {circuit.FailureThreshold}");
+        circuit.State == "Closed" ? Text($"{circuit.ConsecutiveFailures} of {circuit.FailureThreshold}") : "-";
+
+    /// <summary>How many peers a table leaves out.</summary>
+    public static string LeftOut(IEnumerable<PeerView> peers) =>
+        Text($"{peers.Count()} more, {peers.Count(peer => peer.IsTroubled)} of them in trouble");
 
     /// <summary>Where the runbook says what to do: a line for each alert that these nodes' peers mean.</summary>
     public static IEnumerable<string> Help(IReadOnlyList<NodeReading> nodes, IReadOnlyList<PeerView> peers)

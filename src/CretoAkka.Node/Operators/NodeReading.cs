@@ -78,6 +78,9 @@ internal sealed record CircuitReport
 
     public string? Evidence { get; set; }
 
+    /// <summary>The time since its last answer; null: it is not silent.</summary>
+    public double? SilentFor { get; set; }
+
     public double SuccessRate { get; set; }
 
     public int ConsecutiveFailures { get; set; }

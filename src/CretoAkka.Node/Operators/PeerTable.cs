@@ -12,26 +12,29 @@ internal sealed class PeerTable
     public const int Position = 1;
 
     private const string Gap = "  ";
+    private const string SeenBy = "seen by";
+    private const string SilentFor = "silent for";
 
-    // In the order in which they stand. The smaller the number, the longer a column stays.
+    // In the order in which they stand. The smaller the number, the earlier a column gets room.
     private static readonly ImmutableArray<Column> Columns =
     [
         new("peer", 0, view => CircuitText.Printable(view.Circuit.Peer)),
         new("state", 0, view => CircuitText.Position(view.Circuit)),
-        new("since, UTC", 1, view => CircuitText.Since(view.Circuit, view.Time)),
-        new("seen by", 2, view => CircuitText.Printable(view.Observers)),
-        new("probes failed", 6, view => CircuitText.FailedProbes(view.Circuit)),
-        new("success", 3, view => CircuitText.Success(view.Circuit)),
-        new("msg/s", 4, view => CircuitText.Speed(view.Circuit)),
-        new("address", 5, view => CircuitText.Host(view.Circuit)),
-        new("cause", 7, view => CircuitText.Cause(view.Circuit)),
-        new("changes in", 8, view => CircuitText.Time(view.Circuit.ChangesIn)),
-        new("p99", 9, view => CircuitText.Time(view.Circuit.LatencyP99)),
-        new("waiting", 10, view => CircuitText.Text($"{view.Circuit.Queued}")),
-        new("failures", 11, view => CircuitText.Failures(view.Circuit)),
-        new("timeout", 12, view => CircuitText.Time(view.Circuit.Timeout)),
-        new("p50", 13, view => CircuitText.Time(view.Circuit.LatencyP50)),
-        new("trips", 14, view => CircuitText.Text($"{view.Circuit.Trips}")),
+        new("since, UTC", 2, view => CircuitText.Since(view.Circuit, view.Time)),
+        new(SeenBy, 3, view => CircuitText.Printable(view.Observers)),
+        new(SilentFor, 4, view => CircuitText.Time(view.Circuit.SilentFor)),
+        new("probes failed", 8, view => CircuitText.FailedProbes(view.Circuit)),
+        new("success", 5, view => CircuitText.Success(view.Circuit)),
+        new("msg/s", 7, view => CircuitText.Speed(view.Circuit)),
+        new("address", 6, view => CircuitText.Host(view.Circuit)),
+        new("cause", 1, view => CircuitText.Cause(view.Circuit)),
+        new("changes in", 9, view => CircuitText.Time(view.Circuit.ChangesIn)),
+        new("p99", 10, view => CircuitText.Time(view.Circuit.LatencyP99)),
+        new("waiting", 11, view => CircuitText.Text($"{view.Circuit.Queued}")),
+        new("failures", 12, view => CircuitText.Failures(view.Circuit)),
+        new("timeout", 13, view => CircuitText.Time(view.Circuit.Timeout)),
+        new("p50", 14, view => CircuitText.Time(view.Circuit.LatencyP50)),
+        new("trips", 15, view => CircuitText.Text($"{view.Circuit.Trips}")),
     ];
 
     private readonly ImmutableArray<int> _widths;
@@ -48,10 +51,22 @@ internal sealed class PeerTable
     /// <param name="width">How many characters a line may have.</param>
     public static PeerTable Of(IReadOnlyList<PeerView> peers, int nodes, int width)
     {
-        var columns = Columns.Where(column => nodes > 1 || column.Heading != "seen by")
+        var columns = Columns.Where(column => column.Heading switch
+            {
+                SeenBy => nodes > 1,
+                SilentFor => peers.Any(view => view.Circuit.SilentFor is not null),
+                _ => true,
+            })
             .Select(column => (column.Priority, Cells: CellsOf(column, peers))).ToList();
-        while (columns.Sum(column => WidthOf(column.Cells) + Gap.Length) - Gap.Length > width && columns.Count > 2)
-            columns.Remove(columns.MaxBy(column => column.Priority));
+        var left = (long)width + Gap.Length;
+        foreach (var column in columns.OrderBy(column => column.Priority).ToList())
+        {
+            var needed = WidthOf(column.Cells) + Gap.Length;
+            if (needed <= left || column.Priority == 0)
+                left -= needed;
+            else
+                columns.Remove(column);
+        }
         return new PeerTable(
             [.. columns.Select(column => WidthOf(column.Cells))],
             [.. Enumerable.Range(0, peers.Count + 1).Select(row => RowOf(columns.Select(c => c.Cells[row])))]);

@@ -7,8 +7,13 @@ namespace CretoAkka.Node.Operators;
 /// <param name="output">Takes the list, and what was done.</param>
 /// <param name="error">Takes what was refused, and which nodes are silent.</param>
 /// <param name="width">How many characters a line may have.</param>
-internal sealed class PeersRun(PeersOptions options, TextWriter output, TextWriter error, int width = int.MaxValue)
+/// <param name="height">How many lines the screen has.</param>
+internal sealed class PeersRun(
+    PeersOptions options, TextWriter output, TextWriter error, int width = int.MaxValue, int height = int.MaxValue)
 {
+    // The line of one node, the headings, how many peers are left out, and a prompt of two lines.
+    private const int OtherLines = 5;
+
     /// <summary>Runs it; returns the exit status.</summary>
     public async Task<int> RunAsync(CancellationToken cancellation)
     {
@@ -75,13 +80,18 @@ internal sealed class PeersRun(PeersOptions options, TextWriter output, TextWrit
     private async Task WriteAsync(List<NodeReading> nodes)
     {
         var peers = PeerView.Of(nodes);
-        var table = PeerTable.Of(peers, nodes.Count, width);
+        var help = CircuitText.Help(nodes, peers).ToList();
+        // The worst peer is first, and a table that is longer than the screen would scroll it away.
+        var room = Math.Max(1, height - OtherLines - help.Sum(line => 1 + ((line.Length - 1) / width)));
+        var table = PeerTable.Of([.. peers.Take(room)], nodes.Count, width);
         foreach (var node in nodes)
             await output.WriteLineAsync(CircuitText.Head(node));
         for (var row = 0; row < table.Rows.Length && peers.Count > 0; row++)
             await output.WriteLineAsync(table.Line(row));
-        foreach (var help in CircuitText.Help(nodes, peers))
-            await output.WriteLineAsync(help);
+        if (peers.Count > room)
+            await output.WriteLineAsync($"{CircuitText.LeftOut(peers.Skip(room))}; to see all, pipe this into a pager");
+        foreach (var line in help)
+            await output.WriteLineAsync(line);
     }
 }
 

@@ -213,8 +213,7 @@ internal sealed class TableWatch(IAnsiConsole terminal) : IWatchView
         for (var row = 1; row <= shown.Count; row++)
             yield return Row(table, row, shown[row - 1]);
         if (peers.Count > room)
-            yield return new Text(CircuitText.Text(
-                $"{peers.Count - room} more, {peers.Skip(room).Count(peer => peer.IsTroubled)} of them in trouble"));
+            yield return new Text(CircuitText.LeftOut(peers.Skip(room)));
     }
 
     private static Paragraph Row(PeerTable table, int row, PeerView peer)

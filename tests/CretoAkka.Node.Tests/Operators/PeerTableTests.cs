@@ -73,9 +73,19 @@ public sealed class PeerTableTests
     }
 
     [Fact]
-    public void At_80_columns_it_says_since_when_how_it_went_lately_and_where() => Assert.Equal(
-        "node-4   HalfOpen  04:03        9              0 %      0      127.0.0.1:4054",
+    public void At_80_columns_it_says_since_when_how_it_went_lately_and_why() => Assert.Equal(
+        "node-4   HalfOpen  04:03        0 %      0      ConsecutiveFailures (Timeout)",
         PeerTable.Of(PeerView.Of([Node]), nodes: 1, width: 80).Line(2));
+
+    [Fact]
+    public void A_silent_peer_says_for_how_long()
+    {
+        var node = Node with { Circuits = [Open("node-4") with { SilentFor = 27 }, Closed("node-2")] };
+
+        var table = PeerTable.Of(PeerView.Of([node]), nodes: 1, width: 80);
+
+        Assert.StartsWith("27", table.Rows[1][table.Rows[0].IndexOf("silent for")], StringComparison.Ordinal);
+    }
 
     [Fact]
     public void What_nearly_always_succeeds_is_not_rounded_to_always() =>

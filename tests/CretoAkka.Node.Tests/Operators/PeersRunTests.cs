@@ -3,6 +3,7 @@ using CretoAkka.Core.Circuits;
 using CretoAkka.Dashboard.Tests;
 using CretoAkka.Experiments;
 using CretoAkka.Node.Commands;
+using CretoAkka.Node.Operators;
 using CretoAkka.Node.Simulations;
 using CretoAkka.Quorums;
 using CretoAkka.Replicas.Processes;
@@ -32,6 +33,25 @@ public sealed class PeersRunTests
         Assert.StartsWith("node-3  Closed  ", lines[3], StringComparison.Ordinal);
         Assert.EndsWith("  1", lines[2], StringComparison.Ordinal); // trips
         Assert.Equal("what to do: docs/runbook.md#circuitopen", lines[4]);
+    }
+
+    [Fact]
+    public async Task Of_40_members_the_broken_one_and_its_cause_stay_on_a_screen_of_80_by_24()
+    {
+        await using var host = await Host.StartAsync();
+        for (var i = 2; i <= 40; i++)
+            host.Circuits.AddPeer($"node-{i}");
+        for (var i = 0; i < CircuitPolicy.Default.FailureThreshold; i++)
+            host.Circuits.RecordFailure("node-27", cause: FailureCause.Unacknowledged);
+        var options = new PeersOptions([NodeUrl.TryParse(host.Url.ToString())!], [], null, null, Json: false);
+
+        Assert.Equal(0, await new PeersRun(options, _output, _error, 80, 24).RunAsync(CancellationToken.None));
+
+        var lines = Lines(_output);
+        Assert.InRange(lines.Length, 20, 23);
+        Assert.All(lines, line => Assert.InRange(line.Length, 1, 80));
+        Assert.Matches(@"^node-27  Open .*ConsecutiveFailures \(Unacknowledged\)", lines[2]);
+        Assert.Equal("21 more, 0 of them in trouble; to see all, pipe this into a pager", lines[^2]);
     }
 
     [Fact]
