@@ -181,11 +181,28 @@ public sealed partial class PeerCircuits
 
     private CircuitGate Look(PeerId peer) => _peers.Peek(peer) ?? throw _peers.Full(peer);
 
-    private static PeerReport Report(CircuitGate gate) =>
+    private PeerReport Report(CircuitGate gate) =>
         new(gate.Peer.Id, gate.Peer.Settings, gate.Stats(), gate.Latency.Stats, gate.Peer.Counters.MessageStats)
         {
             Reach = gate.Reach,
             Address = gate.Peer.Address ?? gate.Peer.OwnTransport?.Target,
             NeedsRestart = gate.Peer.NeedsRestart,
+            SilentFor = SilenceOf(gate),
         };
+
+    // An idle peer that nobody has asked is not silent.
+    private TimeSpan? SilenceOf(CircuitGate gate)
+    {
+        var (signs, now) = (gate.Peer.Signs, gate.Now);
+        var heard = new[] { signs.HeardAt, gate.Latency.LastAnswer }.Max();
+        var waited = now - signs.SilentSince;
+        var isOverdue = waited > gate.Latency.Timeout && waited > Settings.Session.MinTimeout;
+        var hasTripped = heard <= signs.TrippedAt && gate.Circuit is
+        {
+            State: not CircuitState.Closed,
+            Mode: CircuitMode.Automatic,
+            LastFailure: FailureCause.Unacknowledged or FailureCause.Timeout,
+        };
+        return isOverdue || hasTripped ? now - heard : null;
+    }
 }

@@ -1,5 +1,7 @@
 using Akka.Actor;
+using Akka.Event;
 using CretoAkka.Circuits;
+using CretoAkka.Configuration.Keys;
 using CretoAkka.Core.Quorums;
 using CretoAkka.Quorums;
 using CretoAkka.Sessions;
@@ -45,7 +47,10 @@ public sealed partial class PeerCircuits
     // Called under a lock, so that epochs, and the events about them, follow one after the other.
     private void Declare(Membership membership)
     {
+        var before = WarningAbout(_budget.Now.Membership);
         _budget.Declare(membership);
+        if (WarningAbout(membership) is { } warning && warning != before)
+            _log.Warning("{Warning}", warning);
         foreach (var gate in _peers.Gates)
             gate.Renew();
         Publish(new MembershipChanged(membership));
@@ -129,6 +134,9 @@ public sealed partial class PeerCircuits
             AlarmIfBeyond(charged, members);
         return reply;
     }
+
+    private static string? WarningAbout(Membership? members) =>
+        members is null ? null : NoFaultTolerated.Warning(members.Model, [.. members.Weights.Values]);
 
     private void AlarmIfBeyond(Charges charged, Membership members)
     {

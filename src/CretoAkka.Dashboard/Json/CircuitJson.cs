@@ -24,6 +24,9 @@ internal sealed record CircuitJson
     /// <summary>Whether the circuit can only close after the node or the peer has restarted.</summary>
     public required bool NeedsRestart { get; init; }
 
+    /// <summary>The time since the last answer of a peer that is silent; null: it is not.</summary>
+    public double? SilentFor { get; init; }
+
     /// <summary>The proven fault of the peer; null: there is none.</summary>
     public required string? Evidence { get; init; }
 

@@ -22,6 +22,7 @@ internal static class CircuitReading
             Suspected = stats.IsSuspected,
             Reach = report.Reach.ToString(),
             NeedsRestart = report.NeedsRestart,
+            SilentFor = report.SilentFor?.TotalSeconds,
             Evidence = evidence,
             Weight = members?.WeightOf(report.Peer.Value) ?? 0,
             Generation = stats.Generation,

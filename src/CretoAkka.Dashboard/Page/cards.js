@@ -2,7 +2,7 @@
 
 import { el, setClass, setHidden, setText } from "./dom.js";
 import { bytes, byName, count, countdown, percent, rate, time } from "./format.js";
-import { isTroubled, positionOf, worst } from "./circuit.js";
+import { isTroubled, latencies, positionOf, silence, worst } from "./circuit.js";
 import { sinceOf, whatToDo } from "./trouble.js";
 
 const classes = ["critical", "normal", "bulk"];
@@ -130,12 +130,15 @@ class Card {
     setText(f.lately, successRate === null ? "–" : percent(successRate));
     setText(f.speed, messagesPerSecond === null ? "–" : rate(messagesPerSecond));
     setText(f.trips, count(circuit.trips));
-    setText(f.failures, `${count(circuit.consecutiveFailures)} of ${circuit.failureThreshold}`);
+    // Only a closed circuit counts them.
+    const failures = circuit.state === "Closed" ? count(circuit.consecutiveFailures) : "–";
+    setText(f.failures, `${failures} of ${circuit.failureThreshold}`);
     setText(f.probes, circuit.state === "HalfOpen"
       ? `${circuit.probesInFlight} of ${circuit.halfOpenMaxCalls}` : `– of ${circuit.halfOpenMaxCalls}`);
     setText(f.rate, circuit.successes + circuit.failures ? percent(circuit.successRate) : "–");
-    setText(f.p50, time(circuit.latencyP50));
-    setText(f.p99, time(circuit.latencyP99));
+    const [p50, p99] = latencies(circuit);
+    setText(f.p50, time(p50));
+    setText(f.p99, time(p99));
     setText(f.timeout, time(circuit.timeout));
     setText(f.timeoutLabel, circuit.adaptive ? "Adaptive timeout" : "Timeout");
     for (const name of classes) this.fillQueue(name, circuit[name]);
@@ -171,6 +174,7 @@ class Card {
 
   fillFlags(circuit) {
     const flags = [
+      silence(circuit),
       circuit.evidence && `Evidence: ${circuit.evidence}`,
       circuit.needsRestart && "Restart this node or the peer: Akka.Remote has quarantined their connection",
       circuit.suspected && "Suspected: it fails, but its circuit stays closed",

@@ -1,6 +1,6 @@
 // What a circuit's position is called. State is always a word; the shape and the colour say it again.
 
-import { byName, percent, rate } from "./format.js";
+import { byName, percent, rate, time } from "./format.js";
 
 export const positions = {
   closed: { word: "Closed", tone: "closed" },
@@ -50,6 +50,12 @@ export const worst = (a, b) =>
   || byName(a.peer, b.peer);
 
 const byTime = (a, b) => (a && b ? Date.parse(a) - Date.parse(b) : 0);
+
+// Empty unless it has stopped answering. Older nodes do not send "silentFor".
+export const silence = ({ silentFor }) => (silentFor ? `silent for ${time(silentFor)}` : "");
+
+// Its p50 and p99. Those of a silent peer are from before its silence, and would look like measurements of now.
+export const latencies = (circuit) => (circuit.silentFor ? [null, null] : [circuit.latencyP50, circuit.latencyP99]);
 
 // What it did over the last minute.
 export function lately(circuit) {

@@ -1,7 +1,7 @@
 // Observer by peer: a fault that only some see is a pattern here, and nowhere else.
 
 import { byId, el, setClass, setText } from "./dom.js";
-import { byName, countdown, plural, time } from "./format.js";
+import { byName, plural, time } from "./format.js";
 import { isTroubled, positionOf } from "./circuit.js";
 
 // Peers that this node does not know have so many columns at most: who names more of them is not to fill the page.
@@ -105,5 +105,7 @@ function extra(circuit, age) {
   if (circuit.state === "HalfOpen") return `${circuit.probesSucceeded}/${circuit.successThreshold}`;
   if (circuit.state === "Closed")
     return circuit.consecutiveFailures ? `${circuit.consecutiveFailures}/${circuit.failureThreshold}` : "";
-  return circuit.changesIn === null ? "" : countdown(Math.max(0, circuit.changesIn - age));
+  return circuit.changesIn === null ? "" : `retry in ${wholeSeconds(circuit.changesIn - age)}`;
 }
+
+const wholeSeconds = (left) => (left >= 90 ? time(left) : `${Math.max(0, Math.ceil(left))} s`);

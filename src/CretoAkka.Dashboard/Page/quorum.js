@@ -84,8 +84,13 @@ function read(stream) {
   const q = state.quorum;
   if (!q) return loose(state, opened, stale);
   const sentence = `${q.reached} of ${q.total} reachable, tolerates ${q.faulty}, ${opened}, margin ${q.margin}`;
-  const detail = `${viewOf(state)} · quorum ${q.quorum} · epoch ${q.epoch} · `
-    + `${q.refusals} not opened at the limit · ${q.evictions} closed for a worse peer`;
+  const detail = [
+    viewOf(state),
+    `quorum ${q.quorum}`,
+    `epoch ${q.epoch}`,
+    q.refusals && `a circuit was kept closed ${plural(q.refusals, "time", "times")} to protect the quorum`,
+    q.evictions && `${plural(q.evictions, "peer was", "peers were")} let back in to stay within the limit`,
+  ].filter(Boolean).join(" · ");
   return { ...verdict(q, stale), sentence, detail };
 }
 

@@ -1,5 +1,6 @@
 // One stream a node. A browser's own reconnection covers a lost connection; an answer that is none is tried again here.
 
+import { latencies } from "./circuit.js";
 import { read } from "./shape.js";
 import { outageOf } from "./outages.js";
 
@@ -108,7 +109,7 @@ export class NodeStream {
     const last = this.samples.at(-1);
     if (last && at - last.at < 0.9) return;
     const of = new Map();
-    for (const c of this.state.circuits) of.set(c.peer, [c.latencyP50, c.latencyP99]);
+    for (const c of this.state.circuits) of.set(c.peer, latencies(c));
     this.samples.push({ at, of });
     if (this.samples.length > KEPT_SAMPLES) this.samples.shift();
   }

@@ -1,7 +1,7 @@
 // Who is in trouble, the worst first: since when, where, what it did lately, and what to do.
 
 import { el, setHidden } from "./dom.js";
-import { isTroubled, lately, positionOf, worst } from "./circuit.js";
+import { isTroubled, lately, positionOf, silence, worst } from "./circuit.js";
 import { plural, time, when } from "./format.js";
 
 const SHOWN = 5;
@@ -68,6 +68,7 @@ function textsOf({ circuit, now, observers, blind }, streams, runbook) {
       hostOf(circuit.address),
       streams.length > 1 && `seen by ${seenBy([...observers], streams.length)}`,
       itself && `${reachOf(itself)} itself`,
+      silence(circuit),
       causeOf(trouble),
       lately(circuit),
     ].filter(Boolean),

@@ -173,10 +173,15 @@ public sealed class CretoConfiguration
     /// Returns a warning for everything that was written without effect: an included file that is missing, a value that
     /// the same file overrides, a section that looks like <c>creto</c> or one of its sections but stands where nothing
     /// reads it, a <c>request-timeout</c> where the adaptive timeout is on, and a misspelt key or an impossible value
-    /// of Akka. The circuits log these warnings when they start.
+    /// of Akka. Members that are too few to tolerate a fault get one too. The circuits log these warnings when they
+    /// start.
     /// </summary>
     /// <exception cref="CretoConfigurationException">A substitution cannot be resolved.</exception>
-    public ImmutableArray<ConfigurationProblem> Warnings()
+    public ImmutableArray<ConfigurationProblem> Warnings() =>
+        [.. WithoutEffect(), .. NoFaultTolerated.Find((ObjectNode)Resolver().Resolve()!)];
+
+    /// <summary>Returns the warnings except those about members, which the circuits check for each epoch.</summary>
+    internal ImmutableArray<ConfigurationProblem> WithoutEffect()
     {
         var root = (ObjectNode)Resolver().Resolve()!;
         var akka = new AkkaKeys(root);

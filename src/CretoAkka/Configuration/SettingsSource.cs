@@ -50,7 +50,7 @@ internal sealed class SettingsSource(ExtendedActorSystem system, CretoSettings? 
     {
         try
         {
-            var warnings = configuration.Warnings().Select(warning => warning.Sentence).ToHashSet();
+            var warnings = configuration.WithoutEffect().Select(warning => warning.Sentence).ToHashSet();
             foreach (var warning in warnings.Where(warning => !_warned.Contains(warning)))
                 system.Log.Warning("{Warning}", warning);
             _warned = warnings;

@@ -25,4 +25,10 @@ public sealed record PeerReport(
     /// quarantined their connection. See <see cref="Circuits.CircuitProtocol.ConnectionQuarantined"/>.
     /// </summary>
     public bool NeedsRestart { get; init; }
+
+    /// <summary>
+    /// The time since the peer last answered, if an answer is overdue or its silence has opened the circuit. Null
+    /// otherwise, and if it has never answered.
+    /// </summary>
+    public TimeSpan? SilentFor { get; init; }
 }

@@ -31,6 +31,7 @@ internal sealed class CircuitGate
     private CircuitPolicy _policy;
     private Circuit _circuit;
     private OutcomeAverage _average;
+    private IsolationRefusal _lastRefusal;
     private OutageRecord _outage = OutageRecord.Empty;
     private long _flushed;
     private volatile Published _published;
@@ -619,6 +620,8 @@ internal sealed class CircuitGate
         var step = _circuit.Step(input, now, _policy);
         if (!Leaves(step))
             return step;
+        if (!_circuit.IsSuspected)
+            _lastRefusal = IsolationRefusal.None;
         refusal = _lease.TryTake(rank, average, now, isOverride);
         return refusal == IsolationRefusal.None ? step : _circuit.Step(input.Declined(), now, _policy);
     }
@@ -631,7 +634,8 @@ internal sealed class CircuitGate
         if (refusal == IsolationRefusal.None)
             return;
         _counters.Increment(refusal);
-        Tell(new TripRefused(Peer.Id, cause, refusal, StatsLocked(now)));
+        Tell(new TripRefused(Peer.Id, cause, refusal, StatsLocked(now)) { IsRepeated = refusal == _lastRefusal });
+        _lastRefusal = refusal;
     }
 
     // A peer that does well again is trusted again, unless it was proven faulty.

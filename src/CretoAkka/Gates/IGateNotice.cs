@@ -30,7 +30,16 @@ internal sealed record TripNotTaken(PeerId Peer, TransitionCause Cause, CircuitS
 /// <param name="Refusal">Why it may not.</param>
 /// <param name="Stats">The counters of the circuit.</param>
 internal sealed record TripRefused(PeerId Peer, TransitionCause Cause, IsolationRefusal Refusal, CircuitStats Stats)
-    : IGateNotice;
+    : IGateNotice
+{
+    /// <summary>Whether the last trip was refused for the same reason, and the peer has been suspected since.</summary>
+    public bool IsRepeated { get; init; }
+
+    /// <summary>Explains the refusal to an operator.</summary>
+    public string Why => Refusal == IsolationRefusal.LocalIsolation
+        ? "so many members are silent that this node seems to be cut off. Check its network"
+        : "no more members may be cut off. Repair one, or check creto.quorum.fault-model and creto.quorum.max-open";
+}
 
 /// <summary>The gate has applied new settings.</summary>
 internal sealed record SettingsFollowed(

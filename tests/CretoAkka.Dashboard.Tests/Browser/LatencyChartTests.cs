@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json.Nodes;
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
 
@@ -83,6 +84,30 @@ public sealed class LatencyChartTests(Chromium chromium)
         var picture = await page.Page.Locator("#chart").InnerHTMLAsync();
         Assert.DoesNotContain("NaN", picture, StringComparison.Ordinal);
         Assert.DoesNotContain("Infinity", picture, StringComparison.Ordinal);
+        Assert.Empty(page.Errors);
+    }
+
+    [ChromiumFact]
+    public async Task A_frozen_peer_has_a_gap_in_its_line_and_its_card_says_for_how_long_it_is_silent()
+    {
+        static string Frozen(int moment)
+        {
+            var state = JsonNode.Parse(StateAt(moment, 0.002))!;
+            var circuit = state["circuits"]![0]!;
+            (circuit["state"], circuit["changesIn"], circuit["silentFor"]) = ("Open", 3600, 27.2);
+            return state.ToJsonString();
+        }
+        string[] states = [StateAt(0, 0.001), StateAt(1, 0.002), Frozen(2), StateAt(3, 0.002), Frozen(4)];
+        await using var node = await LyingNode.StartAsync([.. states.Select(state => ("state", state))]);
+        await using var host = await Host.StartAsync($"creto.dashboard.nodes = [\"{node.Address}\"]");
+        await using var page = await OpenAsync(host);
+
+        await Expect(page.Card("node-1")).ToContainTextAsync("silent for 27 s");
+        await Expect(page.Card("node-1")).ToContainTextAsync("Failures in a row– of 5");
+        await Expect(page.Page.Locator("table.matrix td.tone-open")).ToContainTextAsync("retry in ");
+        await Expect(Value(page)).ToHaveTextAsync("p50 –, p99 –");
+        var line = await page.Page.Locator("#chart .lines .line-1.p50").GetAttributeAsync("d");
+        Assert.Equal("MLM", string.Concat(line!.Where(char.IsUpper)));
         Assert.Empty(page.Errors);
     }
 

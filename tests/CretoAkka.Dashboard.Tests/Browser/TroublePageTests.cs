@@ -52,6 +52,21 @@ public sealed class TroublePageTests(Chromium chromium)
     }
 
     [ChromiumFact]
+    public async Task Refused_trips_are_explained_in_a_sentence_and_only_if_there_are_some()
+    {
+        await using var host = await Host.StartAsync();
+        host.Circuits.SetMembership(1, ["node-1", "node-2", "node-3"]);
+        await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
+        var detail = page.Page.GetByText("as node-1 sees it");
+        await Expect(detail).ToHaveTextAsync("as node-1 sees it · quorum 2 · epoch 1");
+
+        for (var i = 0; i < 5; i++)
+            host.Circuits.RecordFailure("node-2");
+
+        await Expect(detail).ToContainTextAsync("a circuit was kept closed 1 time to protect the quorum", Patient);
+    }
+
+    [ChromiumFact]
     public async Task An_outage_is_one_line_that_grows_with_its_probes_and_says_how_it_ended()
     {
         await using var host = await Host.StartAsync(
