@@ -11,10 +11,13 @@ namespace CretoAkka;
 /// <content>The peers, and the state of their circuits. Methods that only read add no peer.</content>
 public sealed partial class PeerCircuits
 {
-    /// <summary>Adds a peer that takes calls, but no messages. Changes nothing if the peer is known.</summary>
+    /// <summary>
+    /// Adds a peer that takes calls, but no messages unless the settings have its address. Changes nothing if the peer
+    /// is known.
+    /// </summary>
     /// <param name="peer">The name of the peer.</param>
     /// <exception cref="PeerLimitException">The limit on peers is reached.</exception>
-    public void AddPeer(PeerId peer) => _peers.GetOrAdd(peer, static settings => settings);
+    public void AddPeer(PeerId peer) => _peers.Add(peer);
 
     /// <summary>Adds a peer that takes messages, or changes the address of a known peer.</summary>
     /// <param name="peer">The name of the peer.</param>
@@ -92,7 +95,8 @@ public sealed partial class PeerCircuits
     /// Removes a peer with its circuit, latencies and metrics. Messages that wait for it end as removed.
     /// </summary>
     /// <remarks>
-    /// If the peer is added again within <c>creto.quorum.retain-record</c>, its circuit continues where it stopped.
+    /// If the peer is added again within <c>creto.quorum.retain-record</c>, its circuit continues where it stopped. A
+    /// peer that the settings name gets no messages until it is added again, or its address in the settings changes.
     /// </remarks>
     /// <param name="peer">The name of the peer.</param>
     /// <returns>Whether the peer was known.</returns>

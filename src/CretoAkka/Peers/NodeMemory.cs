@@ -27,10 +27,7 @@ internal sealed class NodeMemory(PeerTable peers, SharedBudget budget)
     {
         // Quarantines first, because they have the first claim to the budget.
         foreach (var peer in charged)
-        {
-            budget.Charge(peer);
-            peers.Find(peer)?.Quarantine();
-        }
+            peers.RecallQuarantine(peer);
         foreach (var (peer, circuit) in open)
             peers.Recall(peer, circuit);
     }

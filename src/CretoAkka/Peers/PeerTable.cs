@@ -41,6 +41,7 @@ internal sealed class PeerTable
     private readonly FirstUsePeers _unnamed = new();
     private readonly HashSet<PeerId> _ownSettings = [];
     private readonly HashSet<PeerId> _namedInCodeFirst = []; // And by the settings later.
+    private readonly HashSet<PeerId> _removedInCode = []; // Although the settings name them.
     private readonly Dictionary<string, long> _watermarks = new(StringComparer.Ordinal); // For peers that come later.
     private readonly PeerRecords _records;
     private long _actors;
@@ -102,6 +103,19 @@ internal sealed class PeerTable
     public CircuitGate GetOrAdd(PeerId peer, Func<PeerSettings, PeerSettings>? named = null) =>
         TryGetOrAdd(peer, named) ?? throw Full(peer);
 
+    /// <summary>Adds a peer as the settings have it, even if the application had removed it.</summary>
+    /// <exception cref="PeerLimitException">The peer is unknown, and no more peers can be added.</exception>
+    public void Add(PeerId peer)
+    {
+        lock (_changing)
+        {
+            var wasRemoved = _removedInCode.Remove(peer);
+            var gate = GetOrAdd(peer, static settings => settings);
+            if (wasRemoved && gate.Peer is { Address: null, OwnTransport: null } && SettingsOf(peer).Address is { } at)
+                Move(gate, at);
+        }
+    }
+
     /// <summary>
     /// Returns the gate of a peer, and adds the peer if it is unknown; null if no more peers can be added. At the
     /// limit, an idle peer that was added on first use gives way.
@@ -128,7 +142,7 @@ internal sealed class PeerTable
         lock (_changing)
         {
             return _gates.TryGetValue(peer, out gate) ? gate
-                : _settings.Peers.ContainsKey(peer) || HasRoomFor(peer, isNamed: false)
+                : IsConfigured(peer) || HasRoomFor(peer, isNamed: false)
                     || (HasRoomFor(peer, isNamed: false, leaving: 1) && FindIdle() is not null)
                     ? new CircuitGate(peer, SettingsOf(peer), _clock, null, _settings.Session.FailureRate)
                     : null;
@@ -201,6 +215,8 @@ internal sealed class PeerTable
             _links.Remove(peer);
             _byActor.Remove(gate.Peer.Actor);
             _namedInCodeFirst.Remove(peer);
+            if (_settings.Peers.ContainsKey(peer))
+                _removedInCode.Add(peer);
             _records.Keep(peer, gate.Retire(), _clock.Now);
             _export.Remove(gate);
             Addresses.Remove(peer);
@@ -224,6 +240,16 @@ internal sealed class PeerTable
                 .Select(peer => (peer.Peer, Circuit: peer.Circuit.Remember(now)))
                 .Where(peer => peer.Circuit is not null)
                 .ToDictionary(peer => peer.Peer, peer => peer.Circuit!);
+        }
+    }
+
+    /// <summary>Restores a quarantine that another process remembered, now or when the peer is added.</summary>
+    public void RecallQuarantine(PeerId peer)
+    {
+        lock (_changing)
+        {
+            _budget.Charge(peer.Value);
+            Find(peer)?.Quarantine();
         }
     }
 
@@ -353,6 +379,8 @@ internal sealed class PeerTable
             var before = _settings;
             _settings = settings;
             _budget.Follow(settings.Isolation);
+            _removedInCode.RemoveWhere(
+                peer => !settings.Peers.TryGetValue(peer, out var own) || own.Address != before.For(peer).Address);
             _namedInCodeFirst.UnionWith(settings.Peers.Keys.Where(
                 peer => !before.Peers.ContainsKey(peer) && _gates.ContainsKey(peer) && !_unnamed.Contains(peer)));
             foreach (var peer in before.Peers.Keys.Where(peer => !settings.Peers.ContainsKey(peer)))
@@ -364,8 +392,8 @@ internal sealed class PeerTable
                 Follow(gate, before);
             foreach (var (peer, own) in settings.Peers)
             {
-                if (own.Address is null || !IsSelf(peer))
-                    GetOrAdd(peer);
+                if (IsConfigured(peer) && (own.Address is null || !IsSelf(peer)))
+                    GetOrAdd(peer, static same => same);
             }
         }
     }
@@ -408,7 +436,7 @@ internal sealed class PeerTable
                     _unnamed.Remove(peer); // It was used before the application named it.
                 return gate;
             }
-            var isConfigured = _settings.Peers.ContainsKey(peer);
+            var isConfigured = IsConfigured(peer);
             var isNamed = named is not null;
             if (!isConfigured && !HasRoomFor(peer, isNamed)
                 && !(mayReplace && HasRoomFor(peer, isNamed, leaving: 1) && MakeRoom()))
@@ -422,19 +450,28 @@ internal sealed class PeerTable
             _links[peer] = new KeptLink();
             Start(gate);
             _context.Latency.Tell(new LatencyActor.Track(gate));
+            // Other threads may use the peer as soon as they find it. Any other peer must be found before it opens,
+            // because the budget may want its slot back.
+            var isCharged = _budget.Charges.Contains(peer.Value);
+            if (isCharged)
+                Remember(gate);
             _gates[peer] = gate;
             if (gate.Peer.Address is { } address)
                 Addresses.Put(peer, address);
             _count++;
-            Remember(gate);
+            if (!isCharged)
+                Remember(gate);
             return gate;
         }
     }
 
     // All nodes may share one file that lists all of them. A node takes calls under its own name, but no messages,
-    // unless the application adds it with an address.
-    private PeerSettings SettingsOf(PeerId peer) =>
-        IsSelf(peer) ? _settings.For(peer) with { Address = null } : _settings.For(peer);
+    // unless the application adds it with an address. Likewise, a removed peer that returns on first use gets none.
+    private PeerSettings SettingsOf(PeerId peer) => IsSelf(peer) || _removedInCode.Contains(peer)
+        ? _settings.For(peer) with { Address = null }
+        : _settings.For(peer);
+
+    private bool IsConfigured(PeerId peer) => _settings.Peers.ContainsKey(peer) && !_removedInCode.Contains(peer);
 
     private bool IsSelf(PeerId peer) => peer.Value == _context.Node.Name;
 

@@ -1,0 +1,64 @@
+namespace CretoAkka.Tests.Peers;
+
+/// <summary>Node a removes b in code, although its settings name b, and b goes on talking to it.</summary>
+[Trait("Decision", "D19")]
+public sealed class RemovedPeerTests : IDisposable
+{
+    private readonly VirtualNetwork _network = new();
+    private readonly PeerCircuits _circuits;
+    private readonly VirtualNode _b;
+
+    public RemovedPeerTests()
+    {
+        _circuits = _network.Start("a", hocon: Knowing("b")).Circuits;
+        _b = _network.Start("b", hocon: Knowing("a"));
+        _network.Pass(TimeSpan.FromSeconds(2));
+        _circuits.RemovePeer("b");
+    }
+
+    public void Dispose() => _network.Dispose();
+
+    [Fact]
+    public void It_gets_no_broadcast_after_its_own_messages_a_late_report_or_other_settings()
+    {
+        _circuits.UpdateSettings(_circuits.Settings with { MaxPeers = 500 });
+        Assert.Null(_circuits.FindPeer("b"));
+        _circuits.RecordFailure("b");
+        _network.Pass(TimeSpan.FromSeconds(3));
+
+        Assert.Empty(Broadcast(_b));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3)] // Its own messages have brought it back without an address.
+    public void It_has_its_address_again_when_it_is_added(int seconds)
+    {
+        _network.Pass(TimeSpan.FromSeconds(seconds));
+
+        _circuits.AddPeer("b");
+
+        Assert.Equal(["vote"], Broadcast(_b));
+    }
+
+    [Fact]
+    public void It_returns_when_the_settings_give_it_another_address()
+    {
+        var moved = _network.Start("moved", hocon: "creto.node = b");
+        var peer = _circuits.Settings.For("b") with { Address = VirtualNode.AddressOf("moved") };
+
+        _circuits.UpdateSettings(_circuits.Settings with { Peers = _circuits.Settings.Peers.SetItem("b", peer) });
+
+        Assert.Equal(["vote"], Broadcast(moved));
+    }
+
+    private static string Knowing(string peer) =>
+        $"creto.circuit-breaker.peers.{peer}.address = \"{VirtualNode.AddressOf(peer)}\"";
+
+    private IReadOnlyList<object> Broadcast(VirtualNode listener)
+    {
+        _circuits.Broadcast("vote");
+        _network.Pass(TimeSpan.FromSeconds(2));
+        return listener.Received.Messages;
+    }
+}
