@@ -24,11 +24,13 @@ internal sealed class Alternatives(
     public long RoomInBytes { get; } = bounds.MaxQueueBytes / PartForOthers;
 
     /// <summary>Returns a ranking of the healthy peers that take messages and have room for more.</summary>
-    public Ranking ForAnswers() => new(gates, gate => gate.Peer.TakesMessages && IsHealthy(gate) && HasRoom(gate));
+    public Ranking ForAnswers() =>
+        new(gates, clock, gate => gate.Peer.TakesMessages && IsHealthy(gate) && HasRoom(gate));
 
     /// <summary>Returns a ranking of the healthy peers that can carry a message, and have room for more.</summary>
     public Ranking ForCarrying() => new(
-        gates, gate => gate.Peer.Address is not null && gate.Peer.Settings.Session && IsHealthy(gate) && HasRoom(gate));
+        gates, clock, gate => gate.Peer is { Address: not null, Settings.Session: true } && IsHealthy(gate)
+            && HasRoom(gate));
 
     /// <summary>Returns the candidates that can replace a peer, healthiest first.</summary>
     public IReadOnlyList<PeerId> Among(IEnumerable<CircuitGate> candidates, PeerId failed) =>

@@ -57,7 +57,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
     private void Route(HeldMessage message)
     {
         var ranking = message.Carried is null ? _forAnswers : _forCarrying;
-        if (ranking.Best(_clock.Now) is { } healthiest)
+        if (ranking.Best() is { } healthiest)
         {
             Give(message, ranking, healthiest, isAnswered: false);
             return;
@@ -87,7 +87,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
     // Any healthy peer may get the messages, but no more at once than leaves room for its own.
     private void GiveAll(Ranking ranking, bool carried)
     {
-        if (_held.IsEmpty || ranking.Best(_clock.Now) is not { } healthiest)
+        if (_held.IsEmpty || ranking.Best() is not { } healthiest)
             return;
         var least = _held.Stats.QueuedBytes - _peers.RoomInBytes;
         for (var i = 0; i < _peers.Room && _held.Stats.QueuedBytes > least; i++)

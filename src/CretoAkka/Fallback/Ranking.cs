@@ -8,8 +8,9 @@ namespace CretoAkka.Fallback;
 /// Only the order may be out of date: whether a peer is eligible is checked each time.
 /// </remarks>
 /// <param name="gates">All peers.</param>
+/// <param name="clock">The clock of this node.</param>
 /// <param name="isEligible">Whether a peer may be chosen now.</param>
-internal sealed class Ranking(IEnumerable<CircuitGate> gates, Func<CircuitGate, bool> isEligible)
+internal sealed class Ranking(IEnumerable<CircuitGate> gates, NodeClock clock, Func<CircuitGate, bool> isEligible)
 {
     /// <summary>How long an order is used at most.</summary>
     public static readonly TimeSpan MaxAge = TimeSpan.FromMilliseconds(100);
@@ -28,14 +29,15 @@ internal sealed class Ranking(IEnumerable<CircuitGate> gates, Func<CircuitGate, 
     public bool IsEligible(CircuitGate gate) => isEligible(gate);
 
     /// <summary>Returns the healthiest eligible peer; null if there is none.</summary>
-    public CircuitGate? Best(TimeSpan now)
+    public CircuitGate? Best()
     {
-        WasReused = _usesLeft-- > 0 && now - _rankedAt < MaxAge;
+        WasReused = _usesLeft-- > 0 && clock.Now - _rankedAt < MaxAge;
         if (!WasReused)
         {
             var all = gates.ToList();
-            _order = new(PeerHealth.Rank(all.FindAll(IsEligible), now));
-            (_rankedAt, _usesLeft) = (now, all.Count / PeersPerUse);
+            _order = new(PeerHealth.Rank(all.FindAll(IsEligible), clock.Now));
+            // The age counts from here, or an order that took long would be too old before its first use.
+            (_rankedAt, _usesLeft) = (clock.Now, all.Count / PeersPerUse);
         }
         while (_order.TryPeek(out var first) && !isEligible(first))
             _order.Dequeue();

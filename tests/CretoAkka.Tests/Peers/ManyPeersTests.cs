@@ -1,6 +1,7 @@
 using CretoAkka.Calls;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Quorums;
+using CretoAkka.Fallback;
 using CretoAkka.Gates;
 using CretoAkka.Tests.Support;
 
@@ -62,6 +63,27 @@ public sealed class ManyPeersTests
 
         Assert.Equal(2, target.Messages.Count);
         Assert.Equal(1, node.Circuits.GetMessages("p100").Ledger.Accepted);
+    }
+
+    [Fact]
+    public void A_ranking_that_takes_long_is_used_again_all_the_same_until_it_is_too_old()
+    {
+        var (time, checks) = (new ManualTime(), 0);
+        var clock = new NodeClock(time);
+        var gates = Names(Few).ConvertAll(name => new CircuitGate(name, TestSettings.Peer, clock, null));
+        var ranking = new Ranking(gates, clock, _ =>
+        {
+            time.Advance(Ranking.MaxAge / 50);
+            return ++checks > 0;
+        });
+
+        for (var i = 0; i < 10; i++)
+            ranking.Best();
+        Assert.Equal(Few + 10, checks);
+
+        time.Advance(Ranking.MaxAge);
+        ranking.Best();
+        Assert.False(ranking.WasReused);
     }
 
     private static (VirtualNode Node, List<PeerId> Peers, RecordingRef Target) Start(VirtualNetwork network, int count)
