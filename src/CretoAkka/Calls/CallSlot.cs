@@ -75,15 +75,16 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         if (options is not null)
             _options = options;
         // Registered before the call starts, so that whatever ends the call can remove the registration. A cancellation
-        // that comes before the start finds no call to end; CancelIfMissed handles it.
+        // that comes before the start finds no call to end, and is handled after the start.
         if (caller.CanBeCanceled)
         {
             _caller = caller;
-            _registration = caller.UnsafeRegister(static slot => ((CallSlot<T>)slot!).Cancel(), this);
+            _registration = caller.UnsafeRegister(static slot => ((CallSlot<T>)slot!).OnCancelled(), this);
         }
-        _version = Start(gate, admission, samples, now, timeout, options is { NeedsTime: true } || gate.IsTimed);
-        if (caller.CanBeCanceled)
-            CancelIfMissed();
+        var isTimed = options is { NeedsTime: true } || gate.IsTimed;
+        Volatile.Write(ref _version, Start(gate, admission, samples, now, timeout, isTimed));
+        if (caller.IsCancellationRequested)
+            TryCancel();
         if (Table.IsClosed)
             Close();
     }
@@ -308,19 +309,23 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         Report(isLate ? Outcome.Failure : Outcome.Neutral, FailureCause.Timeout, now);
     }
 
-    private void CancelIfMissed()
+    // With this fence, a call that starts now is either found running, or sees the cancellation itself. A fence in
+    // Begin would do the same, but every call would pay for it.
+    private void OnCancelled()
     {
-        Interlocked.MemoryBarrier(); // Who cancels either finds the call running, or is seen here.
-        if (_caller.IsCancellationRequested)
-            Cancel();
+        if (TryCancel())
+            return;
+        Interlocked.MemoryBarrierProcessWide();
+        TryCancel();
     }
 
-    private void Cancel()
+    private bool TryCancel()
     {
-        if (!TryEnd(_version))
-            return;
+        if (!TryEnd(Volatile.Read(ref _version)))
+            return false;
         ReportCancellation();
         Abandon(new OperationCanceledException(_caller));
+        return true;
     }
 
     // The caller continues at once. The operation's token is cancelled, and whatever the operation does later is

@@ -83,7 +83,7 @@ internal abstract class PermitSlot(SlotTable table)
     /// </summary>
     /// <remarks>
     /// It has no memory fence. Code that must find every running permit issues a fence for the whole process, which is
-    /// rare. A caller that cancels cannot do that; the call looks for its cancellation after the start, behind a fence.
+    /// rare.
     /// </remarks>
     /// <param name="gate">The gate of the peer.</param>
     /// <param name="admission">What the outcome is bound to.</param>
