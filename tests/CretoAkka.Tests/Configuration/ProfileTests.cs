@@ -14,6 +14,7 @@ public sealed class ProfileTests
         { "critical.conf", 2, 120, 5, 10 },
         { "lan.conf", 5, 15, 2, 5 },
         { "wan.conf", 5, 60, 2, 20 },
+        { "raft.conf", 3, 0.5, 2, 10 },
         { "demo.conf", 5, 3, 2, 2 },
     };
 
@@ -62,6 +63,7 @@ public sealed class ProfileTests
     [InlineData("lan.conf")]
     [InlineData("wan.conf")]
     [InlineData("demo.conf")]
+    [InlineData("raft.conf")]
     public void A_profile_takes_members_as_it_is(string file) =>
         Assert.Empty(CretoConfiguration.Reference.WithFile(Texts.Shipped(file))
             .WithValue("creto.node", "node-1").WithValue("creto.quorum.members.node-1", "1").Check());
@@ -119,9 +121,20 @@ public sealed class ProfileTests
     [InlineData("wan.conf")]
     [InlineData("")]
     public void A_name_that_no_profile_has_is_refused_with_those_that_there_are(string name) => Assert.Equal(
-        $"the configuration: there is no profile \"{name}\"; expected one of critical, high-performance, lan, tls,"
-            + " unreliable, wan.",
+        $"the configuration: there is no profile \"{name}\"; expected one of critical, high-performance, lan, raft,"
+            + " tls, unreliable, wan.",
         Assert.Throws<CretoConfigurationException>(() => CretoConfiguration.Reference.WithProfile(name)).Message);
+
+    [Fact]
+    public void Raft_finds_a_hung_peer_before_an_election_and_cuts_off_no_call_before_one()
+    {
+        var settings = CretoConfiguration.Reference.WithProfile("raft").ToSettings();
+        var (peer, checks) = (settings.Default, settings.Session);
+
+        Assert.Equal(Core.Quorums.FaultModel.Crash, settings.Quorum.FaultModel);
+        Assert.True(peer.Circuit.FailureThreshold * checks.KeepAlive + checks.MinTimeout < TimeSpan.FromSeconds(1));
+        Assert.True(peer.AdaptiveTimeout!.MinTimeout >= TimeSpan.FromSeconds(2));
+    }
 
     [Fact]
     public void Tls_says_nothing_of_circuits() =>
