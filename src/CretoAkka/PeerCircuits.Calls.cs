@@ -208,9 +208,10 @@ public sealed partial class PeerCircuits
     /// Gives a peer without a session a health check, so that its circuit knows of a fault before a call comes.
     /// </summary>
     /// <remarks>
-    /// The check runs at each <c>health-check.interval</c> in which the peer answered no call, and while the circuit is
-    /// not closed. It fails if it returns false, throws, or takes longer than <c>health-check.timeout</c>. If checks
-    /// opened the circuit, only checks probe it. The check ends when the peer is removed.
+    /// The check runs in each <c>session.keep-alive</c> in which the peer answered no call, and in each
+    /// <c>session.probe-interval</c> while the circuit is not closed. It fails if it returns false, throws, or takes
+    /// longer than <c>session.min-timeout</c>. If checks opened the circuit, only checks probe it. The check ends when
+    /// the peer is removed.
     /// </remarks>
     /// <param name="peer">The peer to check. It is added if it is unknown.</param>
     /// <param name="check">Asks the peer whether it is there. It must not block. Null: no more checks.</param>

@@ -69,7 +69,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
     /// <returns>Whether the peer answered that it is there.</returns>
     public async Task<bool> Check(CircuitGate gate, HealthCheck check)
     {
-        var (now, timeout) = (clock.Now, gate.Peer.Settings.HealthCheck.Timeout);
+        var (now, timeout) = (clock.Now, peers.Settings.Session.MinTimeout);
         if (!gate.TryAdmitCheck(now, timeout, out var admission))
             return false;
         var running = Start(

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
 using CretoAkka.Peers;
@@ -7,7 +8,7 @@ using CretoAkka.Peers;
 namespace CretoAkka.Calls;
 
 /// <summary>
-/// Decides when the health checks of all peers run: at each interval while a peer is idle or cut off, and one after the
+/// Decides when the health checks of all peers run: at intervals while a peer is idle or cut off, and one after the
 /// other while they help to close its circuit. A peer has at most one running check.
 /// </summary>
 /// <remarks>A check reports its outcome to the gate as a call does.</remarks>
@@ -28,29 +29,48 @@ internal sealed class HealthCheckActor : ReceiveActor, IWithTimers
         (_peers, _calls) = (peers, calls);
         Receive<Begin>(m => Schedule(m.Gate));
         Receive<Due>(m => Tick(m.Gate));
-        Receive<ProbeWanted>(m => Check(m.Gate));
+        Receive<ProbeWanted>(m => Probe(m.Gate));
         Receive<Ended>(OnEnded);
     }
 
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
+    // Checks stand in for pings, and cross the same network.
+    private SessionSettings Pings => _peers.Settings.Session;
+
     private HealthCheck? CheckOf(CircuitGate gate) =>
         ReferenceEquals(_peers.Find(gate.Peer.Id), gate) ? gate.Peer.HealthCheck : null;
 
-    private void Schedule(CircuitGate gate) =>
-        Timers.StartSingleTimer(gate, new Due(gate), gate.Peer.Settings.HealthCheck.Interval);
+    private void Schedule(CircuitGate gate) => Timers.StartSingleTimer(
+        gate, new Due(gate), gate.Circuit.State == CircuitState.Closed ? Pings.KeepAlive : Pings.ProbeInterval);
 
     private void Tick(CircuitGate gate)
     {
         if (CheckOf(gate) is null)
             return;
-        var (circuit, interval) = (gate.Circuit, gate.Peer.Settings.HealthCheck.Interval);
+        var circuit = gate.Circuit;
         Schedule(gate);
-        if (circuit.State != CircuitState.Closed || !(gate.Now - gate.Latency.LastAnswer < interval))
+        if (!AreCallsEnough(gate, circuit))
             Check(gate);
         else if (circuit.FailureRuns.Session > 0) // An answered call stands in for the check that is left out.
             gate.Apply(CircuitInput.Succeed(circuit.Generation, OutcomeSource.Session));
+    }
+
+    // A peer that has just started may be too slow for a check. That must not reopen a circuit that its calls close.
+    private bool AreCallsEnough(CircuitGate gate, Circuit circuit)
+    {
+        var isAnswering = gate.Now - gate.Latency.LastAnswer < Pings.KeepAlive;
+        return circuit.State == CircuitState.Closed
+            ? isAnswering
+            : circuit is { State: CircuitState.HalfOpen, OpenedBy: OutcomeSource.Calls }
+                && (isAnswering || circuit.ProbesInFlight > 0 || gate.Now - circuit.EnteredAt < Pings.ProbeInterval);
+    }
+
+    private void Probe(CircuitGate gate)
+    {
+        if (gate.Circuit is { State: CircuitState.HalfOpen } circuit && !AreCallsEnough(gate, circuit))
+            Check(gate);
     }
 
     private void Check(CircuitGate gate)
@@ -58,7 +78,7 @@ internal sealed class HealthCheckActor : ReceiveActor, IWithTimers
         var (before, now) = (gate.Circuit, gate.Now);
         if (CheckOf(gate) is not { } check || before.Mode == CircuitMode.Off || now < _running.GetValueOrDefault(gate))
             return;
-        var deadline = _running[gate] = now + gate.Peer.Settings.HealthCheck.Timeout;
+        var deadline = _running[gate] = now + Pings.MinTimeout;
         _ = _calls.Check(gate, check).PipeTo(Self, success: isThere => new Ended(gate, deadline, before, isThere));
     }
 
@@ -69,7 +89,7 @@ internal sealed class HealthCheckActor : ReceiveActor, IWithTimers
             _running.Remove(ended.Gate);
         if (ended is { IsThere: true, Gate.Circuit: { State: CircuitState.HalfOpen } after }
             && (ended.Before.State != CircuitState.HalfOpen || after.ProbesSucceeded > ended.Before.ProbesSucceeded))
-            Check(ended.Gate);
+            Probe(ended.Gate);
     }
 
     /// <summary>A peer has a new health check. The first one runs after an interval.</summary>

@@ -148,9 +148,6 @@ public sealed record PeerSettings
     /// </summary>
     public SlowCallRule? SlowCalls { get; init; }
 
-    /// <summary>When a health check of the application runs. Section <c>health-check</c>.</summary>
-    public HealthCheckSettings HealthCheck { get; init; } = HealthCheckSettings.Default;
-
     /// <summary>
     /// The full path of the actor that receives the peer's messages; null: the peer takes calls only. Key
     /// <c>address</c>.
@@ -171,22 +168,6 @@ public sealed record PeerSettings
         var problems = SettingsCheck.Of(this, peer);
         return problems.IsEmpty ? this : throw new CretoConfigurationException(problems);
     }
-}
-
-/// <summary>
-/// Settings of the health check that <see cref="PeerCircuits.SetHealthCheck(PeerId, Func{CancellationToken,
-/// Task{bool}})"/> gives a peer. Section <c>health-check</c>.
-/// </summary>
-public sealed record HealthCheckSettings
-{
-    /// <summary>The default settings.</summary>
-    public static readonly HealthCheckSettings Default = new();
-
-    /// <summary>How often a peer is checked while it is idle or cut off. Key <c>interval</c>.</summary>
-    public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(1);
-
-    /// <summary>How long a check may take. Key <c>timeout</c>.</summary>
-    public TimeSpan Timeout { get; init; } = TimeSpan.FromMilliseconds(500);
 }
 
 /// <summary>

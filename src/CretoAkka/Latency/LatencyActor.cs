@@ -19,7 +19,6 @@ internal sealed class LatencyActor : ReceiveActor
     public LatencyActor(TimeSpan tick)
     {
         Receive<Track>(m => OnTrack(m.Gate));
-        Receive<Follow>(m => OnTrack(m.Gate));
         Receive<Forget>(m => _timeouts.Remove(m.Peer));
         Receive<Begin>(m => _timeouts.BeginIncarnation(m.Peer));
         Receive<Tick>(_ => _timeouts.Recompute());
@@ -52,11 +51,8 @@ internal sealed class LatencyActor : ReceiveActor
         });
     }
 
-    /// <summary>A peer was added.</summary>
+    /// <summary>A peer was added, or its settings changed.</summary>
     internal sealed record Track(CircuitGate Gate) : IPossiblyHarmful;
-
-    /// <summary>The settings of a peer changed.</summary>
-    internal sealed record Follow(CircuitGate Gate) : IPossiblyHarmful;
 
     /// <summary>A peer was removed.</summary>
     internal sealed record Forget(PeerId Peer) : IPossiblyHarmful;

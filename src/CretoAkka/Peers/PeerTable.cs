@@ -421,7 +421,7 @@ internal sealed class PeerTable
     {
         if (!gate.ApplySettings(settings, isOneOfMany))
             return false;
-        _context.Latency.Tell(new LatencyActor.Follow(gate));
+        _context.Latency.Tell(new LatencyActor.Track(gate));
         return true;
     }
 
@@ -443,7 +443,8 @@ internal sealed class PeerTable
                 return null;
             var settings = SettingsOf(peer);
             gate = new CircuitGate(
-                peer, named?.Invoke(settings) ?? settings, _clock, Notify, _settings.Session.FailureRate, _budget);
+                peer, named?.Invoke(settings) ?? settings, _clock, Notify, _settings.Session.FailureRate, _budget,
+                _settings.Session.ProbeInterval);
             if (!isNamed && !isConfigured)
                 _unnamed.Add(gate);
             _export.Add(gate);

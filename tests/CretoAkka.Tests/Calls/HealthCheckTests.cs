@@ -12,9 +12,8 @@ public sealed class HealthCheckTests : CallingNodeTest
     private volatile Func<CancellationToken, Task<bool>> _answer = Answers;
 
     public HealthCheckTests()
+        : base("creto.session { keep-alive = 250ms, probe-interval = 100ms, min-timeout = 200ms }")
     {
-        Circuits.UpdateSettings(
-            Circuits.Settings.Default with { HealthCheck = new() { Interval = Seconds(0.25), Timeout = Seconds(0.2) } });
         Circuits.SetHealthCheck("b", token =>
         {
             Interlocked.Increment(ref _checks);
@@ -51,12 +50,13 @@ public sealed class HealthCheckTests : CallingNodeTest
     }
 
     [Fact]
-    public void Checks_go_on_while_the_circuit_is_open_but_their_failures_do_not_count()
+    public void An_open_circuit_is_checked_in_each_probe_interval_and_these_failures_do_not_count()
     {
         OpenByChecks();
+        Pass(0.25);
         var before = Circuits.GetStats("b");
 
-        Assert.Equal(8, ChecksDuring(() => Pass(2)));
+        Assert.Equal(20, ChecksDuring(() => Pass(2)));
 
         var after = Circuits.GetStats("b");
         Assert.Equal((before.Failures, before.Stale), (after.Failures, after.Stale));
@@ -96,9 +96,33 @@ public sealed class HealthCheckTests : CallingNodeTest
         Trip("b");
         Pass(5);
         Assert.Equal(CircuitState.HalfOpen, State("b"));
-        Assert.Equal(4, ChecksDuring(() => Pass(1)));
+        Assert.Equal(10, ChecksDuring(() => Pass(1)));
 
         Calls("b", Outcome.Success, 2);
+
+        Assert.Equal(CircuitState.Closed, State("b"));
+    }
+
+    [Fact]
+    public void No_check_starts_while_a_call_probes_the_circuit_that_calls_opened()
+    {
+        Trip("b");
+        Virtual.PassUntil(() => State("b") == CircuitState.HalfOpen, Seconds(1));
+        _answer = Hangs;
+
+        _ = Hang("b");
+
+        Assert.Equal((0, CircuitState.HalfOpen), (ChecksDuring(() => Pass(2)), State("b")));
+    }
+
+    [Fact]
+    public void If_no_call_comes_within_the_timeout_checks_close_the_circuit_that_calls_opened()
+    {
+        Trip("b");
+        Pass(30);
+        Assert.Equal(CircuitState.HalfOpen, State("b"));
+
+        Pass(1);
 
         Assert.Equal(CircuitState.Closed, State("b"));
     }
@@ -128,11 +152,11 @@ public sealed class HealthCheckTests : CallingNodeTest
     [Fact]
     public void A_check_that_outlasts_the_interval_is_not_joined_by_another()
     {
-        var settings = Circuits.GetSettings("b");
-        Circuits.UpdateSettings("b", settings with { HealthCheck = settings.HealthCheck with { Timeout = Seconds(2) } });
+        OpenByChecks();
+        Pass(0.25);
         _answer = Hangs;
 
-        Assert.Equal(1, ChecksDuring(() => Pass(2)));
+        Assert.Equal(10, ChecksDuring(() => Pass(2)));
     }
 
     [Fact]

@@ -102,3 +102,20 @@ public sealed class HintedCallTests : CallingNodeTest
         Assert.False(Call("b", Outcome.Success));
     }
 }
+
+[Trait("Decision", "D4")]
+public sealed class ShortProbeIntervalTests() : CallingNodeTest("creto.session.probe-interval = 200ms")
+{
+    [Fact]
+    public void A_hint_waits_for_the_configured_probe_interval()
+    {
+        Trip("b");
+        Circuits.Hint("b", PeerHint.MayBeBack);
+        Pass(0.15);
+        Assert.Equal(CircuitState.Open, State("b"));
+
+        Pass(0.05);
+
+        Assert.Equal(CircuitState.HalfOpen, State("b"));
+    }
+}
