@@ -13,6 +13,7 @@ internal static class ProjectReferences
         ["CretoAkka.Authentication"] = ["CretoAkka"],
         ["CretoAkka.Prometheus"] = ["CretoAkka"],
         ["CretoAkka.Hosting"] = ["CretoAkka"],
+        ["CretoAkka.Http"] = ["CretoAkka"],
         ["CretoAkka.Dashboard"] = ["CretoAkka"],
         ["CretoAkka.Persistence"] = ["CretoAkka"],
         ["CretoAkka.Testing"] = ["CretoAkka"],
@@ -33,6 +34,7 @@ internal static class ProjectReferences
         ["CretoNode"] = ["CretoAkka.Dashboard", "CretoAkka.Hosting", "CretoAkka.Prometheus"],
         ["HostedNode"] = ["CretoAkka.Hosting"],
         ["OwnConnections"] = ["CretoAkka"],
+        ["RaftNode"] = ["CretoAkka.Http"],
     };
 
     private static readonly string[] Pure = ["CretoAkka.Core", "CretoAkka.Pbft"];

@@ -24,11 +24,12 @@ public sealed class PublicApiTests
     public void A_library_says_what_is_public_once_and_in_order(string library)
     {
         var lines = Repository.Read($"src/{library}/PublicAPI.Shipped.txt").TrimEnd('\n').Split('\n');
+        var unshipped = Repository.Read($"src/{library}/PublicAPI.Unshipped.txt");
 
         Assert.Equal(Header, lines[0]);
-        Assert.True(lines.Length > 1, $"src/{library}/PublicAPI.Shipped.txt names nothing.");
+        Assert.True(lines.Length > 1 || unshipped.Trim() != Header, $"src/{library} names nothing that is public.");
         Assert.Equal(lines[1..].Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal), lines[1..]);
-        Assert.StartsWith(Header, Repository.Read($"src/{library}/PublicAPI.Unshipped.txt"), StringComparison.Ordinal);
+        Assert.StartsWith(Header, unshipped, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,0 +1,123 @@
+using CretoAkka.Calls;
+
+namespace CretoAkka.Http;
+
+/// <summary>Sends each request through the circuit of its peer. Thread-safe.</summary>
+/// <remarks>
+/// <para>
+/// A refusal or a timeout is an <see cref="HttpRequestException"/>, which every HTTP client expects. Its inner
+/// exception is a <see cref="CircuitOpenException"/>, a <see cref="CircuitTimeoutException"/> or a
+/// <see cref="PeerLimitException"/>.
+/// </para>
+/// <para>
+/// A call ends with the headers of its response. The circuit neither limits nor judges a body that is streamed after
+/// them. Each request names this node in the header <c>Creto-Peer</c>, for
+/// <see cref="PeerCircuitHttpExtensions.UsePeerHints"/>.
+/// </para>
+/// </remarks>
+/// <example>
+/// <code>
+/// using var http = new HttpClient(new PeerCircuitHandler(circuits) { InnerHandler = new SocketsHttpHandler() });
+/// var status = await http.GetStringAsync("http://127.0.0.1:5002/status");
+/// </code>
+/// </example>
+public sealed class PeerCircuitHandler : DelegatingHandler
+{
+    private readonly PeerCircuits _circuits;
+    private readonly PeerCircuitHandlerOptions _options;
+    private readonly CallOptions _call;
+    private readonly HttpHealthChecks? _checks;
+    private readonly bool _ownsChecks;
+
+    /// <summary>Creates a handler. Its health checks end when it is disposed.</summary>
+    /// <param name="circuits">The circuits of this node.</param>
+    /// <param name="options">The options; null: the defaults.</param>
+    /// <exception cref="ArgumentException">An option is not valid.</exception>
+    /// <exception cref="PeerLimitException">One of the peers in the options may not be added.</exception>
+    public PeerCircuitHandler(PeerCircuits circuits, PeerCircuitHandlerOptions? options = null)
+        : this(circuits, (options ?? new()).Validate(nameof(options)), pipeline: null)
+    {
+    }
+
+    // A factory replaces its handlers every few minutes. Its checks use the pipeline of the moment, and outlive them.
+    internal PeerCircuitHandler(
+        PeerCircuits circuits, PeerCircuitHandlerOptions options, Func<HttpMessageHandler>? pipeline)
+    {
+        ArgumentNullException.ThrowIfNull(circuits);
+        (_circuits, _options, _ownsChecks) = (circuits, options, pipeline is null);
+        _call = new()
+        {
+            CancellationFailsAfter = options.CancellationFailsAfter,
+            ClassifyResult = response =>
+                options.IsFailure((HttpResponseMessage)response!) ? Outcome.Failure : Outcome.Success,
+        };
+        if (options.HealthCheckPath is not null)
+            _checks = new(circuits, options, pipeline ?? (() => this));
+        _checks?.WatchListedPeers();
+    }
+
+    /// <inheritdoc/>
+    protected override Task<HttpResponseMessage> SendAsync(
+        HttpRequestMessage request, CancellationToken cancellationToken) =>
+        CallAsync(request, base.SendAsync, cancellationToken);
+
+    /// <inheritdoc/>
+    protected override HttpResponseMessage Send(HttpRequestMessage request, CancellationToken cancellationToken) =>
+        CallAsync(request, (sent, token) => Task.FromResult(base.Send(sent, token)), cancellationToken)
+            .GetAwaiter().GetResult();
+
+    /// <inheritdoc/>
+    protected override void Dispose(bool disposing)
+    {
+        if (disposing && _ownsChecks)
+            _checks?.Stop();
+        base.Dispose(disposing);
+    }
+
+    private async Task<HttpResponseMessage> CallAsync(
+        HttpRequestMessage request,
+        Func<HttpRequestMessage, CancellationToken, Task<HttpResponseMessage>> send,
+        CancellationToken caller)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        if (request.RequestUri is not { IsAbsoluteUri: true })
+            throw new InvalidOperationException("A request needs an absolute URI, or its client a BaseAddress.");
+        PeerHeader.Write(request, _circuits.Self);
+        if (HttpHealthChecks.IsCheck(request))
+            return await send(request, caller).ConfigureAwait(false);
+
+        var peer = _options.PeerOf(request);
+        Task<HttpResponseMessage>? sent = null;
+        try
+        {
+            var call = _circuits.ExecuteAsync(peer, token => sent = send(request, token), caller, OptionsOf(request));
+            _checks?.Watch(peer, request);
+            return await call.ConfigureAwait(false);
+        }
+        catch (Exception e)
+        {
+            _ = DiscardAsync(sent);
+            if (e is CircuitOpenException or CircuitTimeoutException or PeerLimitException)
+                throw new HttpRequestException(HttpRequestError.ConnectionError, e.Message, e);
+            throw;
+        }
+    }
+
+    private CallOptions OptionsOf(HttpRequestMessage request)
+    {
+        var (kind, timeout) = (_options.KindOf?.Invoke(request), _options.TimeoutOf?.Invoke(request));
+        return kind is null && timeout is null
+            ? _call
+            : _call with { Kind = kind, Timeout = timeout == Timeout.InfiniteTimeSpan ? TimeSpan.MaxValue : timeout };
+    }
+
+    // A response that comes after its call has ended would keep its connection for ever.
+    private static async Task DiscardAsync(Task<HttpResponseMessage>? sent)
+    {
+        if (sent is null)
+            return;
+        await ((Task)sent).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (sent.IsCompletedSuccessfully)
+            (await sent.ConfigureAwait(false)).Dispose();
+    }
+}

@@ -1,0 +1,67 @@
+using System.Net;
+using CretoAkka.Calls;
+
+namespace CretoAkka.Http;
+
+/// <summary>Options of a <see cref="PeerCircuitHandler"/>. Do not change them once a handler has them.</summary>
+public sealed class PeerCircuitHandlerOptions
+{
+    /// <summary>
+    /// Returns the peer of a request. The default is the authority of its URI, such as <c>127.0.0.1:5002</c>.
+    /// </summary>
+    public Func<HttpRequestMessage, PeerId> PeerOf { get; set; } = static request => request.RequestUri!.Authority;
+
+    /// <summary>Returns the <see cref="CallOptions.Kind"/> of a request; null: requests have no kinds.</summary>
+    public Func<HttpRequestMessage, string?>? KindOf { get; set; }
+
+    /// <summary>
+    /// Returns how long a request may wait for the headers of its response, or null for the peer's timeout. Return
+    /// <see cref="Timeout.InfiniteTimeSpan"/> for a request whose response begins only after a long upload or wait.
+    /// </summary>
+    public Func<HttpRequestMessage, TimeSpan?>? TimeoutOf { get; set; }
+
+    /// <summary>
+    /// Returns whether a response is a failure of the peer. The default: status 408, and 500 or above. The caller gets
+    /// the response in any case.
+    /// </summary>
+    public Func<HttpResponseMessage, bool> IsFailure { get; set; } = static response =>
+        response.StatusCode is HttpStatusCode.RequestTimeout or >= HttpStatusCode.InternalServerError;
+
+    /// <summary>
+    /// A request that is cancelled after this time is a failure of the peer; null: none is. The default is 1 s.
+    /// </summary>
+    /// <remarks>
+    /// A handler cannot tell <see cref="HttpClient.Timeout"/> or a gRPC deadline from another cancellation. Set this a
+    /// little below the shortest of them.
+    /// </remarks>
+    public TimeSpan? CancellationFailsAfter { get; set; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>
+    /// The path to which health checks send a GET, such as <c>/health</c>; null: there are no checks.
+    /// <see cref="IsFailure"/> judges the response. A peer that has a session or another check keeps that.
+    /// </summary>
+    public string? HealthCheckPath { get; set; }
+
+    /// <summary>
+    /// The addresses of peers that are checked as soon as the handler exists, such as <c>http://127.0.0.1:5002</c>.
+    /// Other peers are checked from their first request on. The address of this node may be among them.
+    /// </summary>
+    public IList<Uri> Peers { get; } = [];
+
+    internal PeerCircuitHandlerOptions Validate(string parameter) =>
+        Problem() is { } problem ? throw new ArgumentException(problem, parameter) : this;
+
+    private string? Problem() => this switch
+    {
+        { PeerOf: null } or { IsFailure: null } => $"{nameof(PeerOf)} and {nameof(IsFailure)} must not be null.",
+        { CancellationFailsAfter.Ticks: < 0 } =>
+            $"{nameof(CancellationFailsAfter)} must not be negative. Null turns it off.",
+        { HealthCheckPath: not (null or ['/', ..]) } =>
+            $"{nameof(HealthCheckPath)} is '{HealthCheckPath}', and must begin with '/'.",
+        { HealthCheckPath: null, Peers.Count: > 0 } =>
+            $"{nameof(Peers)} has no effect without a {nameof(HealthCheckPath)}.",
+        _ when Peers.Any(static peer => peer is not { IsAbsoluteUri: true, Scheme: "http" or "https" }) =>
+            $"Each of {nameof(Peers)} must be an address like http://127.0.0.1:5002.",
+        _ => null,
+    };
+}

@@ -1,0 +1,74 @@
+using Akka.Actor;
+using CretoAkka.Peers;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+
+namespace CretoAkka.Http;
+
+/// <summary>
+/// Connects the HTTP clients and the server of a host to its circuits: the service <see cref="PeerCircuits"/>, or else
+/// the circuits of the service <see cref="ActorSystem"/>.
+/// </summary>
+public static class PeerCircuitHttpExtensions
+{
+    /// <summary>Adds a <see cref="PeerCircuitHandler"/> to a client.</summary>
+    /// <param name="builder">The builder of the client.</param>
+    /// <param name="configure">Sets options; null: the defaults apply.</param>
+    /// <returns>The same <paramref name="builder"/>.</returns>
+    /// <exception cref="ArgumentException">An option is not valid.</exception>
+    /// <example>
+    /// <code>
+    /// var builder = WebApplication.CreateBuilder();
+    /// builder.Services.AddAkka("node", akka => akka.WithCircuitBreakers()); // CretoAkka.Hosting
+    /// builder.Services.AddHttpClient("peers").AddPeerCircuitHandler(options => options.HealthCheckPath = "/health");
+    /// </code>
+    /// </example>
+    public static IHttpClientBuilder AddPeerCircuitHandler(
+        this IHttpClientBuilder builder, Action<PeerCircuitHandlerOptions>? configure = null)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        var options = new PeerCircuitHandlerOptions();
+        configure?.Invoke(options);
+        options.Validate(nameof(configure));
+        var name = builder.Name ?? Options.DefaultName; // The builder for the defaults of all clients has no name.
+        return builder.AddHttpMessageHandler(services =>
+        {
+            var factory = services.GetRequiredService<IHttpMessageHandlerFactory>();
+            return new PeerCircuitHandler(CircuitsOf(services), options, () => factory.CreateHandler(name));
+        });
+    }
+
+    /// <summary>
+    /// Tells the circuits of each request that comes in from a peer, so that an open circuit probes the peer soon.
+    /// </summary>
+    /// <remarks>
+    /// This is only a hint, see <see cref="PeerCircuits.Hint"/>. It is no success, and adds no peer. So a client that
+    /// claims the name of a peer causes no more than an early probe.
+    /// </remarks>
+    /// <param name="app">The application. Call this before the middleware that answers the peers.</param>
+    /// <param name="peerOf">
+    /// Returns the name of the peer that sent a request, or null. The default reads the name that the peer's
+    /// <see cref="PeerCircuitHandler"/> sent: its <c>creto.node</c>.
+    /// </param>
+    /// <returns>The same <paramref name="app"/>.</returns>
+    /// <exception cref="InvalidOperationException">The host has no circuits.</exception>
+    public static IApplicationBuilder UsePeerHints(
+        this IApplicationBuilder app, Func<HttpContext, string?>? peerOf = null)
+    {
+        ArgumentNullException.ThrowIfNull(app);
+        var (circuits, read) = (CircuitsOf(app.ApplicationServices), peerOf ?? PeerHeader.Read);
+        return app.Use(next => context =>
+        {
+            if (read(context) is { Length: > 0 and <= PeerId.MaxLength } peer)
+                circuits.Hint(peer, PeerHint.MayBeBack);
+            return next(context);
+        });
+    }
+
+    private static PeerCircuits CircuitsOf(IServiceProvider services) =>
+        services.GetService<PeerCircuits>()
+        ?? PeerCircuits.Get(services.GetService<ActorSystem>() ?? throw new InvalidOperationException(
+            "The host has no circuits. Register an ActorSystem, for example with AddAkka, or a PeerCircuits."));
+}

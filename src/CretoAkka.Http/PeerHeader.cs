@@ -1,0 +1,20 @@
+using Microsoft.AspNetCore.Http;
+
+namespace CretoAkka.Http;
+
+/// <summary>The header in which a request names the node that sent it. Nothing proves that name.</summary>
+internal static class PeerHeader
+{
+    private const string Name = "Creto-Peer";
+
+    /// <summary>Names the sender. A peer's name may be any text, so it is escaped.</summary>
+    public static void Write(HttpRequestMessage request, PeerId sender)
+    {
+        request.Headers.Remove(Name); // A handler for retries sends the same request again.
+        request.Headers.TryAddWithoutValidation(Name, Uri.EscapeDataString(sender.Value));
+    }
+
+    /// <summary>Returns the name of the sender; null if the request has none, or several.</summary>
+    public static string? Read(HttpContext context) =>
+        context.Request.Headers[Name] is [{ } escaped] ? Uri.UnescapeDataString(escaped) : null;
+}

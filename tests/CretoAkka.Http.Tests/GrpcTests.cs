@@ -1,0 +1,94 @@
+using CretoAkka.Core.Circuits;
+using Grpc.Core;
+using Grpc.Net.Client;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace CretoAkka.Http.Tests;
+
+/// <summary>The handler under a gRPC channel, with a server that speaks only HTTP/2.</summary>
+public sealed class GrpcTests : HttpTest
+{
+    private const string Once = "/Echo/Once";
+
+    private static readonly Word Hello = new() { Text = "hello" };
+
+    [Fact]
+    public async Task Calls_that_hang_open_the_circuit_and_the_next_is_refused_without_being_sent()
+    {
+        using var channel = Channel();
+        var echo = new Echo.EchoClient(channel);
+        Assert.Equal(Hello, await echo.OnceAsync(Hello));
+        Server.Hangs = true;
+        var hung = new[] { echo.OnceAsync(Hello).ResponseAsync, echo.OnceAsync(Hello).ResponseAsync };
+        await Server.ReceivesAsync(Once, 3);
+
+        Pass(2);
+
+        foreach (var call in hung)
+            await AssertFails<CircuitTimeoutException>(call);
+        await AssertFails<CircuitOpenException>(echo.OnceAsync(Hello).ResponseAsync);
+        Assert.Equal(3, Server.Count(Once));
+    }
+
+    [Fact]
+    public async Task A_stream_in_both_directions_outlasts_the_timeout_and_an_open_circuit()
+    {
+        using var channel = Channel();
+        using var chat = new Echo.EchoClient(channel).Chat();
+        await Exchange(chat);
+
+        Pass(5);
+        Circuits.ForceOpen(Server.Peer);
+
+        await Exchange(chat);
+        await chat.RequestStream.CompleteAsync();
+        Assert.False(await chat.ResponseStream.MoveNext());
+        Assert.Equal((1, 0), (Stats.Successes, Stats.Failures));
+    }
+
+    [Fact]
+    public async Task A_health_check_speaks_the_HTTP_version_of_the_calls()
+    {
+        using var channel = Channel(new() { HealthCheckPath = "/health" });
+        await new Echo.EchoClient(channel).OnceAsync(Hello);
+
+        Pass(0.25);
+
+        await Await.ThatAsync(() => Stats.Successes == 2, "the check succeeds");
+        Assert.Equal((1, CircuitState.Closed), (Server.Count("/health"), Stats.State));
+    }
+
+    private protected override Task<Server> StartServerAsync() =>
+        Server.StartAsync(app => app.MapGrpcService<EchoService>(), s => s.AddGrpc(), HttpProtocols.Http2);
+
+    private static async Task Exchange(AsyncDuplexStreamingCall<Word, Word> chat)
+    {
+        await chat.RequestStream.WriteAsync(Hello);
+        Assert.True(await chat.ResponseStream.MoveNext());
+        Assert.Equal(Hello, chat.ResponseStream.Current);
+    }
+
+    private static async Task AssertFails<TCause>(Task call)
+    {
+        var error = await Assert.ThrowsAsync<RpcException>(() => call);
+        Assert.IsType<TCause>(error.Status.DebugException?.InnerException);
+        Assert.Equal(StatusCode.Internal, error.StatusCode); // gRPC's status for errors that are not those of a socket.
+    }
+
+    private GrpcChannel Channel(PeerCircuitHandlerOptions? options = null) =>
+        GrpcChannel.ForAddress(Server.Address, new() { HttpHandler = Handler(options), DisposeHttpClient = true });
+
+    private sealed class EchoService : Echo.EchoBase
+    {
+        public override Task<Word> Once(Word request, ServerCallContext context) => Task.FromResult(request);
+
+        public override async Task Chat(
+            IAsyncStreamReader<Word> requestStream, IServerStreamWriter<Word> responseStream, ServerCallContext context)
+        {
+            await foreach (var word in requestStream.ReadAllAsync())
+                await responseStream.WriteAsync(word);
+        }
+    }
+}

@@ -1,0 +1,198 @@
+using System.IO.Pipelines;
+using System.Net;
+using CretoAkka.Core.Circuits;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+
+namespace CretoAkka.Http.Tests;
+
+public sealed class HandlerTests : HttpTest
+{
+    [Theory]
+    [InlineData(200, 0)]
+    [InlineData(404, 0)]
+    [InlineData(429, 0)]
+    [InlineData(408, 1)]
+    [InlineData(500, 1)]
+    [InlineData(599, 1)]
+    public async Task Status_408_and_5xx_are_failures_of_the_authority_and_reach_the_caller(int status, int failures)
+    {
+        using var client = Client();
+
+        using var response = await client.GetAsync($"/status/{status}");
+
+        Assert.Equal((status, failures, 1 - failures), ((int)response.StatusCode, Stats.Failures, Stats.Successes));
+    }
+
+    [Fact]
+    public async Task Functions_name_the_peer_the_kind_and_what_is_a_failure()
+    {
+        using var client = Client(new()
+        {
+            PeerOf = _ => "b",
+            KindOf = request => request.RequestUri!.Segments[1],
+            IsFailure = response => response.StatusCode == HttpStatusCode.OK,
+        });
+
+        await client.GetAsync("/health");
+        Pass(0.1);
+
+        Assert.Equal((1, 1), (Circuits.GetStats("b").Failures, Circuits.GetLatencyStats("b", "health").Samples));
+        Assert.Null(Circuits.FindPeer(Server.Peer));
+    }
+
+    [Fact]
+    public async Task A_refusal_is_an_HttpRequestException_and_leaves_other_peers_alone()
+    {
+        await using var other = await Server.StartAsync();
+        using var client = Client();
+        await client.GetAsync("/status/500");
+        await client.GetAsync("/status/500");
+
+        var refusal = await Assert.ThrowsAsync<HttpRequestException>(() => client.GetAsync("/health"));
+
+        Assert.Equal(Server.Peer, Assert.IsType<CircuitOpenException>(refusal.InnerException).Peer);
+        Assert.Equal(0, Server.Count("/health"));
+        Assert.True((await client.GetAsync(other.At("/health"))).IsSuccessStatusCode);
+    }
+
+    [Fact]
+    public void A_request_that_blocks_its_thread_passes_the_circuit_too()
+    {
+        using var client = Client();
+        client.Send(new(HttpMethod.Get, "/status/500"));
+        client.Send(new(HttpMethod.Get, "/status/500"));
+
+        var refusal = Assert.Throws<HttpRequestException>(() => client.Send(new(HttpMethod.Get, "/health")));
+
+        Assert.IsType<CircuitOpenException>(refusal.InnerException);
+    }
+
+    [Fact]
+    public async Task A_peer_beyond_the_limit_is_an_HttpRequestException()
+    {
+        Array.ForEach(["a", "b", "c"], peer => Circuits.AddPeer(peer));
+        using var client = Client();
+
+        var refusal = await Assert.ThrowsAsync<HttpRequestException>(() => client.GetAsync("/health"));
+
+        Assert.IsType<PeerLimitException>(refusal.InnerException);
+    }
+
+    [Fact]
+    public async Task A_timeout_is_an_HttpRequestException()
+    {
+        Server.Hangs = true;
+        using var client = Client();
+        var request = client.GetAsync("/health");
+
+        Pass(2);
+
+        var timeout = await Assert.ThrowsAsync<HttpRequestException>(() => request);
+        Assert.IsType<CircuitTimeoutException>(timeout.InnerException);
+    }
+
+    [Fact]
+    public async Task A_request_without_a_timeout_outlasts_that_of_its_peer()
+    {
+        var answer = new TaskCompletionSource<string>();
+        await using var slow = await Server.StartAsync(app => app.MapGet("/poll", () => answer.Task));
+        using var client = Client(new() { TimeoutOf = _ => Timeout.InfiniteTimeSpan });
+        var request = client.GetStringAsync(slow.At("/poll"));
+
+        Pass(5);
+        answer.SetResult("late");
+
+        Assert.Equal("late", await request);
+    }
+
+    [Fact]
+    public async Task A_broken_connection_is_a_failure_and_keeps_its_own_exception()
+    {
+        await using var broken = await Server.StartAsync(app => app.MapGet("/", (HttpContext c) => c.Abort()));
+        using var client = Client();
+
+        var error = await Assert.ThrowsAsync<HttpRequestException>(() => client.GetAsync(broken.Address));
+
+        Assert.IsAssignableFrom<IOException>(error.InnerException);
+        Assert.Equal(1, Circuits.GetStats(broken.Peer).Failures);
+    }
+
+    // CancelPendingRequests cancels the same token as HttpClient.Timeout does, but needs no real time.
+    [Theory]
+    [InlineData(0.95, 0)]
+    [InlineData(1, 1)]
+    public async Task A_request_that_its_client_gives_up_after_a_second_is_a_timeout(double after, int timeouts)
+    {
+        Server.Hangs = true;
+        using var client = Client();
+        var request = client.GetAsync("/health");
+        Pass(after);
+
+        client.CancelPendingRequests();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => request);
+        Assert.Equal((timeouts, 1 - timeouts), (Stats.Timeouts, Stats.Neutral));
+    }
+
+    [Fact]
+    public async Task A_streamed_response_outlasts_the_timeout_and_the_timeouts_of_other_requests()
+    {
+        var body = new Pipe();
+        await using var streaming = await Server.StartAsync(app => app.MapGet("/", async (HttpResponse response) =>
+        {
+            await response.Body.FlushAsync();
+            await body.Reader.CopyToAsync(response.BodyWriter);
+        }));
+        using var client = Client();
+        using var reader = new StreamReader(await client.GetStreamAsync(streaming.Address));
+        await body.Writer.WriteAsync("first\n"u8.ToArray());
+        Assert.Equal("first", await reader.ReadLineAsync());
+
+        Server.Hangs = true;
+        var other = client.GetAsync("/health");
+        Pass(5);
+        await Assert.ThrowsAsync<HttpRequestException>(() => other);
+        await body.Writer.WriteAsync("last"u8.ToArray());
+        await body.Writer.CompleteAsync();
+
+        Assert.Equal("last", await reader.ReadToEndAsync());
+        var stats = Circuits.GetStats(streaming.Peer);
+        Assert.Equal((1, 0, CircuitState.Closed), (stats.Successes, stats.Failures, stats.State));
+    }
+
+    [Fact]
+    public async Task A_response_that_comes_after_its_timeout_is_disposed()
+    {
+        var (deaf, body) = (new DeafHandler(), new MemoryStream());
+        using var client = new HttpClient(new PeerCircuitHandler(Circuits) { InnerHandler = deaf });
+        var request = client.GetAsync(Server.Address);
+        Pass(2);
+        await Assert.ThrowsAsync<HttpRequestException>(() => request);
+
+        deaf.Response.SetResult(new() { Content = new StreamContent(body) });
+
+        await Await.ThatAsync(() => !body.CanRead, "the response is disposed");
+    }
+
+    [Fact]
+    public void Options_that_cannot_work_are_refused_by_name()
+    {
+        AssertRefused("HealthCheckPath", new() { HealthCheckPath = "health" });
+        AssertRefused("without a HealthCheckPath", new() { Peers = { Server.Address } });
+        AssertRefused("Peers", new() { HealthCheckPath = "/", Peers = { new("b", UriKind.Relative) } });
+        AssertRefused("CancellationFailsAfter", new() { CancellationFailsAfter = TimeSpan.MinValue });
+        AssertRefused("PeerOf", new() { PeerOf = null! });
+
+        void AssertRefused(string words, PeerCircuitHandlerOptions options) => Assert.Contains(
+            words, Assert.Throws<ArgumentException>(() => Handler(options)).Message, StringComparison.Ordinal);
+    }
+
+    private sealed class DeafHandler : HttpMessageHandler
+    {
+        public TaskCompletionSource<HttpResponseMessage> Response { get; } = new();
+
+        protected override Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken cancellationToken) => Response.Task;
+    }
+}

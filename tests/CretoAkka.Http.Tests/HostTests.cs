@@ -1,0 +1,147 @@
+using CretoAkka.Core.Circuits;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace CretoAkka.Http.Tests;
+
+/// <summary>Health checks, hints, and clients from a factory.</summary>
+public sealed class HostTests : HttpTest
+{
+    [Fact]
+    public async Task A_client_from_the_factory_passes_the_circuits_of_the_hosts_actor_system()
+    {
+        await using var services = Services(_ => { });
+
+        await services.GetRequiredService<IHttpClientFactory>().CreateClient("peers").GetAsync(Server.At("/status/503"));
+
+        Assert.Equal(1, Stats.Failures);
+    }
+
+    [Fact]
+    public async Task A_listed_peer_that_hangs_is_cut_off_without_a_request_and_closed_when_it_answers_a_check()
+    {
+        await using var services = Services(options =>
+        {
+            options.HealthCheckPath = "/health";
+            options.Peers.Add(Server.Address);
+        });
+        Server.Hangs = true;
+        services.GetRequiredService<IHttpClientFactory>().CreateClient("peers");
+
+        Pass(0.75);
+        Assert.Equal((CircuitState.Open, 2, 0), (Stats.State, Stats.Timeouts, Stats.Rejected));
+
+        Server.Hangs = false;
+        await Await.ThatAsync(() => PassAndSee(CircuitState.Closed), "checks close the circuit");
+    }
+
+    [Fact]
+    public async Task A_peer_is_checked_from_its_first_request_until_the_handler_is_disposed()
+    {
+        using (var client = Client(new() { HealthCheckPath = "/health" }))
+        {
+            await client.GetAsync("/status/200");
+            Pass(0.25);
+            await Await.ThatAsync(() => Stats.Successes == 2, "the check succeeds");
+        }
+
+        Pass(2);
+
+        Assert.Equal((1, 2, 0), (Server.Count("/health"), Stats.Successes, Stats.Failures));
+    }
+
+    [Fact]
+    public async Task A_newer_handler_takes_over_the_checks_of_the_listed_peers()
+    {
+        var options = new PeerCircuitHandlerOptions { HealthCheckPath = "/health", Peers = { Server.Address } };
+        var older = Handler(options);
+        using var newer = Handler(options);
+
+        older.Dispose();
+        Pass(0.25);
+
+        await Await.ThatAsync(() => Stats.Successes == 1, "the check succeeds");
+    }
+
+    [Fact]
+    public async Task A_check_of_the_application_is_not_replaced()
+    {
+        var checks = 0;
+        Circuits.SetHealthCheck(Server.Peer, _ => Task.FromResult(Interlocked.Increment(ref checks) > 0));
+        using var client = Client(new() { HealthCheckPath = "/health", Peers = { Server.Address } });
+
+        await client.GetAsync("/status/200");
+        Pass(0.25);
+
+        Assert.Equal((1, 0), (checks, Server.Count("/health")));
+    }
+
+    [Fact]
+    public async Task A_request_from_a_peer_makes_its_open_circuit_half_open_and_is_no_success()
+    {
+        await using var receiver = await Server.StartAsync(app => app.UsePeerHints(), s => s.AddSingleton(Circuits));
+        Virtual.Bring(Circuits.Self, CircuitState.Open); // Sender and receiver share these circuits.
+        Pass(1);
+        using var client = Client();
+
+        await client.GetAsync(receiver.At("/health"));
+
+        var stats = Circuits.GetStats(Circuits.Self);
+        Assert.Equal((CircuitState.HalfOpen, 0), (stats.State, stats.Successes));
+    }
+
+    [Theory]
+    [InlineData("stranger", 1)]
+    [InlineData("%", 1)]
+    [InlineData("", 1)]
+    [InlineData("x", 300)]
+    public async Task A_request_under_an_unknown_or_invalid_name_is_answered_and_adds_no_peer(string name, int times)
+    {
+        await using var receiver = await Server.StartAsync(app => app.UsePeerHints(), s => s.AddSingleton(Circuits));
+        using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        client.DefaultRequestHeaders.TryAddWithoutValidation("Creto-Peer", string.Concat(Enumerable.Repeat(name, times)));
+
+        Assert.True((await client.GetAsync(receiver.At("/health"))).IsSuccessStatusCode);
+
+        Assert.Empty(Circuits.GetPeers());
+    }
+
+    [Fact]
+    public async Task A_function_can_name_the_peer_of_an_incoming_request()
+    {
+        await using var receiver = await Server.StartAsync(
+            app => app.UsePeerHints(context => context.Request.Query["from"]), s => s.AddSingleton(Circuits));
+        Virtual.Bring("b", CircuitState.Open);
+        Pass(1);
+        using var client = Client();
+
+        await client.GetAsync(receiver.At("/health?from=b"));
+
+        Assert.Equal(CircuitState.HalfOpen, Circuits.GetState("b"));
+    }
+
+    [Fact]
+    public async Task A_host_without_circuits_says_what_to_register()
+    {
+        await using var services = new ServiceCollection().BuildServiceProvider();
+
+        var error = Assert.Throws<InvalidOperationException>(() => new ApplicationBuilder(services).UsePeerHints());
+
+        Assert.Contains("Register an ActorSystem", error.Message, StringComparison.Ordinal);
+    }
+
+    private bool PassAndSee(CircuitState state)
+    {
+        Pass(0.05);
+        return Stats.State == state;
+    }
+
+    private ServiceProvider Services(Action<PeerCircuitHandlerOptions> configure)
+    {
+        var services = new ServiceCollection().AddSingleton(System);
+        services.AddHttpClient("peers")
+            .ConfigurePrimaryHttpMessageHandler(() => new SocketsHttpHandler { UseProxy = false })
+            .AddPeerCircuitHandler(configure);
+        return services.BuildServiceProvider();
+    }
+}

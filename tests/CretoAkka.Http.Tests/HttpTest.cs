@@ -1,0 +1,54 @@
+using Akka.Actor;
+using CretoAkka.Core.Circuits;
+using CretoAkka.Testing;
+
+namespace CretoAkka.Http.Tests;
+
+/// <summary>Circuits in virtual time, and a real server. No timeout passes unless the test moves the clock.</summary>
+public abstract class HttpTest : IAsyncLifetime
+{
+    private const string Hocon = """
+        akka.loglevel = ERROR
+        creto.node = "node ü/1"
+        creto.session { keep-alive = 250ms, probe-interval = 250ms, min-timeout = 200ms }
+        creto.circuit-breaker {
+          failure-threshold = 2
+          max-peers = 3
+          adaptive-timeout.base-timeout = 2s
+        }
+        """;
+
+    protected HttpTest()
+    {
+        System = ActorSystem.Create("test", VirtualCircuits.Setup(hocon: Hocon));
+        Virtual = VirtualCircuits.Of(System);
+    }
+
+    protected ActorSystem System { get; }
+
+    protected VirtualCircuits Virtual { get; }
+
+    protected PeerCircuits Circuits => Virtual.Circuits;
+
+    protected CircuitStats Stats => Circuits.GetStats(Server.Peer);
+
+    private protected Server Server { get; private set; } = null!;
+
+    public async Task InitializeAsync() => Server = await StartServerAsync();
+
+    public async Task DisposeAsync()
+    {
+        await Server.DisposeAsync();
+        await System.Terminate();
+    }
+
+    private protected virtual Task<Server> StartServerAsync() => Server.StartAsync();
+
+    protected void Pass(double seconds) => Virtual.Pass(TimeSpan.FromSeconds(seconds));
+
+    protected PeerCircuitHandler Handler(PeerCircuitHandlerOptions? options = null) =>
+        new(Circuits, options) { InnerHandler = new SocketsHttpHandler { UseProxy = false } };
+
+    protected HttpClient Client(PeerCircuitHandlerOptions? options = null) =>
+        new(Handler(options)) { BaseAddress = Server.Address };
+}
