@@ -26,6 +26,7 @@ public sealed class UseTests(PackageFeed feed)
         await using var one = RunningCommand.DotNet(folder, "run", "--no-build");
         await using var two = RunningCommand.DotNet(folder, "run", "--no-build", "node-2.conf");
 
+        await one.SaysAsync(" INF] PeerCircuits "); // The end of a time, a level and a source.
         await one.SaysAsync("node-2 votes for ");
         await two.SaysAsync("node-1 votes for ");
         using var http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{Port(ports, "5101")}") };
@@ -47,6 +48,20 @@ public sealed class UseTests(PackageFeed feed)
 
         await using var program = RunningCommand.DotNet(folder, "run");
         await program.SaysAsync(Arrived);
+    }
+
+    [Fact]
+    public async Task The_global_usings_are_off_until_a_property_turns_them_on()
+    {
+        var folder = await NewProgramAsync("with-usings");
+        await ReadmeAsync(folder, "dotnet add package");
+        await File.WriteAllTextAsync(Path.Combine(folder, "Program.cs"), """
+            Console.WriteLine((typeof(PeerCircuits), typeof(CretoConfiguration), typeof(CallOptions), CircuitState.Open,
+                MessageClass.Bulk, typeof(CircuitOpened), typeof(CircuitProtocol.IEvent), typeof(QuorumProtocol.IEvent)));
+            """);
+
+        Assert.Contains("CS0246", await Command.FailAsync(folder, "build", "-v:q"), StringComparison.Ordinal);
+        await Command.DotNetAsync(folder, "build", "-v:q", "-p:CretoAkkaUsings=true");
     }
 
     [Fact]
