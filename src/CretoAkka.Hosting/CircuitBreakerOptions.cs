@@ -26,13 +26,19 @@ public sealed class CircuitBreakerOptions : CircuitOptions
 public sealed class FallbackOptions
 {
     /// <summary>
-    /// The maximum number of queued messages for each peer and message class: 1 to 1,000,000, default 1,000. Key
-    /// <c>max-queue-size</c>.
+    /// The maximum number of queued messages of one class for a peer that is cut off: 1 to 1,000,000, default 1,000.
+    /// Key <c>max-queue-size</c>.
     /// </summary>
     public int? MaxQueueSize { get; set; }
 
     /// <summary>
-    /// The maximum size of queued messages for each peer and message class, in bytes: default 1 MiB. Key
+    /// How long after a session has opened its circuit <see cref="MaxQueueSize"/> begins to apply: 0 to 1 day, default
+    /// 5 s. Key <c>grace-period</c>.
+    /// </summary>
+    public TimeSpan? GracePeriod { get; set; }
+
+    /// <summary>
+    /// The maximum size of queued messages for each peer and message class, in bytes: default 64 MiB. Key
     /// <c>max-queue-bytes</c>.
     /// </summary>
     public long? MaxQueueBytes { get; set; }
@@ -54,8 +60,8 @@ public sealed class FallbackOptions
     public int? MaxRetries { get; set; }
 
     /// <summary>
-    /// How many queued messages are sent per second after the peer has recovered: 1 to 1,000,000, default 500. Key
-    /// <c>drain-rate</c>.
+    /// How many queued messages are sent per second after the peer has recovered: up to 1,000,000. The default, 0,
+    /// means as many as a session acknowledges, or 500 without a session. Key <c>drain-rate</c>.
     /// </summary>
     public int? DrainRate { get; set; }
 }

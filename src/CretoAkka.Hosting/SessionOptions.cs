@@ -11,6 +11,9 @@ public sealed class SessionOptions
     /// <summary>How much may be sent but not yet acknowledged. Section <c>window</c>.</summary>
     public SessionWindowOptions Window { get; } = new();
 
+    /// <summary>The largest message in bytes: 1 KiB to 1 GiB, default 16 MiB. Key <c>max-message-size</c>.</summary>
+    public long? MaxMessageSize { get; set; }
+
     /// <summary>
     /// The shortest time to wait for an acknowledgement: 1 ms to 1 day, default 500 ms. Key <c>min-timeout</c>.
     /// </summary>
@@ -101,8 +104,8 @@ public sealed class SessionWindowOptions
     public long? Bytes { get; set; }
 
     /// <summary>
-    /// The size up to which the window grows while the peer acknowledges quickly: up to 64 MiB. The default, 0, means
-    /// 768 KiB if <see cref="Bytes"/> has its default, and otherwise no growth. Key <c>max-bytes</c>.
+    /// The size up to which the window grows with bandwidth and round trip: up to 64 MiB. The default, 0, means
+    /// 16 MiB if <see cref="Bytes"/> has its default, and otherwise no growth. Key <c>max-bytes</c>.
     /// </summary>
     public long? MaxBytes { get; set; }
 }

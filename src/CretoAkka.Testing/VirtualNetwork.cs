@@ -41,6 +41,9 @@ public sealed class VirtualNetwork : IDisposable
     /// </summary>
     public Func<string, IPeerAuthenticator?> Authenticators { get; set; } = static _ => null;
 
+    /// <summary>The highest wire version that every node which is started later offers.</summary>
+    internal int WireVersion { get; set; } = SessionProtocol.WireVersion;
+
     /// <summary>The nodes by name. If a name was started again, the latest node.</summary>
     public IReadOnlyDictionary<string, VirtualNode> Nodes => _nodes;
 
@@ -222,7 +225,7 @@ public sealed class VirtualNetwork : IDisposable
         lock (_lock)
         {
             due = [.. _onTheWay.Where(IsDue).OrderBy(m => m.At).ThenBy(m => m.Number)];
-            _onTheWay.RemoveAll(due.Contains);
+            _onTheWay.RemoveAll(due.ToHashSet(ReferenceEqualityComparer.Instance).Contains);
         }
         foreach (var m in due)
             Deliver(m);

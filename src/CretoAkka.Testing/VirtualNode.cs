@@ -46,6 +46,7 @@ public sealed class VirtualNode : IDisposable
                 Settings = settings is null ? null : settings with { Node = name },
                 Time = time,
                 Authenticator = authenticator,
+                WireVersion = network.WireVersion,
                 Connect = (_, address) => new VirtualTransport(network, name, address),
             }));
         time.Follow(System);

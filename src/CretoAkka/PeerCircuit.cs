@@ -48,6 +48,11 @@ public readonly record struct PeerCircuit
     /// <inheritdoc cref="PeerCircuits.Send"/>
     public void Send(object payload, MessageTraits? traits = null) => _circuits.Send(Peer, payload, traits);
 
+    /// <inheritdoc cref="PeerCircuits.SendAsync(PeerId, object, MessageTraits, CancellationToken)"/>
+    public ValueTask SendAsync(
+        object payload, MessageTraits? traits = null, CancellationToken cancellationToken = default) =>
+        _circuits.SendAsync(Peer, payload, traits, cancellationToken);
+
     /// <summary>The actor of the circuit. See <see cref="PeerCircuits.GetActor"/>.</summary>
     public IActorRef Actor => _circuits.GetActor(Peer);
 

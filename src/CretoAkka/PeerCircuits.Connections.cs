@@ -1,3 +1,5 @@
+using Akka.Actor;
+using CretoAkka.Circuits;
 using CretoAkka.Sessions;
 
 namespace CretoAkka;
@@ -40,8 +42,9 @@ public sealed partial class PeerCircuits
     }
 
     /// <summary>
-    /// Ends the use of a connection, because it was closed. Messages to the peer wait for the next one, as long as
-    /// <c>creto.circuit-breaker.fallback</c> lets them.
+    /// Ends the use of a connection, because it was closed. If it had replaced one that is still open, that one is
+    /// used again. Otherwise messages wait for the next one, as long as <c>creto.circuit-breaker.fallback</c> lets
+    /// them.
     /// </summary>
     /// <param name="peer">The name of the peer.</param>
     /// <param name="connection">The connection.</param>
@@ -49,7 +52,12 @@ public sealed partial class PeerCircuits
     public bool Disconnect(PeerId peer, IPeerConnection connection)
     {
         ArgumentNullException.ThrowIfNull(connection);
-        return _peers.Find(peer)?.Peer.OwnTransport is ConnectionTransport transport && transport.TryClose(connection);
+        if (_peers.Find(peer)?.Peer is not { OwnTransport: ConnectionTransport transport } known
+            || !transport.TryClose(connection))
+            return false;
+        if (transport.IsUp)
+            known.Actor.Tell(CircuitActor.ConnectionChanged.Instance, ActorRefs.NoSender);
+        return true;
     }
 
     /// <summary>Handles a frame that came from a peer over a connection of the application. Thread-safe.</summary>

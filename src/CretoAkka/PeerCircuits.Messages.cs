@@ -27,8 +27,8 @@ public sealed partial class PeerCircuits
     /// </param>
     /// <remarks>
     /// <para>
-    /// Messages that one thread sends to a peer arrive in this order, broadcasts included. Messages that are told to
-    /// <see cref="Supervisor"/> take another path, and may arrive earlier or later.
+    /// Messages of one class that one thread sends to a peer arrive in this order, broadcasts included. Order is not
+    /// kept between this method and messages told to <see cref="Supervisor"/>.
     /// </para>
     /// <para>
     /// A message that cannot be sent throws nothing: the log and
@@ -40,12 +40,45 @@ public sealed partial class PeerCircuits
     public void Send(PeerId peer, object payload, MessageTraits? traits = null)
     {
         var gate = _slots.IsClosed ? null : _peers.Find(peer);
+        gate?.Peer.Credit?.Revoke();
         if (gate is null)
             Tell(peer, new Send(peer, payload, traits));
         else if (traits is not null || gate.Peer.OwnTransport is not LocalTransport
             || !BarePayload.TryTell(gate.Peer.Actor, payload))
             gate.Peer.Actor.Tell(new Send(peer, payload, traits), ActorRefs.NoSender);
     }
+
+    /// <summary>
+    /// Waits until the peer's queue has room, and sends a message as <see cref="Send"/> does. Await it to produce
+    /// messages no faster than the peer takes them.
+    /// </summary>
+    /// <remarks>
+    /// There is room while the message's class is below <c>max-queue-size</c> and the limits in bytes, whatever the
+    /// state of the circuit. The task completes when the message is queued, not when it is delivered. It is then never
+    /// dropped to make room for another. Callers that wait get room in the order of their calls; a <see cref="Send"/>
+    /// does not wait for them.
+    /// </remarks>
+    /// <param name="peer">As in <see cref="Send"/>.</param>
+    /// <param name="payload">As in <see cref="Send"/>.</param>
+    /// <param name="traits">As in <see cref="Send"/>.</param>
+    /// <param name="cancellationToken">Ends the wait. The message is then not sent.</param>
+    /// <exception cref="ArgumentNullException">There is no message.</exception>
+    /// <exception cref="MessageRefusedException">The message cannot be sent, or the peer was removed.</exception>
+    /// <exception cref="TimeoutException">
+    /// There was no room within <c>max-queue-time</c>, or the message's expiry.
+    /// </exception>
+    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    public ValueTask SendAsync(
+        PeerId peer, object payload, MessageTraits? traits = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(payload);
+        var gate = peer.Value.Length > 0 && !_slots.IsClosed ? _peers.TryGetOrAdd(peer) : null;
+        return _sender.SendAsync(new(peer, payload, traits), gate, Supervisor, cancellationToken);
+    }
+
+    /// <inheritdoc cref="SendAsync(PeerId, object, MessageTraits, CancellationToken)"/>
+    public ValueTask SendAsync(PeerId peer, object payload, CancellationToken cancellationToken) =>
+        SendAsync(peer, payload, null, cancellationToken);
 
     /// <summary>
     /// Sends a message to a peer through another peer if its own circuit is open, or if it is suspected. Otherwise
@@ -81,6 +114,7 @@ public sealed partial class PeerCircuits
         foreach (var gate in _peers.Gates.Where(g => g.Peer.TakesMessages).OrderBy(g => g.Circuit.AdmitsFreely))
         {
             isForNobody = false;
+            gate.Peer.Credit?.Revoke();
             gate.Peer.Actor.Tell(new Send(gate.Peer.Id, payload, traits) { Writing = writing }, ActorRefs.NoSender);
         }
         if (isForNobody)

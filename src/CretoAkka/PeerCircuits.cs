@@ -50,6 +50,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
     private readonly LinkNode _node;
     private readonly RegistrationCheck _registrations;
     private readonly IActorRef _primary;
+    private readonly BackpressureSender _sender;
 
     internal PeerCircuits(
         ExtendedActorSystem system, SettingsSource source, PeerCircuitsSetup setup, string instance = "")
@@ -82,6 +83,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
             () => Supervisor?.Tell(PeerSupervisor.BudgetFreed.Instance));
         var meter = settings.Metrics.Enabled ? new CircuitMeter(_node.Name, instance, settings.Metrics, Facts) : null;
         _peers = new PeerTable(settings, clock, _budget, new MetricsExport(meter, _log), _slots, _log);
+        _sender = new BackpressureSender(_node, clock);
         _calls = new CallRunner(_peers, clock, _slots, _log);
         _alternatives = new Alternatives(_peers.Gates, _node.Name, clock, settings.Fallback);
         _held = new HeldMessages(_node);
@@ -207,16 +209,20 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
         ExtendedActorSystem system, CretoSettings settings, PeerCircuitsSetup setup, NodeClock clock)
     {
         var config = system.Settings.Config;
-        var frame = config.GetByteSize(PayloadCodec.FrameSizeKey, DefaultFrameSize);
+        var frame = (int)(config.GetByteSize(PayloadCodec.FrameSizeKey, DefaultFrameSize) ?? DefaultFrameSize)
+            - FrameOverhead;
         var node = new LinkNode(
             settings.Node.Length > 0 ? settings.Node : system.Name,
             BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))),
             settings,
             new PayloadCodec(
                 system,
-                (int)(frame ?? DefaultFrameSize) - FrameOverhead,
+                frame,
                 MessageNames.TableOf(setup.Messages, setup.Application, settings.Session),
-                settings.Session.TrustedPeers),
+                settings.Session.TrustedPeers)
+            {
+                MaxMessageBytes = settings.Session.MaxMessageBytesWith(frame),
+            },
             new TraitsTable(setup.Traits),
             new QueueBudget(settings.Fallback.MaxTotalBytes),
             address => setup.Connect?.Invoke(system, address)
@@ -229,6 +235,9 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
             Publish,
             new MessageLog(system, clock, Publish))
         {
+            HighestVersion = setup.WireVersion,
+            RoomAtOtherPeers = () => _held!.Stats.Queued == 0 && _alternatives!.CanAnswer() ? _alternatives.Room : 0,
+            HeldMessages = () => _held!.Stats.Queued,
             WhyNoAddress = peer => _peers!.WhyNoAddress(peer),
             TurnAt = peer => setup.Authenticator is null
                 ? TimeSpan.Zero
@@ -252,6 +261,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
         system.RegisterOnTermination(() =>
         {
             sweeps.Stop();
+            _sender.Close();
             meter?.Dispose();
         });
     }

@@ -106,4 +106,7 @@ public sealed class PeerCircuitsSetup : Setup
 
     /// <summary>Creates the transport to a peer's address; null: Akka.Remote. Tests give a virtual network.</summary>
     internal Func<ActorSystem, string, IPeerTransport>? Connect { get; init; }
+
+    /// <summary>The highest wire version that this node offers. Tests lower it to speak like an older node.</summary>
+    internal int WireVersion { get; init; } = SessionProtocol.WireVersion;
 }

@@ -17,6 +17,12 @@ internal abstract class FrameBuilder<TItem>(Outbox<TItem> outbox, long incarnati
     /// <summary>The number of messages that were sent and are not acknowledged.</summary>
     public abstract int Outstanding { get; }
 
+    /// <summary>Whether the peer has yet to acknowledge a number, even one that was given up.</summary>
+    public virtual bool HasUnacknowledged => Outstanding > 0;
+
+    /// <summary>The bytes that have left the window so far.</summary>
+    public long AcknowledgedBytes { get; protected set; }
+
     /// <summary>Whether the window has room for all waiting messages.</summary>
     public abstract bool HasRoomForAll { get; }
 
@@ -49,6 +55,16 @@ internal abstract class FrameBuilder<TItem>(Outbox<TItem> outbox, long incarnati
 
     /// <summary>Records that messages in flight may be lost, for example with a connection.</summary>
     public virtual void AwaitLossReport()
+    {
+    }
+
+    /// <summary>Records that the circuit has opened.</summary>
+    public virtual void OnTrip(TimeSpan now)
+    {
+    }
+
+    /// <summary>Records that new messages of the peer arrived. Its acknowledgements may wait behind more.</summary>
+    public virtual void OnPeerData(TimeSpan now)
     {
     }
 
@@ -98,9 +114,9 @@ internal abstract class FrameBuilder<TItem>(Outbox<TItem> outbox, long incarnati
 
     /// <summary>Returns whether a normal message should wait for more room in the window.</summary>
     /// <remarks>
-    /// A small frame costs about as much as a full one. It is also acknowledged alone, which makes room for just another
-    /// small one. So no frame begins in the last quarter of the window if the remaining room would make it shorter (as
-    /// in TCP: RFC 1122, 4.2.3.4). The next acknowledgement makes room.
+    /// A small frame costs about as much as a full one. It is also acknowledged alone, which makes room for just
+    /// another small one. So no frame begins in the last quarter of the window if the remaining room would make it
+    /// shorter (as in TCP: RFC 1122, 4.2.3.4). The next acknowledgement makes room.
     /// </remarks>
     protected bool WouldBeCutShort(int frameBytes, (int Room, int Size) messages, (int Room, int Size) bytes)
     {

@@ -1,4 +1,5 @@
 using CretoAkka.Core.Queues;
+using CretoAkka.Core.Sessions;
 
 namespace CretoAkka.Core.Links;
 
@@ -70,4 +71,13 @@ public interface IPeerWay<TItem>
     /// <summary>Called with the messages that ended because of the queue's limits. The list may be empty.</summary>
     /// <param name="messages">The messages.</param>
     void Ended(IReadOnlyList<Ended<TItem>> messages);
+
+    /// <summary>Called with the reason, before a message that the peer cannot deliver ends as exhausted.</summary>
+    internal void Undelivered(Pending<TItem> message, DeliveryStatus status) =>
+        NotTaken(message, isUnreadable: status != DeliveryStatus.NoTarget);
+
+    /// <summary>Called when the peer begins to leave messages with this node.</summary>
+    internal void Deferred(Deferral why)
+    {
+    }
 }

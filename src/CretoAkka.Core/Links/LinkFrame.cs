@@ -27,6 +27,9 @@ public sealed record LinkFrame<TItem>(
 
     /// <summary>Whether another frame follows at once, so that the receiver may acknowledge both together.</summary>
     public bool IsFollowed { get; init; }
+
+    /// <summary>From wire version 4 on, the position of the frame, in the place of <see cref="Lowest"/>.</summary>
+    internal StreamPosition? Position { get; init; }
 }
 
 /// <summary>A message with its number in the session.</summary>

@@ -58,5 +58,5 @@ internal sealed class OpenCircuitSender<TItem>(LinkCircuit circuit, IPeerWay<TIt
 
     // A circuit that an operator holds open has no probes. Without this marker, lost messages would never be noticed.
     private bool NeedsMarker(FrameBuilder<TItem> session) =>
-        circuit.Mode == CircuitMode.ForcedOpen && session is { Outstanding: > 0, Markers.Log.Waiting: 0 };
+        circuit.Mode == CircuitMode.ForcedOpen && session is { HasUnacknowledged: true, Markers.Log.Waiting: 0 };
 }

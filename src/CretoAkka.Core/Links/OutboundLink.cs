@@ -80,6 +80,9 @@ public sealed class OutboundLink<TItem, TPermit>
         && _outbox.Pace.NextAt == TimeSpan.Zero
         && _session is { HasRoomForAll: true };
 
+    /// <summary>The bytes that the peer has acknowledged in this session, including chunks.</summary>
+    internal long AcknowledgedBytes => _session?.AcknowledgedBytes ?? 0;
+
     // The session, if markers may be sent in it: the circuit is closed, or half-open and its first ping was answered.
     private FrameBuilder<TItem>? Active =>
         _circuit.State != CircuitState.Open && _pings.IsProbeAnswered ? _session : null;
@@ -150,6 +153,8 @@ public sealed class OutboundLink<TItem, TPermit>
         _circuit.State = state;
         if (state == CircuitState.Closed)
             _session?.Markers.MeasureAnew();
+        else if (state == CircuitState.Open)
+            _session?.OnTrip(now);
     }
 
     /// <summary>Handles all deadlines that have passed. Sends nothing.</summary>
@@ -346,12 +351,25 @@ public sealed class OutboundLink<TItem, TPermit>
         Recognize(incarnation, now);
         if (_session is null)
         {
-            _session = new UnorderedFrameBuilder<TItem>(_outbox, Nonce, incarnation);
+            _session = _circuit.Policy.Session.IsOrdered
+                ? new OrderedFrameBuilder<TItem>(_outbox, Nonce, incarnation)
+                : new UnorderedFrameBuilder<TItem>(_outbox, Nonce, incarnation);
             _checks.AllowAtOnce();
         }
         _pings.Settle(ping, _restarts.IsDistrusted, now);
         return true;
     }
+
+    /// <summary>Sends the waiting messages for which the window has room. Checks and sets no deadline.</summary>
+    /// <remarks>Call it while answers may still wait in the owner's mailbox, behind more messages to send.</remarks>
+    internal void SendWaiting(TimeSpan now)
+    {
+        if (_circuit is { IsClosed: true, IsCurrent: true } && _session?.Build(int.MaxValue, now) is { } frames)
+            _session.Send(frames);
+    }
+
+    /// <summary>Records that new messages of the peer arrived. Its acknowledgements may wait behind more.</summary>
+    internal void OnPeerData(TimeSpan now) => _session?.OnPeerData(now);
 
     private TimeSpan? NextSend(TimeSpan now)
     {
@@ -381,6 +399,8 @@ public sealed class OutboundLink<TItem, TPermit>
             _checks.Add(session.Mark(frames ??= new(1), _circuit.Timeout, now), permit!);
         if (frames is not null)
             session.Send(frames);
+        if (isMarked && _circuit.IsClosed && session.Build(int.MaxValue, now) is { } more)
+            session.Send(more); // These waited behind a marker that measures the round trip.
     }
 
     private void Settle(in SettledMarker marker, TimeSpan now)

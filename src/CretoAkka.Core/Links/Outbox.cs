@@ -1,4 +1,5 @@
 using CretoAkka.Core.Queues;
+using CretoAkka.Core.Sessions;
 
 namespace CretoAkka.Core.Links;
 
@@ -36,9 +37,19 @@ internal sealed class Outbox<TItem>(
     {
         if (queue.IsPassed(message))
             return PendingOutcome.Superseded;
-        if (message.ExpiresAt <= now || now - message.EnqueuedAt >= circuit.Policy.Bounds.MaxAge)
+        if (IsExpired(message, now))
             return PendingOutcome.Expired;
         return retries >= circuit.Policy.Bounds.MaxRetries ? PendingOutcome.Exhausted : null;
+    }
+
+    public bool IsExpired(Pending<TItem> message, TimeSpan now) =>
+        message.ExpiresAt <= now || now - message.EnqueuedAt >= circuit.Policy.Bounds.MaxAge;
+
+    /// <summary>Ends a message that the peer cannot deliver.</summary>
+    public void Fail(Pending<TItem> message, DeliveryStatus status)
+    {
+        transport.Undelivered(message, status);
+        End(message, PendingOutcome.Exhausted);
     }
 
     /// <summary>Ends a message, unless it has ended before.</summary>
@@ -60,9 +71,11 @@ internal sealed class Outbox<TItem>(
     {
         if (queue.NextExpiry <= now)
             transport.Ended(queue.Expire(now));
-        if (circuit.IsClosed || now < _inFlightCheckedAt + circuit.Policy.ProbeInterval)
+        if (now < _inFlightCheckedAt + circuit.Policy.ProbeInterval)
             return;
         _inFlightCheckedAt = now;
-        transport.Ended(queue.ExpireInFlight(now)); // Nothing else would end them if the peer never comes back.
+        // Nothing else ends messages in flight if the peer never comes back. While the circuit is closed, their
+        // acknowledgement is probably on its way.
+        transport.Ended(queue.ExpireInFlight(circuit.IsClosed ? now - circuit.OpenTimeout : now));
     }
 }

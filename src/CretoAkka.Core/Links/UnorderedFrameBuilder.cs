@@ -36,7 +36,7 @@ internal sealed class UnorderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     public override bool HasBatch => _lost.Count > 0 || (Queue.TrickleHead is { } head && _sender.HasRoom(head.Bytes));
 
-    protected override int FramesPerAck => _sender.FramesPerAck;
+    protected override int FramesPerAck => Policy.FramesPerAck(Policy.WindowMessages, _sender.WindowBytes);
 
     // While the circuit is not closed, the most important messages are sent first.
     private Pending<TItem>? Head => IsClosed ? Queue.Head : Queue.TrickleHead;
@@ -87,7 +87,9 @@ internal sealed class UnorderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     public override AckOutcome OnAck(in Acknowledgement acknowledgement, TimeSpan now)
     {
+        var outstanding = _sender.OutstandingBytes;
         var result = _sender.Take(acknowledgement, now);
+        AcknowledgedBytes += outstanding - _sender.OutstandingBytes;
         foreach (var message in result.Delivered)
         {
             if (!_transfer.TryContinue(message))
@@ -155,6 +157,8 @@ internal sealed class UnorderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     private bool TryAddWaiting(int maxBytes)
     {
+        while (Head is { } large && large.Bytes > Policy.UnorderedMaxBytes)
+            Outbox.Fail(large, DeliveryStatus.TooLarge);
         if (Head is not { } head || !_sender.HasRoom(FirstBytes(head)) || !Fits(head, maxBytes))
             return false;
         Outbox.Dequeue(head);

@@ -11,10 +11,11 @@ internal sealed class ClassQueue<TItem>(
     // Simple messages expire in the order in which they leave, so one list is enough for them.
     private readonly PendingList<TItem> _simple = new();
 
-    // The other waiting messages by position, with and without a key, and by expiry. The orders differ where a message
-    // took the position of an older one.
+    // The other waiting messages by position (with a key, without one, and reserved), and by expiry. The orders differ
+    // where a message took the position of an older one.
     private readonly SortedChain<Pending<TItem>> _keyed = new(steps);
     private readonly SortedChain<Pending<TItem>> _unkeyed = new(steps);
+    private readonly SortedChain<Pending<TItem>> _reserved = new(steps);
     private readonly DueOrder<TItem> _due = new(steps);
     private readonly PendingList<TItem> _inFlight = new();
     private readonly KeyVersionTable<TItem> _keys = new(steps);
@@ -26,16 +27,27 @@ internal sealed class ClassQueue<TItem>(
 
     public PendingLedger Ledger => _ledger with { Queued = Waiting, InFlight = _inFlight.Count };
 
-    public Pending<TItem>? Head => Earlier(FirstUnkeyed, _keyed.First?.Value);
+    public Pending<TItem>? Head => Earlier(Earlier(FirstUnkeyed, _keyed.First?.Value), _reserved.First?.Value);
 
     public Pending<TItem>? FirstInFlight => _inFlight.First;
 
     /// <summary>No waiting message expires before this time.</summary>
     public TimeSpan NextExpiry => FirstDue?.DueAt ?? TimeSpan.MaxValue;
 
-    public int Waiting => _simple.Count + _keyed.Count + _unkeyed.Count;
+    public int Waiting => _simple.Count + _keyed.Count + _unkeyed.Count + _reserved.Count;
+
+    public int InFlight => _inFlight.Count;
 
     public long Bytes => _bytes;
+
+    /// <summary>The bytes that count for the limits: those of the waiting messages, and their overhead.</summary>
+    public long Footprint => _bytes + ((long)Waiting * outbound.MessageOverhead);
+
+    /// <summary>Whether <see cref="QueuePolicy.MaxCount"/> applies.</summary>
+    public bool LimitsCount { get; set; } = true;
+
+    /// <summary>Called with true when a message begins to wait, and with false when it no longer does.</summary>
+    public Action<TItem, bool>? WaitingChanged { get; set; }
 
     public bool IsBusy => _isBusy;
 
@@ -139,19 +151,22 @@ internal sealed class ClassQueue<TItem>(
     /// <param name="ended">Receives the messages that ended.</param>
     public void Shrink(Pending<TItem>? spared, TimeSpan now, ref List<Ended<TItem>>? ended)
     {
-        while (Waiting > policy.MaxCount || _bytes > policy.MaxBytes)
-            Drop(FirstToDrop(spared)!, now, ref ended);
+        while (((LimitsCount && Waiting > policy.MaxCount) || (Footprint > policy.MaxBytes && Waiting > 1))
+            && FirstToDrop(spared) is { } oldest)
+            Drop(oldest, now, ref ended);
     }
 
     /// <summary>
     /// The message that ends first if there is no room: the oldest one without a key, then the oldest one with a key. A
     /// key marks what a protocol needs, such as a vote. Other traffic must not displace it.
     /// </summary>
-    /// <param name="spared">A new message. It ends only if all others have a key and it has none.</param>
-    /// <returns>Null if no message waits.</returns>
+    /// <param name="spared">
+    /// A new message. It ends only if it has no key and all others do, or if they are reserved.
+    /// </param>
+    /// <returns>Null if no message waits that is not reserved.</returns>
     // A new message without a key is spared anyway, because it waits behind all others.
     public Pending<TItem>? FirstToDrop(Pending<TItem>? spared = null) =>
-        FirstUnkeyed ?? Oldest(_keyed, spared);
+        FirstUnkeyed ?? Oldest(_keyed, spared) ?? _keyed.First?.Value;
 
     /// <summary>Ends a message because there is no room, or because it has expired anyway.</summary>
     public void Drop(Pending<TItem> message, TimeSpan now, ref List<Ended<TItem>>? ended) =>
@@ -161,7 +176,7 @@ internal sealed class ClassQueue<TItem>(
     public void UpdateBusy()
     {
         var most = _isBusy ? outbound.CalmBelow : outbound.BusyAbove;
-        _isBusy = Waiting > most * policy.MaxCount || _bytes > most * policy.MaxBytes;
+        _isBusy = Waiting > most * policy.MaxCount || Footprint > most * policy.MaxBytes;
     }
 
     /// <summary>
@@ -186,10 +201,19 @@ internal sealed class ClassQueue<TItem>(
         return message.ExpiresAt < byAge ? message.ExpiresAt.Value : byAge;
     }
 
+    private SortedChain<Pending<TItem>> OrderOf(Pending<TItem> message) =>
+        message.Label.IsReserved ? _reserved : message.Key is null ? _unkeyed : _keyed;
+
+    private void Count(Pending<TItem> message, bool isWaiting)
+    {
+        _bytes += isWaiting ? message.Bytes : -message.Bytes;
+        WaitingChanged?.Invoke(message.Item, isWaiting);
+    }
+
     private void Append(Pending<TItem> message)
     {
         _simple.AddAfter(_simple.Last, message);
-        _bytes += message.Bytes;
+        Count(message, isWaiting: true);
         steps.Value++;
     }
 
@@ -204,14 +228,13 @@ internal sealed class ClassQueue<TItem>(
         }
         else
         {
-            var order = message.Key is null ? _unkeyed : _keyed;
-            order.Add(message.InOrder ??= new(message), new Rank(message.Place, message.Sequence));
+            OrderOf(message).Add(message.InOrder ??= new(message), new Rank(message.Place, message.Sequence));
             message.Lane?.Add(message);
         }
         if (message.Key is not null)
             message.Key.Waiting = message;
         _due.Add(message);
-        _bytes += message.Bytes;
+        Count(message, isWaiting: true);
     }
 
     private void TakePlace(Pending<TItem> older, Pending<TItem> newer)
@@ -219,6 +242,11 @@ internal sealed class ClassQueue<TItem>(
         newer.Place = older.Place;
         (newer.InOrder, older.InOrder) = (older.InOrder, null);
         newer.InOrder!.Value = newer;
+        if (newer.InOrder.Chain != OrderOf(newer))
+        {
+            newer.InOrder.Chain!.Remove(newer.InOrder);
+            OrderOf(newer).Add(newer.InOrder, newer.InOrder.Rank);
+        }
         if (older.Lane == newer.Lane && older.Label.Instance == newer.Label.Instance)
         {
             (newer.InLane, older.InLane) = (older.InLane, null);
@@ -231,12 +259,12 @@ internal sealed class ClassQueue<TItem>(
             newer.Lane?.Add(newer);
         }
         _due.Remove(older);
-        _bytes -= older.Bytes;
+        Count(older, isWaiting: false);
     }
 
     private void Leave(Pending<TItem> message)
     {
-        _bytes -= message.Bytes;
+        Count(message, isWaiting: false);
         if (message.IsSimple)
         {
             _simple.Remove(message);

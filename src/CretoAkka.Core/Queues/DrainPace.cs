@@ -8,7 +8,7 @@ namespace CretoAkka.Core.Queues;
 /// The limit ends when as many messages have left as were waiting when the circuit closed. Later messages are therefore
 /// not delayed forever. Mutable and not thread-safe. Time is an argument and must never go back.
 /// </remarks>
-/// <param name="perSecond">The number of messages per second. At least 1.</param>
+/// <param name="perSecond">The number of messages per second; 0: after a short pause, there is no limit.</param>
 public sealed class DrainPace(int perSecond)
 {
     // The number of messages that may leave at the same moment.
@@ -33,6 +33,11 @@ public sealed class DrainPace(int perSecond)
     {
         if (_left == 0)
             return true;
+        if (perSecond == 0)
+        {
+            _left = now - _filledAt < ShortestWait ? _left : 0;
+            return _left == 0;
+        }
         _tokens = Math.Min(Burst, _tokens + (now - _filledAt).TotalSeconds * perSecond);
         _filledAt = now;
         return _tokens >= 1;
@@ -47,6 +52,15 @@ public sealed class DrainPace(int perSecond)
         _tokens--;
     }
 
+    /// <summary>Records that a message leaves, if it may.</summary>
+    internal bool TryTake(TimeSpan now)
+    {
+        if (!Allows(now))
+            return false;
+        Take();
+        return true;
+    }
+
     /// <summary>The time at which the next message may leave; zero if it may leave now.</summary>
     public TimeSpan NextAt
     {
@@ -54,7 +68,7 @@ public sealed class DrainPace(int perSecond)
         {
             if (_left == 0 || _tokens >= 1)
                 return TimeSpan.Zero;
-            var wait = TimeSpan.FromSeconds((1 - _tokens) / perSecond);
+            var wait = perSecond == 0 ? ShortestWait : TimeSpan.FromSeconds((1 - _tokens) / perSecond);
             return _filledAt + (wait > ShortestWait ? wait : ShortestWait);
         }
     }

@@ -32,6 +32,9 @@ public readonly record struct MessageLabel
 
     /// <summary>The time from which the message is useless; null if only the queue's own limit applies.</summary>
     public TimeSpan? ExpiresAt { get; init; }
+
+    /// <summary>Whether the sender has waited for room, so that the message is never dropped to make room.</summary>
+    internal bool IsReserved { get; init; }
 }
 
 /// <summary>The class of a message. A class with a lower value is sent first.</summary>
@@ -43,7 +46,7 @@ public enum MessageClass
     /// <summary>The default, for example a vote.</summary>
     Normal = 0,
 
-    /// <summary>Part of a data transfer. Bulk messages are sent one at a time, when nothing else waits.</summary>
+    /// <summary>Part of a data transfer. Bulk messages are sent when nothing else waits.</summary>
     Bulk = 1,
 }
 

@@ -34,6 +34,9 @@ public sealed record OutboundPolicy
 
     /// <summary>The share of both limits to which a busy queue must fall to be no longer busy. From 0 to 1.</summary>
     public double CalmBelow { get; init; } = 0.5;
+
+    /// <summary>The bytes that each waiting message takes beside its own, for the limits in bytes.</summary>
+    internal int MessageOverhead { get; init; }
 }
 
 /// <summary>The limits for one class of messages in an <see cref="OutboundQueue{TItem}"/>.</summary>

@@ -103,6 +103,33 @@ public sealed class OutboundQueue<TItem>
     /// <inheritdoc cref="OutboundPolicy.MaxBulkBytes"/>
     internal int MaxBulkBytes => _policy.MaxBulkBytes;
 
+    /// <summary>The number of messages that were taken out and have not ended.</summary>
+    internal int InFlight => _critical.InFlight + _normal.InFlight + _bulk.InFlight;
+
+    /// <summary>The bytes that wait, with <see cref="OutboundPolicy.MessageOverhead"/> for each message.</summary>
+    internal long Footprint => _critical.Footprint + _normal.Footprint + _bulk.Footprint;
+
+    /// <inheritdoc cref="ClassQueue{TItem}.WaitingChanged"/>
+    internal Action<TItem, bool>? WaitingChanged
+    {
+        init => _critical.WaitingChanged = _normal.WaitingChanged = _bulk.WaitingChanged = value;
+    }
+
+    /// <summary>Turns the limit on the number of waiting messages on or off. It is on in a new queue.</summary>
+    internal void LimitCount(bool isOn, TimeSpan now)
+    {
+        if (_normal.LimitsCount == isOn)
+            return;
+        _critical.LimitsCount = _normal.LimitsCount = _bulk.LimitsCount = isOn;
+        Shrink(now, null);
+    }
+
+    /// <summary>Returns the first waiting message of a class; null if none waits.</summary>
+    internal Pending<TItem>? HeadOf(MessageClass of) => _classes[of.Index].Head;
+
+    /// <summary>Returns whether the watermark of a message's lane has reached it.</summary>
+    internal static bool IsBelowWatermark(Pending<TItem> message) => message.Lane?.Pass(message.Label.Instance) == true;
+
     /// <summary>Returns the current numbers of one class.</summary>
     /// <param name="of">The class.</param>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="of"/> is not a defined value.</exception>
@@ -219,6 +246,10 @@ public sealed class OutboundQueue<TItem>
     /// <summary>The message that <see cref="TakeTrickle"/> takes out first; null if there is none.</summary>
     // Only the newest version of a key waits. If no message waits in a lane, the head of the queue is next.
     public Pending<TItem>? TrickleHead => _critical.Head ?? _lanes.Lowest(MessageClass.Normal) ?? _normal.Head;
+
+    /// <summary>The same among normal messages, except that one without a key never overtakes another.</summary>
+    internal Pending<TItem>? OrderedTrickleHead =>
+        _lanes.Lowest(MessageClass.Normal) is { Key: not null } lowest ? lowest : _normal.Head;
 
     private void Send(Pending<TItem> message) => _classes[message.Class.Index].Send(message);
 
@@ -352,11 +383,10 @@ public sealed class OutboundQueue<TItem>
     /// <returns>The message that ended; null if none waits.</returns>
     public Ended<TItem>? DropOldest(TimeSpan now)
     {
-        var queue = _bulk.Waiting > 0 ? _bulk : _normal.Waiting > 0 ? _normal : _critical;
-        if (queue.FirstToDrop() is not { } oldest)
+        if ((_bulk.FirstToDrop() ?? _normal.FirstToDrop() ?? _critical.FirstToDrop()) is not { } oldest)
             return null;
         List<Ended<TItem>>? ended = null;
-        queue.Drop(oldest, now, ref ended);
+        _classes[oldest.Class.Index].Drop(oldest, now, ref ended);
         UpdateBusy();
         return ended![0];
     }

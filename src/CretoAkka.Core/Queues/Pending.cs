@@ -26,7 +26,7 @@ public sealed class Pending<TItem>
     internal Pending(TItem item, int bytes, long sequence, TimeSpan enqueuedAt, in MessageLabel label)
     {
         (Item, Bytes, Sequence, EnqueuedAt, Class) = (item, bytes, sequence, enqueuedAt, label.Class);
-        if (label is not { Key: null, Version: 0, Lane: null, Instance: 0, ExpiresAt: null })
+        if (label is not { Key: null, Version: 0, Lane: null, Instance: 0, ExpiresAt: null, IsReserved: false })
             _details = new(label) { Place = sequence };
     }
 

@@ -35,6 +35,12 @@ public readonly record struct Acknowledgement(
     /// </summary>
     public ImmutableArray<NumberRange> Unreadable { get => field.IsDefault ? [] : field; init; }
 
+    /// <summary>From wire version 4 on, these reports take the place of <see cref="Highest"/> and the ranges.</summary>
+    internal ImmutableArray<StreamReport> Streams { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>From wire version 4 on, the weight of the frames that had arrived with <see cref="Marker"/>.</summary>
+    internal long Arrived { get; init; }
+
     /// <summary>Returns whether the content is possible. Checks no more ranges than the policy allows.</summary>
     internal bool IsWellFormed(SessionPolicy policy) =>
         Marker >= 0

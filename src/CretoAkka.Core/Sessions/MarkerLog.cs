@@ -49,6 +49,37 @@ internal sealed class MarkerLog
             _entries[(int)(marker - _entries[0].Number)].Missing++;
     }
 
+    /// <summary>Records how many messages arrived before a marker, since the last acknowledged one.</summary>
+    /// <remarks>A transport loses runs of frames. If this marker arrived, the earliest messages are missing.</remarks>
+    public void CountArrived(long marker, long arrived)
+    {
+        for (var i = _entries.Count - 1; i >= 0; i--)
+        {
+            if (_entries[i].Number > marker)
+                continue;
+            _entries[i].Missing = Math.Max(0, _entries[i].Sends - arrived);
+            arrived = Math.Max(0, arrived - _entries[i].Sends);
+        }
+    }
+
+    /// <summary>Moves the deadlines, so that the oldest waiting marker fails no earlier than a given time.</summary>
+    /// <param name="until">The time. Later markers keep their distance to the oldest.</param>
+    /// <param name="maxWait">No deadline moves further than this from the time at which its marker was sent.</param>
+    public void Postpone(TimeSpan until, TimeSpan maxWait)
+    {
+        if (!(NextDeadline < until))
+            return;
+        TimeSpan? oldest = null;
+        foreach (var entry in _entries)
+        {
+            if (entry.Expired)
+                continue;
+            oldest ??= entry.SentAt;
+            entry.Deadline = Times.Max(entry.Deadline, entry.SentAt + Times.Min(until - oldest.Value, maxWait));
+        }
+        Recount();
+    }
+
     public IReadOnlyList<ExpiredMarker> Expire(TimeSpan now)
     {
         if (!(NextDeadline <= now))
@@ -135,7 +166,8 @@ internal sealed class MarkerLog
     {
         public long Number => number;
         public TimeSpan SentAt => sentAt;
-        public TimeSpan Deadline => deadline;
+        public TimeSpan Deadline { get; set; } = deadline;
+        public long Sends => sends;
         public long Through => through;
         public long Missing { get; set; }
         public bool Expired { get; set; }

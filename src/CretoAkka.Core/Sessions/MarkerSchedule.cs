@@ -15,8 +15,11 @@ internal sealed class MarkerSchedule
     /// <summary>The markers that are not acknowledged yet.</summary>
     public MarkerLog Log { get; } = new();
 
-    /// <summary>Counts a message whose loss the next marker judges.</summary>
-    public void CountSend() => _sendsSinceMarker++;
+    /// <summary>Counts messages whose loss the next marker judges.</summary>
+    public void CountSend(int messages = 1) => _sendsSinceMarker += messages;
+
+    /// <summary>Lets no marker judge the messages that were sent since the last one.</summary>
+    public void ForgetSends() => _sendsSinceMarker = 0;
 
     /// <summary>
     /// Sends the next markers as often as the first ones of a session, see <see cref="SessionPolicy.FirstMarkers"/>.

@@ -93,6 +93,21 @@ public sealed record SessionPolicy
     /// </summary>
     public TimeSpan AckWithin => AckDelay < MinTimeout / 4 ? AckDelay : MinTimeout / 4;
 
+    /// <summary>Whether the peer speaks wire version 4, in which each class is an ordered stream.</summary>
+    internal bool IsOrdered { get; init; }
+
+    /// <summary>Whether the window of a stream allows more messages in proportion as its bytes grow.</summary>
+    internal bool WindowMessagesGrow { get; init; }
+
+    /// <summary>The size up to which the chunks of a large message grow with the window.</summary>
+    internal int ChunkMaxBytes { get; init; } = 32 * 1024;
+
+    /// <summary>The largest message that a peer without streams can receive.</summary>
+    internal int UnorderedMaxBytes { get; init; } = int.MaxValue;
+
+    /// <summary>How long a marker may stay unacknowledged while new messages of the peer keep arriving.</summary>
+    internal TimeSpan MaxWaitBehindData { get; init; }
+
     // Acknowledgements may delay at most a quarter of the messages or bytes that fill the window.
     internal int AckAfterMessages => Math.Max(1, Math.Min(WindowMessages / 4, AckEvery));
 
@@ -123,6 +138,21 @@ public sealed record SessionPolicy
     {
         var interval = timeout * MarkedShare / MarkersPerTimeout;
         return interval < KeepAlive ? interval : KeepAlive;
+    }
+
+    /// <summary>Returns the bytes that a frame may have with a window of some size.</summary>
+    internal int FrameBytesFor(int windowBytes) => (int)Math.Max(
+        FrameBytes, Math.Min(FrameMaxBytes, (long)FrameBytes * windowBytes / Math.Max(1, WindowBytes)));
+
+    /// <summary>Returns how many frames that leave together share an ack: half a window on a fast link.</summary>
+    internal int FramesPerAck(int windowMessages, int windowBytes)
+    {
+        // On a long link, a window has hundreds of frames. Rare acknowledgements would make it send in bursts.
+        const int Max = 5;
+        var frame = FrameBytesFor(windowBytes);
+        return frame > FrameBytes
+            ? Math.Clamp(Math.Min(windowBytes / frame, windowMessages / FrameMessages) / 2, 1, Max)
+            : 1;
     }
 
     // Allows for rounding: a product of doubles may be slightly less than the whole number that is meant.

@@ -88,14 +88,7 @@ public sealed class SessionSender<TItem>
     internal int WindowBytes => _size.Bytes(_policy);
 
     /// <summary>The number of bytes that a frame may have now.</summary>
-    internal int FrameBytes => (int)Math.Max(
-        _policy.FrameBytes,
-        Math.Min(_policy.FrameMaxBytes, (long)_policy.FrameBytes * WindowBytes / Math.Max(1, _policy.WindowBytes)));
-
-    /// <summary>How many frames that leave together share an acknowledgement: half a window on a fast link.</summary>
-    internal int FramesPerAck => FrameBytes > _policy.FrameBytes
-        ? Math.Max(1, Math.Min(WindowBytes / FrameBytes, _policy.WindowMessages / _policy.FrameMessages) / 2)
-        : 1;
+    internal int FrameBytes => _policy.FrameBytesFor(WindowBytes);
 
     /// <summary>
     /// The lowest outstanding number, or the next number if nothing is outstanding. Every frame must contain it.

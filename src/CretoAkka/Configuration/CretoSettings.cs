@@ -175,6 +175,8 @@ public sealed record PeerSettings
 /// </summary>
 public sealed record SessionSettings
 {
+    private const int DefaultMaxMessageSize = 16 * 1024 * 1024;
+
     private readonly TextList _messages = TextList.Empty;
 
     /// <summary>
@@ -188,10 +190,13 @@ public sealed record SessionSettings
     public required long WindowBytes { get; init; }
 
     /// <summary>
-    /// The size up to which the window grows from <see cref="WindowBytes"/> while the peer acknowledges quickly. 0:
-    /// 768 KiB if <see cref="WindowBytes"/> has its default, otherwise no growth. Key <c>window.max-bytes</c>.
+    /// The size up to which the window grows from <see cref="WindowBytes"/> with the link's bandwidth and round trip.
+    /// 0: 16 MiB if <see cref="WindowBytes"/> has its default, otherwise no growth. Key <c>window.max-bytes</c>.
     /// </summary>
     public long WindowMaxBytes { get; init; }
+
+    /// <summary>The largest message that is sent or received, in bytes. Key <c>max-message-size</c>.</summary>
+    public long MaxMessageSize { get; init; } = DefaultMaxMessageSize;
 
     /// <summary>The shortest time to wait for an acknowledgement. Key <c>min-timeout</c>.</summary>
     public required TimeSpan MinTimeout { get; init; }
@@ -236,6 +241,10 @@ public sealed record SessionSettings
     /// The failure rate that opens the circuit, for sessions; null: the rule is off. Section <c>failure-rate</c>.
     /// </summary>
     public required FailureRateRule? FailureRate { get; init; }
+
+    /// <summary>Returns the limit in force. The default never refuses a message that fits into one frame.</summary>
+    internal int MaxMessageBytesWith(int frameBytes) =>
+        MaxMessageSize == DefaultMaxMessageSize ? Math.Max(DefaultMaxMessageSize, frameBytes) : (int)MaxMessageSize;
 }
 
 /// <summary>
@@ -243,10 +252,22 @@ public sealed record SessionSettings
 /// </summary>
 public sealed record FallbackSettings
 {
+    /// <summary>The default of <see cref="MaxQueueBytes"/>, which a smaller total lowers.</summary>
+    internal const long DefaultMaxQueueBytes = 64 * 1024 * 1024;
+
+    /// <summary>The bytes that each queued message counts beside its own: about those of the queue's objects.</summary>
+    internal const int MessageOverhead = 128;
+
     /// <summary>
-    /// The maximum number of queued messages for each peer and message class. Key <c>max-queue-size</c>.
+    /// The maximum number of queued messages of one class for a peer that is cut off. Key <c>max-queue-size</c>.
     /// </summary>
     public required int MaxQueueSize { get; init; }
+
+    /// <summary>
+    /// How long after a session has opened its circuit <see cref="MaxQueueSize"/> begins to apply. Key
+    /// <c>grace-period</c>.
+    /// </summary>
+    public TimeSpan GracePeriod { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
     /// The maximum size in bytes of queued messages for each peer and message class. Key <c>max-queue-bytes</c>.
@@ -265,17 +286,21 @@ public sealed record FallbackSettings
     public required int MaxRetries { get; init; }
 
     /// <summary>
-    /// How many queued messages are sent per second after the peer has recovered. Key <c>drain-rate</c>.
+    /// How many queued messages are sent per second after the peer has recovered. 0: as many as a session
+    /// acknowledges, or 500 without a session. Key <c>drain-rate</c>.
     /// </summary>
     public required int DrainRate { get; init; }
+
+    /// <summary>The limit in bytes of one class of one peer's queue.</summary>
+    internal long QueueBytes => Math.Min(MaxQueueBytes, MaxTotalBytes);
 
     /// <summary>The limits of one peer's queue, the same for each message class.</summary>
     internal OutboundPolicy Bounds
     {
         get
         {
-            var bounds = new QueuePolicy(MaxQueueSize, MaxQueueBytes, MaxQueueTime, MaxRetries);
-            return new OutboundPolicy { Critical = bounds, Normal = bounds, Bulk = bounds };
+            var bounds = new QueuePolicy(MaxQueueSize, QueueBytes, MaxQueueTime, MaxRetries);
+            return new() { Critical = bounds, Normal = bounds, Bulk = bounds, MessageOverhead = MessageOverhead };
         }
     }
 }

@@ -275,6 +275,9 @@ public static class CircuitProtocol
         /// Serializes the message once for all receivers of a broadcast; null: the message is no broadcast.
         /// </summary>
         internal SharedWriting? Writing { get; init; }
+
+        /// <summary>The caller that waits until the queue has room for the message; null: nobody waits.</summary>
+        internal SendRequest? Request { get; init; }
     }
 
     /// <summary>

@@ -59,6 +59,9 @@ public sealed record MessageTraits
             : throw new ArgumentOutOfRangeException(nameof(value), value, "A size must not be negative.");
     }
 
+    /// <summary>Whether the sender has waited for room, so that the message is never dropped to make room.</summary>
+    internal bool IsReserved { get; init; }
+
     /// <summary>Returns what a queue needs to know about a message with these traits that is sent now.</summary>
     internal MessageLabel ToLabel(TimeSpan now) => new()
     {
@@ -67,6 +70,7 @@ public sealed record MessageTraits
         Version = Version,
         Lane = Lane,
         Instance = Instance,
+        IsReserved = IsReserved,
         // An expiry beyond the largest time counts as no expiry.
         ExpiresAt = Expiry is { } span && span < TimeSpan.MaxValue - now ? now + span : null,
     };

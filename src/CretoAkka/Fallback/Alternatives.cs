@@ -21,16 +21,16 @@ internal sealed class Alternatives(
     public int Room { get; } = Math.Max(1, bounds.MaxQueueSize / PartForOthers);
 
     /// <summary>The same limit in bytes.</summary>
-    public long RoomInBytes { get; } = bounds.MaxQueueBytes / PartForOthers;
+    public long RoomInBytes { get; } = bounds.QueueBytes / PartForOthers;
 
     /// <summary>Returns a ranking of the healthy peers that take messages and have room for more.</summary>
-    public Ranking ForAnswers() =>
-        new(gates, clock, gate => gate.Peer.TakesMessages && IsHealthy(gate) && HasRoom(gate));
+    public Ranking ForAnswers() => new(gates, clock, MayAnswer);
 
     /// <summary>Returns a ranking of the healthy peers that can carry a message, and have room for more.</summary>
-    public Ranking ForCarrying() => new(
-        gates, clock, gate => gate.Peer is { Address: not null, Settings.Session: true } && IsHealthy(gate)
-            && HasRoom(gate));
+    public Ranking ForCarrying() => new(gates, clock, gate => gate.Peer.HasSession && MayAnswer(gate));
+
+    /// <summary>Returns whether any healthy peer takes messages and has room for more.</summary>
+    public bool CanAnswer() => gates.Any(MayAnswer);
 
     /// <summary>Returns the candidates that can replace a peer, healthiest first.</summary>
     public IReadOnlyList<PeerId> Among(IEnumerable<CircuitGate> candidates, PeerId failed) =>
@@ -38,6 +38,8 @@ internal sealed class Alternatives(
         .. PeerHealth.Rank([.. candidates.Where(gate => gate.Peer.Id != failed && IsHealthy(gate))], clock.Now)
             .Select(gate => gate.Peer.Id),
     ];
+
+    private bool MayAnswer(CircuitGate gate) => gate.Peer.TakesMessages && IsHealthy(gate) && HasRoom(gate);
 
     private bool HasRoom(CircuitGate gate) =>
         gate.Peer.Counters.MessageStats is { Queued: var messages, QueuedBytes: var bytes }

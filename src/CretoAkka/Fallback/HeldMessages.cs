@@ -137,7 +137,9 @@ internal sealed class HeldMessages
             _enteringEnded = outcome;
         else if (message.Receipt && held.Sender.TakesSeveral())
             held.Sender.Tell(new MessageEnded(message.Peer, message.Payload, outcome), held.Gate.Peer.Actor);
-        if (outcome != PendingOutcome.Superseded)
+        if (outcome == PendingOutcome.Overflowed)
+            _node.MessageLog.Overflow(message.Peer, message.Payload, WhyLost(outcome), held.Gate.Peer.Actor);
+        else if (outcome != PendingOutcome.Superseded)
             _node.MessageLog.Drop(message.Payload, WhyLost(outcome), held.Gate.Peer.Actor);
     }
 

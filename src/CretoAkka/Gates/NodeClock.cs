@@ -25,6 +25,9 @@ internal sealed class NodeClock(TimeProvider time)
         }
     }
 
+    /// <summary>The source of the time, for timers outside of actors.</summary>
+    public TimeProvider Provider => time;
+
     /// <summary>
     /// Returns the time that is <paramref name="by"/> later, or the largest time if the sum is larger. Neither may be
     /// negative.

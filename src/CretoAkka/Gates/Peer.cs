@@ -18,6 +18,7 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     private volatile IActorRef _actor = ActorRefs.Nobody;
     private volatile bool _needsRestart;
     private volatile HealthCheck? _healthCheck;
+    private SendCredit? _credit;
 
     /// <summary>The name of the peer.</summary>
     public PeerId Id => id;
@@ -58,6 +59,9 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// <summary>What became of the peer's calls and messages.</summary>
     public PeerCounters Counters { get; } = new();
 
+    /// <summary>The room in the queue that senders may use at once; null until one has waited for room.</summary>
+    public SendCredit? Credit => Volatile.Read(ref _credit);
+
     /// <summary>The circuit's actor. Only the gate changes it.</summary>
     public IActorRef Actor { get => _actor; set => _actor = value; }
 
@@ -66,6 +70,9 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
 
     /// <summary>Who subscribed to the actor's transitions. Only for the actor.</summary>
     public ImmutableHashSet<IActorRef> Subscribers { get; set; } = [];
+
+    /// <summary>Returns <see cref="Credit"/>, and creates it if there is none.</summary>
+    public SendCredit EnsureCredit() => LazyInitializer.EnsureInitialized(ref _credit, static () => new());
 }
 
 /// <summary>A function of the application that asks a peer whether it is there.</summary>

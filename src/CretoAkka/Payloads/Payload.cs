@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace CretoAkka.Payloads;
 
 /// <summary>One message, serialized.</summary>
@@ -19,6 +21,9 @@ internal sealed record Outgoing(int Serializer, string Manifest, ReadOnlyMemory<
 {
     /// <summary>The size that counts for queues, windows and frames.</summary>
     public int Bytes { get; private init; } = Data.Length + Manifest.Length;
+
+    /// <summary>In how many queues the same bytes wait; null if they belong to one message only.</summary>
+    public StrongBox<int>? Holders { get; init; }
 
     /// <summary>
     /// Wraps a message that is not serialized, because it need not wait or stays on this node.

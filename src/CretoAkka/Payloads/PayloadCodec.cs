@@ -22,6 +22,9 @@ internal sealed class PayloadCodec(
     /// <summary>The Akka key that limits the size of a frame.</summary>
     public const string FrameSizeKey = "akka.remote.dot-netty.tcp.maximum-frame-size";
 
+    /// <summary>The key that limits the size of a message in a session.</summary>
+    public const string MessageSizeKey = "creto.session.max-message-size";
+
     /// <summary>
     /// The number that marks a JSON message, where other messages have the number of their serializer.
     /// </summary>
@@ -36,8 +39,11 @@ internal sealed class PayloadCodec(
     private readonly Lock _registering = new();
     private volatile KnownTypes _known = new(new(messages ?? MessageTable.Empty), []);
 
-    /// <summary>The maximum size in bytes of a message with its manifest.</summary>
-    public int MaxBytes => maxBytes;
+    /// <summary>The maximum size in bytes of a message with its manifest that fits into one frame.</summary>
+    public int MaxFrameBytes { get; } = maxBytes;
+
+    /// <summary>The same for a message in a session, which may take many frames.</summary>
+    public int MaxMessageBytes { get; init; } = maxBytes;
 
     /// <summary>Adds types that need no serializer of their own.</summary>
     public void Register(Func<MessageTable, MessageTable> more)
@@ -68,10 +74,10 @@ internal sealed class PayloadCodec(
         try
         {
             var message = isPlain ? WritePlain(payload) : WriteForSession(payload, out refusal);
-            if (message?.Bytes <= maxBytes)
+            if (message?.Bytes <= (isPlain ? MaxFrameBytes : MaxMessageBytes))
                 written = message;
             else if (message is not null)
-                refusal = TooLarge(payload, message.Bytes);
+                refusal = TooLarge(payload, message.Bytes, isPlain);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
@@ -82,9 +88,10 @@ internal sealed class PayloadCodec(
         return written is not null;
     }
 
-    private string TooLarge(object payload, int bytes) => string.Create(CultureInfo.InvariantCulture,
-        $"A {payload.GetType().Name} of {bytes} bytes is too large: a message has at most {maxBytes}."
-        + $" Send it in smaller messages, or raise {FrameSizeKey} on all nodes.");
+    private string TooLarge(object payload, int bytes, bool isPlain) => string.Create(CultureInfo.InvariantCulture,
+        $"A {payload.GetType().Name} of {bytes} bytes is too large: a message has at most"
+        + $" {(isPlain ? MaxFrameBytes : MaxMessageBytes)}. Send it in smaller messages, or raise"
+        + $" {(isPlain ? FrameSizeKey : MessageSizeKey)} on all nodes.");
 
     private Outgoing? WriteForSession(object payload, out string? refusal)
     {

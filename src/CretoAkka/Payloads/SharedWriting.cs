@@ -28,7 +28,7 @@ internal sealed class SharedWriting(PayloadCodec codec, object payload)
     private Written Write(bool isPlain)
     {
         codec.TryWrite(payload, isPlain, out var message, out var refusal);
-        return new(message, refusal);
+        return new(message is null ? null : message with { Holders = new() }, refusal);
     }
 
     private sealed record Written(Outgoing? Message, string? Refusal);

@@ -118,6 +118,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     {
         var reason = _peers.Full(command.Peer).Message;
         _node.MessageLog.RefuseStranger(command.Peer, payload, reason, Self);
+        (command as Send)?.Request?.Refuse(reason);
         if (isReceiptWanted)
             Answer(new Rejected(command.Peer, reason, null));
     }

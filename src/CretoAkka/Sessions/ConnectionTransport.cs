@@ -13,6 +13,11 @@ namespace CretoAkka.Sessions;
 /// </summary>
 internal sealed class ConnectionTransport : IPeerTransport
 {
+    // An application may never disconnect the connections that it replaces, so only the latest ones are kept.
+    private const int MaxReplaced = 3;
+
+    private readonly Lock _changing = new();
+    private readonly List<IPeerConnection> _replaced = [];
     private readonly MessageLog _log;
     private readonly PeerId _peer;
     private readonly CretoSerializer _serializer;
@@ -42,14 +47,39 @@ internal sealed class ConnectionTransport : IPeerTransport
     /// <returns>This transport.</returns>
     public ConnectionTransport Use(string target, IPeerConnection connection)
     {
-        Interlocked.Increment(ref _number);
-        (_target, _connection) = (target, connection);
+        lock (_changing)
+        {
+            _replaced.Remove(connection);
+            if (_connection is { } before && before != connection)
+                _replaced.Add(before);
+            if (_replaced.Count > MaxReplaced)
+                _replaced.RemoveAt(0);
+            Interlocked.Increment(ref _number);
+            (_target, _connection) = (target, connection);
+        }
         return this;
     }
 
-    /// <summary>Stops using a connection, if it is the one in use.</summary>
-    public bool TryClose(IPeerConnection connection) =>
-        Interlocked.CompareExchange(ref _connection, null, connection) == connection;
+    /// <summary>Forgets a connection. If it was in use, the latest one that is still open takes its place.</summary>
+    /// <returns>Whether it was in use.</returns>
+    public bool TryClose(IPeerConnection connection)
+    {
+        lock (_changing)
+        {
+            _replaced.Remove(connection);
+            if (_connection != connection)
+                return false;
+            if (_replaced is not [.., var latest])
+            {
+                _connection = null;
+                return true;
+            }
+            _replaced.Remove(latest);
+            Interlocked.Increment(ref _number);
+            _connection = latest;
+            return true;
+        }
+    }
 
     /// <inheritdoc/>
     public void Tell(IInbound message, IActorRef sender) => Send(message);

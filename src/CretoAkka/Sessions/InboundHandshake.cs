@@ -35,12 +35,17 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, LinkN
             return null;
         if ((known ?? Propose(opening)) is not { } session)
             return null;
+        session.Hello = m;
         var text = opening.Welcome(m.Ping, node.Incarnation, session.Version, session.OwnKey.Span);
         return new(node.Name, m.Nonce, node.Incarnation, m.Ping, session.Version)
         {
             Proof = new(session.OwnKey, by.Sign(text)),
         };
     }
+
+    /// <summary>Returns whether the peer's present key is the one that opened the active session.</summary>
+    public bool IsStillValid() => _live is { Hello: { } hello } session
+        && by.Verify(peer, session.Opening.Hello(hello.Ping), hello.Proof!.Signature.Span);
 
     /// <summary>Returns whether a session with this number is active or proposed.</summary>
     public bool Knows(ulong nonce) => Find(nonce) is not null;
@@ -104,5 +109,8 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, LinkN
     {
         /// <summary>The number of the latest report about other peers; 0: none has come.</summary>
         public long LastReport { get; set; }
+
+        /// <summary>The latest hello whose signature was valid.</summary>
+        public Hello? Hello { get; set; }
     }
 }

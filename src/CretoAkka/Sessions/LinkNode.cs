@@ -1,5 +1,6 @@
 using CretoAkka.Authentication;
 using CretoAkka.Configuration;
+using CretoAkka.Core.Streams;
 using CretoAkka.Payloads;
 using CretoAkka.Wire;
 
@@ -42,6 +43,19 @@ internal sealed record LinkNode(
 
     /// <summary>The highest wire version that this node announces.</summary>
     public int HighestVersion { get; init; } = SessionProtocol.WireVersion;
+
+    /// <summary>Returns how many messages of a peer that is cut off the other peers can take over now.</summary>
+    public Func<int> RoomAtOtherPeers { get; init; } = static () => 0;
+
+    /// <summary>Returns how many messages wait for any healthy peer.</summary>
+    public Func<int> HeldMessages { get; init; } = static () => 0;
+
+    /// <summary>The memory for large messages of all peers that have not arrived whole yet.</summary>
+    public ReassemblyBudget Reassemblies { get; } =
+        new(Math.Max(Settings.Fallback.MaxTotalBytes, Codec.MaxMessageBytes), Settings.Default.Circuit.OpenTimeout);
+
+    /// <summary>What this node has received in the sessions of its peers.</summary>
+    public InboundStates InboundStates { get; } = new(Settings.Quorum.RetainRecord, Settings.MaxPeers);
 }
 
 /// <summary>Counts the queued bytes of all peers of a node. Thread-safe.</summary>
@@ -61,6 +75,24 @@ internal sealed class QueueBudget(long most)
     /// <summary>Returns whether the limit is exceeded and a queue of this size must drop messages.</summary>
     public bool IsExceededBy(long queue) =>
         Bytes > most && queue > most / Math.Max(1, Volatile.Read(ref _queues));
+
+    /// <summary>Returns by how many bytes a queue of this size may grow before it must drop messages.</summary>
+    public long RoomFor(long queue) =>
+        Math.Max(most - Bytes, (most / Math.Max(1, Volatile.Read(ref _queues) + (queue == 0 ? 1 : 0))) - queue);
+
+    /// <summary>Counts the bytes of a broadcast once, however many queues hold them.</summary>
+    /// <param name="message">A message that begins or ceases to wait in one queue.</param>
+    /// <param name="isWaiting">Whether it begins to wait.</param>
+    public void Share(Outgoing message, bool isWaiting)
+    {
+        if (message.Holders is not { } holders)
+            return;
+        var others = isWaiting
+            ? Interlocked.Increment(ref holders.Value) - 1
+            : Interlocked.Decrement(ref holders.Value);
+        if (others > 0)
+            Interlocked.Add(ref _bytes, isWaiting ? -message.Bytes : message.Bytes);
+    }
 
     /// <summary>Applies the change of one queue's size.</summary>
     public void Change(long before, long after)

@@ -103,6 +103,31 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
         system.EventStream.Publish(new Dropped(message, reason.TrimEnd('.'), system.DeadLetters, circuit));
     }
 
+    /// <summary>Reports a message that was dropped because its queue was full.</summary>
+    public void Overflow(PeerId peer, object message, string reason, IActorRef circuit)
+    {
+        if (MaySay(_refused, peer.Value, "", reason, out var more))
+            _log.Warning("{Count} messages for {Peer} were dropped: {Reason}", more + 1, peer, reason);
+        Drop(message, reason, circuit);
+    }
+
+    /// <summary>Reports that messages stay with this node, because their peer cannot take them yet.</summary>
+    public void Deferred(PeerId peer, string reason)
+    {
+        if (MaySay(_refused, peer.Value, "", reason, out _))
+            _log.Warning("Messages for {Peer} wait: {Reason}", peer, reason);
+    }
+
+    /// <summary>Reports deliveries of a peer that their target did not confirm in time.</summary>
+    public void Unconfirmed(PeerId peer, int count)
+    {
+        if (MaySay(_unread, peer.Value, "", nameof(Unconfirmed), out _))
+            _log.Warning(
+                "{Count} messages of {Peer} were not confirmed within creto.circuit-breaker.timeout. The target must "
+                + "answer each Delivery with Processed, also after an exception",
+                count, peer);
+    }
+
     /// <summary>Reports messages that were pending when their peer was removed or this node stopped.</summary>
     /// <param name="peer">The peer that the messages were for.</param>
     /// <param name="count">The number of messages.</param>
@@ -128,7 +153,7 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
 
     /// <summary>Reports that a connection of the application failed while it sent.</summary>
     public void Disconnected(PeerId peer, string reason) => _log.Warning(
-        "The connection to {Peer} failed. Messages wait until you call Connect again: {Reason}",
+        "A connection to {Peer} failed. Without another one, messages wait until you call Connect again: {Reason}",
         peer, Quote(reason));
 
     /// <summary>Reports that another node than expected has the name of a peer, or of this node.</summary>

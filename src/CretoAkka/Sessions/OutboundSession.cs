@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using CretoAkka.Authentication;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Links;
 using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
+using CretoAkka.Core.Streams;
 using CretoAkka.Gates;
 using CretoAkka.Metrics;
 using CretoAkka.Payloads;
@@ -22,6 +24,9 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
     // With all headers, a frame of this size stays out of the large object heap, see Fragments.
     private const int LargestFrame = 76 * 1024;
 
+    // Beyond this, the window of a peer without streams gains nothing, because its number of messages is fixed.
+    private const int DefaultMaxUnorderedWindow = 768 * 1024;
+
     private readonly CircuitGate _gate;
     private readonly LinkNode _node;
     private readonly IPeerTransport _transport;
@@ -29,6 +34,9 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
     private readonly OutboundLink<Outgoing, Admission> _link;
     private SessionPolicy _policy;
     private int _connection;
+
+    // How many bytes of messages the peer can take in one frame; 0: it does not say.
+    private int _peerFrameBytes;
 
     public OutboundSession(
         CircuitGate gate,
@@ -65,13 +73,23 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
     /// <summary>Whether everything that is queued would be sent at once.</summary>
     public bool HasRoomForAll => _link.HasRoomForAll;
 
+    /// <summary>Whether the peer is known to keep each class of messages in order.</summary>
+    public bool IsOrdered => Version >= StreamsVersion;
+
+    /// <summary>The bytes that the peer has acknowledged in this session.</summary>
+    public long AcknowledgedBytes => _link.AcknowledgedBytes;
+
     /// <summary>Applies a new policy. The window keeps its size.</summary>
-    public void Follow(SessionPolicy changed) =>
-        _link.Follow(_policy = changed with { FrameMaxBytes = _policy.FrameMaxBytes });
+    public void Follow(SessionPolicy changed) => _link.Follow(Agreed(_policy = changed));
+
+    /// <summary>Sends the waiting messages for which the window has room. Checks no deadline.</summary>
+    public void SendWaiting(TimeSpan now) => _link.SendWaiting(now);
 
     /// <summary>Sends and expires what is due.</summary>
     public void Advance(TimeSpan now)
     {
+        if (_transport.Connection != _connection)
+            Reconnected(now); // An earlier connection has taken the place of one that failed.
         _link.Elapse(now);
         _link.Advance(now);
     }
@@ -89,7 +107,13 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
     public void ForgetTrips() => _link.ForgetTrips();
 
     /// <summary>Handles a sign of life from the peer itself.</summary>
-    public void Hear(TimeSpan now) => _link.Hear(now);
+    public void Hear(PeerActivity activity, TimeSpan now)
+    {
+        if (activity != PeerActivity.None)
+            _link.Hear(now);
+        if (activity == PeerActivity.NewData)
+            _link.OnPeerData(now);
+    }
 
     /// <summary>Handles a hint about the peer from another source.</summary>
     public void Hint(PeerHint hint, TimeSpan now) => _link.Hint(hint == PeerHint.MayBeBack, now);
@@ -132,9 +156,19 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
 
     void IPeerWay<Outgoing>.Tell(LinkFrame<Outgoing> frame)
     {
+        var position = frame.Position;
         var payloads = ImmutableArray.CreateBuilder<Payload>(frame.Messages.Length);
         foreach (var (number, item) in frame.Messages)
-            payloads.Add(new(number, item.Serializer, item.Manifest, frame.Part?.Of(item.Data) ?? item.Data));
+        {
+            if (position?.Chunk is { } chunk)
+            {
+                position = position with { Chunk = chunk = InData(chunk, item) };
+                var manifest = chunk.Offset == 0 ? item.Manifest : "";
+                payloads.Add(new(number, item.Serializer, manifest, item.Data.Slice(chunk.Offset, chunk.Length)));
+            }
+            else
+                payloads.Add(new(number, item.Serializer, item.Manifest, frame.Part?.Of(item.Data) ?? item.Data));
+        }
         var written = new Frame(
             _node.Name, frame.Nonce, frame.To, frame.Lowest, frame.Marker, _transport.Target,
             payloads.MoveToImmutable())
@@ -143,15 +177,24 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
             Part = frame.Part,
             Abandoned = frame.Abandoned,
             IsFollowed = frame.IsFollowed,
+            Position = position,
             Key = _handshake?.Keys?.Frames,
         };
-        if (Fragments.AreNeededFor(written) && Version >= 3 && _transport.PrefersFragments)
+        if (Fragments.AreNeededFor(written) && Version == 3 && _transport.PrefersFragments)
         {
             foreach (var fragment in Fragments.Split(written))
                 _transport.Tell(fragment, _gate.Peer.Actor);
         }
         else
             _transport.Tell(written, _gate.Peer.Actor);
+    }
+
+    // The size of a message includes its manifest, which counts as its first bytes.
+    private static Chunk InData(Chunk chunk, Outgoing message)
+    {
+        var start = Math.Max(0, chunk.Offset - message.Manifest.Length);
+        var end = Math.Max(0, chunk.Offset + chunk.Length - message.Manifest.Length);
+        return new(start, end - start, message.Data.Length);
     }
 
     void IPeerWay<Outgoing>.Left()
@@ -176,14 +219,41 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
     void IPeerWay<Outgoing>.NotTaken(Pending<Outgoing> message, bool isUnreadable) =>
         NotTaken(message.Item, WhyNotTaken(message.Item, isUnreadable));
 
+    void IPeerWay<Outgoing>.Undelivered(Pending<Outgoing> message, DeliveryStatus status) =>
+        NotTaken(message.Item, status switch
+        {
+            DeliveryStatus.Unconfirmed =>
+                $"The target on {_gate.Peer.Id} got it, but did not confirm it within creto.circuit-breaker.timeout."
+                + " It may have thrown an exception.",
+            DeliveryStatus.TooLarge when IsOrdered =>
+                $"It is larger than {PayloadCodec.MessageSizeKey} on {_gate.Peer.Id}. Raise that on all nodes.",
+            _ => WhyNotTaken(message.Item, isUnreadable: status != DeliveryStatus.NoTarget),
+        });
+
+    void IPeerWay<Outgoing>.Deferred(Deferral why) => _node.MessageLog.Deferred(
+        _gate.Peer.Id,
+        why == Deferral.NoTarget
+            ? $"It has no actor at {_transport.Target} yet. If none is there within creto.circuit-breaker.timeout, they"
+                + " are dropped."
+            : "It has no room for more unfinished or unconfirmed messages (creto.circuit-breaker.fallback"
+                + ".max-total-bytes there).");
+
     /// <summary>
     /// Returns why the peer cannot read a message, if that is known before sending; null if nothing is known against
     /// it.
     /// </summary>
-    public string? WhyNotFor(Outgoing message) => Version == 1 && message.Serializer == PayloadCodec.JsonMessage
-        ? $"{_gate.Peer.Id} runs an older version of CretoAkka, which needs a serializer for each message. Upgrade it,"
-            + " or name a serializer in akka.actor.serialization-bindings on both nodes."
-        : null;
+    public string? WhyNotFor(Outgoing message)
+    {
+        if (Version < StreamsVersion && message.Bytes > _node.Codec.MaxFrameBytes)
+            return string.Create(
+                CultureInfo.InvariantCulture,
+                $"{_gate.Peer.Id} runs an older version of CretoAkka, which takes messages of at most"
+                + $" {_node.Codec.MaxFrameBytes} bytes. Upgrade it, or send smaller messages.");
+        return Version == 1 && message.Serializer == PayloadCodec.JsonMessage
+            ? $"{_gate.Peer.Id} runs an older version of CretoAkka, which needs a serializer for each message. Upgrade"
+                + " it, or name a serializer in akka.actor.serialization-bindings on both nodes."
+            : null;
+    }
 
     private string WhyNotTaken(Outgoing message, bool isUnreadable) =>
         WhyNotFor(message) ?? (message.Serializer, isUnreadable) switch
@@ -232,21 +302,39 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
     private void Take(Welcome m, TimeSpan now)
     {
         var fits = !IsEstablished || (_handshake?.Fits(m) ?? true);
+        if (!IsEstablished && _link.Knows(m.Ping))
+        {
+            (Version, _peerFrameBytes) = (m.Version, m.MaxBytes);
+            Follow(_policy);
+        }
         if (!_link.Welcome(m.Ping, m.Incarnation, fits, now))
             _anomalies.Note(SessionAnomaly.WrongNonce);
-        else if (IsEstablished)
-            Agree(m);
     }
 
-    // Frames grow only to what both nodes can carry. Over the application's own connections they do not grow.
-    private void Agree(Welcome welcome)
+    // Frames grow only to what both nodes can carry. Over the application's own connections only chunks grow. The size
+    // that the peer names is not signed, so it has a lower bound.
+    private SessionPolicy Agreed(SessionPolicy own)
     {
-        Version = welcome.Version;
-        var most = _gate.Peer.OwnTransport is null ? Math.Min(LargestFrame, _node.Codec.MaxBytes) : 0;
-        _link.Follow(_policy = _policy with { FrameMaxBytes = Math.Min(most, welcome.MaxBytes) });
+        var largest = Math.Min(Math.Min(LargestFrame, _node.Codec.MaxFrameBytes), _peerFrameBytes);
+        var agreed = own with { FrameMaxBytes = _gate.Peer.OwnTransport is null ? largest : 0 };
+        if (!IsOrdered)
+        {
+            var maxWindow = _node.Settings.Session.WindowMaxBytes == 0 ? DefaultMaxUnorderedWindow : int.MaxValue;
+            return agreed with
+            {
+                UnorderedMaxBytes = _node.Codec.MaxFrameBytes,
+                WindowMaxBytes = Math.Min(own.WindowMaxBytes, maxWindow),
+            };
+        }
+        largest = _peerFrameBytes > 0
+            ? Math.Max(largest, Math.Min(own.FrameBytes, StreamWindow.MinBulkBytes))
+            : own.FrameBytes;
+        var frameBytes = Math.Min(own.FrameBytes, largest);
+        return agreed with { IsOrdered = true, ChunkMaxBytes = largest, FrameBytes = frameBytes };
     }
 
-    private static bool IsSpoken(int version) => version is >= LowestVersion and <= WireVersion;
+    private bool IsSpoken(int version) =>
+        version >= LowestVersion && version <= Math.Min(WireVersion, _node.HighestVersion);
 
     private void Take(in Acknowledgement acknowledgement, TimeSpan now)
     {

@@ -1,4 +1,6 @@
+using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
+using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Links;
 using CretoAkka.Core.Queues;
@@ -18,27 +20,34 @@ namespace CretoAkka.Sessions;
 /// </summary>
 internal sealed class PeerLink
 {
-    // Less than the default queue, to which the window returns if the peer restarts.
-    private const int DefaultMaxWindow = 768 * 1024;
+    private const int DefaultMaxWindow = 16 * 1024 * 1024;
+
+    // Without a session nothing says how fast a recovered peer can take its backlog.
+    private const int DefaultPlainDrainRate = 500;
 
     private readonly CircuitGate _gate;
     private readonly LinkNode _node;
     private SessionPolicy _policy;
     private readonly OutboundQueue<Outgoing> _queue;
-    private readonly DrainPace _pace;
+    private readonly QueueLimits _limits;
+    private readonly DropReporter _drops;
     private readonly AnomalyLog _anomalies = new();
-    private readonly InboundSession _inbound;
+    private readonly ExtendedActorSystem _system;
+    private DrainPace? _pace;
+    private InboundSession? _inbound;
     private IPeerTransport? _transport;
     private OutboundSession? _session;
     private PlainSender? _plain;
-    private long _counted;
     private MessageStats _shown = MessageStats.Nothing;
 
     // The senders that want to know the outcome of their messages.
     private Dictionary<Pending<Outgoing>, IActorRef>? _receipts;
-    private Outgoing? _notTaken;
+    private SubstitutableMessages? _substitutable;
+    private WaitingSenders? _waiting;
     private string? _whyNoAddress;
-    private (PendingOutcome Outcome, string Reason)? _lastLoss;
+
+    // What was queued since the link last sent.
+    private (int Messages, long Bytes) _unsent;
 
     /// <summary>Creates the link of one circuit.</summary>
     /// <param name="gate">The gate of the circuit.</param>
@@ -46,11 +55,11 @@ internal sealed class PeerLink
     /// <param name="system">The actor system with the targets of incoming messages.</param>
     public PeerLink(CircuitGate gate, LinkNode node, ExtendedActorSystem system)
     {
-        (_gate, _node) = (gate, node);
+        (_gate, _node, _system) = (gate, node, system);
         _policy = PolicyOf(gate, node);
-        _queue = new(node.Settings.Fallback.Bounds, Ended);
-        _pace = new(node.Settings.Fallback.DrainRate);
-        _inbound = new(gate, node, _policy, new TargetFinder(system), _anomalies);
+        _queue = new(node.Settings.Fallback.Bounds, Ended) { WaitingChanged = node.Queues.Share };
+        _limits = new(gate, node, _queue);
+        _drops = new(gate, node.MessageLog);
     }
 
     /// <summary>Whether the peer can receive messages.</summary>
@@ -65,11 +74,13 @@ internal sealed class PeerLink
         _transport = transport;
         var policy = new LinkPolicy(
             _policy, _node.Settings.Fallback.Bounds.Normal, _node.Settings.Session.ProbeInterval);
+        var rate = _node.Settings.Fallback.DrainRate;
+        _pace = new(rate > 0 || _gate.Peer.HasSession ? rate : DefaultPlainDrainRate);
         if (_gate.Peer.HasSession)
         {
             _session = new(_gate, _node, policy, transport, _queue, _pace, newIncarnation, _anomalies)
             {
-                NotTaken = NotTaken,
+                NotTaken = _drops.NotTaken,
             };
         }
         else
@@ -95,7 +106,10 @@ internal sealed class PeerLink
     public TimeSpan? NextDue(TimeSpan now)
     {
         var next = _session is not null ? _session.NextDue(now) : _plain?.NextDue;
-        return _inbound.NextDue is { } ack && !(next <= ack) ? ack : next;
+        next = Times.Earliest(next, Times.Earliest(_inbound?.NextDue, _limits.NextDue(now)));
+        if (_gate.Circuit.State != CircuitState.Closed)
+            next = Times.Earliest(next, _substitutable?.NextDue);
+        return _waiting is { IsEmpty: false } ? Times.Earliest(next, now + WaitingSenders.Interval) : next;
     }
 
     /// <summary>Sends and expires what is due, and updates the statistics.</summary>
@@ -103,13 +117,15 @@ internal sealed class PeerLink
     {
         try
         {
-            _inbound.Advance(now);
+            _unsent = default;
+            _inbound?.Advance(now);
             _session?.Advance(now);
             _plain?.Advance(now);
         }
         finally
         {
-            KeepWithinNode(now);
+            _limits.Apply(IsCutOffActor, now);
+            _substitutable?.Prune();
             Show();
         }
     }
@@ -118,7 +134,9 @@ internal sealed class PeerLink
     public void Entered(CircuitState state, TimeSpan now)
     {
         if (state == CircuitState.Closed)
-            _pace.Begin(_queue.Count, now);
+            _pace?.Begin(_queue.Count, now);
+        _limits.Entered(state, now);
+        _gate.Peer.Credit?.Revoke();
         _session?.Entered(state, now);
         _plain?.Entered(state, now);
     }
@@ -128,8 +146,9 @@ internal sealed class PeerLink
     /// </summary>
     public void Take(IInbound message, IActorRef sender, TimeSpan now)
     {
-        if (_inbound.Take(message, sender, now))
-            _session?.Hear(now);
+        _inbound ??= new(_gate, _node, _policy, new(_gate, _node, new(_system), _anomalies), _anomalies);
+        var activity = _inbound.Handle(message, sender, now);
+        _session?.Hear(activity, now);
     }
 
     /// <summary>Forgets earlier trips, because an operator has reset the circuit.</summary>
@@ -150,7 +169,7 @@ internal sealed class PeerLink
     public void Report(MemberReports.SendReport report) => _session?.Report(report);
 
     /// <summary>Handles the confirmation that a target has processed a message of the peer.</summary>
-    public void Confirm(long delivery, TimeSpan now) => _inbound.Confirm(delivery, now);
+    public void Confirm(long delivery, TimeSpan now) => _inbound?.Confirm(delivery, now);
 
     /// <summary>Handles an answer of the peer.</summary>
     public void Take(IAnswer answer, TimeSpan now) => _session?.Take(answer, now);
@@ -158,10 +177,17 @@ internal sealed class PeerLink
     /// <summary>Ends all pending messages.</summary>
     public void End(PendingOutcome outcome)
     {
+        _gate.Peer.Credit?.Revoke();
+        _waiting?.RefuseAll(_drops.WhyLost(outcome));
         if (_queue.EndAll(outcome).Count is > 0 and var count)
-            _node.MessageLog.Ended(_gate.Peer.Id, count, WhyLost(outcome), outcome == PendingOutcome.ShutDown);
+            _drops.EndedTogether(count, outcome);
         _session?.Abandon();
-        Count();
+        if (outcome == PendingOutcome.Removed)
+        {
+            _inbound?.Retire(_gate.Now);
+            _inbound = null;
+        }
+        _limits.Count();
         Show();
     }
 
@@ -171,22 +197,17 @@ internal sealed class PeerLink
     public void AdvanceWatermark(string lane, long instance)
     {
         _queue.AdvanceWatermark(lane, instance);
-        Count();
+        _limits.Count();
         Show();
     }
 
-    private void KeepWithinNode(TimeSpan now)
-    {
-        Count();
-        while (_node.Queues.IsExceededBy(_queue.Bytes) && _queue.DropOldest(now) is not null)
-            Count();
-    }
+    /// <summary>
+    /// Removes the waiting messages that other peers can answer now. Call it while the peer is cut off.
+    /// </summary>
+    public IReadOnlyList<Send> TakeSubstitutable(TimeSpan now) => _substitutable?.Take(now) ?? [];
 
-    private void Count()
-    {
-        _node.Queues.Change(_counted, _queue.Bytes);
-        _counted = _queue.Bytes;
-    }
+    // An actor of this node that has stopped takes nothing, although its circuit stays closed.
+    private bool IsCutOffActor => _plain is not null && !_transport!.IsUp;
 
     private void Show()
     {
@@ -232,6 +253,7 @@ internal sealed class PeerLink
         return SessionPolicy.Default with
         {
             WindowMessages = session.WindowMessages,
+            WindowMessagesGrow = session.WindowMessages == SessionPolicy.Default.WindowMessages,
             WindowBytes = (int)session.WindowBytes,
             WindowMaxBytes = isDefaultWindow ? DefaultMaxWindow : (int)session.WindowMaxBytes,
             MinTimeout = session.MinTimeout,
@@ -239,14 +261,15 @@ internal sealed class PeerLink
             MarkersPerTimeout = gate.Peer.Settings.Circuit.FailureThreshold,
             FirstMarkers = gate.Peer.Settings.AdaptiveTimeout?.MinSamples ?? 0,
             KeepAlive = session.KeepAlive,
-            FrameBytes = Math.Min(SessionPolicy.Default.FrameBytes, node.Codec.MaxBytes),
+            FrameBytes = Math.Min(SessionPolicy.Default.FrameBytes, node.Codec.MaxFrameBytes),
+            MaxWaitBehindData = gate.Peer.Settings.RequestTimeout,
         };
     }
 
     // Stopping the node.
 
     private TimeSpan _progressAt;
-    private (long Ended, bool IsEstablished) _progress = (-1, false);
+    private (long Ended, long Bytes, bool IsEstablished) _progress = (-1, 0, false);
 
     /// <summary>
     /// Returns whether a stopping node need not wait for this peer any more. It waits only for a peer whose circuit is
@@ -257,7 +280,7 @@ internal sealed class PeerLink
         var ledger = _queue.Ledger;
         if (ledger.Pending == 0)
             return true;
-        var progress = (ledger.Ended, _session?.IsEstablished ?? false);
+        var progress = (ledger.Ended, _session?.AcknowledgedBytes ?? 0, _session?.IsEstablished ?? false);
         if (progress != _progress)
             (_progress, _progressAt) = (progress, now);
         var isAwaited = _session is { IsEstablished: false } || now - _progressAt < LongestSilence;
@@ -284,39 +307,8 @@ internal sealed class PeerLink
     {
         if (_receipts?.Remove(message, out var sender) == true)
             sender.Tell(new MessageEnded(_gate.Peer.Id, message.Item.Message, outcome), _gate.Peer.Actor);
-        var isLost = outcome is not (PendingOutcome.Delivered or PendingOutcome.Superseded or PendingOutcome.Forwarded);
-        if (isLost && !ReferenceEquals(message.Item, _notTaken))
-            _node.MessageLog.Drop(message.Item.Message, WhyLost(outcome), _gate.Peer.Actor);
-        _notTaken = null;
+        _drops.Ended(message.Item, outcome);
     }
-
-    private void NotTaken(Outgoing message, string reason)
-    {
-        _notTaken = message;
-        _node.MessageLog.Refuse(_gate.Peer.Id, message.Message, reason, _gate.Peer.Actor);
-    }
-
-    // A full queue drops a message for each new one, so the text of the reason is cached.
-    private string WhyLost(PendingOutcome outcome)
-    {
-        if (_lastLoss?.Outcome != outcome)
-            _lastLoss = (outcome, Explain(outcome));
-        return _lastLoss.Value.Reason;
-    }
-
-    private string Explain(PendingOutcome outcome) => outcome switch
-    {
-        PendingOutcome.Expired =>
-            $"{_gate.Peer.Id} did not get it within its Expiry, or creto.circuit-breaker.fallback.max-queue-time.",
-        PendingOutcome.Overflowed =>
-            $"The queue of {_gate.Peer.Id} was full (see creto.circuit-breaker.fallback). The oldest messages"
-            + " were dropped, those without a SupersedeKey first.",
-        PendingOutcome.Exhausted =>
-            $"{_gate.Peer.Id} did not acknowledge it, though it was sent as often as"
-            + " creto.circuit-breaker.fallback.max-retries allows.",
-        PendingOutcome.Removed => $"{_gate.Peer.Id} was removed before it had acknowledged it.",
-        _ => $"This node stopped before {_gate.Peer.Id} had acknowledged it.",
-    };
 
     // Accepting messages, and the replies to their senders.
 
@@ -361,18 +353,74 @@ internal sealed class PeerLink
             return Refuse(payload, traits, refusal!);
         if (_session?.WhyNotFor(message) is { } unreadable)
             return Refuse(payload, traits, unreadable);
-        var result = _queue.Enqueue(message, message.Bytes, traits.ToLabel(now), now);
+        var result = Enqueue(message, traits, now);
         if (result.Message is null)
             return Refuse(payload, TooLarge(payload, message)); // The queue has counted it.
         if (result.Message.State == PendingState.Ended)
             return AtOnce(result);
-        if (!needsReply)
-            return null;
-        if (isTold || LeavesAtOnce(traits))
-            return _sent ??= new(_gate.Peer.Id);
+        IReply? reply = !needsReply ? null
+            : isTold || LeavesAtOnce(traits) ? _sent ??= new(_gate.Peer.Id)
+            : AsQueued(result, traits, sender);
+        SendIfFrameIsFull(message, now);
+        return reply;
+    }
+
+    /// <summary>Adds a message whose sender waits for room. <see cref="TryAdmit"/> returns it when there is.</summary>
+    public void AwaitRoom(Send message, TimeSpan now) =>
+        (_waiting ??= new(_gate, _node, _limits)).Add(message, SizeOf(message), now);
+
+    /// <summary>Returns the next message whose sender has waited for room, and for which there is room now.</summary>
+    public bool TryAdmit(TimeSpan now, [NotNullWhen(true)] out Send? message)
+    {
+        message = null;
+        return _waiting?.TryAdmit(now, out message) == true;
+    }
+
+    /// <summary>Tells the sender of an admitted message the result.</summary>
+    public void Complete(Send admitted, IReply? reply) =>
+        _waiting!.Complete(admitted, reply, grantsCredit: _session is { IsOrdered: true });
+
+    // Returns null for a message that need not wait, because it leaves at once or will be refused.
+    private int? SizeOf(Send message) => _transport switch
+    {
+        null => null,
+        LocalTransport => message.Traits!.Size,
+        _ when _plain is { IsIdle: true } => 0,
+        _ => Write(message.Payload, message.Writing, out _)?.Bytes is var bytes
+            && bytes <= _node.Settings.Fallback.QueueBytes ? bytes : null,
+    };
+
+    private EnqueueResult<Outgoing> Enqueue(Outgoing message, MessageTraits traits, TimeSpan now)
+    {
+        if (!traits.IsReserved)
+            _gate.Peer.Credit?.Revoke();
+        _limits.LimitCount(IsCutOffActor, now);
+        var result = _queue.Enqueue(message, message.Bytes, traits.ToLabel(now), now);
+        if (traits.Substitutable && result.Message is { } accepted)
+            (_substitutable ??= new(_gate, _node, _queue)).Add(accepted, traits);
+        return result;
+    }
+
+    private Queued AsQueued(in EnqueueResult<Outgoing> result, MessageTraits traits, IActorRef? sender)
+    {
         if (sender is not null)
-            (_receipts ??= []).Add(result.Message, sender);
+            (_receipts ??= []).Add(result.Message!, sender);
         return new Queued(_gate.Peer.Id, result.Position, traits.Patience(_node.Settings.Fallback.MaxQueueTime));
+    }
+
+    // Messages that arrive together share frames, so they leave with the next Advance. In a long burst that comes only
+    // when the mailbox is empty, and the link would be idle until then.
+    private void SendIfFrameIsFull(Outgoing message, TimeSpan now)
+    {
+        const int Frames = 4;
+        _unsent = (_unsent.Messages + 1, _unsent.Bytes + message.Bytes);
+        if (_unsent.Messages < Frames * _policy.FrameMessages && _unsent.Bytes < Frames * _policy.FrameBytes)
+            return;
+        _unsent = default;
+        _session?.SendWaiting(now);
+        _plain?.Advance(now);
+        _limits.Apply(IsCutOffActor, now);
+        Show();
     }
 
     // A message that ends at once is superseded, or finds the queue full of messages with a key and has none.
@@ -382,7 +430,7 @@ internal sealed class PeerLink
         var outcome = result.Ended.First(ended => ended.Message == message).Outcome;
         return outcome == PendingOutcome.Superseded
             ? new Superseded(_gate.Peer.Id)
-            : new Rejected(_gate.Peer.Id, WhyLost(outcome), null);
+            : new Rejected(_gate.Peer.Id, _drops.WhyLost(outcome), null);
     }
 
     /// <summary>Wraps a message so that another peer can forward it; null if it cannot be forwarded.</summary>
@@ -407,7 +455,7 @@ internal sealed class PeerLink
     /// </summary>
     public bool MayCarry => _queue.Stats(MessageClass.Bulk) is var bulk
         && bulk.Waiting < _node.Settings.Fallback.MaxQueueSize / CarriedShare
-        && bulk.WaitingBytes < _node.Settings.Fallback.MaxQueueBytes / CarriedShare;
+        && bulk.WaitingBytes < _node.Settings.Fallback.QueueBytes / CarriedShare;
 
     private Outgoing? Write(object payload, SharedWriting? writing, out string? refusal)
     {
@@ -420,7 +468,9 @@ internal sealed class PeerLink
     }
 
     private bool LeavesAtOnce(MessageTraits traits) => _session is { HasRoomForAll: true }
-        && (traits.Class != MessageClass.Bulk || _queue.Stats(MessageClass.Bulk) is { InFlight: 0, Waiting: 1 });
+        && (_session.IsOrdered
+            || traits.Class != MessageClass.Bulk
+            || _queue.Stats(MessageClass.Bulk) is { InFlight: 0, Waiting: 1 });
 
     /// <summary>Refuses a message, and counts and reports it.</summary>
     public Rejected Refuse(object payload, MessageTraits traits, string reason)
@@ -439,7 +489,11 @@ internal sealed class PeerLink
     private string TooLarge(object payload, Outgoing message) => string.Create(
         System.Globalization.CultureInfo.InvariantCulture,
         $"A {payload.GetType().Name} of {message.Bytes} bytes is larger than the peer's queue, which has"
-        + $" {_node.Settings.Fallback.MaxQueueBytes}: raise creto.circuit-breaker.fallback.max-queue-bytes.");
+        + $" {_node.Settings.Fallback.QueueBytes}: raise creto.circuit-breaker.fallback.{QueueLimitKey}.");
+
+    private string QueueLimitKey => _node.Settings.Fallback.QueueBytes < _node.Settings.Fallback.MaxQueueBytes
+        ? "max-total-bytes"
+        : "max-queue-bytes";
 }
 
 /// <summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
 
 namespace CretoAkka.Sessions;
 
@@ -21,6 +22,25 @@ internal sealed class TraitsTable
             ref _declared,
             static (declared, of) => declared.SetItem(typeof(T), payload => of((T)payload)),
             traits);
+    }
+
+    /// <summary>Returns the given traits, or else the declared ones.</summary>
+    /// <returns>False if the declaring function has thrown. The flaw then says so in a sentence.</returns>
+    public bool TryGet(
+        object payload, MessageTraits? given, out MessageTraits traits, [NotNullWhen(false)] out string? flaw)
+    {
+        flaw = null;
+        try
+        {
+            traits = given ?? Of(payload);
+            return true;
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            traits = MessageTraits.Default;
+            flaw = $"The function for the traits of a {payload.GetType().Name} failed: {e.Message}";
+            return false;
+        }
     }
 
     /// <summary>

@@ -5,7 +5,8 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Wire;
 
 /// <summary>
-/// Splits the frame of a large message, and joins the fragments that one session receives. Not thread-safe.
+/// Splits the frame of a large message for a peer of wire version 3, and joins the fragments of such a peer. Not
+/// thread-safe.
 /// </summary>
 /// <remarks>
 /// Akka.Remote copies a frame eight times. From 85,000 bytes on, each copy lies in the large object heap, which only a

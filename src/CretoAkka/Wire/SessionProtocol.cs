@@ -16,9 +16,13 @@ internal static class SessionProtocol
     /// <summary>
     /// The highest wire version that this node supports. From version 2 on, a node reads messages without a serializer
     /// of their own, reports the messages that it could not read, and joins bulk messages that arrive in parts. From
-    /// version 3 on, it joins fragments.
+    /// version 3 on, it joins fragments. From version 4 on, each class of messages is an ordered stream, in which large
+    /// messages travel as chunks.
     /// </summary>
-    public const int WireVersion = 3;
+    public const int WireVersion = 4;
+
+    /// <summary>The first wire version with ordered streams.</summary>
+    public const int StreamsVersion = 4;
 
     /// <summary>Returns the highest wire version that this node has in common with another.</summary>
     /// <param name="lowest">The lowest version that the other node supports.</param>
@@ -88,6 +92,9 @@ internal static class SessionProtocol
 
         /// <summary>The fragment of a large message that the frame carries; null: it carries whole messages.</summary>
         public Fragment? Fragment { get; init; }
+
+        /// <summary>The position of the frame in its stream; null before wire version 4.</summary>
+        public StreamPosition? Position { get; init; }
     }
 
     /// <summary>The position of a fragment in its message, and the size of that message, in bytes.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Payloads;
 using CretoAkka.Sessions;
@@ -49,6 +50,7 @@ internal static class WireMapping
             Lowest = m.Lowest,
             Marker = m.Marker,
             Target = m.Target,
+            Position = m.Position is { } position ? ToWire(position) : null,
         },
         new()
         {
@@ -59,6 +61,32 @@ internal static class WireMapping
             Followed = m.IsFollowed,
             Fragment = m.Fragment is var (offset, total) ? new() { Offset = offset, Total = total } : null,
         });
+
+    private static Proto.Position ToWire(StreamPosition m) => new()
+    {
+        Stream = (int)m.Class,
+        After = m.After,
+        LowestCritical = m.Lowest.Critical,
+        LowestNormal = m.Lowest.Normal,
+        LowestBulk = m.Lowest.Bulk,
+        Offset = m.Chunk?.Offset ?? 0,
+        Total = m.Chunk?.Total ?? 0,
+        Weight = m.Weight,
+    };
+
+    private static Proto.StreamReport ToWire(in StreamReport m)
+    {
+        var wire = new Proto.StreamReport
+        {
+            Stream = (int)m.Class,
+            Received = m.Received,
+            Through = m.Through,
+            Deferral = (int)m.Deferral,
+        };
+        foreach (var (first, last, status) in m.Exceptions)
+            wire.Exceptions.Add(new Proto.StatusRange { First = first, Last = last, Status = (int)status });
+        return wire;
+    }
 
     public static Proto.Relay ToWire(RelayedMessage m) => new()
     {
@@ -88,7 +116,10 @@ internal static class WireMapping
             Incarnation = ack.Incarnation,
             Marker = ack.Marker,
             Highest = ack.Highest,
+            Arrived = ack.Arrived,
         };
+        foreach (var report in ack.Streams)
+            wire.Streams.Add(ToWire(report));
         Add(ack.Missing, wire.Missing);
         Add(ack.Undeliverable, wire.Undeliverable);
         Add(ack.Unreadable, wire.Unreadable);
@@ -137,7 +168,24 @@ internal static class WireMapping
         Abandoned = m.Abandoned,
         IsFollowed = m.Followed,
         Fragment = m.Fragment is { } fragment ? new(fragment.Offset, fragment.Total) : null,
+        Position = m.Position is { } position ? FromWire(position, payloads) : null,
     };
+
+    private static StreamPosition FromWire(Proto.Position m, ImmutableArray<Payload> payloads) =>
+        new((MessageClass)m.Stream, m.After, new(m.LowestCritical, m.LowestNormal, m.LowestBulk))
+        {
+            Chunk = m.Total == 0 ? null : new(m.Offset, payloads is [var only] ? only.Data.Length : 0, m.Total),
+            Weight = m.Weight,
+        };
+
+    private static StreamReport FromWire(Proto.StreamReport m) => new(
+        (MessageClass)m.Stream,
+        m.Received,
+        m.Through,
+        (Deferral)m.Deferral,
+        m.Exceptions.Count == 0
+            ? []
+            : [.. m.Exceptions.Select(r => new StatusRange(r.First, r.Last, (DeliveryStatus)r.Status))]);
 
     public static SessionProtocol.Acknowledged FromWire(Proto.Acknowledgement m) => new(
         m.From,
@@ -145,6 +193,8 @@ internal static class WireMapping
             m.Nonce, m.Incarnation, m.Marker, m.Highest, FromWire(m.Missing), FromWire(m.Undeliverable))
         {
             Unreadable = FromWire(m.Unreadable),
+            Streams = m.Streams.Count == 0 ? [] : [.. m.Streams.Select(FromWire)],
+            Arrived = m.Arrived,
         });
 
     public static SessionProtocol.PrimaryReport FromWire(Proto.PrimaryReport m) =>

@@ -19,7 +19,7 @@ public sealed class PlantedBugTests(ITestOutputHelper output)
         new("a gate counts a stale permit for the circuit as it is now", "CretoAkka/Gates/CircuitGate.cs",
             "var generation = admission.Generation;", "var generation = _circuit.Generation;", FirstRun: 11),
         new("a queue is drained last in, first out", "CretoAkka.Core/Queues/ClassQueue.cs",
-            "Head => Earlier(FirstUnkeyed, _keyed.First?.Value)",
+            "Head => Earlier(Earlier(FirstUnkeyed, _keyed.First?.Value), _reserved.First?.Value)",
             "Head => _simple.Last ?? _unkeyed.Last?.Value ?? _keyed.Last?.Value"),
         new("the highest number seen is acknowledged", "CretoAkka.Core/Sessions/SessionReceiver.cs",
             "through, missing, undeliverable)", "through, [], undeliverable)"),

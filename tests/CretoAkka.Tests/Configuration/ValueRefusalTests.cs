@@ -72,7 +72,7 @@ public sealed class ValueRefusalTests
         { "circuit-breaker.fallback.max-queue-bytes", "2 furlongs", "a size from 1KiB to 64GiB" },
         { "circuit-breaker.fallback.max-queue-time", "300", "(did you mean 300s or 300ms?)" },
         { "circuit-breaker.fallback.max-retries", "-1", "a whole number from 0 to 1000" },
-        { "circuit-breaker.fallback.drain-rate", "0", "a whole number from 1 to 1000000" },
+        { "circuit-breaker.fallback.drain-rate", "-1", "a whole number from 0 to 1000000" },
         { "circuit-breaker.max-peers", "0", "a whole number from 1 to 1000000" },
         { "session.window.messages", "0", "a whole number from 1 to 65536" },
         { "session.window.bytes", "10B", "a size from 1KiB to 64MiB" },

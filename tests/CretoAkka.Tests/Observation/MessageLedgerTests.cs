@@ -88,6 +88,7 @@ public sealed class MessageLedgerTests : VirtualNetworkTest
         var (a, _) = Joined(settings: Settings);
         using var scrape = new Scrape(a.Circuits);
         a.Circuits.AddPeer(Nowhere, VirtualNode.AddressOf("nowhere"));
+        a.Circuits.ForceOpen(Nowhere);
         for (var i = 0; i < 3; i++)
             Send(a, Nowhere, new MessageTraits { Class = Core.Queues.MessageClass.Critical, Expiry = Ms(100) });
         for (var i = 0; i < 47; i++)

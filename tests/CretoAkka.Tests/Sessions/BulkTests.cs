@@ -63,12 +63,7 @@ public sealed class BulkTests : VirtualNetworkTest
         var votes = 0;
         for (var i = 0; i < 3; i++)
             a.Circuits.Send(B, new byte[Chunk], Bulk);
-        var longest = 0;
-        Network.Pass(TimeSpan.FromSeconds(10), () =>
-        {
-            a.Circuits.Send(B, votes++);
-            longest = Math.Max(longest, a.Circuits.Find(B)!.Circuit.FailureRuns.Bulk);
-        });
+        Network.Pass(TimeSpan.FromSeconds(10), () => a.Circuits.Send(B, votes++));
         Network.Pass(Ms(200));
 
         var (stats, messages) = (a.Circuits.GetStats(B), a.Circuits.GetMessages(B));
@@ -76,7 +71,7 @@ public sealed class BulkTests : VirtualNetworkTest
         Assert.Equal((3L, 0), (messages.Bulk.Ledger.Exhausted, messages.Bulk.InFlight));
         Assert.Equal(votes, messages.Normal.Ledger.Delivered);
         Assert.Equal(Enumerable.Range(0, votes), b.Received.Messages.Cast<int>());
-        Assert.Equal(12, longest); // Each is sent once and three times again.
+        Assert.Equal(12, a.Circuits.Find(B)!.Circuit.FailureRuns.Bulk); // Each is sent once and three times again.
     }
 
     [Fact]

@@ -75,7 +75,7 @@ public sealed class ConservationTests : VirtualNetworkTest
         Network.Settle();
 
         Assert.Equal(1, a.Circuits.GetMessages("c").Queued);
-        Assert.InRange(a.Circuits.GetMessages(B).QueuedBytes, 90_000, 100_000);
+        Assert.Equal((100_000 / 1128) - 1, a.Circuits.GetMessages(B).Queued); // Each counts 128 bytes more.
         Assert.True(Sums(a, l => l.Balances && l.Overflowed > 90));
     }
 

@@ -5,11 +5,15 @@ using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Sessions;
 
-/// <summary>A large message travels in fragments, and is one message to both sides.</summary>
+/// <summary>
+/// Between nodes of wire version 3, a large message travels in fragments, and is one message to both sides.
+/// </summary>
 [Trait("Decision", "D18")]
 public sealed class FragmentTests : VirtualNetworkTest
 {
     private readonly byte[] _block = [.. Enumerable.Range(0, 100_000).Select(i => (byte)(i * 31 / 7))];
+
+    public FragmentTests() => Network.WireVersion = 3;
 
     [Theory]
     [InlineData(80_000, 3, 1)]

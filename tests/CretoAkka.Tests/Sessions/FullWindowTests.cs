@@ -75,11 +75,11 @@ public sealed class FullWindowTests : VirtualNetworkTest
 
     [Fact]
     [Trait("Decision", "D15")]
-    public void A_bulk_message_is_acknowledged_at_once_because_the_next_one_waits_for_that()
+    public void A_bulk_message_is_acknowledged_at_once_because_the_next_one_may_wait_for_that()
     {
         var (a, b) = AtOnce();
         for (var i = 0; i < 20; i++)
-            a.Circuits.Send(B, new byte[1_000], new MessageTraits { Class = MessageClass.Bulk });
+            a.Circuits.Send(B, new byte[10_000], new MessageTraits { Class = MessageClass.Bulk });
 
         Network.Pass(Step);
         Assert.Equal((20, 20L), (b.Received.Messages.Count, a.Circuits.GetMessages(B).Bulk.Ledger.Delivered));

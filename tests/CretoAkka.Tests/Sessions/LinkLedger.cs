@@ -51,12 +51,11 @@ internal sealed class LinkLedger : IDisposable
             var stats = node.Circuits.GetMessages(LinkHistory.Other(from));
             Assert.Equal((sent.Count, true), (stats.Ledger.Accepted, stats.Ledger.Balances));
             Assert.Equal((stats.Ledger.Queued, stats.Ledger.InFlight), (stats.Queued, stats.Outstanding));
-            Assert.InRange(stats.Outstanding, 0, _settings.Session.WindowMessages);
             var classes = (ClassStats[])[stats.Critical, stats.Normal, stats.Bulk];
-            Assert.All(classes, c => Assert.InRange(c.Waiting, 0, _settings.Fallback.MaxQueueSize));
+            Assert.All(classes, c => Assert.InRange(c.InFlight, 0, _settings.Session.WindowMessages));
+            Assert.All(classes, c => Assert.InRange(c.WaitingBytes, 0, _settings.Fallback.MaxQueueBytes));
             Assert.All(classes, c => Assert.Equal((true, c.Waiting), (c.Ledger.Balances, (int)c.Ledger.Queued)));
             Assert.Equal(stats.Ledger, stats.Critical.Ledger + stats.Normal.Ledger + stats.Bulk.Ledger);
-            Assert.InRange(stats.Bulk.InFlight, 0, 1);
         }
     }
 

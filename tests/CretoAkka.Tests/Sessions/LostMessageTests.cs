@@ -111,7 +111,7 @@ public sealed class LostMessageTests : VirtualNetworkTest
         Network.Settle();
         Assert.Equal(
             (1, "The queue of b was full (see creto.circuit-breaker.fallback). The oldest messages were dropped, those"
-                + " without a SupersedeKey first."),
+                + " without a SupersedeKey first. SendAsync waits for room instead."),
             Only(dropped));
     }
 
@@ -122,7 +122,7 @@ public sealed class LostMessageTests : VirtualNetworkTest
         var dropped = Dropped(a);
         a.Circuits.UpdatePeer(B, VirtualNode.AddressOf("b") + "/nobody");
         a.Circuits.Send(B, "vote");
-        Network.Pass(Ms(500));
+        Network.Pass(OpenTimeout + Ms(1000));
         var (message, reason) = Only(dropped);
         Assert.Equal("vote", message);
         Assert.Matches("^b has no actor at .*/nobody", reason);

@@ -84,9 +84,9 @@ public sealed class ReceiptTests : VirtualNetworkTest
         Assert.Equal("The Int32 expired before it was sent: its Expiry is not above zero.",
             Refusal(a, 1, new MessageTraits { Expiry = TimeSpan.Zero }));
         Assert.Equal(
-            "A Byte[] of 200000 bytes is too large: a message has at most 123904. Send it in smaller messages, or raise"
-            + " akka.remote.dot-netty.tcp.maximum-frame-size on all nodes.",
-            Refusal(a, new byte[200_000]));
+            "A Byte[] of 20000000 bytes is too large: a message has at most 16777216. Send it in smaller messages, or"
+            + " raise creto.session.max-message-size on all nodes.",
+            Refusal(a, new byte[20_000_000]));
         Assert.Equal("A PoisonPill controls an actor, and is not sent to other nodes.",
             Refusal(a, PoisonPill.Instance));
         Assert.Equal(0, a.Circuits.GetMessages(B).Ledger.Accepted);
@@ -176,7 +176,7 @@ public sealed class ReceiptTests : VirtualNetworkTest
         var (a, _) = Joined();
         var replies = new RecordingRef(a.System);
         a.Circuits.Supervisor.Tell(new Send(B, 1), replies);
-        a.Circuits.Supervisor.Tell(new Send(B, new byte[200_000]), replies);
+        a.Circuits.Supervisor.Tell(new Send(B, new byte[20_000_000]), replies);
         Network.Pass(Ms(100));
         Assert.Empty(replies.Messages);
     }

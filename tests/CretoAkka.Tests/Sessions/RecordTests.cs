@@ -88,9 +88,15 @@ public sealed class RecordTests : VirtualNetworkTest
         Network.Start("b", TestSettings.Of(Peer));
         a.Circuits.AddPeer(B, "akka.tcp://b@b:1/user/nobody");
         a.Circuits.Send(B, "anyone?");
-        Network.Pass(Ms(1000));
+        Network.Pass(OpenTimeout + Ms(1000));
 
-        Assert.Equal(["A String does not reach b: b has no actor at /user/nobody."], a.Warnings);
+        Assert.Equal(
+            [
+                "Messages for b wait: It has no actor at /user/nobody yet. If none is there within"
+                + " creto.circuit-breaker.timeout, they are dropped.",
+                "A String does not reach b: b has no actor at /user/nobody.",
+            ],
+            a.Warnings);
     }
 
     [Fact]

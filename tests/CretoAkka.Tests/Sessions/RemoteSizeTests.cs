@@ -10,8 +10,7 @@ namespace CretoAkka.Tests.Sessions;
 [Trait("Decision", "D15")]
 public sealed class RemoteSizeTests : RemoteNetworkTest
 {
-    // Akka.Remote's usual maximum-frame-size, without what is kept free for headers.
-    private const int Largest = 128_000 - 4096;
+    private const int Largest = 16 * 1024 * 1024;
 
     // Names take room in each frame too: the sender's, the receiver's and the target's.
     private static readonly string Long = new('n', 200);
@@ -35,13 +34,13 @@ public sealed class RemoteSizeTests : RemoteNetworkTest
         {
             var message = Enumerable.Repeat((byte)(of + 5), Largest).ToArray();
             a.Circuits.Send(nameB, message, new() { Class = of });
-            Assert.Equal(message, target.ExpectMsg<byte[]>(TimeSpan.FromSeconds(20)));
+            Assert.True(message.AsSpan().SequenceEqual(target.ExpectMsg<byte[]>(TimeSpan.FromSeconds(30))));
 
             a.Circuits.Supervisor.Tell(
                 new Send(nameB, new byte[Largest + 1], new() { Class = of }, Receipt: true), TestActor);
             Assert.Equal(
-                "A Byte[] of 123905 bytes is too large: a message has at most 123904. Send it in smaller messages, or"
-                + " raise akka.remote.dot-netty.tcp.maximum-frame-size on all nodes.",
+                "A Byte[] of 16777217 bytes is too large: a message has at most 16777216. Send it in smaller messages,"
+                + " or raise creto.session.max-message-size on all nodes.",
                 ExpectMsg<Rejected>(TimeSpan.FromSeconds(10)).Reason);
         }
         AwaitAssert(() => Assert.Equal(3, a.Circuits.GetMessages(nameB).Ledger.Delivered), TimeSpan.FromSeconds(10));

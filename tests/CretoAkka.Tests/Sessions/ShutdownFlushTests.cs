@@ -32,6 +32,21 @@ public sealed class ShutdownFlushTests : VirtualNetworkTest
         Assert.Equal(200, a.Circuits.GetMessages(B).Ledger.Delivered);
     }
 
+    [Theory]
+    [InlineData(3)]
+    [InlineData(4)]
+    public void A_large_message_is_waited_for_while_its_pieces_are_acknowledged(int wireVersion)
+    {
+        Network.WireVersion = wireVersion;
+        var (a, b) = Joined(settings: With(s => s with { WindowBytes = 16 * 1024 }));
+        Network.Wire("a", "b").Latency = Network.Wire("b", "a").Latency = Ms(200);
+        a.Circuits.Send(B, new byte[120_000], new() { Class = Core.Queues.MessageClass.Bulk });
+        var answer = Stop(a);
+
+        Network.PassUntil(() => IsOver(answer), Ms(5000));
+        Assert.Single(b.Received.Messages);
+    }
+
     [Fact]
     public void What_waits_for_a_peer_that_is_cut_off_is_lost_at_once_and_said()
     {

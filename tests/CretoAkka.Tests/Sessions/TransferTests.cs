@@ -10,7 +10,9 @@ using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Sessions;
 
-/// <summary>Bulk messages above 16 KiB: they travel in parts, and are one message to both sides.</summary>
+/// <summary>
+/// Up to wire version 3, bulk messages above 16 KiB travel in parts, and are one message to both sides.
+/// </summary>
 [Trait("Decision", "D15")]
 public sealed class TransferTests : VirtualNetworkTest
 {
@@ -18,6 +20,8 @@ public sealed class TransferTests : VirtualNetworkTest
     private static readonly MessageTraits Bulk = new() { Class = MessageClass.Bulk };
 
     private readonly byte[] _state = [.. Enumerable.Range(0, 100_000).Select(i => (byte)(i * 31 / 7))];
+
+    public TransferTests() => Network.WireVersion = 3;
 
     [Fact]
     public void A_large_bulk_message_arrives_as_one_and_each_vote_waits_for_one_part_at_most()

@@ -24,9 +24,9 @@ public sealed class WindowTests : VirtualNetworkTest
     {
         var (a, b) = Joined();
         CutUntilOpen(a); // so that there is more to send than one
-        for (var i = 0; i < 25; i++)
+        for (var i = 0; i < 24; i++)
             a.Circuits.Send(B, new byte[size]);
-        for (var i = 0; i < 300; i++)
+        for (var i = 0; i < 301; i++)
             a.Circuits.Send(B, "x");
         Cut(false);
         Network.PassUntil(() => b.Received.Messages.Count == 325, 3 * OpenTimeout);
@@ -56,7 +56,7 @@ public sealed class WindowTests : VirtualNetworkTest
     [InlineData(null, 7)]
     [InlineData(int.MaxValue, 7)]
     [InlineData(50_000, 5)]
-    [InlineData(0, 3)] // an older node
+    [InlineData(0, 3)] // a node that does not say
     [InlineData(-1, 3)]
     [Trait("Decision", "D18")]
     public void Frames_to_a_fast_peer_grow_to_76_KiB_or_to_what_it_says_that_it_takes(int? said, int messages)
@@ -82,7 +82,7 @@ public sealed class WindowTests : VirtualNetworkTest
         var (a, _) = Joined();
         Network.Wire("a", "b").Carries = m => [m is Frame f ? f with { IsFollowed = isFollowed, Marker = 0 } : m];
 
-        a.Circuits.Send(B, new byte[40_000]);
+        a.Circuits.Send(B, new byte[32_768]);
 
         Network.Pass(Ms(30));
         Assert.Equal(atOnce, a.Circuits.GetMessages(B).Ledger.Delivered);
@@ -96,9 +96,9 @@ public sealed class WindowTests : VirtualNetworkTest
     {
         var (a, _) = Joined();
         Network.Wire("a", "b").Carries = m =>
-            [m is Frame f ? f with { IsFollowed = f.Payloads is [{ Data.Length: 40_000 }], Marker = 0 } : m];
+            [m is Frame f ? f with { IsFollowed = f.Payloads is [{ Data.Length: 32_768 }], Marker = 0 } : m];
 
-        a.Circuits.Send(B, new byte[40_000]);
+        a.Circuits.Send(B, new byte[32_768]);
         a.Circuits.Send(B, new byte[1]);
         Network.Pass(Ms(30));
 
@@ -131,7 +131,7 @@ public sealed class WindowTests : VirtualNetworkTest
     }
 
     [Theory]
-    [InlineData(WindowBytes, 0, 78)]
+    [InlineData(WindowBytes, 800_000, 80)]
     [InlineData(WindowBytes, WindowBytes, 13)]
     [InlineData(100_000, 0, 10)]
     [InlineData(100_000, 200_000, 20)]
@@ -205,7 +205,7 @@ public sealed class WindowTests : VirtualNetworkTest
         a.Circuits.AddPeer(B, "akka.tcp://b@b:1/user/nobody");
         for (var i = 0; i < 10; i++)
             a.Circuits.Send(B, i);
-        Network.Pass(Ms(2000));
+        Network.Pass(OpenTimeout + Ms(1000));
 
         Assert.Equal(10, a.Circuits.GetMessages(B).Ledger.Exhausted);
         Assert.Equal((0L, CircuitState.Closed), (a.Circuits.GetStats(B).Failures, a.Circuits.GetState(B)));

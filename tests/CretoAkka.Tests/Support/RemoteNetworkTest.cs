@@ -57,6 +57,7 @@ public abstract class RemoteNetworkTest : TestKit
         var settings = TestSettings.Of(peer) with { Node = isNamed ? name : "" };
         settings = settings with
         {
+            Fallback = settings.Fallback with { MaxQueueBytes = settings.Fallback.MaxTotalBytes },
             Session = settings.Session with
             {
                 AcknowledgeProcessed = processed,

@@ -77,9 +77,12 @@ public sealed class ExtremeFieldsProperties : AuthenticNetworkTest
         return nodes;
     }
 
-    // Makes a send every kind of message. A peer that is removed and added again needs new sessions in both directions.
+    // Makes a send every kind of message. A peer that is removed and added again needs a new session, and a frame of
+    // an unknown session is answered too.
     private void Talk(VirtualNode a, VirtualNode b, VirtualNode c, int round)
     {
+        var unknown = Last<Frame>("c") with { Nonce = (ulong)round };
+        Network.Send("c", "a", unknown, Akka.Actor.ActorRefs.Nobody);
         a.Circuits.RemovePeer("c");
         a.Circuits.AddPeer("c", VirtualNode.AddressOf("c"));
         a.Circuits.Send("c", new byte[50_000], new() { Class = MessageClass.Bulk });

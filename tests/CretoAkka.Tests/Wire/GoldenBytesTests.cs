@@ -1,4 +1,5 @@
 using System.Runtime.Serialization;
+using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Sessions;
 using CretoAkka.Wire;
@@ -63,6 +64,24 @@ public class GoldenBytesTests
             "A",
             "0801" + "120162" + "190500000000000000" + "210300000000000000" + "2804" + "3014"
             + "42040809100A" + "4A04080A100A"),
+        ["frame with a chunk of a stream"] = (
+            new Frame("a", 5, 3, 0, 4, "/user/r", [new(9, 17, "", new byte[] { 0xAB })])
+            {
+                Position = new(MessageClass.Critical, 8, new(7, 1, 2)) { Chunk = new(3, 1, 4), Weight = 1 },
+            },
+            "F",
+            "0801" + "120161" + "190500000000000000" + "2804" + "32072F757365722F72"
+            + "820110" + "0801" + "1008" + "1807" + "2001" + "2802" + "3003" + "3804" + "4001"
+            + "3A07" + "0809" + "1011" + "2201AB" + "410300000000000000"),
+        ["acknowledged, with a stream"] = (
+            new Acknowledged("b", new Acknowledgement(5, 3, 4, 0, [], [])
+            {
+                Streams = [new(MessageClass.Bulk, 9, 8, Deferral.NoRoom, [new(6, 7, DeliveryStatus.Unreadable)])],
+                Arrived = 20,
+            }),
+            "A",
+            "0801" + "120162" + "190500000000000000" + "210300000000000000" + "2804"
+            + "5210" + "0802" + "1009" + "1808" + "2002" + "2A06" + "0806" + "1007" + "1803" + "5814"),
         ["stranger"] = (new Stranger("b", 5, 3), "S",
             "0801" + "120162" + "190500000000000000" + "210300000000000000"),
     };
@@ -155,7 +174,8 @@ public class GoldenBytesTests
         Acknowledged { Acknowledgement: var ack } =>
             $"{message.From} {ack.Nonce} {ack.Incarnation} {ack.Marker} {ack.Highest} "
             + string.Join(';', ack.Missing) + string.Join(';', ack.Undeliverable)
-            + string.Join(';', ack.Unreadable),
+            + string.Join(';', ack.Unreadable) + ack.Arrived
+            + string.Concat(ack.Streams.Select(s => s with { Exceptions = [] } + string.Join(';', s.Exceptions))),
         _ => message.ToString()!,
     };
 }

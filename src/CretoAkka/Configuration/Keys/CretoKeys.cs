@@ -57,13 +57,15 @@ internal static class CretoKeys
     [
         Key("circuit-breaker.fallback.max-queue-size", Most,
             d => d.Fallback.MaxQueueSize, (d, v) => d.With(d.Fallback with { MaxQueueSize = v })),
+        Key("circuit-breaker.fallback.grace-period", new Duration(TimeSpan.Zero, Ranges.LongestTime),
+            d => d.Fallback.GracePeriod, (d, v) => d.With(d.Fallback with { GracePeriod = v })),
         MaxQueueBytes,
         MaxTotalBytes,
         Key("circuit-breaker.fallback.max-queue-time", Ranges.Time,
             d => d.Fallback.MaxQueueTime, (d, v) => d.With(d.Fallback with { MaxQueueTime = v })),
         Key("circuit-breaker.fallback.max-retries", new WholeNumber<int>(0, 1_000),
             d => d.Fallback.MaxRetries, (d, v) => d.With(d.Fallback with { MaxRetries = v })),
-        Key("circuit-breaker.fallback.drain-rate", Most,
+        Key("circuit-breaker.fallback.drain-rate", new WholeNumber<int>(0, 1_000_000),
             d => d.Fallback.DrainRate, (d, v) => d.With(d.Fallback with { DrainRate = v })),
     ];
 
@@ -75,6 +77,8 @@ internal static class CretoKeys
             d => d.Session.WindowMessages, (d, v) => d.With(d.Session with { WindowMessages = v })),
         WindowBytes,
         WindowMaxBytes,
+        Key("session.max-message-size", new ByteSize(1L << 10, 1L << 30),
+            d => d.Session.MaxMessageSize, (d, v) => d.With(d.Session with { MaxMessageSize = v })),
         SessionMinTimeout,
         KeepAlive,
         ProbeInterval,

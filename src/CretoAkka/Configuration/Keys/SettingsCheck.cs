@@ -159,7 +159,8 @@ internal sealed record SettingOrder(SettingKey Low, SettingKey High, Func<CretoD
         new(CretoKeys.ProbeInterval, PeerKeys.Timeout, (_, peer) => peer.Settings.Session),
         // The time to wait for an acknowledgement lies between the two.
         new(CretoKeys.SessionMinTimeout, PeerKeys.MaxTimeout, (_, peer) => peer.Settings.Session && peer.AdaptiveOn),
-        new(CretoKeys.MaxQueueBytes, CretoKeys.MaxTotalBytes, Always),
+        new(CretoKeys.MaxQueueBytes, CretoKeys.MaxTotalBytes,
+            (all, _) => all.Fallback.MaxQueueBytes != FallbackSettings.DefaultMaxQueueBytes),
         new(CretoKeys.WindowBytes, CretoKeys.WindowMaxBytes, (all, _) => all.Session.WindowMaxBytes != 0),
         // An idle member sends a sign of life only once in this time.
         new(CretoKeys.KeepAlive, QuorumKeys.LocalIsolationWindow, (all, _) => !all.Quorum.Members.IsEmpty),

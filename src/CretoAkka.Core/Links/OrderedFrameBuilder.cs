@@ -1,0 +1,358 @@
+using System.Collections.Immutable;
+using CretoAkka.Core.Queues;
+using CretoAkka.Core.Sessions;
+using CretoAkka.Core.Streams;
+
+namespace CretoAkka.Core.Links;
+
+/// <summary>
+/// Builds the frames of wire version 4. Each class is a stream with its own numbers and window, so a gap or a full
+/// window in one class holds back no higher class. A large message is a run of chunks in its stream.
+/// </summary>
+internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
+{
+    // A marker behind no more bytes than this measures the round trip.
+    private const int QuietBytes = 4 * 1024;
+
+    private readonly ulong _nonce;
+    private readonly OutboundStream<TItem>[] _streams =
+        [new(MessageClass.Critical), new(MessageClass.Normal), new(MessageClass.Bulk)];
+
+    private readonly RoundTripMeter _roundTrip = new();
+    private readonly Action<Segment<TItem>, DeliveryStatus> _settle;
+    private readonly List<Numbered<TItem>> _messages = [];
+
+    // The weight that had arrived at the receiver with the last acknowledged marker.
+    private long _arrived;
+
+    // The number of segments that were delivered, as opposed to given up.
+    private long _delivered;
+
+    public OrderedFrameBuilder(Outbox<TItem> outbox, ulong nonce, long incarnation)
+        : base(outbox, incarnation) =>
+        (_nonce, _settle) = (nonce, Settle);
+
+    public override MarkerSchedule Markers { get; } = new();
+
+    public override int Outstanding => Queue.InFlight;
+
+    public override bool HasUnacknowledged =>
+        _streams[0].HasUnacknowledged || _streams[1].HasUnacknowledged || _streams[2].HasUnacknowledged;
+
+    public override bool HasRoomForAll => Array.TrueForAll(_streams, HasRoomForWaiting);
+
+    public override bool CanSendNew => Array.Find(_streams, IsBacklogged) is { IsRewound: false, Partial: null } stream
+        && HasRoomForNext(stream)
+        && !IsHeldBack(stream);
+
+    public override bool HasBatch => Array.Find(_streams, IsBacklogged) is { } stream && HasRoomForNext(stream);
+
+    protected override int FramesPerAck =>
+        Policy.FramesPerAck(_streams[1].Window.Messages(Policy), _streams[1].Window.Bytes(Policy));
+
+    private PerClass<long> Lowest => new(_streams[0].Lowest, _streams[1].Lowest, _streams[2].Lowest);
+
+    private bool IsDrained => _roundTrip.DrainDeadline is not null
+        && Array.TrueForAll(_streams, static stream => !stream.IsPaused || stream.BytesInLink == 0);
+
+    public override TimeSpan MarkerDueAt(TimeSpan timeout) =>
+        IsDrained ? TimeSpan.Zero : Markers.DueAt(Policy, timeout, HasUnacknowledged);
+
+    // The next marker is the first probe. What the outage has lost must not count against it.
+    public override void OnTrip(TimeSpan now)
+    {
+        Markers.ForgetSends();
+        EndDrain(now);
+    }
+
+    public override void OnPeerData(TimeSpan now) => PostponeMarkers(Policy.MaxWaitBehindData, now);
+
+    // A newer version does not end a message that is partly sent. If versions came faster than one can be sent, none
+    // would ever arrive.
+    public override void GiveUpUseless(TimeSpan now)
+    {
+        if (_roundTrip.DrainDeadline <= now)
+            EndDrain(now);
+        foreach (var stream in _streams)
+        {
+            if (stream.Partial is not { } message)
+                continue;
+            if (Outbox.IsExpired(message, now))
+                Outbox.End(message, PendingOutcome.Expired);
+            else if (OutboundQueue<TItem>.IsBelowWatermark(message))
+                Outbox.End(message, PendingOutcome.Superseded);
+            if (message.State == PendingState.Ended)
+                stream.AbandonPartial();
+        }
+    }
+
+    public override List<LinkFrame<TItem>>? Build(int maxFrames, TimeSpan now)
+    {
+        List<LinkFrame<TItem>>? frames = null;
+        var isPaced = !Outbox.Pace.Allows(now);
+        foreach (var stream in _streams)
+        {
+            var maxBytes = IsClosed ? FrameBytes(stream) : Policy.FrameBytes;
+            while ((frames?.Count ?? 0) < maxFrames && Outbox.Transport.IsUp && !IsHeldBack(stream)
+                && BuildFrame(stream, maxBytes, isFirst: true, now, out _) is { } frame)
+                (frames ??= new(1)).Add(frame);
+            if (!IsBacklogged(stream))
+                continue;
+            if (IsClosed && !isPaced)
+                MeasureIfDue(stream, now);
+            break; // Lower classes wait.
+        }
+        return frames;
+    }
+
+    public override List<LinkFrame<TItem>> BuildBatch(int maxBytes, TimeSpan now, out int bytes)
+    {
+        List<LinkFrame<TItem>> frames = [];
+        bytes = 0;
+        foreach (var stream in _streams)
+        {
+            while (BuildFrame(stream, maxBytes - bytes, frames.Count == 0, now, out var more) is { } frame)
+            {
+                frames.Add(frame);
+                bytes += more;
+            }
+            if (IsBacklogged(stream))
+                break;
+        }
+        return frames;
+    }
+
+    public override AckOutcome OnAck(in Acknowledgement acknowledgement, TimeSpan now)
+    {
+        if (Judge(acknowledgement) is not AckVerdict.Accepted and var verdict)
+            return new(verdict, [], false);
+        var hasNewMarker = acknowledgement.Marker > Markers.Log.LastAnswered;
+        var markers = hasNewMarker ? SettleMarkers(acknowledgement, now) : [];
+        var hasProgress = false;
+        foreach (var report in acknowledgement.Streams)
+            hasProgress |= Apply(report, now);
+        if (hasProgress)
+            PostponeMarkers(Policy.MaxTimeout, now);
+        for (var i = 0; hasNewMarker && i < _streams.Length; i++)
+        {
+            if (_streams[i].RewindIfMissing(acknowledgement.Marker))
+                OnLoss(_streams[i], now);
+        }
+        return new(AckVerdict.Accepted, markers, hasProgress);
+    }
+
+    public override void Requeue(TimeSpan now) => Outbox.Requeue(_streams.SelectMany(s => s.Messages()), now);
+
+    protected override long AddMarker(TimeSpan timeout, TimeSpan now)
+    {
+        var number = Markers.Mark(Policy, timeout, HasUnacknowledged, through: 0, now);
+        if (IsDrained || _streams.Sum(static stream => stream.BytesInLink) <= QuietBytes)
+            _roundTrip.Time(number);
+        if (IsDrained)
+            EndDrain(now);
+        foreach (var stream in _streams)
+            stream.Trim(); // Only with a marker, because a busy window is often empty for a moment.
+        return number;
+    }
+
+    protected override LinkFrame<TItem> EmptyFrame() => Frame([], new(MessageClass.Normal, 0, Lowest));
+
+    // Sending.
+
+    // While the circuit is not closed, bulk messages wait and the most important normal ones are sent first.
+    private bool MaySend(OutboundStream<TItem> stream) => IsClosed || stream.Class != MessageClass.Bulk;
+
+    private Pending<TItem>? NextMessage(OutboundStream<TItem> stream) => stream.Partial
+        ?? (IsClosed || stream.Class != MessageClass.Normal ? Queue.HeadOf(stream.Class) : Queue.OrderedTrickleHead);
+
+    private bool IsBacklogged(OutboundStream<TItem> stream) => MaySend(stream)
+        && (stream.IsRewound || stream.Partial is not null || Queue.HeadOf(stream.Class) is not null);
+
+    private bool HasRoomForNext(OutboundStream<TItem> stream) => stream.HasRoom(
+        stream.IsRewound ? stream.Next.Bytes : stream.NextBytes(NextMessage(stream)!, ChunkBytes(stream)), Policy);
+
+    private bool HasRoomForWaiting(OutboundStream<TItem> stream) => Queue.Stats(stream.Class) is var waiting
+        && stream is { IsRewound: false, Partial: null, IsPaused: false, Deferral: Deferral.None }
+        && stream.SegmentsInFlight + waiting.Waiting <= stream.Window.Messages(Policy)
+        && (stream.BytesInFlight + waiting.WaitingBytes <= stream.Window.Bytes(Policy)
+            || (stream.SegmentsInFlight + waiting.Waiting == 1 && waiting.WaitingBytes <= ChunkBytes(stream)));
+
+    private int FrameBytes(OutboundStream<TItem> stream) => stream.Class == MessageClass.Bulk
+        ? ChunkBytes(stream)
+        : Policy.FrameBytesFor(stream.Window.Bytes(Policy));
+
+    // A slow link gets small chunks, so that acknowledgements come often and other classes wait little.
+    private int ChunkBytes(OutboundStream<TItem> stream) => Math.Min(
+        stream.Class == MessageClass.Bulk ? Math.Max(Policy.FrameBytes, Policy.FrameMaxBytes) : Policy.ChunkMaxBytes,
+        Math.Max(StreamWindow.MinBulkBytes, stream.Window.Bytes(Policy) / 4));
+
+    private bool IsHeldBack(OutboundStream<TItem> stream)
+    {
+        if (stream is not { Class: MessageClass.Normal, IsRewound: false, Partial: null, BytesInLink: > 0 }
+            || Queue.HeadOf(MessageClass.Normal) is null)
+            return false;
+        var (messages, bytes) = (stream.Window.Messages(Policy), stream.Window.Bytes(Policy));
+        return WouldBeCutShort(
+            FrameBytes(stream),
+            (messages - stream.SegmentsInFlight, messages),
+            ((int)(bytes - stream.BytesInFlight), bytes));
+    }
+
+    // The first segment of a first frame may be larger than the limit. A chunk has a frame of its own.
+    private LinkFrame<TItem>? BuildFrame(
+        OutboundStream<TItem> stream, int maxBytes, bool isFirst, TimeSpan now, out int bytes)
+    {
+        var (after, last) = (stream.After, stream.Last);
+        Chunk? chunk = null;
+        _messages.Clear();
+        for (bytes = 0; _messages.Count < MaxFrameMessages && chunk is null;)
+        {
+            var room = isFirst && _messages.Count == 0 ? int.MaxValue : maxBytes - bytes;
+            if (!TryPrepareNext(stream, room, mayBeChunk: _messages.Count == 0, now))
+                break;
+            var segment = stream.Next;
+            _messages.Add(new(stream.Send(Markers.Log.Last + 1), segment.Message.Item));
+            bytes += segment.Bytes;
+            chunk = segment.IsChunk ? new(segment.Offset, segment.Bytes, segment.Message.Bytes) : null;
+        }
+        if (_messages.Count == 0)
+            return null;
+        var fresh = (int)Math.Min(_messages.Count, stream.Last - last);
+        var weight = stream.Class == MessageClass.Bulk ? 0 : Math.Min(_messages.Count, fresh + 1);
+        Markers.CountSend(weight);
+        return Frame([.. _messages], new(stream.Class, after, Lowest) { Chunk = chunk, Weight = weight });
+    }
+
+    // Returns whether the stream's next segment may leave: one that is sent again, or else a new one.
+    private bool TryPrepareNext(OutboundStream<TItem> stream, int room, bool mayBeChunk, TimeSpan now)
+    {
+        if (!MaySend(stream))
+            return false;
+        for (; stream.IsRewound; stream.Skip())
+        {
+            var next = stream.Next;
+            if (next.IsWanted && Outbox.WhyGiveUp(next.Message, null, now) is { } outcome)
+                Outbox.End(next.Message, outcome);
+            if (next.IsWanted)
+                return next.Bytes <= room && (mayBeChunk || !next.IsChunk) && stream.HasRoom(next.Bytes, Policy);
+        }
+        if (stream.Partial is { State: PendingState.Ended })
+        {
+            stream.AbandonPartial();
+            stream.Skip();
+        }
+        return NextMessage(stream) is { } message && TryAdd(stream, message, room, mayBeChunk, now);
+    }
+
+    private bool TryAdd(OutboundStream<TItem> stream, Pending<TItem> message, int room, bool mayBeChunk, TimeSpan now)
+    {
+        var bytes = stream.NextBytes(message, ChunkBytes(stream));
+        if (bytes > room || !(mayBeChunk || bytes == message.Bytes) || !stream.HasRoom(bytes, Policy))
+            return false;
+        if (message != stream.Partial)
+        {
+            if (IsClosed && !Outbox.Pace.TryTake(now))
+                return false;
+            Outbox.Dequeue(message);
+        }
+        stream.Add(message, bytes);
+        return true;
+    }
+
+    private LinkFrame<TItem> Frame(ImmutableArray<Numbered<TItem>> messages, StreamPosition position) =>
+        new(_nonce, Incarnation, 0, 0, position.Class == MessageClass.Bulk, messages) { Position = position };
+
+    // Measuring the round trip. Only streams that fill the link are paused for it, and never for a lower class.
+
+    private void MeasureIfDue(OutboundStream<TItem> full, TimeSpan now)
+    {
+        if (Policy.WindowMaxBytes <= Policy.WindowBytes || !_roundTrip.TryBeginDrain(now))
+            return;
+        foreach (var stream in _streams)
+            stream.IsPaused = stream == full || (stream.Class > full.Class && stream.BytesInLink > QuietBytes);
+    }
+
+    private void EndDrain(TimeSpan now)
+    {
+        _roundTrip.EndDrain(now);
+        foreach (var stream in _streams)
+            stream.IsPaused = false;
+    }
+
+    // Acknowledgements.
+
+    private AckVerdict Judge(in Acknowledgement acknowledgement)
+    {
+        if (acknowledgement.Nonce != _nonce)
+            return AckVerdict.WrongNonce;
+        if (acknowledgement.Incarnation != Incarnation)
+            return AckVerdict.OtherIncarnation;
+        if (acknowledgement.Highest != 0 || acknowledgement.Marker > Markers.Log.Last)
+            return AckVerdict.BeyondSent;
+        var before = MessageClass.Critical - 1;
+        foreach (var report in acknowledgement.Streams)
+        {
+            if (report.Class <= before || report.Class > MessageClass.Bulk || !report.IsWellFormed)
+                return AckVerdict.Malformed;
+            if (report.Received > _streams[report.Class.Index].Last)
+                return AckVerdict.BeyondSent;
+            before = report.Class;
+        }
+        return acknowledgement is { Marker: >= 0, Arrived: >= 0 } ? AckVerdict.Accepted : AckVerdict.Malformed;
+    }
+
+    private IReadOnlyList<SettledMarker> SettleMarkers(in Acknowledgement acknowledgement, TimeSpan now)
+    {
+        Markers.Log.CountArrived(acknowledgement.Marker, Math.Max(0, acknowledgement.Arrived - _arrived));
+        _arrived = acknowledgement.Arrived;
+        var markers = Markers.Log.Settle(acknowledgement.Marker, now, Policy, judged: null);
+        if (markers is [.., var latest])
+            _roundTrip.OnSettled(latest, now);
+        return markers;
+    }
+
+    // Returns whether the report acknowledges something new.
+    private bool Apply(in StreamReport report, TimeSpan now)
+    {
+        var stream = _streams[report.Class.Index];
+        var (deferral, delivered) = (stream.Deferral, _delivered);
+        var (segments, bytes) = stream.OnReport(report, _settle);
+        stream.Window.OnAck(segments, bytes, Policy, _roundTrip.Value, now);
+        AcknowledgedBytes += bytes;
+        if (stream.Class == MessageClass.Bulk && _delivered > delivered)
+            Outbox.CountBulk(arrived: true, now);
+        if (stream.Deferral != deferral && stream.Deferral != Deferral.None)
+            Outbox.Transport.Deferred(stream.Deferral);
+        return segments > 0;
+    }
+
+    private void Settle(Segment<TItem> segment, DeliveryStatus status)
+    {
+        if (status != DeliveryStatus.Delivered)
+        {
+            Outbox.Fail(segment.Message, status);
+            return;
+        }
+        _delivered++;
+        if (segment.IsLast)
+            Outbox.End(segment.Message, PendingOutcome.Delivered);
+    }
+
+    private void OnLoss(OutboundStream<TItem> stream, TimeSpan now)
+    {
+        if (stream.Class == MessageClass.Bulk)
+            Outbox.CountBulk(arrived: false, now);
+        if (Outbox.WhyGiveUp(stream.Next.Message, stream.Next.Retries++, now) is { } outcome)
+            Outbox.End(stream.Next.Message, outcome);
+    }
+
+    // A peer that makes progress is alive, although its markers wait behind data. A marker's deadline already covers
+    // one round trip, so a peer that hangs is found as early as without this.
+    private void PostponeMarkers(TimeSpan maxWait, TimeSpan now)
+    {
+        if (Markers.Log.Waiting == 0)
+            return;
+        var timeout = Outbox.Circuit.Timeout;
+        Markers.Log.Postpone(now + timeout - Times.Min(_roundTrip.Value, timeout / 2), maxWait);
+    }
+}

@@ -1,0 +1,113 @@
+namespace CretoAkka.Core.Streams;
+
+/// <summary>
+/// Joins the chunks of large messages, and bounds the memory of unfinished ones over all peers. Thread-safe.
+/// </summary>
+/// <remarks>
+/// A message reserves its whole size with its first chunk, so every message that has begun can end. Memory is
+/// allocated only as data arrives. A message that finds no room stays with its sender, who asks again; senders get room
+/// in the order in which they first asked. While one waits, a reservation that is older than the timeout is revoked. So
+/// a peer that never finishes its messages delays the large messages of others, but cannot stop them.
+/// </remarks>
+/// <param name="maxBytes">The limit for all reservations together.</param>
+/// <param name="timeout">How long a message may keep its reservation while others wait.</param>
+internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
+{
+    /// <summary>Messages up to this size need no reservation. One frame of Akka.Remote could hold as much.</summary>
+    public const int FreeBytes = 128 * 1024;
+
+    private const int Growth = 4;
+
+    // A sender asks again with each marker, at least once in a keep-alive interval.
+    private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(10);
+
+    private readonly Lock _lock = new();
+    private readonly List<Reassembly> _holders = [];
+    private readonly List<(object Stream, int Bytes, TimeSpan AskedAt)> _waiting = [];
+    private long _reserved;
+
+    /// <summary>The bytes that unfinished messages have reserved.</summary>
+    public long Reserved => Volatile.Read(ref _reserved);
+
+    /// <summary>Begins a message; null if there is no room for it now.</summary>
+    /// <param name="stream">Identifies who asks, so that it keeps its position among those that wait.</param>
+    /// <param name="total">The size of the message. At most the limit of this budget.</param>
+    /// <param name="now">The current monotonic time.</param>
+    public Reassembly? TryBegin(object stream, int total, TimeSpan now)
+    {
+        if (total <= FreeBytes)
+            return new(total, now);
+        lock (_lock)
+        {
+            _waiting.RemoveAll(other => now - other.AskedAt > MaxSilence);
+            var position = _waiting.FindIndex(other => other.Stream == stream);
+            if (position < 0)
+                _waiting.Add(default);
+            position = position < 0 ? _waiting.Count - 1 : position;
+            _waiting[position] = (stream, total, now);
+            var needed = _waiting.Take(position + 1).Sum(other => (long)other.Bytes);
+            while (_reserved + needed > maxBytes && _holders is [var oldest, ..] && now - oldest.BeganAt >= timeout)
+                Release(oldest);
+            if (_reserved + needed > maxBytes)
+                return null;
+            _waiting.RemoveAt(position);
+            _holders.Add(new(total, now));
+            _reserved += total;
+            return _holders[^1];
+        }
+    }
+
+    /// <summary>Adds the next chunk.</summary>
+    /// <param name="message">The unfinished message.</param>
+    /// <param name="chunk">The bytes, which must not exceed the rest of the message.</param>
+    /// <param name="whole">The message if this chunk completes it; otherwise null.</param>
+    /// <returns>False if the reservation was revoked.</returns>
+    public bool TryAppend(Reassembly message, ReadOnlySpan<byte> chunk, out byte[]? whole)
+    {
+        whole = null;
+        if (message.Buffer is not { } before)
+            return false;
+        var (buffer, length) = (before, message.Length + chunk.Length);
+        if (length > buffer.Length)
+        {
+            buffer = GC.AllocateUninitializedArray<byte>((int)Math.Min(message.Total, (long)length * Growth));
+            before.AsSpan(0, message.Length).CopyTo(buffer);
+            if (Interlocked.CompareExchange(ref message.Buffer, buffer, before) != before)
+                return false;
+        }
+        chunk.CopyTo(buffer.AsSpan(message.Length));
+        message.Length = length;
+        if (length < message.Total)
+            return true;
+        whole = buffer;
+        Release(message);
+        return true;
+    }
+
+    /// <summary>Frees the memory and the reservation of a message.</summary>
+    public void Release(Reassembly message)
+    {
+        Volatile.Write(ref message.Buffer, null);
+        if (message.Total <= FreeBytes)
+            return;
+        lock (_lock)
+        {
+            if (_holders.Remove(message))
+                _reserved -= message.Total;
+        }
+    }
+}
+
+/// <summary>A message of which some chunks have arrived. Only its <see cref="ReassemblyBudget"/> changes it.</summary>
+internal sealed class Reassembly(int total, TimeSpan beganAt)
+{
+    // Null once the message is released, which another thread may do.
+    internal byte[]? Buffer = [];
+
+    public int Total => total;
+
+    public TimeSpan BeganAt => beganAt;
+
+    /// <summary>The number of bytes that have arrived.</summary>
+    public int Length { get; set; }
+}

@@ -1,0 +1,181 @@
+using System.Collections.Immutable;
+using CretoAkka.Core.Queues;
+using CretoAkka.Core.Sessions;
+
+namespace CretoAkka.Core.Streams;
+
+/// <summary>
+/// The receiving side of a session of wire version 4: its streams, its markers, and the deliveries that wait for a
+/// confirmation. It decides when to acknowledge. Not thread-safe.
+/// </summary>
+/// <remarks>
+/// A marker is answered when the target has confirmed every earlier delivery, or a later one. A target that confirms a
+/// later delivery is working, so the overtaken ones hold nothing back, and end as unconfirmed at their deadline.
+/// </remarks>
+internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long incarnation)
+{
+    // Markers come from the network, so their number needs a bound. A later marker also covers the earlier ones.
+    private const int MaxWaitingMarkers = 64;
+    private const int MinStored = 16_384;
+
+    private readonly InboundStream[] _streams =
+        [new(MessageClass.Critical), new(MessageClass.Normal), new(MessageClass.Bulk)];
+
+    private Queue<(long Marker, long Arrived, long LastDelivery)>? _waitingMarkers;
+    private SortedDictionary<long, OpenDelivery>? _overtaken;
+    private TimeSpan? _overtakenSince;
+    private TimeSpan _lastExpiry;
+    private long _lastDelivery;
+
+    // The weight of the frames that arrived, in any order. The sender compares this with what it sent.
+    private long _arrived;
+    private (long Number, long Arrived) _marker;
+    private (int Messages, long Bytes) _unacknowledged;
+
+    /// <summary>When the next acknowledgement must leave; null if there is nothing to acknowledge.</summary>
+    public TimeSpan? AckDueAt { get; private set; }
+
+    public InboundStream this[MessageClass of] => _streams[of.Index];
+
+    /// <summary>Records a frame before its messages are handled.</summary>
+    public void OnFrame(StreamPosition position)
+    {
+        for (var of = MessageClass.Critical; of <= MessageClass.Bulk; of++)
+            this[of].Advance(position.Lowest[of]);
+        _arrived += Math.Clamp(position.Weight, 0, policy.FrameMessages);
+    }
+
+    /// <summary>Returns whether a stream has memory for another number that is open or not delivered.</summary>
+    public bool HasRoom(MessageClass of) => this[of].Stored < Math.Max(MinStored, policy.Span);
+
+    /// <summary>Schedules the acknowledgement of a segment that needs no confirmation, or has one.</summary>
+    public void Acknowledge(int bytes, TimeSpan now)
+    {
+        _unacknowledged = (_unacknowledged.Messages + 1, _unacknowledged.Bytes + bytes);
+        var isMuch = _unacknowledged.Messages >= policy.AckAfterMessages
+            || _unacknowledged.Bytes >= policy.AckAfterBytes;
+        DueBy(isMuch ? now : now + policy.AckWithin);
+    }
+
+    public void DueBy(TimeSpan at) => AckDueAt = Times.Earliest(AckDueAt, at);
+
+    public void OnMarker(long marker, TimeSpan now)
+    {
+        if (OldestOpen() is null)
+        {
+            Answer(marker, _arrived, now);
+            return;
+        }
+        if ((_waitingMarkers ??= []).Count == MaxWaitingMarkers)
+            _waitingMarkers.Dequeue();
+        _waitingMarkers.Enqueue((marker, _arrived, _lastDelivery));
+    }
+
+    /// <summary>Records that the target got a message which it must confirm.</summary>
+    public void Open(in OpenDelivery delivery)
+    {
+        this[delivery.Class].Open.Enqueue(delivery);
+        _lastDelivery = delivery.Delivery;
+    }
+
+    /// <summary>Records a confirmation of the target. One for a delivery that is not open changes nothing.</summary>
+    public void Confirm(long delivery, TimeSpan now)
+    {
+        if (_overtaken?.Remove(delivery, out var late) == true)
+        {
+            End(late, DeliveryStatus.Delivered, now);
+            return;
+        }
+        while (delivery <= _lastDelivery && OldestOpen() is { } oldest && oldest.Delivery <= delivery)
+        {
+            this[oldest.Class].Open.Dequeue();
+            End(oldest, oldest.Delivery == delivery ? DeliveryStatus.Delivered : DeliveryStatus.Open, now);
+            if (oldest.Delivery == delivery)
+                break;
+            (_overtaken ??= []).Add(oldest.Delivery, oldest);
+            _overtakenSince ??= oldest.At;
+        }
+        AnswerWaitingMarkers(now);
+    }
+
+    /// <summary>Returns when <see cref="Expire"/> has something to do; null if no delivery is open.</summary>
+    public TimeSpan? NextExpiry(TimeSpan timeout) =>
+        Times.Earliest(_overtakenSince, OldestOpen() is { } oldest ? WaitsSince(oldest) : null) + timeout;
+
+    /// <summary>Ends the deliveries that were not confirmed in time, and returns their number.</summary>
+    public int Expire(TimeSpan timeout, TimeSpan now)
+    {
+        var count = _overtakenSince + timeout <= now ? ExpireOvertaken(timeout, now) : 0;
+        for (; OldestOpen() is { } oldest && WaitsSince(oldest) + timeout <= now; count++)
+        {
+            End(this[oldest.Class].Open.Dequeue(), DeliveryStatus.Unconfirmed, now);
+            _lastExpiry = now;
+        }
+        AnswerWaitingMarkers(now);
+        return count;
+    }
+
+    /// <summary>Creates an acknowledgement of everything that has arrived, and clears <see cref="AckDueAt"/>.</summary>
+    public Acknowledgement CreateAck()
+    {
+        (AckDueAt, _unacknowledged) = (null, default);
+        var reports = ImmutableArray.CreateBuilder<StreamReport>(_streams.Count(static stream => stream.HasReport));
+        foreach (var stream in _streams)
+        {
+            if (stream.HasReport)
+                reports.Add(stream.Report());
+        }
+        return new(nonce, incarnation, _marker.Number, 0, [], [])
+        {
+            Streams = reports.MoveToImmutable(),
+            Arrived = _marker.Arrived,
+        };
+    }
+
+    // A target that confirms nothing may be stuck. If all its deliveries ended together, its sender would fill its
+    // mailbox with another window. So they end one at a time, unless the sender has given them up.
+    private TimeSpan WaitsSince(in OpenDelivery oldest) =>
+        oldest.Number < this[oldest.Class].Lowest ? oldest.At : Times.Max(oldest.At, _lastExpiry);
+
+    private int ExpireOvertaken(TimeSpan timeout, TimeSpan now)
+    {
+        var expired = _overtaken!.Values.TakeWhile(open => open.At + timeout <= now).ToList();
+        foreach (var open in expired)
+        {
+            _overtaken.Remove(open.Delivery);
+            End(open, DeliveryStatus.Unconfirmed, now);
+        }
+        _overtakenSince = _overtaken.Count > 0 ? _overtaken.First().Value.At : null;
+        return expired.Count;
+    }
+
+    private OpenDelivery? OldestOpen()
+    {
+        OpenDelivery? oldest = null;
+        foreach (var stream in _streams)
+        {
+            if (stream.Open.TryPeek(out var first) && !(oldest?.Delivery < first.Delivery))
+                oldest = first;
+        }
+        return oldest;
+    }
+
+    private void End(in OpenDelivery delivery, DeliveryStatus status, TimeSpan now)
+    {
+        this[delivery.Class].SetStatus(delivery.Number, status);
+        Acknowledge(delivery.Bytes, now);
+    }
+
+    private void AnswerWaitingMarkers(TimeSpan now)
+    {
+        while (_waitingMarkers?.TryPeek(out var next) == true && !(OldestOpen()?.Delivery <= next.LastDelivery))
+            Answer(_waitingMarkers.Dequeue().Marker, next.Arrived, now);
+    }
+
+    private void Answer(long marker, long arrived, TimeSpan now)
+    {
+        if (marker > _marker.Number)
+            _marker = (marker, arrived);
+        DueBy(now);
+    }
+}

@@ -1,0 +1,10 @@
+namespace CretoAkka;
+
+/// <summary>A message cannot be sent. The text says why, and what to do.</summary>
+/// <param name="peer">The peer that the message was for.</param>
+/// <param name="reason">The reason, as a sentence.</param>
+public sealed class MessageRefusedException(PeerId peer, string reason) : InvalidOperationException(reason)
+{
+    /// <summary>The peer that the message was for.</summary>
+    public PeerId Peer { get; } = peer;
+}

@@ -1,0 +1,72 @@
+using Akka.Actor;
+using CretoAkka.Core.Queues;
+
+namespace CretoAkka.Gates;
+
+/// <summary>
+/// Room in a peer's queue that its actor has granted in advance, so that a sender need not ask for each message.
+/// Thread-safe.
+/// </summary>
+/// <remarks>
+/// A class has no credit while a request for room is open. So the actor has handled all messages that used the last
+/// credit before it grants the next, and no message overtakes a sender that waits.
+/// </remarks>
+internal sealed class SendCredit
+{
+    private readonly Lock _lock = new();
+    private readonly (int Messages, long Bytes, int Requests)[] _classes = new (int, long, int)[MessageStats.Classes];
+    private volatile bool _isGranted;
+
+    /// <summary>Whether <see cref="TryTell"/> may succeed.</summary>
+    public bool IsGranted => _isGranted;
+
+    /// <summary>Tells the actor a message, if the credit covers it.</summary>
+    public bool TryTell(IActorRef circuit, object message, MessageClass of, long bytes)
+    {
+        lock (_lock)
+        {
+            ref var left = ref _classes[of.Index];
+            if (left.Messages == 0 || left.Bytes < bytes)
+                return false;
+            (left.Messages, left.Bytes) = (left.Messages - 1, left.Bytes - bytes);
+            circuit.Tell(message, ActorRefs.NoSender);
+            return true;
+        }
+    }
+
+    /// <summary>Records that a sender asks the actor for room.</summary>
+    public void BeginRequest(MessageClass of)
+    {
+        lock (_lock)
+            _classes[of.Index] = (0, 0, _classes[of.Index].Requests + 1);
+    }
+
+    public void EndRequest(MessageClass of)
+    {
+        lock (_lock)
+            _classes[of.Index].Requests--;
+    }
+
+    /// <summary>Grants the room that a class has now, unless a request is open or there is credit left.</summary>
+    public void Grant(MessageClass of, int messages, long bytes)
+    {
+        lock (_lock)
+        {
+            if (_classes[of.Index] is { Requests: 0, Messages: 0 } && messages > 0)
+                (_classes[of.Index], _isGranted) = ((messages, bytes, 0), true);
+        }
+    }
+
+    /// <summary>Withdraws all credit, because something else takes room in the queue.</summary>
+    public void Revoke()
+    {
+        if (!_isGranted)
+            return;
+        lock (_lock)
+        {
+            foreach (ref var left in _classes.AsSpan())
+                left.Messages = 0;
+            _isGranted = false;
+        }
+    }
+}

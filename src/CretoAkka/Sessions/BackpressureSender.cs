@@ -1,0 +1,97 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using CretoAkka.Configuration;
+using CretoAkka.Gates;
+using CretoAkka.Payloads;
+using static CretoAkka.Circuits.CircuitProtocol;
+
+namespace CretoAkka.Sessions;
+
+/// <summary>
+/// The caller's side of <c>SendAsync</c>. It uses the credit that the peer's actor has granted, or asks that actor for
+/// room and ends the wait in time. <see cref="WaitingSenders"/> is the actor's side. Thread-safe.
+/// </summary>
+internal sealed class BackpressureSender(LinkNode node, NodeClock clock)
+{
+    private const string Stopped = "This node has stopped.";
+
+    private static readonly MessageTraits DefaultReserved = new() { IsReserved = true };
+
+    // A request in the mailbox of an actor that stops is lost, so the end of the node must find all of them.
+    private readonly ConcurrentDictionary<SendRequest, bool> _open = [];
+    private volatile bool _isClosed;
+
+    /// <summary>Sends a message when its queue has room.</summary>
+    /// <param name="message">The message.</param>
+    /// <param name="gate">The gate of its peer; null if the peer cannot be added.</param>
+    /// <param name="supervisor">Refuses the message if there is no gate.</param>
+    /// <param name="token">Ends the wait.</param>
+    public ValueTask SendAsync(Send message, CircuitGate? gate, IActorRef supervisor, CancellationToken token)
+    {
+        if (token.IsCancellationRequested)
+            return ValueTask.FromCanceled(token);
+        var circuit = gate?.Peer.Actor ?? supervisor;
+        if (!node.Traits.TryGet(message.Payload, message.Traits, out var traits, out var flaw))
+        {
+            circuit.Tell(message, ActorRefs.NoSender); // The actor counts and logs the refusal.
+            return ValueTask.FromException(new MessageRefusedException(message.Peer, flaw));
+        }
+        message = message with
+        {
+            Traits = ReferenceEquals(traits, MessageTraits.Default)
+                ? DefaultReserved
+                : traits with { IsReserved = true },
+            Writing = new SharedWriting(node.Codec, message.Payload),
+        };
+        var credit = gate?.Peer.EnsureCredit();
+        return credit is { IsGranted: true } && TryUseCredit(message, credit, circuit)
+            ? ValueTask.CompletedTask
+            : new(AskForRoomAsync(message, credit, circuit, token));
+    }
+
+    /// <summary>Refuses all open and later requests, because the node has stopped.</summary>
+    public void Close()
+    {
+        _isClosed = true;
+        foreach (var request in _open.Keys)
+            request.Refuse(Stopped);
+    }
+
+    // A message that the actor might refuse, or give to another peer, takes the other path.
+    private static bool TryUseCredit(Send message, SendCredit credit, IActorRef circuit) =>
+        message.Traits is { Substitutable: false } traits
+        && !(traits.Expiry <= TimeSpan.Zero)
+        && message.Writing!.TryWrite(isPlain: false, out var written, out _)
+        && credit.TryTell(circuit, message, traits.Class, written!.Bytes + FallbackSettings.MessageOverhead);
+
+    private async Task AskForRoomAsync(Send message, SendCredit? credit, IActorRef circuit, CancellationToken token)
+    {
+        var (peer, traits) = (message.Peer, message.Traits!);
+        credit?.BeginRequest(traits.Class);
+        var request = new SendRequest(peer, () => credit?.EndRequest(traits.Class));
+        var maxWait = node.Settings.Fallback.MaxQueueTime;
+        _open[request] = true;
+        try
+        {
+            using var cancellation = token.Register(() => request.Cancel(token));
+            using var timer = clock.Provider.CreateTimer(
+                _ => request.Fail(NoRoom(peer)),
+                null,
+                traits.Expiry > TimeSpan.Zero ? traits.Patience(maxWait) : maxWait,
+                Timeout.InfiniteTimeSpan);
+            if (_isClosed)
+                request.Refuse(Stopped);
+            else
+                circuit.Tell(message with { Request = request }, ActorRefs.NoSender);
+            await request.Task.ConfigureAwait(false);
+        }
+        finally
+        {
+            _open.TryRemove(request, out _);
+        }
+    }
+
+    private static TimeoutException NoRoom(PeerId peer) => new(
+        $"The queue of {peer} had no room within the message's Expiry, or creto.circuit-breaker.fallback"
+        + ".max-queue-time. The message was not sent.");
+}

@@ -1,0 +1,88 @@
+using System.Globalization;
+using CretoAkka.Core.Sessions;
+using CretoAkka.Core.Streams;
+using CretoAkka.Payloads;
+
+namespace CretoAkka.Sessions;
+
+/// <summary>
+/// Joins the chunks of one stream, which have consecutive numbers. They come from the network and may be wrong on
+/// purpose, so nothing here throws. Not thread-safe.
+/// </summary>
+internal sealed class ChunkJoiner(LinkNode node)
+{
+    private Reassembly? _message;
+    private (int Serializer, string Manifest) _type = (0, "");
+    private long _nextNumber;
+
+    /// <summary>Adds the chunk with the next number of the stream.</summary>
+    /// <param name="payload">The number and bytes of the chunk.</param>
+    /// <param name="chunk">Its position in the message.</param>
+    /// <param name="arrival">Gets the reason if the message is refused.</param>
+    /// <param name="whole">The message if this chunk completes it; otherwise null.</param>
+    /// <param name="status">Whether the chunk was taken, or why not.</param>
+    /// <returns>False if the chunk begins a message for which there is no room now.</returns>
+    public bool TryAdd(
+        in Payload payload, Chunk chunk, in Arrival arrival, out Payload? whole, out DeliveryStatus status)
+    {
+        (whole, status) = (null, DeliveryStatus.Delivered);
+        if (chunk is { Offset: 0, Total: > 0 })
+        {
+            Release();
+            (_type, _nextNumber) = ((payload.Serializer, payload.Manifest), payload.Number);
+            if (chunk.Total > node.Codec.MaxMessageBytes - payload.Manifest.Length)
+            {
+                status = DeliveryStatus.TooLarge;
+                arrival.Dispatcher.ReportUnreadable(payload.Manifest, string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"its {chunk.Total} bytes are more than {PayloadCodec.MessageSizeKey}"));
+            }
+            else if ((_message = node.Reassemblies.TryBegin(this, chunk.Total, arrival.Now)) is null)
+                return false;
+        }
+        var isNext = payload.Number == _nextNumber;
+        _nextNumber = payload.Number + 1;
+        if (isNext && _message is null) // The rest of a message that was refused.
+            status = status == DeliveryStatus.TooLarge ? status : DeliveryStatus.Unreadable;
+        else if (!isNext || !TryAppend(payload, chunk, out whole))
+            status = Refuse(arrival);
+        return true;
+    }
+
+    /// <summary>Frees the unfinished message if its stream has gone on without it.</summary>
+    public void ReleaseIfPassed(long received)
+    {
+        if (received >= _nextNumber)
+            Release();
+    }
+
+    public void Release()
+    {
+        if (_message is not null)
+            node.Reassemblies.Release(_message);
+        _message = null;
+    }
+
+    private bool TryAppend(in Payload payload, Chunk chunk, out Payload? whole)
+    {
+        whole = null;
+        if (chunk.Total != _message!.Total || chunk.Offset != _message.Length
+            || payload.Data.Length > chunk.Total - chunk.Offset
+            || !node.Reassemblies.TryAppend(_message, payload.Data.Span, out var data))
+            return false;
+        if (data is not null)
+        {
+            whole = new(payload.Number, _type.Serializer, _type.Manifest, data) { IsUnshared = true };
+            _message = null;
+        }
+        return true;
+    }
+
+    private DeliveryStatus Refuse(in Arrival arrival)
+    {
+        Release();
+        arrival.Dispatcher.ReportUnreadable(
+            _type.Manifest, "its chunks do not fit together, or took too long while other messages needed the memory");
+        return DeliveryStatus.Unreadable;
+    }
+}

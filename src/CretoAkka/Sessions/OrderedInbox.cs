@@ -1,0 +1,120 @@
+using CretoAkka.Core.Queues;
+using CretoAkka.Core.Sessions;
+using CretoAkka.Core.Streams;
+using CretoAkka.Payloads;
+using static CretoAkka.Sessions.SessionProtocol;
+
+namespace CretoAkka.Sessions;
+
+/// <summary>
+/// Receives the frames of wire version 4, and delivers the messages of each class in order. A message behind a gap,
+/// without a target yet, or without room stays with its sender, who sends it again.
+/// </summary>
+internal sealed class OrderedInbox : Inbox
+{
+    private readonly LinkNode _node;
+    private readonly StreamReceiver _receiver;
+
+    // For each class; created with its first chunk.
+    private readonly ChunkJoiner?[] _joiners = new ChunkJoiner?[MessageStats.Classes];
+    private TimeSpan? _targetMissingSince;
+    private long _nextDelivery;
+
+    public OrderedInbox(LinkNode node, SessionPolicy policy, ulong nonce, long firstDelivery)
+        : base(node, policy) =>
+        (_node, _receiver, _nextDelivery) = (node, new(policy, nonce, node.Incarnation), firstDelivery);
+
+    public override long NextDelivery => _nextDelivery;
+
+    protected override TimeSpan? ReceiverDueAt => _receiver.AckDueAt;
+
+    public override bool CanRead(Frame frame) =>
+        frame.Position is { Class: >= MessageClass.Critical and <= MessageClass.Bulk } position
+        && (position.Chunk is null || frame.Payloads.Length == 1);
+
+    public override void Confirm(long delivery, TimeSpan now) => _receiver.Confirm(delivery, now);
+
+    public override TimeSpan? NextExpiry(TimeSpan timeout) => NeedsConfirmation ? _receiver.NextExpiry(timeout) : null;
+
+    public override int Expire(TimeSpan timeout, TimeSpan now) => _receiver.Expire(timeout, now);
+
+    public override void Close()
+    {
+        foreach (var joiner in _joiners)
+            joiner?.Release();
+    }
+
+    protected override Acknowledgement OnAckDue() => _receiver.CreateAck();
+
+    protected override bool OnFrame(Frame frame, TargetDispatcher dispatcher, TimeSpan timeout, TimeSpan now)
+    {
+        var position = frame.Position!;
+        _receiver.OnFrame(position);
+        var before = _receiver[position.Class].Received;
+        if (!frame.Payloads.IsEmpty && _receiver[position.Class].IsInOrder(position.After))
+            DeliverAll(frame, new(dispatcher, dispatcher.Find(frame.Target), now), timeout);
+        for (var of = MessageClass.Critical; of <= MessageClass.Bulk; of++)
+            _joiners[of.Index]?.ReleaseIfPassed(_receiver[of].Received);
+        if (frame.Marker > 0)
+            _receiver.OnMarker(frame.Marker, now);
+        if (position.Class == MessageClass.Bulk)
+            _receiver.DueBy(now); // The window of bulk messages may be as small as one frame.
+        return _receiver[position.Class].Received > before;
+    }
+
+    private void DeliverAll(Frame frame, in Arrival arrival, TimeSpan timeout)
+    {
+        var (position, stream) = (frame.Position!, _receiver[frame.Position!.Class]);
+        _targetMissingSince = arrival.Target is null ? _targetMissingSince ?? arrival.Now : null;
+        foreach (var payload in frame.Payloads)
+        {
+            if (!stream.IsNew(payload.Number))
+            {
+                _receiver.Acknowledge(payload.Bytes, arrival.Now); // It came again because an ack was lost.
+                continue;
+            }
+            var deferral = arrival.Now - _targetMissingSince < timeout ? Deferral.NoTarget
+                : _receiver.HasRoom(position.Class) && TryDeliver(payload, position, arrival) ? Deferral.None
+                : Deferral.NoRoom;
+            if (deferral == Deferral.None)
+                continue;
+            stream.Defer(deferral);
+            _receiver.DueBy(arrival.Now);
+            return;
+        }
+    }
+
+    // Returns false if there is no room for the message that this chunk begins.
+    private bool TryDeliver(in Payload payload, StreamPosition position, in Arrival arrival)
+    {
+        var (of, status) = (position.Class, DeliveryStatus.Delivered);
+        Payload? whole = payload;
+        if (arrival.Target is null)
+            (whole, status) = (null, DeliveryStatus.NoTarget);
+        else if (position.Chunk is { } chunk
+            && !(_joiners[of.Index] ??= new(_node)).TryAdd(payload, chunk, arrival, out whole, out status))
+            return false;
+        _receiver[of].Accept(payload.Number);
+        if (whole is { } message)
+            status = Dispatch(message, of, arrival);
+        if (status == DeliveryStatus.Open)
+            return true;
+        _receiver[of].SetStatus(payload.Number, status);
+        _receiver.Acknowledge(payload.Bytes, arrival.Now);
+        return true;
+    }
+
+    // Bulk messages are acknowledged as soon as the target has them. If markers waited for their processing, they would
+    // open the circuit for votes too.
+    private DeliveryStatus Dispatch(in Payload message, MessageClass of, in Arrival arrival)
+    {
+        var delivery = NeedsConfirmation ? _nextDelivery++ : (long?)null;
+        var dispatched = arrival.Dispatcher.Dispatch(message, arrival.Target!, delivery);
+        if (dispatched == Dispatched.Unreadable)
+            return DeliveryStatus.Unreadable;
+        if (dispatched != Dispatched.ToTarget || delivery is null || of == MessageClass.Bulk)
+            return DeliveryStatus.Delivered;
+        _receiver.Open(new(delivery.Value, of, message.Number, message.Bytes, arrival.Now));
+        return DeliveryStatus.Open;
+    }
+}

@@ -1,0 +1,69 @@
+using CretoAkka.Configuration;
+using CretoAkka.Core.Circuits;
+using CretoAkka.Core.Queues;
+using CretoAkka.Gates;
+using CretoAkka.Payloads;
+
+namespace CretoAkka.Sessions;
+
+/// <summary>
+/// Decides which limits apply to one peer's queue, and keeps it within the limit over all peers. Used by the actor of
+/// the peer's circuit only.
+/// </summary>
+/// <remarks>
+/// While the peer answers, only bytes and age are limited. The number of messages is limited once the peer is cut off.
+/// A session may be wrong about that, so its trips get a grace period.
+/// </remarks>
+internal sealed class QueueLimits(CircuitGate gate, LinkNode node, OutboundQueue<Outgoing> queue)
+{
+    private const long Overhead = FallbackSettings.MessageOverhead;
+
+    private TimeSpan? _openedAt;
+    private long _counted;
+
+    private TimeSpan? CutOffAt => gate.Circuit.OpenedBy == OutcomeSource.Session
+        ? _openedAt + node.Settings.Fallback.GracePeriod
+        : _openedAt;
+
+    /// <summary>Returns when the grace period ends; null if none is running.</summary>
+    public TimeSpan? NextDue(TimeSpan now) => CutOffAt is { } at && at > now ? at : null;
+
+    public void Entered(CircuitState state, TimeSpan now) =>
+        _openedAt = state == CircuitState.Closed ? null : _openedAt ?? now;
+
+    /// <summary>Limits the number of messages if the peer is cut off, by its circuit or otherwise.</summary>
+    public void LimitCount(bool isCutOffAnyway, TimeSpan now) =>
+        queue.LimitCount(isCutOffAnyway || (CutOffAt <= now && !gate.Circuit.AdmitsFreely), now);
+
+    /// <summary>Drops messages until the queue is within all limits.</summary>
+    public void Apply(bool isCutOffAnyway, TimeSpan now)
+    {
+        LimitCount(isCutOffAnyway, now);
+        Count();
+        // A single message of the largest size fits without its overhead.
+        while (node.Queues.IsExceededBy(_counted - Overhead) && queue.DropOldest(now) is not null)
+            Count();
+    }
+
+    /// <summary>Updates this queue's part of the bytes over all peers.</summary>
+    public void Count()
+    {
+        if (_counted == queue.Footprint)
+            return;
+        node.Queues.Change(_counted, queue.Footprint);
+        _counted = queue.Footprint;
+    }
+
+    /// <summary>Returns what a sender that waits for room may add to a class.</summary>
+    public (int Messages, long Bytes) RoomFor(MessageClass of)
+    {
+        Count();
+        var (limits, waiting) = (node.Settings.Fallback, queue.Stats(of));
+        var bytes = limits.QueueBytes - waiting.WaitingBytes - (waiting.Waiting * Overhead);
+        return (limits.MaxQueueSize - waiting.Waiting, Math.Min(bytes, node.Queues.RoomFor(_counted)));
+    }
+
+    /// <summary>Returns whether such a sender may add a message. An empty class always has room for one.</summary>
+    public bool HasRoomFor(MessageClass of, int bytes) => queue.HeadOf(of) is null
+        || (RoomFor(of) is { Messages: > 0 } room && bytes + Overhead <= room.Bytes);
+}

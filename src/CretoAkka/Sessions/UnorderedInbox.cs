@@ -1,0 +1,147 @@
+using System.Globalization;
+using Akka.Actor;
+using CretoAkka.Core.Sessions;
+using CretoAkka.Payloads;
+using CretoAkka.Wire;
+using static CretoAkka.Sessions.SessionProtocol;
+
+namespace CretoAkka.Sessions;
+
+/// <summary>Receives the frames of wire versions 1 to 3, and delivers each message as it arrives.</summary>
+internal sealed class UnorderedInbox : Inbox
+{
+    private readonly int _maxBytes;
+    private readonly SessionReceiver _receiver;
+    private readonly Unprocessed _unprocessed;
+
+    // Created when the first part or fragment arrives, because most sessions have none.
+    private PartJoiner? _parts;
+    private Fragments? _fragments;
+
+    public UnorderedInbox(LinkNode node, SessionPolicy policy, ulong nonce, long firstDelivery)
+        : base(node, policy)
+    {
+        _maxBytes = node.Codec.MaxFrameBytes;
+        (_receiver, _unprocessed) = (new(policy, nonce, node.Incarnation), new(firstDelivery, policy.Span));
+    }
+
+    public override long NextDelivery => _unprocessed.Next;
+
+    protected override TimeSpan? ReceiverDueAt => _receiver.AckDueAt;
+
+    public override bool CanRead(Frame frame) => frame.Position is null;
+
+    public override void Confirm(long delivery, TimeSpan now)
+    {
+        if (_unprocessed.Remove(delivery) is not var (number, bytes))
+            return;
+        _receiver.Accept(number, bytes, now);
+        _receiver.Mark(_unprocessed.TakeMarker(), now);
+    }
+
+    protected override Acknowledgement OnAckDue() => _receiver.TakeAck();
+
+    protected override bool OnFrame(Frame frame, TargetDispatcher dispatcher, TimeSpan timeout, TimeSpan now)
+    {
+        _receiver.Advance(frame.Lowest);
+        _parts?.Abandon(frame.Abandoned);
+        var arrival = new Arrival(dispatcher, dispatcher.Find(frame.Target), now);
+        var hasNew = false;
+        foreach (var payload in frame.Payloads)
+        {
+            // The number of a fragment stays new until the last one, however often a fragment is repeated.
+            hasNew |= frame.Fragment is null && IsNew(payload);
+            if (frame.Part is { } part)
+                DeliverPart(payload, part, arrival);
+            else if (frame.Fragment is { } fragment)
+                DeliverFragment(payload, fragment, arrival);
+            else
+                Deliver(payload, frame.IsBulk, arrival);
+        }
+        if (frame.Marker != 0)
+        {
+            _unprocessed.Mark(frame.Marker);
+            _receiver.Mark(_unprocessed.TakeMarker(), now);
+        }
+        if (frame.IsBulk)
+            _receiver.DueBy(now); // The sender waits for this ack before its next bulk frame.
+        return hasNew;
+    }
+
+    private bool IsNew(in Payload payload) => _receiver.IsNew(payload.Number) && !_unprocessed.IsOpen(payload.Number);
+
+    // Bulk messages are acknowledged as soon as the target has them. If markers waited for their processing, they would
+    // open the circuit for votes too. The target sees no difference, and its confirmation has no effect.
+    private void Deliver(in Payload payload, bool isBulk, in Arrival arrival)
+    {
+        if (NeedsConfirmation && arrival.Target is not null && !isBulk)
+            DeliverForConfirmation(payload, arrival);
+        else if (_receiver.Accept(payload.Number, payload.Bytes, arrival.Now) == Reception.New)
+            DeliverAccepted(payload, arrival);
+    }
+
+    private void DeliverAccepted(in Payload payload, in Arrival arrival)
+    {
+        var delivery = NeedsConfirmation ? _unprocessed.Skip() : (long?)null;
+        if (arrival.Target is null)
+            _receiver.Undeliverable(payload.Number);
+        else if (arrival.Dispatcher.Dispatch(payload, arrival.Target, delivery) == Dispatched.Unreadable)
+            _receiver.Unreadable(payload.Number);
+    }
+
+    // A message is accepted only when the target has confirmed it. A message that is still open or already processed is
+    // not delivered again.
+    private void DeliverForConfirmation(in Payload payload, in Arrival arrival)
+    {
+        if (!_receiver.IsNew(payload.Number) || _unprocessed.Add(payload.Number, payload.Bytes) is not { } delivery)
+            return;
+        var dispatched = arrival.Dispatcher.Dispatch(payload, arrival.Target!, delivery);
+        if (dispatched != Dispatched.ToTarget)
+            Confirm(delivery, arrival.Now);
+        if (dispatched == Dispatched.Unreadable)
+            _receiver.Unreadable(payload.Number);
+    }
+
+    // Handles a part of a bulk message. If there is no target, the sender learns it from the first part.
+    private void DeliverPart(in Payload payload, MessagePart part, in Arrival arrival)
+    {
+        if (_receiver.Accept(payload.Number, payload.Bytes, arrival.Now) != Reception.New)
+            return;
+        _parts ??= new PartJoiner(_maxBytes);
+        if (arrival.Target is null)
+        {
+            _parts.Abandon(part.First);
+            _receiver.Undeliverable(payload.Number);
+        }
+        else if (!_parts.TryAdd(payload.Number, part, payload.Data.Span, out var whole))
+            RefuseToJoin(payload, arrival);
+        else if (whole is not null)
+            DeliverAccepted(payload with { Data = whole, IsUnshared = true }, arrival);
+    }
+
+    private void DeliverFragment(in Payload payload, Fragment fragment, in Arrival arrival)
+    {
+        if (!IsNew(payload))
+            return; // A copy of an earlier fragment must not displace the message that is being joined.
+        if (!Fragments.IsValid(payload, fragment, _maxBytes))
+        {
+            _receiver.Accept(payload.Number, payload.Bytes, arrival.Now);
+            RefuseToJoin(payload, arrival);
+        }
+        else if ((_fragments ??= new()).Join(payload, fragment) is { } whole)
+            Deliver(whole, isBulk: false, arrival);
+    }
+
+    private void RefuseToJoin(in Payload payload, in Arrival arrival)
+    {
+        _receiver.Unreadable(payload.Number);
+        arrival.Dispatcher.ReportUnreadable(payload.Manifest, string.Create(CultureInfo.InvariantCulture,
+            $"its parts do not fit together, or are longer than {_maxBytes} bytes in total"));
+    }
+}
+
+/// <summary>Where the messages of one frame go, and when they arrived.</summary>
+/// <param name="Dispatcher">Gives them to the target.</param>
+/// <param name="Target">The target; null if there is no actor at its path.</param>
+/// <param name="Now">The current time.</param>
+internal readonly record struct Arrival(TargetDispatcher Dispatcher, IActorRef? Target, TimeSpan Now);

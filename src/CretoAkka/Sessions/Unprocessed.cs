@@ -1,0 +1,71 @@
+namespace CretoAkka.Sessions;
+
+/// <summary>
+/// Messages that the target has received but not confirmed, and the markers that wait for them. A marker covers
+/// everything sent before it, so it is answered when no earlier message is open.
+/// </summary>
+/// <remarks>
+/// Deliveries have numbers of their own. Otherwise a late confirmation from an earlier session could confirm a message
+/// of this one. The number of messages and markers is bounded, whatever window the sender claims.
+/// </remarks>
+/// <param name="first">The number of the first delivery.</param>
+/// <param name="most">The maximum number of open messages.</param>
+internal sealed class Unprocessed(long first, int most)
+{
+    // Markers come from the network, so their number needs a bound. A later marker also covers the earlier ones.
+    private const int MostMarkers = 64;
+
+    private readonly Dictionary<long, (long Number, int Bytes)> _deliveries = [];
+    private readonly SortedSet<long> _open = [];
+    private readonly Queue<(long Marker, long Through)> _markers = [];
+    private long _highest;
+
+    /// <summary>The number of the next delivery.</summary>
+    public long Next { get; private set; } = first;
+
+    /// <summary>
+    /// Adds a message that is delivered to the target; null if it is already open, or if too many are.
+    /// </summary>
+    /// <returns>The number that the target must confirm.</returns>
+    public long? Add(long number, int bytes)
+    {
+        if (_open.Count >= most || !_open.Add(number))
+            return null;
+        _highest = Math.Max(_highest, number);
+        _deliveries[Next] = (number, bytes);
+        return Next++;
+    }
+
+    /// <summary>Returns the number of a delivery that needs no confirmation.</summary>
+    public long Skip() => Next++;
+
+    /// <summary>Returns whether a message is delivered but not confirmed.</summary>
+    public bool IsOpen(long number) => _open.Contains(number);
+
+    /// <summary>Removes a confirmed delivery; null if it is not open.</summary>
+    /// <returns>The number and size of the message.</returns>
+    public (long Number, int Bytes)? Remove(long delivery)
+    {
+        if (!_deliveries.Remove(delivery, out var message))
+            return null;
+        _open.Remove(message.Number);
+        return message;
+    }
+
+    /// <summary>Adds a marker that covers all messages delivered so far.</summary>
+    public void Mark(long marker)
+    {
+        if (_markers.Count == MostMarkers)
+            _markers.Dequeue();
+        _markers.Enqueue((marker, _highest));
+    }
+
+    /// <summary>Removes and returns the highest marker with no open message before it; 0 if there is none.</summary>
+    public long TakeMarker()
+    {
+        var ready = 0L;
+        while (_markers.TryPeek(out var next) && (_open.Count == 0 || _open.Min > next.Through))
+            ready = Math.Max(ready, _markers.Dequeue().Marker);
+        return ready;
+    }
+}

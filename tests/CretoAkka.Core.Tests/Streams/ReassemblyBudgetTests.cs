@@ -1,0 +1,70 @@
+using CretoAkka.Core.Streams;
+
+namespace CretoAkka.Core.Tests.Streams;
+
+[Trait("Decision", "D15")]
+public sealed class ReassemblyBudgetTests
+{
+    private const int MiB = 1 << 20;
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+
+    private readonly ReassemblyBudget _budget = new(4 * MiB, timeout: 5 * Second);
+
+    [Fact]
+    public void Memory_grows_with_the_data_that_arrives_and_not_with_the_size_that_is_claimed()
+    {
+        var message = _budget.TryBegin("a", 4 * MiB, default)!;
+        Assert.True(_budget.TryAppend(message, new byte[100], out var whole));
+
+        Assert.Null(whole);
+        Assert.InRange(message.Buffer!.Length, 100, 400);
+    }
+
+    [Fact]
+    public void The_chunks_are_joined_and_the_reservation_ends_with_the_last()
+    {
+        var data = new byte[MiB + 1];
+        new Random(1).NextBytes(data);
+        var message = _budget.TryBegin("a", data.Length, default)!;
+        byte[]? whole = null;
+        foreach (var chunk in data.Chunk(10_000))
+            Assert.True(_budget.TryAppend(message, chunk, out whole));
+
+        Assert.Equal(data, whole);
+        Assert.Equal(0, _budget.Reserved);
+    }
+
+    [Fact]
+    public void Senders_get_room_in_the_order_in_which_they_first_asked()
+    {
+        var first = _budget.TryBegin("a", 3 * MiB, default)!;
+        Assert.Null(_budget.TryBegin("b", 4 * MiB, default));
+        Assert.Null(_budget.TryBegin("c", MiB, default));
+        _budget.Release(first);
+
+        Assert.Null(_budget.TryBegin("a", MiB, Second));
+        Assert.NotNull(_budget.TryBegin("b", 4 * MiB, Second));
+    }
+
+    [Fact]
+    public void A_peer_that_never_finishes_loses_its_reservation_when_another_waits()
+    {
+        var unfinished = _budget.TryBegin("liar", 4 * MiB, default)!;
+        Assert.Null(_budget.TryBegin("b", MiB, 4 * Second));
+        Assert.NotNull(_budget.TryBegin("small", ReassemblyBudget.FreeBytes, 4 * Second));
+
+        Assert.NotNull(_budget.TryBegin("b", MiB, 5 * Second));
+        Assert.False(_budget.TryAppend(unfinished, new byte[1], out _));
+        Assert.Equal(MiB, _budget.Reserved);
+    }
+
+    [Fact]
+    public void A_sender_that_no_longer_asks_keeps_nobody_waiting()
+    {
+        var first = _budget.TryBegin("a", MiB, default)!;
+        Assert.Null(_budget.TryBegin("gone", 4 * MiB, default));
+        _budget.Release(first);
+
+        Assert.NotNull(_budget.TryBegin("a", MiB, 11 * Second));
+    }
+}
