@@ -1,0 +1,90 @@
+using System.Globalization;
+using CretoAkka.Core.Circuits;
+using CretoAkka.Simulation.Tests;
+using Xunit.Abstractions;
+
+namespace CretoAkka.Delivery.Tests;
+
+/// <summary>
+/// The delivery guarantee from end to end, for an application that never retransmits. A seed decides the scenario, the
+/// traffic and the faults; the threads of the actors still interleave as they like.
+/// </summary>
+[Trait("Decision", "D15")]
+public sealed class DeliveryProperties(ITestOutputHelper output)
+{
+    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan TimeToHeal = TimeSpan.FromSeconds(90);
+
+    [Fact]
+    public void Messages_arrive_unchanged_in_order_and_once_and_every_link_heals() => Check(firstSeed: 1, runs: 12);
+
+    [LongFact]
+    [Trait("Category", "Long")]
+    public void The_same_holds_for_hundreds_of_other_seeds() => Check(
+        Environment.GetEnvironmentVariable("CRETO_SEED") is { Length: > 0 } seed
+            ? long.Parse(seed, CultureInfo.InvariantCulture)
+            : 1000,
+        runs: 300);
+
+    private static (List<string> Problems, int Messages, int Faults) Run(long seed)
+    {
+        var random = new Random((int)(seed % int.MaxValue));
+        using var group = new Group(Scenario.Draw(random), new(random.Next()));
+        var (traffic, faults) = (new Traffic(group, new(random.Next())), new Faults(group, new(random.Next())));
+        var problems = new List<string>();
+        for (var tick = 0; tick < 240; tick++)
+        {
+            traffic.Step();
+            // In a gentle run, faults never follow each other so closely that they add up to a long one.
+            if (group.Scenario.IsGentle ? tick % 70 == 20 : random.Next(25) == 0)
+                faults.Start();
+            group.Pass(Tick);
+            problems.AddRange(QueuesAboveTheirLimit(group));
+        }
+        problems.AddRange(Heal(group));
+        var last = traffic.SendOneOfEach();
+        problems.AddRange(Heal(group));
+        foreach (var (from, to) in group.Links)
+            group.Journal.EndLink(from, to, group[from].GetMessages(to).Ledger, isKilled: true);
+        foreach (var node in group.Network.Nodes.Values)
+            group.Journal.AddErrors(node);
+        problems.AddRange(group.Journal.Check(group.Scenario, last));
+        var firstOfEachKind = problems.DistinctBy(problem => problem.Split(':')[0]);
+        return ([.. firstOfEachKind.Select(p => $"Seed {seed}: {p} ({group.Scenario})")], group.Journal.Count, faults.Count);
+    }
+
+    private static IEnumerable<string> QueuesAboveTheirLimit(Group group) =>
+        from link in @group.Links
+        let stats = @group[link.From].GetMessages(link.To)
+        from queue in new[] { stats.Critical, stats.Normal, stats.Bulk }
+        where queue.WaitingBytes > @group.Scenario.QueueBytes
+        select $"memory: {queue.WaitingBytes} bytes of one class wait at {link.From}";
+
+    private static List<string> Heal(Group group)
+    {
+        while (!group.IsQuiet)
+            group.Pass(Tick);
+        var deadline = group.Network.Now + TimeToHeal;
+        do
+            group.Pass(2 * Tick);
+        while (Unhealed(group).Any() && group.Network.Now < deadline);
+        return [.. Unhealed(group)];
+    }
+
+    private static IEnumerable<string> Unhealed(Group group) =>
+        from link in @group.Links
+        let state = @group[link.From].GetState(link.To)
+        let pending = @group[link.From].GetMessages(link.To).Ledger.Pending + @group[link.From].GetHeldMessages().Queued
+        where state != CircuitState.Closed || pending > 0
+        select $"stuck: the circuit from {link.From} to {link.To} is {state}, and {pending} messages are pending";
+
+    private void Check(long firstSeed, int runs)
+    {
+        var results = Enumerable.Range(0, runs).Select(i => Run(firstSeed + i)).ToList();
+        output.WriteLine(
+            $"{runs} runs from seed {firstSeed}, {results.Sum(run => run.Messages)} messages, "
+            + $"{results.Sum(run => run.Faults)} faults, {results.Count(run => run.Problems.Count > 0)} runs failed");
+        var problems = results.SelectMany(run => run.Problems).ToList();
+        Assert.True(problems.Count == 0, string.Join('\n', problems));
+    }
+}

@@ -1,0 +1,132 @@
+using CretoAkka.Quorums;
+
+namespace CretoAkka.Delivery.Tests;
+
+/// <summary>Starts random faults. Each one ends by itself.</summary>
+internal sealed class Faults(Group group, Random random)
+{
+    /// <summary>The number of faults so far.</summary>
+    public int Count { get; private set; }
+
+    public void Start()
+    {
+        var (from, to) = random.GetItems([.. group.Links], 1)[0];
+        var isGentle = group.Scenario.IsGentle;
+        var duration = TimeSpan.FromMilliseconds(random.Next(20, isGentle || random.Next(3) > 0 ? 1500 : 9000));
+        Count++;
+        switch (random.Next(isGentle ? 5 : 11))
+        {
+            case 0: Stall(from, to, duration); break;
+            case 1: Cut(from, to, duration); break;
+            case 2: ChangeLatency(from, to); break;
+            case 3: Pause(from, duration); break;
+            case 4: ReplaceConnection(from, to, duration); break;
+            case 5: Garble(from, to, duration); break;
+            case 6: Operate(from, to, duration); break;
+            case 7: ChangeSettings(from, to); break;
+            case 8: group.RemoveAndAdd(from, to); break;
+            case 9: group.Restart(from); break;
+            default:
+                Cut(from, to, duration);
+                Cut(to, from, duration);
+                break;
+        }
+    }
+
+    private void For(TimeSpan duration, Action<bool> set)
+    {
+        set(true);
+        group.After(duration, () => set(false));
+    }
+
+    private void Stall(string from, string to, TimeSpan duration) => OnLink(
+        from, to, duration, (pipe, on) => pipe.IsStalled = on, (wire, on) => wire.IsFrozen = on);
+
+    private void Cut(string from, string to, TimeSpan duration) => OnLink(
+        from, to, duration, (pipe, on) => pipe.Loss = on ? 1 : 0, (wire, on) => wire.IsCut = on);
+
+    // Frames that leave after the latency has fallen overtake earlier ones.
+    private void ChangeLatency(string from, string to)
+    {
+        var latency = TimeSpan.FromMilliseconds(random.Next(5, 150));
+        if (group.Scenario.OwnConnections)
+            group.Pipe(from, to).Latency = latency;
+        else
+            group.Network.Wire(from, to).Latency = latency;
+    }
+
+    private void Garble(string from, string to, TimeSpan duration)
+    {
+        if (!group.Scenario.OwnConnections)
+        {
+            for (var at = TimeSpan.Zero; at < duration; at += TimeSpan.FromMilliseconds(random.Next(30, 300)))
+                group.After(at, () => Cut(from, to, TimeSpan.FromMilliseconds(10)));
+            return;
+        }
+        var (pipe, loss) = (group.Pipe(from, to), random.NextDouble() / 3);
+        For(duration, on => (pipe.Loss, pipe.Repetition, pipe.Reordering) = on ? (loss, 0.2, 0.2) : (0, 0, 0));
+    }
+
+    private void OnLink(
+        string from, string to, TimeSpan duration, Action<Pipe, bool> ofPipe, Action<VirtualWire, bool> ofWire)
+    {
+        var pipe = group.Scenario.OwnConnections ? group.Pipe(from, to) : null;
+        For(duration, on =>
+        {
+            if (pipe is null)
+                ofWire(group.Network.Wire(from, to), on);
+            else
+                ofPipe(pipe, on);
+        });
+    }
+
+    private void Pause(string name, TimeSpan duration)
+    {
+        var node = group.Network.Nodes[name];
+        For(duration, on => node.IsPaused = on);
+    }
+
+    // Either the connection breaks with what is in it, or a second one is opened and closed again.
+    private void ReplaceConnection(string from, string to, TimeSpan duration)
+    {
+        if (!group.Scenario.OwnConnections)
+            Cut(from, to, TimeSpan.FromMilliseconds(20));
+        else if (random.Next(3) == 0)
+        {
+            var second = new Pipe(random);
+            group[from].Connect(to, "/user/target", second);
+            group[from].Disconnect(to, second);
+        }
+        else
+        {
+            group.Pipe(from, to).IsStalled = true;
+            group[from].Disconnect(to, group.Pipe(from, to));
+            group.After(duration, () => group.Join(from, to));
+        }
+    }
+
+    private void Operate(string from, string to, TimeSpan duration)
+    {
+        switch (random.Next(4))
+        {
+            case 0: group[from].ForceOpen(to, duration); break;
+            case 1: group[from].ForceClose(to, duration); break;
+            case 2: group[from].Reset(to); break;
+            default:
+                group[from].ReportEvidence(to, EvidenceKind.Equivocation);
+                group.After(duration, () => group[from].ReleaseQuarantine(to));
+                break;
+        }
+    }
+
+    private void ChangeSettings(string from, string to)
+    {
+        var settings = group[from].GetSettings(to);
+        var circuit = settings.Circuit with
+        {
+            FailureThreshold = random.Next(2, 10),
+            OpenTimeout = TimeSpan.FromSeconds(random.Next(5, 31)),
+        };
+        group[from].UpdateSettings(to, settings with { Circuit = circuit });
+    }
+}

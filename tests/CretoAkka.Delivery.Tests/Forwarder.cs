@@ -1,0 +1,11 @@
+using Akka.Actor;
+
+namespace CretoAkka.Delivery.Tests;
+
+/// <summary>A target that passes everything on.</summary>
+internal sealed class Forwarder(IActorRef to) : UntypedActor
+{
+    public static Props To(IActorRef to) => Props.Create(() => new Forwarder(to));
+
+    protected override void OnReceive(object message) => to.Forward(message);
+}

@@ -1,0 +1,125 @@
+using Akka.Actor;
+using Akka.Event;
+using CretoAkka.Authentication;
+using static CretoAkka.Circuits.CircuitProtocol;
+
+namespace CretoAkka.Delivery.Tests;
+
+/// <summary>Real nodes in virtual time, with an application that sends each message once and records all.</summary>
+internal sealed class Group : IDisposable
+{
+    private const string TargetName = "target";
+
+    private readonly Dictionary<(string From, string To), Pipe> _pipes = [];
+    private readonly List<(TimeSpan At, Action Act)> _agenda = [];
+    private readonly Random _random;
+
+    public Group(Scenario scenario, Random random)
+    {
+        (Scenario, _random) = (scenario, random);
+        Names = [.. "abcd"[..scenario.Nodes].Select(name => name.ToString())];
+        Network = new() { Hocon = scenario.Hocon };
+        if (scenario.HasKeys)
+        {
+            var keys = Names.ToDictionary(name => name, _ => Ed25519PeerAuthenticator.CreateKeyPair());
+            Network.Authenticators = name => new Ed25519PeerAuthenticator(
+                keys[name].PrivateKey, keys.ToDictionary(key => (PeerId)key.Key, key => key.Value.PublicKey));
+        }
+        foreach (var name in Names)
+            Start(name);
+        foreach (var (from, to) in Links)
+            Join(from, to);
+    }
+
+    public Scenario Scenario { get; }
+
+    public VirtualNetwork Network { get; }
+
+    public Journal Journal { get; } = new();
+
+    public string[] Names { get; }
+
+    public IEnumerable<(string From, string To)> Links =>
+        from sender in Names from receiver in Names where sender != receiver select (sender, receiver);
+
+    /// <summary>Whether nothing is scheduled any more, so that all faults have ended.</summary>
+    public bool IsQuiet => _agenda.Count == 0;
+
+    public PeerCircuits this[string name] => Network.Nodes[name].Circuits;
+
+    public Pipe Pipe(string from, string to) => _pipes[(from, to)];
+
+    public void After(TimeSpan delay, Action act) => _agenda.Add((Network.Now + delay, act));
+
+    public void Pass(TimeSpan span) => Network.Pass(span, Step);
+
+    /// <summary>Gives a node its peer: by its address, or with a new connection.</summary>
+    public void Join(string from, string to)
+    {
+        if (Scenario.OwnConnections)
+            this[from].Connect(to, $"/user/{TargetName}", _pipes[(from, to)] = new(_random));
+        else
+            this[from].AddPeer(to, VirtualNode.AddressOf(to).Replace("replica", TargetName, StringComparison.Ordinal));
+    }
+
+    /// <summary>Ends a node's process without notice, and starts another.</summary>
+    public void Restart(string name)
+    {
+        Network.Settle();
+        foreach (var peer in Names.Where(peer => peer != name))
+            Journal.EndLink(name, peer, this[name].GetMessages(peer).Ledger, isKilled: true);
+        Journal.AddErrors(Network.Nodes[name]);
+        Start(name);
+        foreach (var (from, to) in Links.Where(link => link.From == name || (link.To == name && Scenario.OwnConnections)))
+            Join(from, to);
+    }
+
+    public void RemoveAndAdd(string from, string to)
+    {
+        Network.Settle();
+        Journal.EndLink(from, to, this[from].GetMessages(to).Ledger, isKilled: false);
+        this[from].RemovePeer(to);
+        Join(from, to);
+    }
+
+    public void Dispose() => Network.Dispose();
+
+    // The target of a node often starts later than its circuits.
+    private void Start(string name)
+    {
+        var node = Network.Start(name);
+        var inbox = Journal.StartProcess(name);
+        node.System.EventStream.Subscribe(
+            new RecordingRef(node.System, dropped => Journal.AddDropped(((Dropped)dropped).Message)), typeof(Dropped));
+        After(TimeSpan.FromMilliseconds(_random.Next(2) * _random.Next(1500)), () =>
+        {
+            if (!node.IsDead)
+                node.System.ActorOf(Props.Create(() => new Target(inbox)), TargetName);
+        });
+    }
+
+    private void Step()
+    {
+        foreach (var due in _agenda.Where(entry => entry.At <= Network.Now).ToList())
+        {
+            _agenda.Remove(due);
+            due.Act();
+        }
+        foreach (var ((from, to), pipe) in _pipes)
+        {
+            if (!Network.Nodes[to].IsPaused)
+                pipe.Deliver(Network.Now, frame => this[to].Receive(from, frame.Span));
+        }
+    }
+
+    private sealed class Target(Journal.Inbox inbox) : UntypedActor
+    {
+        protected override void OnReceive(object message)
+        {
+            var delivery = message as Circuits.CircuitProtocol.Delivery;
+            var isConfirmed = inbox.Add(delivery?.Payload ?? message);
+            if (delivery is not null && isConfirmed)
+                Sender.Tell(new Processed(delivery.Peer, delivery.Number));
+        }
+    }
+}

@@ -1,0 +1,163 @@
+using CretoAkka.Configuration;
+using CretoAkka.Core.Circuits;
+
+namespace CretoAkka.Delivery.Tests;
+
+[Trait("Decision", "D15")]
+public sealed class QueueLimitTests : TwoNodes
+{
+    [Fact]
+    public void A_broadcast_burst_of_100000_messages_arrives_whole_at_three_peers()
+    {
+        Start(nodes: "abcd");
+        var message = new byte[200];
+        for (var i = 0; i < 100_000; i++)
+            A.Circuits.Broadcast(message);
+        Drain();
+        Pass(1);
+
+        Assert.All("bcd", name => Assert.Equal(100_000, Network.Nodes[$"{name}"].Received.Messages.Count));
+        Assert.Empty(A.Warnings);
+    }
+
+    [Fact]
+    public void The_payload_of_a_broadcast_counts_once_towards_the_total()
+    {
+        Start("creto.circuit-breaker.fallback.max-total-bytes = 2MiB", nodes: "abcd");
+        foreach (var name in "bcd")
+            A.Circuits.ForceOpen($"{name}");
+        for (var i = 0; i < 19; i++)
+            A.Circuits.Broadcast(new byte[100_000], Bulk);
+        Pass(0.1);
+
+        Assert.All("bcd", name => Assert.Equal(19, A.Circuits.GetMessages($"{name}").Queued));
+    }
+
+    [Fact]
+    public void Messages_leave_while_a_burst_is_still_being_queued()
+    {
+        Start("creto.circuit-breaker.fallback.max-queue-bytes = 200KiB");
+        var sentBeforeTheLast = 0;
+        using var isQueued = new ManualResetEventSlim();
+        A.Circuits.DeclareTraits<string>(text =>
+        {
+            if (text == "first")
+                isQueued.Wait(Seconds(20));
+            sentBeforeTheLast = Stats.Outstanding;
+            return MessageTraits.Default;
+        });
+        A.Circuits.Send("b", "first");
+        for (var i = 0; i < 300; i++)
+            A.Circuits.Send("b", new byte[1000]);
+        A.Circuits.Send("b", "last");
+        isQueued.Set();
+        Drain();
+
+        Assert.InRange(sentBeforeTheLast, 100, 300);
+        Assert.Equal(302, B.Received.Messages.Count);
+    }
+
+    [Fact]
+    public void Each_message_counts_its_overhead_and_an_overflow_is_logged_at_a_bounded_rate()
+    {
+        Start("creto.circuit-breaker.fallback.max-queue-bytes = 128KiB");
+        Network.Freeze("b");
+        for (var i = 0; i < 10_000; i++)
+            A.Circuits.Send("b", Array.Empty<byte>());
+        Network.Settle();
+
+        Assert.Equal((CircuitState.Closed, 1024), (State, Stats.Queued));
+        Assert.Contains("The queue of b was full", Assert.Single(A.Warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_smaller_total_lowers_the_default_of_a_queue_but_not_a_chosen_size()
+    {
+        var layers = CretoConfiguration.Reference.WithText("creto.circuit-breaker.fallback.max-total-bytes = 1MiB", "a");
+        Start(settings: layers.ToSettings());
+        A.Circuits.Send("b", new byte[2_000_000]);
+        Network.Settle();
+
+        Assert.Contains("fallback.max-total-bytes", Assert.Single(A.Warnings), StringComparison.Ordinal);
+        Assert.Throws<CretoConfigurationException>(
+            layers.WithText("creto.circuit-breaker.fallback.max-queue-bytes = 2MiB", "b").ToSettings);
+    }
+
+    [Fact]
+    public void The_number_of_messages_is_limited_five_seconds_after_a_session_has_opened_the_circuit()
+    {
+        Start();
+        CutUntilOpen();
+        Send(0, 3000, Bulk);
+        Pass(4.9);
+        Assert.Equal(3000, Stats.Queued);
+
+        Pass(0.2);
+        Assert.Equal((1000, 2000), (Stats.Queued, Stats.Ledger.Overflowed));
+    }
+
+    [Theory]
+    [InlineData("calls")]
+    [InlineData("an operator")]
+    [InlineData("an operator, after the session")]
+    [InlineData("evidence")]
+    public void The_number_of_messages_is_limited_at_once_if_anything_else_has_opened_it(string opener)
+    {
+        Start();
+        if (opener.EndsWith("session", StringComparison.Ordinal))
+            CutUntilOpen();
+        for (var i = 0; i < 5 && opener == "calls"; i++)
+            A.Circuits.RecordFailure("b");
+        if (opener.StartsWith("an operator", StringComparison.Ordinal))
+            A.Circuits.ForceOpen("b");
+        if (opener == "evidence")
+            A.Circuits.ReportEvidence("b", Quorums.EvidenceKind.Equivocation);
+        Send(0, 3000, Bulk);
+
+        Assert.Equal(1000, Stats.Queued);
+    }
+
+    [Theory]
+    [InlineData("", 0, 0.5)]
+    [InlineData("creto.circuit-breaker.fallback.drain-rate = 500", 1.9, 2.5)]
+    public void A_backlog_drains_as_fast_as_the_peer_acknowledges_unless_a_rate_is_set(string hocon, double min, double max)
+    {
+        Start(hocon);
+        CutUntilOpen();
+        Send(0, 1000, Bulk);
+        Cut(false);
+        Network.PassUntil(() => State == CircuitState.Closed, Seconds(5));
+        var closedAt = Network.Now;
+        Drain();
+
+        Assert.InRange(Network.Now - closedAt, Seconds(min), Seconds(max));
+        Assert.Equal(Enumerable.Range(0, 1000), Numbers);
+    }
+
+    [Fact]
+    public void Substitutable_messages_that_were_queued_before_the_trip_go_to_another_peer()
+    {
+        Start(nodes: "abc");
+        B.Dispose();
+        for (var i = 0; i < 2000; i++)
+            A.Circuits.Send("b", new byte[1000], new() { Substitutable = true });
+        Pass(4);
+
+        Assert.Equal((0, 0), (Stats.Queued, Stats.Ledger.Overflowed));
+        Assert.Equal(2000 - Stats.Outstanding, Network.Nodes["c"].Received.Messages.Count);
+    }
+
+    [Fact]
+    public void Substitutable_messages_keep_their_positions_if_no_other_peer_is_healthy()
+    {
+        Start();
+        Network.Freeze("b");
+        for (var i = 0; i < 4000; i++)
+            A.Circuits.Send("b", i, new() { Substitutable = i % 2 == 0 });
+        Pass(2);
+        Network.Freeze("b", false);
+        Drain();
+
+        Assert.Equal(Enumerable.Range(0, 4000), Numbers);
+    }
+}

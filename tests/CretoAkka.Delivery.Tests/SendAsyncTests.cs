@@ -1,0 +1,173 @@
+using CretoAkka.Quorums;
+
+namespace CretoAkka.Delivery.Tests;
+
+[Trait("Decision", "D15")]
+public sealed class SendAsyncTests : TwoNodes
+{
+    private const string Limits = "creto.circuit-breaker.fallback { max-queue-size = 10, max-queue-time = 20s }";
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+
+    [Fact]
+    public async Task It_waits_at_the_limit_of_a_closed_circuit_and_goes_on_when_the_peer_acknowledges()
+    {
+        Start(Limits + "\ncreto.session.window.messages = 4");
+        Network.Freeze("b");
+        for (var i = 0; i < 14; i++)
+            await SendAsync(i).WaitAsync(Patience);
+        var waiting = Enumerable.Range(14, 50).Select(i => SendAsync(i)).ToList();
+        Assert.Equal((4, 10), (Stats.Outstanding, Stats.Queued));
+        Assert.DoesNotContain(waiting, task => task.IsCompleted);
+
+        Network.Freeze("b", false);
+        Pass(2, () => Assert.InRange(Stats.Queued, 0, 10));
+        await Task.WhenAll(waiting).WaitAsync(Patience);
+        Assert.Equal(Enumerable.Range(0, 64), Numbers);
+    }
+
+    [Fact]
+    public void It_counts_the_messages_that_are_still_in_the_mailbox()
+    {
+        StartCutOff();
+        for (var i = 0; i < 10; i++)
+            A.Circuits.Send("b", i);
+
+        Assert.False(SendAsync(10).IsCompleted);
+        Assert.Equal(10, Stats.Ledger.Accepted);
+    }
+
+    [Fact]
+    public async Task It_waits_for_room_in_bytes()
+    {
+        StartCutOff("creto.circuit-breaker.fallback.max-queue-bytes = 25kB");
+        await SendAsync(new byte[10_000]).WaitAsync(Patience);
+        await SendAsync(new byte[10_000]).WaitAsync(Patience);
+
+        Assert.False(SendAsync(new byte[10_000]).IsCompleted);
+        Assert.Equal(2, Stats.Ledger.Accepted);
+    }
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData("key")]
+    public async Task What_it_accepted_is_never_dropped_for_room(string? key)
+    {
+        StartCutOff();
+        for (var i = 0; i < 10; i++)
+            await SendAsync(i).WaitAsync(Patience);
+        for (var i = 0; i < 50; i++)
+            A.Circuits.Send("b", "other", new() { SupersedeKey = key is null ? null : key + i });
+        Network.Settle();
+        Assert.Equal(10, Stats.Queued);
+        A.Circuits.ReleaseQuarantine("b");
+        Drain();
+
+        Assert.Equal(Enumerable.Range(0, 10).Cast<object>(), B.Received.Messages);
+    }
+
+    [Fact]
+    public async Task A_full_class_does_not_hold_back_another()
+    {
+        StartCutOff();
+        Send(0, 10);
+        var normal = SendAsync(10);
+
+        await SendAsync("view change", Critical).WaitAsync(Patience);
+        Assert.False(normal.IsCompleted);
+    }
+
+    [Fact]
+    public async Task A_cancelled_message_is_not_sent_and_the_next_one_is()
+    {
+        StartCutOff();
+        Send(0, 10);
+        using var cancellation = new CancellationTokenSource();
+        var (cancelled, next) = (SendAsync(-1, token: cancellation.Token), SendAsync(10));
+        await cancellation.CancelAsync();
+        A.Circuits.ReleaseQuarantine("b");
+        Pass(2);
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => cancelled.WaitAsync(Patience));
+        await next.WaitAsync(Patience);
+        Assert.Equal(Enumerable.Range(0, 11), Numbers);
+    }
+
+    [Fact]
+    public async Task It_throws_after_the_longest_time_in_a_queue()
+    {
+        StartCutOff();
+        Send(0, 10);
+        var first = Enumerable.Range(0, 10).Select(i => SendAsync(i)).ToList();
+        var late = SendAsync(10);
+        Pass(19.9);
+        Assert.False(late.IsCompleted);
+        Pass(0.2);
+
+        var error = await Assert.ThrowsAsync<TimeoutException>(() => late.WaitAsync(Patience));
+        Assert.Contains("max-queue-time", error.Message, StringComparison.Ordinal);
+        await Task.WhenAll(first).ContinueWith(static _ => { }, TaskScheduler.Default);
+    }
+
+    [Fact]
+    public async Task It_throws_the_reason_why_a_message_is_refused()
+    {
+        Start();
+        await SendAsync(0).WaitAsync(Patience); // Later messages may use its credit.
+        A.Circuits.DeclareTraits<long>(static _ => throw new InvalidOperationException("no traits"));
+
+        Assert.Contains("too large", await RefusalOf(SendAsync(new byte[17 << 20])), StringComparison.Ordinal);
+        Assert.Contains("no traits", await RefusalOf(SendAsync(1L)), StringComparison.Ordinal);
+        Assert.Contains("expired", await RefusalOf(SendAsync(1, new() { Expiry = default(TimeSpan) })), StringComparison.Ordinal);
+        Assert.Contains("no address", await RefusalOf(A.Circuits.SendAsync("x", 1).AsTask()), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("removed")]
+    [InlineData("stopped")]
+    public async Task It_throws_when_the_peer_is_removed_or_the_node_stops(string what)
+    {
+        StartCutOff();
+        Send(0, 10);
+        var waiting = SendAsync(10);
+        if (what == "removed")
+            A.Circuits.RemovePeer("b");
+        else
+            A.Dispose();
+
+        Assert.Contains(what, await RefusalOf(waiting), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Many_producers_lose_nothing_keep_their_order_and_stay_within_the_limit()
+    {
+        Start("creto.circuit-breaker.fallback.max-queue-size = 100");
+        var producers = Task.WhenAll(Enumerable.Range(0, 4).Select(producer => Task.Run(async () =>
+        {
+            for (var i = 0; i < 5000; i++)
+                await A.Circuits.SendAsync("b", (4 * i) + producer);
+        })));
+        Network.PassUntil(() => producers.IsCompleted, TimeSpan.FromDays(1), () => Assert.InRange(Stats.Queued, 0, 100));
+        await producers;
+        Drain();
+
+        Assert.All(Numbers.ToLookup(n => n % 4), own => Assert.Equal(Enumerable.Range(0, 5000), own.Select(n => n / 4)));
+        Assert.Equal(20_000, Stats.Ledger.Delivered);
+    }
+
+    private static async Task<string> RefusalOf(Task sending) =>
+        (await Assert.ThrowsAsync<MessageRefusedException>(() => sending.WaitAsync(Patience))).Message;
+
+    private void StartCutOff(string hocon = Limits)
+    {
+        Start(hocon);
+        A.Circuits.ReportEvidence("b", EvidenceKind.Equivocation);
+        Network.Settle();
+    }
+
+    private Task SendAsync(object message, MessageTraits? traits = null, CancellationToken token = default)
+    {
+        var sending = A.Circuits.SendAsync("b", message, traits, token).AsTask();
+        Network.Settle();
+        return sending;
+    }
+}
