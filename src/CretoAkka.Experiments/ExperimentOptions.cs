@@ -36,6 +36,9 @@ internal enum ExperimentKind
 
     /// <summary>The process of a group's primary is stopped for a while.</summary>
     HungPrimary,
+
+    /// <summary>The link to a healthy peer is long, and is filled.</summary>
+    LongLink,
 }
 
 /// <summary>The names of the experiments on the command line, and of their files.</summary>
@@ -52,6 +55,7 @@ internal static class ExperimentNames
         ("one-way-cut", ExperimentKind.OneWayCut),
         ("forced-open", ExperimentKind.ForcedOpen),
         ("hung-primary", ExperimentKind.HungPrimary),
+        ("long-link", ExperimentKind.LongLink),
     ];
 
     /// <summary>The name of one.</summary>

@@ -1,5 +1,6 @@
 using CretoAkka.Experiments.Agreement;
 using CretoAkka.Experiments.Faults;
+using CretoAkka.Experiments.LongLinks;
 using CretoAkka.Experiments.Processes;
 using CretoAkka.Experiments.Reports;
 using CretoAkka.Experiments.Runs;
@@ -53,6 +54,8 @@ internal sealed class ExperimentRunner(IAnsiConsole? terminal = null) : IExperim
         try
         {
             var worker = WorkerSpec.Parse(spec);
+            if (worker.Profile is not null)
+                return await new LoadWorker(worker, Console.In, output).RunAsync();
             if (worker.Group.IsEmpty)
                 return await new Worker(worker, Console.In, output).RunAsync();
             await using var replica = new ReplicaWorker(worker, Console.In, output);
@@ -75,6 +78,9 @@ internal sealed class ExperimentRunner(IAnsiConsole? terminal = null) : IExperim
             return new AgreementExperiment(plan, progress).RunAsync(cancellation);
         if (options.Kind == ExperimentKind.HungPrimary)
             return new HungPrimaryExperiment(options.Quick ? HungPrimaryPlan.Quick : HungPrimaryPlan.Full, progress)
+                .RunAsync(cancellation);
+        if (options.Kind == ExperimentKind.LongLink)
+            return new LongLinkExperiment(options.Quick ? LongLinkPlan.Quick : LongLinkPlan.Full, progress)
                 .RunAsync(cancellation);
         var (fault, table) = Of(options.Kind);
         return new FaultExperiment(fault, plan, table, options.Seed, progress).RunAsync(cancellation);

@@ -116,7 +116,8 @@ internal sealed class WorkerProcess : IAsyncDisposable
         _process.Dispose();
     }
 
-    private async Task<T> AskAsync<T>(string line, CancellationToken cancellation)
+    /// <summary>Writes a line to the process, and reads its answer.</summary>
+    public async Task<T> AskAsync<T>(string line, CancellationToken cancellation)
     {
         await _process.StandardInput.WriteLineAsync(line.AsMemory(), cancellation);
         await _process.StandardInput.FlushAsync(cancellation);

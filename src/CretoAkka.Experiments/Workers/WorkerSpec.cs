@@ -36,6 +36,9 @@ internal sealed record WorkerSpec
     /// <summary>Whether its users send a write only after the one before has ended.</summary>
     public bool WritesOneByOne { get; init; }
 
+    /// <summary>The profile of a process at one end of a long link; empty: the defaults; null: it is at none.</summary>
+    public string? Profile { get; init; }
+
     /// <summary>As text.</summary>
     public string ToText() => JsonSerializer.Serialize(this);
 

@@ -23,7 +23,7 @@ internal static class ExperimentCommands
         };
         var quick = new Option<bool>("--quick")
         {
-            Description = "Shortens the faults from 20 or 30 s to 10 s.",
+            Description = "Shortens the faults from 20 or 30 s to 10 s, and measures fewer long links.",
         };
         var directory = new Option<DirectoryInfo?>("--out")
         {

@@ -4,10 +4,16 @@ namespace CretoAkka.Experiments.Proxies.Links;
 /// <param name="seed">Which frames vanish where only some do.</param>
 internal sealed class DirectedLink(int seed)
 {
+    /// <summary>The default of <see cref="MaxFrames"/>.</summary>
+    public const int UsualFrames = 256;
+
     private readonly Lock _lock = new();
     private readonly Random _random = new(seed);
     private readonly FreezeGate _gate = new();
     private volatile LinkImpairment _condition = LinkImpairment.Perfect;
+
+    /// <summary>How many frames can be on their way. The next one waits, and its sender feels that.</summary>
+    public int MaxFrames { get; init; } = UsualFrames;
 
     /// <summary>How it is now.</summary>
     public LinkImpairment Condition

@@ -17,12 +17,13 @@ internal sealed class LinkNetwork : IAsyncDisposable
     /// <summary>Opens the proxies; every link is perfect.</summary>
     /// <param name="nodes">The names of the nodes' actor systems.</param>
     /// <param name="seed">Which frames vanish where only some do.</param>
-    public LinkNetwork(IReadOnlyList<string> nodes, int seed)
+    /// <param name="maxFrames">How many frames each direction holds.</param>
+    public LinkNetwork(IReadOnlyList<string> nodes, int seed, int maxFrames = DirectedLink.UsualFrames)
     {
         _links = (
             from f in Enumerable.Range(0, nodes.Count)
             from t in Enumerable.Range(0, nodes.Count)
-            select ((nodes[f], nodes[t]), new DirectedLink(HashCode(seed, f, t))))
+            select ((nodes[f], nodes[t]), new DirectedLink(HashCode(seed, f, t)) { MaxFrames = maxFrames }))
             .ToImmutableDictionary(pair => pair.Item1, pair => pair.Item2);
         _proxies = nodes.ToImmutableDictionary(
             node => node, node => new LinkProxy(FreePort(), from => LinksOf(from, node)));

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using System.Diagnostics;
@@ -82,8 +83,7 @@ internal sealed class LinkProxy : IAsyncDisposable
 /// <summary>One connection between two nodes, each direction as its link is.</summary>
 internal sealed class ShapedConnection : IDisposable
 {
-    /// <summary>Frames that are on their way in one direction; the next one waits, and its sender feels it.</summary>
-    public const int MaxFrames = 256;
+    private const int BufferBytes = 64 * 1024;
 
     private readonly Socket _caller;
     private readonly Socket _target = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
@@ -136,7 +136,7 @@ internal sealed class ShapedConnection : IDisposable
 
     private async Task ForwardAsync(FrameReader from, byte[]? first, Socket to, DirectedLink link)
     {
-        var onItsWay = Channel.CreateBounded<(byte[] Frame, long Sent)>(MaxFrames);
+        var onItsWay = Channel.CreateBounded<(byte[] Frame, long Sent)>(link.MaxFrames);
         var writing = WriteAsync(onItsWay.Reader, to, link);
         try
         {
@@ -156,18 +156,32 @@ internal sealed class ShapedConnection : IDisposable
         to.Shutdown(SocketShutdown.Send);
     }
 
+    // Timers are too coarse to wait after each frame. So the link keeps a schedule, and frames that are due leave
+    // together.
     private async Task WriteAsync(ChannelReader<(byte[] Frame, long Sent)> frames, Socket to, DirectedLink link)
     {
+        var (batch, freeAt) = (new ArrayBufferWriter<byte>(), TimeSpan.Zero);
         await foreach (var (frame, sent) in frames.ReadAllAsync(_reset.Token))
         {
             await link.PassAsync(_reset.Token);
-            var wait = link.Condition.Delay - Stopwatch.GetElapsedTime(sent);
-            if (wait > TimeSpan.Zero)
-                await Task.Delay(wait, _reset.Token);
-            for (var rest = frame.AsMemory(); rest.Length > 0;)
-                rest = rest[await to.SendAsync(rest, _reset.Token)..];
-            await Task.Delay(link.Condition.TimeFor(frame.Length), _reset.Token);
+            var due = Stopwatch.GetElapsedTime(0, sent) + link.Condition.Delay;
+            due = due > freeAt ? due : freeAt;
+            freeAt = due + link.Condition.TimeFor(frame.Length);
+            if (due > Stopwatch.GetElapsedTime(0))
+                await SendAsync(batch, to);
+            if (due - Stopwatch.GetElapsedTime(0) is { Ticks: > 0 } wait)
+                await Task.Delay((int)Math.Ceiling(wait.TotalMilliseconds), _reset.Token);
+            batch.Write(frame);
+            if (batch.WrittenCount >= BufferBytes || !frames.TryPeek(out _))
+                await SendAsync(batch, to);
         }
+    }
+
+    private async Task SendAsync(ArrayBufferWriter<byte> batch, Socket to)
+    {
+        for (var rest = batch.WrittenMemory; rest.Length > 0;)
+            rest = rest[await to.SendAsync(rest, _reset.Token)..];
+        batch.ResetWrittenCount();
     }
 }
 
@@ -178,6 +192,9 @@ internal sealed class FrameReader(Socket socket)
     public const int MaxFrame = 1024 * 1024;
 
     private const int LengthPrefix = 4;
+
+    private readonly byte[] _buffer = new byte[16 * 1024];
+    private Memory<byte> _unread;
 
     /// <summary>The next frame with its length; null: there are no more.</summary>
     /// <exception cref="SocketException">The connection broke, or carries no frames.</exception>
@@ -198,9 +215,13 @@ internal sealed class FrameReader(Socket socket)
     {
         while (bytes.Length > 0)
         {
-            var read = await socket.ReceiveAsync(bytes, cancellation);
-            if (read == 0)
+            if (_unread.IsEmpty)
+                _unread = _buffer.AsMemory(0, await socket.ReceiveAsync(_buffer.AsMemory(), cancellation));
+            if (_unread.IsEmpty)
                 return false;
+            var read = Math.Min(bytes.Length, _unread.Length);
+            _unread[..read].CopyTo(bytes);
+            _unread = _unread[read..];
             bytes = bytes[read..];
         }
         return true;
