@@ -151,6 +151,44 @@ public sealed class PluginTests : RestartTest
     }
 
     [Fact]
+    public void A_change_of_the_settings_of_all_peers_reads_them_once_and_not_once_for_each()
+    {
+        var node = Network.Start("node-1");
+        for (var i = 0; i < 500; i++)
+            node.Circuits.AddPeer($"peer-{i}");
+        var (time, restoration) = (new CountingTime(), new Restoration());
+        var store = node.System.ActorOf(DirectoryStore.Props(Folder).WithDispatcher("akka.actor.default-dispatcher"));
+        node.System.ActorOf(MemoryActor.Props(node.Circuits.Memory, store, Id, time, restoration));
+        Assert.True(restoration.Wait(Await.Limit));
+        Network.Pass(TimeSpan.FromMilliseconds(500));
+        var before = time.Readings;
+
+        node.Circuits.UpdateSettings(node.Circuits.Settings.Default with { RequestTimeout = TimeSpan.FromSeconds(3) });
+        Network.Pass(TimeSpan.FromMilliseconds(300));
+
+        Assert.InRange(time.Readings - before, 1, 2);
+    }
+
+    [Fact]
+    public void Each_instance_restores_its_own_state_also_if_the_circuits_start_with_the_actor_system()
+    {
+        const string Both = """
+            akka.extensions = ["CretoAkka.PeerCircuitsProvider, CretoAkka"]
+            creto.instances.bulk {}
+            """;
+        using (var first = Start(Both))
+        {
+            first.Circuits.ReportEvidence("liar", EvidenceKind.Equivocation);
+            PeerCircuits.Get(first.System, "bulk").ReportEvidence("other", EvidenceKind.Equivocation);
+        }
+
+        var node = Start(Both);
+
+        Assert.Equal(["liar"], Charged(node));
+        Assert.Equal<PeerId>(["other"], PeerCircuits.Get(node.System, "bulk").GetQuorum().Charged);
+    }
+
+    [Fact]
     public async Task A_quarantine_outlives_the_process_in_SQLite()
     {
         var sql = $$"""
@@ -181,5 +219,15 @@ public sealed class PluginTests : RestartTest
         Network.PassUntil(() => _database.Rows.Count == 1, TimeSpan.FromSeconds(5));
         Network.Pass(TimeSpan.FromSeconds(1));
         return node;
+    }
+
+    /// <summary>The memory reads the time of day each time that it reads all peers.</summary>
+    private sealed class CountingTime : TimeProvider
+    {
+        private int _readings;
+
+        public int Readings => Volatile.Read(ref _readings);
+
+        public override DateTimeOffset GetUtcNow() => VirtualTime.Start.AddTicks(Interlocked.Increment(ref _readings));
     }
 }
