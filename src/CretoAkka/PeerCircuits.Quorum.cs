@@ -136,7 +136,7 @@ public sealed partial class PeerCircuits
     }
 
     private static string? WarningAbout(Membership? members) =>
-        members is null ? null : NoFaultTolerated.Warning(members.Model, [.. members.Weights.Values]);
+        members is null ? null : NoFaultTolerated.Explain(members.Model, [.. members.Weights.Values]);
 
     private void AlarmIfBeyond(Charges charged, Membership members)
     {

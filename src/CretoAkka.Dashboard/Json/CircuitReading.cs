@@ -10,8 +10,7 @@ internal static class CircuitReading
     /// <param name="evidence">The proven fault of the peer; null: there is none.</param>
     public static CircuitJson Read(PeerReport report, Membership? members, string? evidence)
     {
-        var (stats, policy, latency) = (report.Stats, report.Settings.Circuit, report.Latency);
-        var messages = report.Messages;
+        var ((_, settings, stats, latency, messages), policy) = (report, report.Settings.Circuit);
         return new CircuitJson
         {
             Peer = report.Peer.Value,
@@ -47,7 +46,7 @@ internal static class CircuitReading
             LatencyP50 = latency.Samples > 0 ? latency.P50.TotalSeconds : null,
             LatencyP99 = latency.Samples > 0 ? latency.P99.TotalSeconds : null,
             Timeout = latency.Timeout.TotalSeconds,
-            Adaptive = report.Settings.AdaptiveTimeout is not null,
+            Adaptive = settings.AdaptiveTimeout is not null,
             Queued = messages.Queued,
             QueuedBytes = messages.QueuedBytes,
             Outstanding = messages.Outstanding,

@@ -7,7 +7,7 @@ namespace CretoAkka.Configuration.Keys;
 internal static class NoFaultTolerated
 {
     /// <summary>Returns the warning about members; null if they tolerate a fault, or are this node alone.</summary>
-    public static string? Warning(FaultModel model, IReadOnlyCollection<long> weights)
+    public static string? Explain(FaultModel model, IReadOnlyCollection<long> weights)
     {
         var total = weights.Aggregate(Int128.Zero, (sum, weight) => sum + weight);
         if (weights.Count < 2 || QuorumRule.Of(model, total).Faulty > 0)
@@ -28,7 +28,7 @@ internal static class NoFaultTolerated
             return [];
         var origin = new ConfigurationOrigin($"{CretoKeys.Root}.{MembersReader.Path}");
         return read.Instances.Values.Prepend(read.Settings)
-            .Select(settings => Warning(settings.Quorum.FaultModel, [.. settings.Quorum.Members.Values]))
+            .Select(settings => Explain(settings.Quorum.FaultModel, [.. settings.Quorum.Members.Values]))
             .OfType<string>().Distinct(StringComparer.Ordinal)
             .Select(warning => ConfigurationProblem.OfText(origin, warning, found: null));
     }
