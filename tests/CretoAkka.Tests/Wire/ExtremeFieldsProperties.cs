@@ -147,9 +147,18 @@ public sealed class ExtremeFieldsProperties : AuthenticNetworkTest
             else
                 field.Accessor.SetValue(message, Extreme(field, random));
         }
-        foreach (var payload in (message as Proto.Frame)?.Payloads.Where(_ => random.Next(2) == 0) ?? [])
-            ChangePayload(payload, random);
+        foreach (var inner in fields.SelectMany(field => Inside(message, field)).Where(_ => random.Next(2) == 0))
+        {
+            if (inner is Proto.Payload payload)
+                ChangePayload(payload, random);
+            else
+                Change(inner, random);
+        }
     }
+
+    private static IEnumerable<IMessage> Inside(IMessage message, FieldDescriptor field) =>
+        (field.Accessor.GetValue(message) is var value && value is IList list ? list : new[] { value })
+            .OfType<IMessage>();
 
     private void ChangePayload(Proto.Payload payload, Random random)
     {
