@@ -152,9 +152,14 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
     }
 
     /// <summary>Reports that a connection of the application failed while it sent.</summary>
-    public void Disconnected(PeerId peer, string reason) => _log.Warning(
-        "A connection to {Peer} failed. Without another one, messages wait until you call Connect again: {Reason}",
-        peer, Quote(reason));
+    public void Disconnected(PeerId peer, string reason)
+    {
+        if (MaySay(_refused, peer.Value, "", nameof(Disconnected), out _))
+            _log.Warning(
+                "A connection to {Peer} failed. Without another one, messages wait until you call Connect again: "
+                + "{Reason}",
+                peer, Quote(reason));
+    }
 
     /// <summary>Reports that another node than expected has the name of a peer, or of this node.</summary>
     /// <param name="peer">The name.</param>

@@ -108,6 +108,25 @@ public sealed class ConnectionTests : IDisposable
     }
 
     [Fact]
+    public void Connections_that_fail_one_after_the_other_are_logged_once()
+    {
+        var warnings = new RecordingRef(_a.System);
+        _a.System.EventStream.Subscribe(warnings, typeof(Akka.Event.Warning));
+
+        for (var i = 0; i < 5; i++)
+        {
+            _toB.Throws = true;
+            Send(i, 1);
+            Pass(Moment);
+            Assert.False(_a.Circuits.Disconnect("b", _toB));
+            Connect();
+            Pass(Moment);
+        }
+
+        Assert.Single(warnings.Messages, line => $"{line}".Contains("connection to b", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void A_frame_that_is_cut_off_or_written_in_the_name_of_another_peer_is_dropped()
     {
         Send(0, 1);
