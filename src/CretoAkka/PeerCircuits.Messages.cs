@@ -2,6 +2,7 @@ using System.Reflection;
 using Akka.Actor;
 using CretoAkka.Circuits;
 using CretoAkka.Payloads;
+using CretoAkka.Peers;
 using CretoAkka.Sessions;
 using static CretoAkka.Circuits.CircuitProtocol;
 
@@ -28,7 +29,8 @@ public sealed partial class PeerCircuits
     /// <remarks>
     /// <para>
     /// Messages of one class that one thread sends to a peer arrive in this order, broadcasts included. Order is not
-    /// kept between this method and messages told to <see cref="Supervisor"/>.
+    /// kept between this method and messages told to <see cref="Supervisor"/>. An actor that calls it is the
+    /// sender of the message, and gets the replies.
     /// </para>
     /// <para>
     /// A message that cannot be sent throws nothing: the log and
@@ -42,10 +44,10 @@ public sealed partial class PeerCircuits
         var gate = _slots.IsClosed ? null : _peers.Find(peer);
         gate?.Peer.Credit?.Revoke();
         if (gate is null)
-            Tell(peer, new Send(peer, payload, traits));
-        else if (traits is not null || gate.Peer.OwnTransport is not LocalTransport
-            || !BarePayload.TryTell(gate.Peer.Actor, payload))
-            gate.Peer.Actor.Tell(new Send(peer, payload, traits), ActorRefs.NoSender);
+            Tell(peer, new Send(peer, payload, traits) { Route = Route.OfCaller() });
+        else if (traits is not null || gate.Peer.OwnTransport is not LocalTransport local
+            || !BarePayload.TryTell(gate.Peer.Actor, local, payload))
+            gate.Peer.Actor.Tell(new Send(peer, payload, traits) { Route = Route.OfCaller() }, ActorRefs.NoSender);
     }
 
     /// <summary>
@@ -73,7 +75,8 @@ public sealed partial class PeerCircuits
     {
         ArgumentNullException.ThrowIfNull(payload);
         var gate = peer.Value.Length > 0 && !_slots.IsClosed ? _peers.TryGetOrAdd(peer) : null;
-        return _sender.SendAsync(new(peer, payload, traits), gate, Supervisor, cancellationToken);
+        var message = new Send(peer, payload, traits) { Route = Route.OfCaller() };
+        return _sender.SendAsync(message, gate, Supervisor, cancellationToken);
     }
 
     /// <inheritdoc cref="SendAsync(PeerId, object, MessageTraits, CancellationToken)"/>
@@ -104,7 +107,12 @@ public sealed partial class PeerCircuits
     /// <param name="payload">The message. It must be immutable.</param>
     /// <param name="traits">As in <see cref="Send"/>.</param>
     /// <exception cref="ArgumentNullException">There is no message.</exception>
-    public void Broadcast(object payload, MessageTraits? traits = null)
+    public void Broadcast(object payload, MessageTraits? traits = null) => SendToAll(payload, traits, Route.OfCaller());
+
+    void IPeerCommands.Broadcast(object payload, MessageTraits? traits, Route? route) =>
+        SendToAll(payload, traits, route);
+
+    private void SendToAll(object payload, MessageTraits? traits, Route? route)
     {
         ArgumentNullException.ThrowIfNull(payload);
         var writing = new SharedWriting(_node.Codec, payload);
@@ -115,7 +123,8 @@ public sealed partial class PeerCircuits
         {
             isForNobody = false;
             gate.Peer.Credit?.Revoke();
-            gate.Peer.Actor.Tell(new Send(gate.Peer.Id, payload, traits) { Writing = writing }, ActorRefs.NoSender);
+            var message = new Send(gate.Peer.Id, payload, traits) { Writing = writing, Route = route };
+            gate.Peer.Actor.Tell(message, ActorRefs.NoSender);
         }
         if (isForNobody)
             _node.MessageLog.BroadcastToNobody(payload, Supervisor);

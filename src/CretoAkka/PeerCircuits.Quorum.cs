@@ -4,7 +4,7 @@ using CretoAkka.Circuits;
 using CretoAkka.Configuration.Keys;
 using CretoAkka.Core.Quorums;
 using CretoAkka.Quorums;
-using CretoAkka.Sessions;
+using CretoAkka.Senders;
 using static CretoAkka.Quorums.QuorumProtocol;
 
 namespace CretoAkka;
@@ -154,7 +154,8 @@ public sealed partial class PeerCircuits
     /// The peer; null if nothing proves it: this node has no authenticator, another peer carried the message here, or
     /// it arrived outside a session.
     /// </returns>
-    public static PeerId? ProvenSender(IActorRef? sender) => (sender as ProvenSender)?.Peer;
+    public static PeerId? ProvenSender(IActorRef? sender) =>
+        sender is PeerRef { IsProven: true } proven ? proven.Peer : (PeerId?)null;
 
     /// <summary>
     /// Ends the quarantine of a peer, and forgets the faults that were proven. The circuit of a quarantined peer

@@ -15,6 +15,7 @@ using CretoAkka.Metrics;
 using CretoAkka.Payloads;
 using CretoAkka.Peers;
 using CretoAkka.Quorums;
+using CretoAkka.Senders;
 using CretoAkka.Sessions;
 using CretoAkka.Wire;
 
@@ -172,16 +173,29 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
     public PeerCircuit For(PeerId peer) => new(this, _peers.GetOrAdd(peer).Peer.Id);
 
     /// <summary>
-    /// Returns the actor of a peer's circuit, which handles the commands of <see cref="CircuitProtocol"/>. Adds the
-    /// peer if it is unknown.
+    /// Returns the reference that stands in for a peer's target actor. Messages that are told to it are sent as by
+    /// <see cref="Send"/>, and replies come back to their sender or <c>Ask</c>. Adds the peer if it is unknown.
     /// </summary>
     /// <remarks>
-    /// The actor exists as soon as the peer was added. It is an Akka FSM: actors of this node can follow its state with
-    /// <c>SubscribeTransitionCallBack</c>.
+    /// <para>
+    /// The reference is local, and stays the same until the peer is removed. It equals the <c>Sender</c> of messages
+    /// from the peer's target actor. An <c>Ask</c> through an open circuit fails with a
+    /// <see cref="CircuitOpenException"/>, unless its message is critical or substitutable.
+    /// </para>
+    /// <para>
+    /// The commands of <see cref="CircuitProtocol"/> and Akka's control messages go to the actor of the circuit. That
+    /// is an Akka FSM: actors of this node can follow its state with <c>SubscribeTransitionCallBack</c>.
+    /// </para>
     /// </remarks>
     /// <param name="peer">The name of the peer.</param>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
-    public IActorRef GetActor(PeerId peer) => _peers.GetOrAdd(peer).Peer.Actor;
+    public IActorRef GetActor(PeerId peer) => PeerRef.Of(_peers.GetOrAdd(peer).Peer);
+
+    /// <summary>Returns the peer that a message came from, whichever of its actors has sent it.</summary>
+    /// <remarks>Without keys the name is not proven: see <see cref="ProvenSender"/>.</remarks>
+    /// <param name="sender">The <c>Sender</c> of the message, or a reference from <see cref="GetActor"/>.</param>
+    /// <returns>The peer; null if another peer has relayed the message, or if it passed no circuit.</returns>
+    public static PeerId? PeerOf(IActorRef? sender) => (sender as PeerRef)?.Peer;
 
     /// <summary>
     /// Exports the counters and states of all circuits to a metrics system, also those of peers that are added later.

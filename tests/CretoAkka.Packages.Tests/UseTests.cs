@@ -8,7 +8,7 @@ namespace CretoAkka.Packages.Tests;
 [Collection("packages")]
 public sealed class UseTests(PackageFeed feed)
 {
-    private const string Arrived = "node-2 received Proposal { Number = 7, Value = hello }";
+    private const string Arrived = "node-2 sent Accepted { Number = 7 }";
 
     private static readonly string[] ShownPorts = ["2551", "2552", "5101", "5102"];
 

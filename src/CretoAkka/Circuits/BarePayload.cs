@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using CretoAkka.AkkaInternals;
 using CretoAkka.Payloads;
+using CretoAkka.Sessions;
 
 namespace CretoAkka.Circuits;
 
@@ -12,25 +13,37 @@ namespace CretoAkka.Circuits;
 [SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders this one.")]
 internal sealed class BarePayload : DirectActorRef
 {
-    /// <summary>The sender of all such messages.</summary>
-    public static readonly BarePayload Sender = new();
+    private static readonly ActorPath Nowhere = new RootActorPath(Address.AllSystems) / "creto-payload";
+    private static readonly BarePayload WithoutSender = new(Route.None);
 
-    private BarePayload()
-        : base(new RootActorPath(Address.AllSystems) / "creto-payload", provider: null)
-    {
-    }
+    private BarePayload(Route route)
+        : base(Nowhere, provider: null) => Route = route;
+
+    /// <summary>Names the real sender of the message.</summary>
+    public Route Route { get; }
 
     /// <summary>Sends a message to the actor of a circuit, unless the actor would take it for a command.</summary>
+    /// <param name="circuit">The actor of the circuit.</param>
+    /// <param name="transport">The transport of its peer.</param>
+    /// <param name="payload">The message.</param>
     /// <returns>Whether it was sent.</returns>
-    public static bool TryTell(IActorRef circuit, object? payload)
+    public static bool TryTell(IActorRef circuit, LocalTransport transport, object? payload)
     {
         if (payload is null || PayloadCodec.IsForActorsThemselves(payload))
             return false;
-        circuit.Tell(payload, Sender);
+        var sender = WithoutSender;
+        if (ActorCell.GetCurrentSelfOrNoSender() is { } origin)
+        {
+            if (transport.LastSender is BarePayload last && ReferenceEquals(last.Route.Origin, origin))
+                sender = last;
+            else
+                transport.LastSender = sender = new(new(origin));
+        }
+        circuit.Tell(payload, sender);
         return true;
     }
 
-    /// <summary>Whether an actor of a circuit got a message in this way.</summary>
-    public static bool Is(object message, IActorRef sender) =>
-        ReferenceEquals(sender, Sender) && message is not IPossiblyHarmful;
+    /// <summary>Returns the route of a message that a circuit got in this way; null for any other message.</summary>
+    public static Route? RouteOf(object message, IActorRef sender) =>
+        sender is BarePayload bare && message is not IPossiblyHarmful ? bare.Route : null;
 }

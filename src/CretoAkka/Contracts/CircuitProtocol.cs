@@ -276,6 +276,9 @@ public static class CircuitProtocol
         /// </summary>
         internal SharedWriting? Writing { get; init; }
 
+        /// <summary>The sender and the recipient; null: the sender of this command, and the target actor.</summary>
+        internal Route? Route { get; init; }
+
         /// <summary>The caller that waits until the queue has room for the message; null: nobody waits.</summary>
         internal SendRequest? Request { get; init; }
     }

@@ -75,6 +75,18 @@ public sealed record MessageTraits
         ExpiresAt = Expiry is { } span && span < TimeSpan.MaxValue - now ? now + span : null,
     };
 
+    /// <summary>
+    /// Returns the traits of a reply to an actor of a peer. No other peer can take it, and it must not replace a reply
+    /// to another actor.
+    /// </summary>
+    internal MessageTraits ForReplyTo(ulong token) => this is { Substitutable: false, SupersedeKey: null }
+        ? this
+        : this with
+        {
+            Substitutable = false,
+            SupersedeKey = SupersedeKey is { } key ? FormattableString.Invariant($"{token:x16}\n{key}") : null,
+        };
+
     /// <summary>Returns how long such a message waits at most.</summary>
     /// <param name="longest">The limit of the queue.</param>
     internal TimeSpan Patience(TimeSpan longest) => Expiry < longest ? Expiry.Value : longest;

@@ -1,4 +1,6 @@
 using Akka.Actor;
+using CretoAkka.AkkaInternals;
+using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Metrics;
 using CretoAkka.Sessions;
@@ -35,6 +37,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         (_peers, _held, _clock) = (peers, held, clock);
         (_forAnswers, _forCarrying) = (peers.ForAnswers(), peers.ForCarrying());
         Receive<HeldMessage>(Route);
+        Receive<AskEnded>(m => _held.Withdraw(m.Question, clock.Now));
         Receive<Look>(_ => GiveAll());
         Receive<AdvanceWatermark>(mark => _held.AdvanceWatermark(mark, clock.Now));
         Receive<ShutdownFlush.Begin>(_ =>
@@ -64,7 +67,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         }
         // A suspected peer is still reachable. If a message cannot be held, the peer's own circuit reports the reason.
         if ((message.Carried is not null && message.Gate.Circuit.AdmitsFreely)
-            || _held.Hold(message, _clock.Now) is not { } reply)
+            || _held.Hold(message, _clock.Now, Watch) is not { } reply)
         {
             GiveBack(message, message.Message.Receipt);
             return;
@@ -74,6 +77,12 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
             message.Sender.Tell(reply, message.Gate.Peer.Actor);
         if (!Timers.IsTimerActive(Look.Instance))
             LookLater();
+    }
+
+    private void Watch(IActorRef ask, Pending<HeldMessage> question)
+    {
+        var self = Self;
+        new LocalWatcher(self.Path / "asks", _ => self.Tell(new AskEnded(question), ActorRefs.NoSender)).TryWatch(ask);
     }
 
     private void GiveAll()
@@ -128,11 +137,14 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         // addressee, and none of the carrier's own.
         if (held.Carried is not null && traits.SupersedeKey is { } key)
             traits = traits with { SupersedeKey = $"{own.Value}\n{key}" };
-        Context.Parent.Tell(new Send(best, held.Carried ?? message.Payload, traits), held.Sender);
+        Context.Parent.Tell(
+            new Send(best, held.Carried ?? message.Payload, traits) { Route = message.Route }, held.Sender);
         held.Gate.Peer.Counters.Increment(held.Carried is null ? FallbackKind.Forwarded : FallbackKind.Relayed);
         if (tellsMore)
             held.Sender.Tell(new Forwarded(own, best), held.Gate.Peer.Actor);
     }
+
+    private sealed record AskEnded(Pending<HeldMessage> Question) : IPossiblyHarmful, Akka.Event.IDeadLetterSuppression;
 
     /// <summary>A peer may be healthy again.</summary>
     internal sealed class Look : IPossiblyHarmful

@@ -41,8 +41,11 @@ internal sealed class HeldMessages
     public bool IsEmpty => _forAnswers.Count + _forCarriers.Count == 0;
 
     /// <summary>Adds a message.</summary>
+    /// <param name="held">The message.</param>
+    /// <param name="now">The current time.</param>
+    /// <param name="asked">Called if its sender is an <c>Ask</c>: see <see cref="Withdraw"/>.</param>
     /// <returns>The reply to its sender; null: the message cannot be serialized, or is larger than a queue.</returns>
-    public IReply? Hold(HeldMessage held, TimeSpan now)
+    public IReply? Hold(HeldMessage held, TimeSpan now, Action<IActorRef, Pending<HeldMessage>> asked)
     {
         var (message, traits) = (held.Message, held.Message.Traits!);
         var queue = held.Carried is null ? _forAnswers : _forCarriers;
@@ -57,6 +60,8 @@ internal sealed class HeldMessages
         _entering = null;
         if (result.Message is null)
             return null;
+        if (message.Route?.Ask is { } ask)
+            asked(ask, result.Message);
         return _enteringEnded switch
         {
             null => new Queued(message.Peer, result.Position, traits.Patience(_node.Settings.Fallback.MaxQueueTime)),
@@ -87,6 +92,13 @@ internal sealed class HeldMessages
             },
         };
         return true;
+    }
+
+    /// <summary>Ends the message of an <c>Ask</c> that has ended, if it still waits.</summary>
+    public void Withdraw(Pending<HeldMessage> question, TimeSpan now)
+    {
+        _forAnswers.End(question, PendingOutcome.Expired);
+        Show(now);
     }
 
     /// <summary>Ends the messages that are too old.</summary>

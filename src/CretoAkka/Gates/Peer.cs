@@ -17,6 +17,7 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     private volatile IPeerTransport? _ownTransport;
     private volatile IActorRef _actor = ActorRefs.Nobody;
     private volatile bool _needsRestart;
+    private IActorRef? _reference;
     private volatile HealthCheck? _healthCheck;
     private SendCredit? _credit;
 
@@ -65,11 +66,18 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// <summary>The circuit's actor. Only the gate changes it.</summary>
     public IActorRef Actor { get => _actor; set => _actor = value; }
 
+    /// <summary>The reference that the application has for the peer; null before it is first needed.</summary>
+    public IActorRef? Reference => Volatile.Read(ref _reference);
+
     /// <summary>The state that the actor has announced: the gate may be further already. Only for the actor.</summary>
     public CircuitState Announced { get; set; }
 
     /// <summary>Who subscribed to the actor's transitions. Only for the actor.</summary>
     public ImmutableHashSet<IActorRef> Subscribers { get; set; } = [];
+
+    /// <summary>Sets <see cref="Reference"/>, unless another thread was first, and returns it.</summary>
+    public IActorRef KeepReference(IActorRef reference) =>
+        Interlocked.CompareExchange(ref _reference, reference, null) ?? reference;
 
     /// <summary>Returns <see cref="Credit"/>, and creates it if there is none.</summary>
     public SendCredit EnsureCredit() => LazyInitializer.EnsureInitialized(ref _credit, static () => new());

@@ -17,10 +17,10 @@ internal readonly record struct Payload(long Number, int Serializer, string Mani
 /// <param name="Manifest">The manifest, which names its type.</param>
 /// <param name="Data">The serialized message.</param>
 /// <param name="Message">The message itself, for peers without a session and for reports about its outcome.</param>
-internal sealed record Outgoing(int Serializer, string Manifest, ReadOnlyMemory<byte> Data, object Message)
+internal record Outgoing(int Serializer, string Manifest, ReadOnlyMemory<byte> Data, object Message)
 {
     /// <summary>The size that counts for queues, windows and frames.</summary>
-    public int Bytes { get; private init; } = Data.Length + Manifest.Length;
+    public int Bytes { get; protected init; } = Data.Length + Manifest.Length;
 
     /// <summary>In how many queues the same bytes wait; null if they belong to one message only.</summary>
     public StrongBox<int>? Holders { get; init; }

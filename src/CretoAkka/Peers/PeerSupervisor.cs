@@ -5,6 +5,7 @@ using CretoAkka.Authentication;
 using CretoAkka.Circuits;
 using CretoAkka.Configuration;
 using CretoAkka.Gates;
+using CretoAkka.Payloads;
 using CretoAkka.Quorums;
 using CretoAkka.Sessions;
 using static CretoAkka.Circuits.CircuitProtocol;
@@ -54,7 +55,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         Receive<ShutdownFlush.Begin>(m => Context.ActorOf(
             ShutdownFlush.Props([.. peers.Gates.Select(gate => gate.Peer.Actor), peers.Router], m.Most, Sender)));
         Receive<CircuitActor.WithoutAddress>(Return);
-        Receive<Broadcast>(m => commands.Broadcast(m.Payload, m.Traits));
+        Receive<Broadcast>(m => commands.Broadcast(m.Payload, m.Traits, Route.Of(Sender)));
         Receive<AdvanceWatermark>(peers.AdvanceWatermark);
         Receive<CircuitActor.Carry>(m => peers.Find(m.Message.Addressee)?.Peer.Actor.Tell(m));
         Receive<CircuitActor.Hinted>(m => peers.Find(m.Peer)?.Peer.Actor.Tell(m));
@@ -275,8 +276,8 @@ internal interface IPeerCommands
     /// <inheritdoc cref="PeerCircuits.UpdatePeer"/>
     void UpdatePeer(PeerId peer, string address);
 
-    /// <inheritdoc cref="PeerCircuits.Broadcast"/>
-    void Broadcast(object payload, MessageTraits? traits = null);
+    /// <summary>Sends a message to every peer, as <see cref="PeerCircuits.Broadcast"/> does.</summary>
+    void Broadcast(object payload, MessageTraits? traits, Route? route);
 
     /// <inheritdoc cref="PeerCircuits.ReportEvidence"/>
     CommandReply ReportEvidence(PeerId peer, EvidenceKind kind, object? proof = null);

@@ -3,6 +3,7 @@ using Akka.Actor;
 using CretoAkka.Configuration;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
+using CretoAkka.Senders;
 using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Sessions;
@@ -62,7 +63,9 @@ internal sealed class BackpressureSender(LinkNode node, NodeClock clock)
         message.Traits is { Substitutable: false } traits
         && !(traits.Expiry <= TimeSpan.Zero)
         && message.Writing!.TryWrite(isPlain: false, out var written, out _)
-        && credit.TryTell(circuit, message, traits.Class, written!.Bytes + FallbackSettings.MessageOverhead);
+        && credit.TryTell(
+            circuit, message, traits.Class,
+            written!.Bytes + RouteEnvelope.SizeFor(message.Route) + FallbackSettings.MessageOverhead);
 
     private async Task AskForRoomAsync(Send message, SendCredit? credit, IActorRef circuit, CancellationToken token)
     {

@@ -2,6 +2,7 @@ using System.Globalization;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Core.Streams;
 using CretoAkka.Payloads;
+using CretoAkka.Senders;
 
 namespace CretoAkka.Sessions;
 
@@ -14,6 +15,9 @@ internal sealed class ChunkJoiner(LinkNode node)
     private Reassembly? _message;
     private (int Serializer, string Manifest) _type = (0, "");
     private long _nextNumber;
+
+    /// <summary>Whether the unfinished message is a reply.</summary>
+    public bool IsJoiningReply => _message is not null && RouteEnvelope.IsReply(_type.Serializer, _type.Manifest);
 
     /// <summary>Adds the chunk with the next number of the stream.</summary>
     /// <param name="payload">The number and bytes of the chunk.</param>
@@ -30,7 +34,8 @@ internal sealed class ChunkJoiner(LinkNode node)
         {
             Release();
             (_type, _nextNumber) = ((payload.Serializer, payload.Manifest), payload.Number);
-            if (chunk.Total > node.Codec.MaxMessageBytes - payload.Manifest.Length)
+            var envelope = payload.Serializer == RouteEnvelope.Number ? RouteEnvelope.Characters : 0;
+            if (chunk.Total - envelope > node.Codec.MaxMessageBytes - payload.Manifest.Length)
             {
                 status = DeliveryStatus.TooLarge;
                 arrival.Dispatcher.ReportUnreadable(payload.Manifest, string.Create(

@@ -22,6 +22,9 @@ internal sealed class InboundSession(
     /// <summary>When <see cref="Advance"/> has something to do next; null: not before a message comes.</summary>
     public TimeSpan? NextDue { get; private set; }
 
+    /// <summary>The node that the frames come from; null before the first.</summary>
+    public Address? Address => _sender.IsNobody() ? null : _sender.Path.Address;
+
     private InboundHandshake? Handshake => _state.Handshake;
 
     // How long a message waits for its target to exist, and for its confirmation.

@@ -14,6 +14,12 @@ internal sealed class LocalTransport(IActorRef target, bool onlyReportsCount) : 
     private volatile IActorRef _actor = target;
     private volatile LiveActor? _live;
 
+    /// <summary>The actor of the peer.</summary>
+    public IActorRef Actor => _actor;
+
+    /// <summary>The sender of the latest message, kept so that the next one from its actor allocates none.</summary>
+    public IActorRef? LastSender { get; set; }
+
     /// <summary>Whether only reports of the application show that the peer is healthy.</summary>
     public bool OnlyReportsCount { get; private set; } = onlyReportsCount;
 

@@ -2,6 +2,7 @@ using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Core.Streams;
 using CretoAkka.Payloads;
+using CretoAkka.Senders;
 using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Sessions;
@@ -73,7 +74,8 @@ internal sealed class OrderedInbox : Inbox
                 _receiver.Acknowledge(payload.Bytes, arrival.Now); // It came again because an ack was lost.
                 continue;
             }
-            var deferral = arrival.Now - _targetMissingSince < timeout ? Deferral.NoTarget
+            var deferral = arrival.Now - _targetMissingSince < timeout && !IsReply(payload, position)
+                ? Deferral.NoTarget
                 : _receiver.HasRoom(position.Class) && TryDeliver(payload, position, arrival) ? Deferral.None
                 : Deferral.NoRoom;
             if (deferral == Deferral.None)
@@ -84,12 +86,17 @@ internal sealed class OrderedInbox : Inbox
         }
     }
 
+    // A reply needs no target. Only the first chunk of a message says whether it is one.
+    private bool IsReply(in Payload payload, StreamPosition position) => position.Chunk is null or { Offset: 0 }
+        ? RouteEnvelope.IsReply(payload.Serializer, payload.Manifest)
+        : _joiners[position.Class.Index]?.IsJoiningReply == true;
+
     // Returns false if there is no room for the message that this chunk begins.
     private bool TryDeliver(in Payload payload, StreamPosition position, in Arrival arrival)
     {
         var (of, status) = (position.Class, DeliveryStatus.Delivered);
         Payload? whole = payload;
-        if (arrival.Target is null)
+        if (arrival.Target is null && !IsReply(payload, position))
             (whole, status) = (null, DeliveryStatus.NoTarget);
         else if (position.Chunk is { } chunk
             && !(_joiners[of.Index] ??= new(_node)).TryAdd(payload, chunk, arrival, out whole, out status))
@@ -109,7 +116,7 @@ internal sealed class OrderedInbox : Inbox
     private DeliveryStatus Dispatch(in Payload message, MessageClass of, in Arrival arrival)
     {
         var delivery = NeedsConfirmation ? _nextDelivery++ : (long?)null;
-        var dispatched = arrival.Dispatcher.Dispatch(message, arrival.Target!, delivery);
+        var dispatched = arrival.Dispatcher.Dispatch(message, arrival.Target, delivery);
         if (dispatched == Dispatched.Unreadable)
             return DeliveryStatus.Unreadable;
         if (dispatched != Dispatched.ToTarget || delivery is null || of == MessageClass.Bulk)

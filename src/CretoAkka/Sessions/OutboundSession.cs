@@ -10,6 +10,7 @@ using CretoAkka.Gates;
 using CretoAkka.Metrics;
 using CretoAkka.Payloads;
 using CretoAkka.Peers;
+using CretoAkka.Senders;
 using CretoAkka.Wire;
 using static CretoAkka.Sessions.SessionProtocol;
 
@@ -160,14 +161,15 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
         var payloads = ImmutableArray.CreateBuilder<Payload>(frame.Messages.Length);
         foreach (var (number, item) in frame.Messages)
         {
+            var (serializer, manifest) = RoutedMessage.HeaderOf(item, Version);
             if (position?.Chunk is { } chunk)
             {
                 position = position with { Chunk = chunk = InData(chunk, item) };
-                var manifest = chunk.Offset == 0 ? item.Manifest : "";
-                payloads.Add(new(number, item.Serializer, manifest, item.Data.Slice(chunk.Offset, chunk.Length)));
+                manifest = chunk.Offset == 0 ? manifest : "";
+                payloads.Add(new(number, serializer, manifest, item.Data.Slice(chunk.Offset, chunk.Length)));
             }
             else
-                payloads.Add(new(number, item.Serializer, item.Manifest, frame.Part?.Of(item.Data) ?? item.Data));
+                payloads.Add(new(number, serializer, manifest, frame.Part?.Of(item.Data) ?? item.Data));
         }
         var written = new Frame(
             _node.Name, frame.Nonce, frame.To, frame.Lowest, frame.Marker, _transport.Target,
@@ -192,8 +194,9 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
     // The size of a message includes its manifest, which counts as its first bytes.
     private static Chunk InData(Chunk chunk, Outgoing message)
     {
-        var start = Math.Max(0, chunk.Offset - message.Manifest.Length);
-        var end = Math.Max(0, chunk.Offset + chunk.Length - message.Manifest.Length);
+        var manifest = message.Bytes - message.Data.Length;
+        var start = Math.Max(0, chunk.Offset - manifest);
+        var end = Math.Max(0, chunk.Offset + chunk.Length - manifest);
         return new(start, end - start, message.Data.Length);
     }
 

@@ -9,6 +9,7 @@ using CretoAkka.Gates;
 using CretoAkka.Metrics;
 using CretoAkka.Payloads;
 using CretoAkka.Peers;
+using CretoAkka.Senders;
 using CretoAkka.Wire;
 using static CretoAkka.Circuits.CircuitProtocol;
 using static CretoAkka.Sessions.SessionProtocol;
@@ -44,6 +45,8 @@ internal sealed class PeerLink
     private Dictionary<Pending<Outgoing>, IActorRef>? _receipts;
     private SubstitutableMessages? _substitutable;
     private WaitingSenders? _waiting;
+    private SenderTable? _senders;
+    private TargetFinder? _targets;
     private string? _whyNoAddress;
 
     // What was queued since the link last sent.
@@ -64,6 +67,9 @@ internal sealed class PeerLink
 
     /// <summary>Whether the peer can receive messages.</summary>
     public bool IsConnected => _transport is not null;
+
+    /// <summary>The node that the peer's frames come from; null before the first.</summary>
+    public Address? InboundAddress => _inbound?.Address;
 
     /// <summary>Sets the transport to the peer. Must be called once only.</summary>
     /// <param name="transport">The transport.</param>
@@ -125,6 +131,7 @@ internal sealed class PeerLink
         finally
         {
             _limits.Apply(IsCutOffActor, now);
+            _senders?.EndAbandoned(_queue, _gate.Circuit.State == CircuitState.Closed);
             _substitutable?.Prune();
             Show();
         }
@@ -146,7 +153,8 @@ internal sealed class PeerLink
     /// </summary>
     public void Take(IInbound message, IActorRef sender, TimeSpan now)
     {
-        _inbound ??= new(_gate, _node, _policy, new(_gate, _node, new(_system), _anomalies), _anomalies);
+        _inbound ??= new(
+            _gate, _node, _policy, new(_gate, _node, _targets = new(_system), () => _senders, _anomalies), _anomalies);
         var activity = _inbound.Handle(message, sender, now);
         _session?.Hear(activity, now);
     }
@@ -182,6 +190,7 @@ internal sealed class PeerLink
         if (_queue.EndAll(outcome).Count is > 0 and var count)
             _drops.EndedTogether(count, outcome);
         _session?.Abandon();
+        _senders?.Clear();
         if (outcome == PendingOutcome.Removed)
         {
             _inbound?.Retire(_gate.Now);
@@ -323,8 +332,10 @@ internal sealed class PeerLink
     /// Sends a message at once to a peer without a session, if it need not wait and nothing about it must be stored.
     /// </summary>
     /// <returns>Whether it was sent. If not, call <see cref="Send"/>.</returns>
-    public bool TrySendDirectly(object payload, MessageTraits traits) =>
-        _plain is not null && !PayloadCodec.IsForActorsThemselves(payload) && _plain.TrySendDirectly(payload, traits);
+    public bool TrySendDirectly(object payload, MessageTraits traits, Route? route) =>
+        _plain is not null
+        && !PayloadCodec.IsForActorsThemselves(payload)
+        && _plain.TrySendDirectly(payload, traits, route?.Origin);
 
     /// <summary>Accepts a message into the queue; <see cref="Advance"/> sends it.</summary>
     /// <param name="payload">The message.</param>
@@ -333,11 +344,13 @@ internal sealed class PeerLink
     /// <param name="writing">The shared serialization, if the same message goes to several peers; null: none.</param>
     /// <param name="sender">Receives the outcome if the message has to wait; null: nobody does.</param>
     /// <param name="needsReply">Whether the caller wants to know that the message was sent or queued.</param>
+    /// <param name="route">The sender and the recipient of the message; null: none, and the target actor.</param>
     /// <returns>Null if the message was accepted and no reply is needed.</returns>
     public IReply? Send(
-        object payload, MessageTraits traits, TimeSpan now, SharedWriting? writing, IActorRef? sender, bool needsReply)
+        object payload, MessageTraits traits, TimeSpan now, SharedWriting? writing, IActorRef? sender, bool needsReply,
+        Route? route = null)
     {
-        if (_transport is null)
+        if (_transport is null || (!_gate.Peer.TakesMessages && route is not { To: not 0 }))
             return Refuse(payload, traits, _whyNoAddress ??= _node.WhyNoAddress(_gate.Peer.Id));
         if (traits.Expiry <= TimeSpan.Zero)
         {
@@ -353,7 +366,7 @@ internal sealed class PeerLink
             return Refuse(payload, traits, refusal!);
         if (_session?.WhyNotFor(message) is { } unreadable)
             return Refuse(payload, traits, unreadable);
-        var result = Enqueue(message, traits, now);
+        var result = Enqueue(message, traits, route, now);
         if (result.Message is null)
             return Refuse(payload, TooLarge(payload, message)); // The queue has counted it.
         if (result.Message.State == PendingState.Ended)
@@ -386,20 +399,32 @@ internal sealed class PeerLink
         null => null,
         LocalTransport => message.Traits!.Size,
         _ when _plain is { IsIdle: true } => 0,
-        _ => Write(message.Payload, message.Writing, out _)?.Bytes is var bytes
+        _ => Write(message.Payload, message.Writing, out _)?.Bytes + RouteEnvelope.SizeFor(message.Route) is var bytes
             && bytes <= _node.Settings.Fallback.QueueBytes ? bytes : null,
     };
 
-    private EnqueueResult<Outgoing> Enqueue(Outgoing message, MessageTraits traits, TimeSpan now)
+    private EnqueueResult<Outgoing> Enqueue(Outgoing message, MessageTraits traits, Route? route, TimeSpan now)
     {
+        if (route is { Origin: not null } or { To: not 0 })
+            (message, traits) = (WithRoute(message, route), route.To == 0 ? traits : traits.ForReplyTo(route.To));
         if (!traits.IsReserved)
             _gate.Peer.Credit?.Revoke();
         _limits.LimitCount(IsCutOffActor, now);
         var result = _queue.Enqueue(message, message.Bytes, traits.ToLabel(now), now);
         if (traits.Substitutable && result.Message is { } accepted)
             (_substitutable ??= new(_gate, _node, _queue)).Add(accepted, traits);
+        if (route?.Ask is { } ask && result.Message is { } question)
+            Senders.Track(ask, question);
         return result;
     }
+
+    private SenderTable Senders => _senders ??= new(_gate.Peer, _node.NextNonce);
+
+    // A message from the actor that the peer sends to needs no envelope: replies go there anyway.
+    private RoutedMessage WithRoute(Outgoing message, Route route) =>
+        _session is null || (route.To == 0 && route.Origin!.Equals(_targets?.Last))
+            ? new(message, route, enveloped: null)
+            : Senders.Wrap(message, route);
 
     private Queued AsQueued(in EnqueueResult<Outgoing> result, MessageTraits traits, IActorRef? sender)
     {

@@ -1,7 +1,9 @@
+using Akka.Actor;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
+using CretoAkka.Senders;
 using CretoAkka.Wire;
 
 namespace CretoAkka.Sessions;
@@ -29,6 +31,7 @@ internal sealed class PlainSender(
     private TimeSpan _openedAt;
     private TimeSpan? _halfOpensAt;
     private bool _resolve;
+    private LocalSender? _sender;
 
     /// <summary>Whether a message would be sent at once, without waiting.</summary>
     public bool IsIdle => _state == CircuitState.Closed
@@ -41,12 +44,12 @@ internal sealed class PlainSender(
     /// be stored.
     /// </summary>
     /// <returns>Whether it was sent.</returns>
-    public bool TrySendDirectly(object payload, MessageTraits traits)
+    public bool TrySendDirectly(object payload, MessageTraits traits, IActorRef? origin)
     {
         if (!IsIdle || pace.NextAt > TimeSpan.Zero || traits is not { SupersedeKey: null, Lane: null, Expiry: null })
             return false;
         gate.Peer.Counters.Passed(traits.Class); // Accounted for first: telling may throw.
-        transport.TellPlain(payload, gate.Peer.Actor);
+        transport.TellPlain(payload, SenderFor(origin));
         return true;
     }
 
@@ -134,6 +137,16 @@ internal sealed class PlainSender(
         if (!queue.TryDequeue(out var message))
             return;
         queue.End(message, PendingOutcome.Delivered);
-        transport.TellPlain(message.Item.Message, gate.Peer.Actor);
+        transport.TellPlain(message.Item.Message, SenderFor((message.Item as RoutedMessage)?.Route.Origin));
+    }
+
+    // The actor of the circuit takes commands, and sends no reply back to the peer.
+    private IActorRef SenderFor(IActorRef? origin)
+    {
+        if (origin is null)
+            return gate.Peer.Actor;
+        if (transport is not LocalTransport { Actor: IActorRefScope { IsLocal: true } and IActorRef target })
+            return origin;
+        return _sender?.IsFor(target, origin) == true ? _sender : _sender = new(gate.Peer, target, origin);
     }
 }

@@ -14,6 +14,7 @@ internal sealed class RemoteTransport : IPeerTransport
 {
     private readonly ActorSystem _system;
     private readonly string _entryPoint;
+    private string? _address;
     private ActorPath _target = null!;
     private IActorRef _node = null!;
     private ActorSelection _plain = null!;
@@ -45,7 +46,9 @@ internal sealed class RemoteTransport : IPeerTransport
     /// <exception cref="ArgumentException">The address is not the absolute path of an actor.</exception>
     public void MoveTo(string address)
     {
-        _target = Parse(address);
+        if (address == _address)
+            return;
+        (_target, _address) = (Parse(address), address);
         Target = "/" + string.Join('/', _target.Elements);
         Resolve();
     }

@@ -1,6 +1,7 @@
 using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
+using CretoAkka.Senders;
 using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Sessions;
@@ -42,7 +43,8 @@ internal sealed class SubstitutableMessages(CircuitGate gate, LinkNode node, Out
             if (message.State != PendingState.Queued || left <= TimeSpan.Zero)
                 continue;
             queue.End(message, PendingOutcome.Forwarded);
-            taken.Add(new(gate.Peer.Id, message.Item.Message, traits with { Expiry = left }));
+            var route = (message.Item as RoutedMessage)?.Route;
+            taken.Add(new(gate.Peer.Id, message.Item.Message, traits with { Expiry = left }) { Route = route });
         }
         return taken;
     }

@@ -1,9 +1,9 @@
 using Akka.Actor;
-using CretoAkka.AkkaInternals;
 using CretoAkka.Circuits;
 using CretoAkka.Gates;
 using CretoAkka.Metrics;
 using CretoAkka.Payloads;
+using CretoAkka.Senders;
 
 namespace CretoAkka.Sessions;
 
@@ -11,29 +11,34 @@ namespace CretoAkka.Sessions;
 /// Reads the messages of one peer and gives them to their target, or passes relayed ones on. Used by the actor of the
 /// peer's circuit only.
 /// </summary>
-internal sealed class TargetDispatcher(CircuitGate gate, LinkNode node, TargetFinder targets, AnomalyLog anomalies)
+internal sealed class TargetDispatcher(
+    CircuitGate gate, LinkNode node, TargetFinder targets, Func<SenderTable?> senders, AnomalyLog anomalies)
 {
     // Stands for a message that was read and needs no delivery.
     private static readonly object Done = new();
 
     private readonly RelayLog _carried = new();
-    private ProvenSender? _provenSender;
+    private readonly InboundSenders _inbound = new(gate.Peer, isProven: node.Authentication.By is not null);
+    private RelayedSender? _relayed;
 
     /// <inheritdoc cref="TargetFinder.Find"/>
     public IActorRef? Find(string path) => targets.Find(path);
 
-    /// <summary>Reads a message, and gives it to its target.</summary>
+    /// <summary>Reads a message, and gives it to its target, or to the sender that it answers.</summary>
     /// <param name="payload">The message.</param>
-    /// <param name="target">The target.</param>
+    /// <param name="target">The target; it may be null for a reply.</param>
     /// <param name="delivery">The number that the target confirms; null: it gets the bare message.</param>
-    public Dispatched Dispatch(in Payload payload, IActorRef target, long? delivery)
+    public Dispatched Dispatch(in Payload payload, IActorRef? target, long? delivery)
     {
-        if (Read(payload, out var sender) is not { } message)
+        var (opened, sender, to) = _inbound.Open(payload);
+        if (Read(opened, ref sender) is not { } message)
             return Dispatched.Unreadable;
         if (message == Done)
             return Dispatched.Elsewhere;
+        if (to != 0)
+            return Reply(message, sender, to);
         var told = delivery is { } number ? new CircuitProtocol.Delivery(gate.Peer.Id, message, number) : message;
-        target.Tell(told, sender);
+        target!.Tell(told, sender);
         return Dispatched.ToTarget;
     }
 
@@ -47,12 +52,13 @@ internal sealed class TargetDispatcher(CircuitGate gate, LinkNode node, TargetFi
     /// <summary>Logs deliveries that the target did not confirm in time.</summary>
     public void ReportUnconfirmed(int count) => node.MessageLog.Unconfirmed(gate.Peer.Id, count);
 
-    // Returns a message for the target; null if this node cannot read it or the peer may not send it. A forwarded
-    // message proves nothing against the peer that forwarded it, so its sender is not a proven one.
-    private object? Read(in Payload payload, out IActorRef sender)
+    // Returns null if this node cannot read the message, or the peer may not send it. A relayed message proves nothing
+    // against its carrier, so its sender names no peer.
+    private object? Read(in Payload payload, ref IActorRef sender)
     {
         var message = node.Codec.Read(payload, out var refusal);
-        sender = message is RelayedMessage ? gate.Peer.Actor : ProvenSender;
+        if (message is RelayedMessage)
+            sender = _relayed ??= new(gate.Peer, RefuseReply);
         var read = message is RelayedMessage relayed ? Unwrap(relayed, out refusal) : message;
         if (read is null)
             ReportUnreadable(payload.Manifest, refusal ?? "this node may not relay it");
@@ -77,18 +83,19 @@ internal sealed class TargetDispatcher(CircuitGate gate, LinkNode node, TargetFi
         return node.Codec.Read(relayed.Payload, out refusal) is { } message and not RelayedMessage ? message : null;
     }
 
-    // The sender that a target sees for the peer's own messages. It leads to the current actor of the circuit.
-    private IActorRef ProvenSender
+    private void RefuseReply(object reply) => node.MessageLog.Refuse(
+        gate.Peer.Id, reply, "It answers a message that this peer has only relayed. Send it to the author.",
+        gate.Peer.Actor);
+
+    // As a dead letter in Akka, this is usual after an Ask has timed out.
+    private Dispatched Reply(object message, IActorRef sender, ulong token)
     {
-        get
-        {
-            var circuit = gate.Peer.Actor;
-            if (node.Authentication.By is null)
-                return circuit;
-            if (_provenSender?.LeadsTo(circuit) != true)
-                _provenSender = new ProvenSender(gate.Peer.Id, circuit);
-            return _provenSender;
-        }
+        if (senders()?.TakeRecipient(token) is { } recipient)
+            recipient.Tell(message, sender);
+        else
+            node.MessageLog.Drop(
+                message, $"It is a reply of {gate.Peer.Id} to an actor or an Ask that has ended.", gate.Peer.Actor);
+        return Dispatched.Elsewhere;
     }
 
     private static bool IsName(string name) => name.Length is > 0 and <= PeerId.MaxLength;
@@ -103,30 +110,9 @@ internal enum Dispatched
     /// <summary>The target has it.</summary>
     ToTarget,
 
-    /// <summary>It needs no delivery here: it is relayed to another peer, or is a copy of a relayed message.</summary>
+    /// <summary>It is not for the target: it is a reply, is relayed to another peer, or is a relayed copy.</summary>
     Elsewhere,
 
     /// <summary>This node cannot read it, or the peer may not send it.</summary>
     Unreadable,
-}
-
-/// <summary>
-/// The sender that a target sees for messages of an authenticated session. Messages to it go to the circuit of the
-/// peer. So do answers from other nodes, because it has the path of the circuit. Resolving that path never returns this
-/// class, so nobody else can pass for a proven sender.
-/// </summary>
-[System.Diagnostics.CodeAnalysis.SuppressMessage(
-    "Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
-internal sealed class ProvenSender : DirectActorRef
-{
-    private readonly IActorRef _circuit;
-
-    public ProvenSender(PeerId peer, IActorRef circuit)
-        : base(circuit) => (Peer, _circuit) = (peer, circuit);
-
-    public PeerId Peer { get; }
-
-    public bool LeadsTo(IActorRef actor) => ReferenceEquals(_circuit, actor);
-
-    protected override void TellInternal(object message, IActorRef sender) => _circuit.Tell(message, sender);
 }

@@ -13,6 +13,9 @@ internal sealed class TargetFinder(ExtendedActorSystem system)
     private string? _path;
     private IActorRef? _found;
 
+    /// <summary>The actor that the peer has named last; null if there was none.</summary>
+    public IActorRef? Last => _found;
+
     /// <summary>
     /// Returns the application's actor at a path; null if there is none. Peers cannot send to actors of the circuits.
     /// </summary>

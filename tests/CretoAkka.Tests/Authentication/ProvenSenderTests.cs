@@ -57,13 +57,14 @@ public sealed class ProvenSenderTests : AuthenticNetworkTest
     }
 
     [Fact]
-    public void What_its_target_answers_goes_to_its_circuit_and_says_nothing()
+    public void A_reply_of_the_target_reaches_the_peer_in_the_session_with_keys()
     {
         var (a, b) = Acquainted();
         b.Received.Senders[^1].Tell("an answer", b.Received);
         Network.Pass(Ms(500));
 
-        Assert.Equal([0], a.Received.Messages);
+        Assert.Equal([0, "an answer"], a.Received.Messages);
+        Assert.Equal(B, PeerCircuits.ProvenSender(a.Received.Senders[^1]));
         Assert.Equal(CircuitState.Closed, b.Circuits.GetState(A));
     }
 }

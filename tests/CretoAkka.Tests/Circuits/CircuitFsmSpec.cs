@@ -220,7 +220,7 @@ public sealed class CircuitFsmSpec : CircuitTestKit
         stopped.Tell(PoisonPill.Instance);
         Circuits.ForceOpen(Node2); // Its notice is behind the pill.
         ExpectTerminated(stopped);
-        AwaitAssert(() => Assert.False(Circuits.GetActor(Node2).Equals(stopped)), TimeSpan.FromSeconds(10));
+        AwaitAssert(() => Assert.False(Circuits.Find(Node2)!.Peer.Actor.Equals(stopped)), TimeSpan.FromSeconds(10));
 
         FishForMessage(m => m is FSMBase.Transition<CircuitState> { From: CircuitState.Closed, To: CircuitState.Open });
     }
@@ -230,7 +230,7 @@ public sealed class CircuitFsmSpec : CircuitTestKit
         Watch(circuit);
         circuit.Tell(PoisonPill.Instance);
         ExpectTerminated(circuit);
-        AwaitAssert(() => Assert.False(Circuits.GetActor(Node2).Equals(circuit)), TimeSpan.FromSeconds(10));
+        AwaitAssert(() => Assert.False(Circuits.Find(Node2)!.Peer.Actor.Equals(circuit)), TimeSpan.FromSeconds(10));
         Settle();
     }
 

@@ -43,9 +43,9 @@ public sealed class FullWindowTests : VirtualNetworkTest
         for (var i = 0; i < 200; i++)
             a.Circuits.Send(B, i);
         Network.Settle();
-        var stopped = a.Circuits.GetActor(B);
+        var stopped = a.Circuits.Find(B)!.Peer.Actor;
         stopped.Tell(PoisonPill.Instance);
-        Assert.True(SpinWait.SpinUntil(() => !a.Circuits.GetActor(B).Equals(stopped), TimeSpan.FromSeconds(20)));
+        Assert.True(SpinWait.SpinUntil(() => !a.Circuits.Find(B)!.Peer.Actor.Equals(stopped), TimeSpan.FromSeconds(20)));
         Network.PassUntil(() => b.Received.Messages.Count == 200, TimeSpan.FromSeconds(20));
         Assert.Equal(Enumerable.Range(0, 200).Cast<object>(), b.Received.Messages);
     }

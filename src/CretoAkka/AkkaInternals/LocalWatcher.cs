@@ -1,0 +1,33 @@
+using System.Diagnostics.CodeAnalysis;
+using Akka.Actor;
+using Akka.Dispatch.SysMsg;
+
+namespace CretoAkka.AkkaInternals;
+
+/// <summary>Watches actors and <c>Ask</c>s of this process, without being an actor. Thread-safe.</summary>
+/// <param name="path">A path that no other watcher has.</param>
+/// <param name="ended">Called on any thread with an actor that has stopped, or an <c>Ask</c> that has ended.</param>
+[SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
+internal sealed class LocalWatcher(ActorPath path, Action<IActorRef> ended) : DirectActorRef(path, provider: null)
+{
+    /// <summary>Begins to watch an actor, unless it is on another node or only stands in for one.</summary>
+    /// <returns>Whether it is watched.</returns>
+    public bool TryWatch(IActorRef actor)
+    {
+        if (actor is DirectActorRef || actor is not IInternalActorRef { IsLocal: true } local)
+            return false;
+        local.SendSystemMessage(new Watch(local, this));
+        return true;
+    }
+
+    /// <summary>Ends the watch of an actor.</summary>
+    public void Unwatch(IActorRef actor) =>
+        ((IInternalActorRef)actor).SendSystemMessage(new Unwatch((IInternalActorRef)actor, this));
+
+    /// <inheritdoc/>
+    public override void SendSystemMessage(ISystemMessage message)
+    {
+        if (message is DeathWatchNotification notification)
+            ended(notification.Actor);
+    }
+}

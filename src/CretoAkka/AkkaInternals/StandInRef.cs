@@ -1,0 +1,46 @@
+using System.Diagnostics.CodeAnalysis;
+using Akka.Actor;
+using Akka.Dispatch.SysMsg;
+
+namespace CretoAkka.AkkaInternals;
+
+/// <summary>
+/// A reference that stands in for an actor that may be replaced. Watching or stopping it applies to the current actor.
+/// </summary>
+/// <param name="path">The path. It stays the same when the actor is replaced.</param>
+/// <param name="first">An actor of the same actor system.</param>
+[SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
+internal abstract class StandInRef(ActorPath path, IActorRef first)
+    : DirectActorRef(path, ((IInternalActorRef)first).Provider)
+{
+    /// <summary>The current actor.</summary>
+    protected abstract IActorRef Actor { get; }
+
+    /// <inheritdoc/>
+    public sealed override void Stop() => ((IInternalActorRef)Actor).Stop();
+
+    /// <inheritdoc/>
+    public sealed override void SendSystemMessage(ISystemMessage message)
+    {
+        var actor = (IInternalActorRef)Actor;
+        actor.SendSystemMessage(message switch
+        {
+            Watch watch => new Watch(actor, new Watcher(watch.Watcher, this)),
+            Unwatch unwatch => new Unwatch(actor, new Watcher(unwatch.Watcher, this)),
+            _ => message,
+        });
+    }
+
+    // Reports the end of the actor under the reference that was watched. One actor may watch several stand-ins.
+    [SuppressMessage("Design", "MA0097", Justification = "Nobody orders these.")]
+    private sealed class Watcher(IInternalActorRef watcher, StandInRef watched) : DirectActorRef(
+        (watcher.Path / Uri.EscapeDataString(watched.Path.Name)).WithUid(watcher.Path.Uid), provider: null)
+    {
+        public override void SendSystemMessage(ISystemMessage message)
+        {
+            if (message is DeathWatchNotification ended)
+                watcher.SendSystemMessage(
+                    new DeathWatchNotification(watched, ended.ExistenceConfirmed, ended.AddressTerminated));
+        }
+    }
+}

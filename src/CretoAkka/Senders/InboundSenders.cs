@@ -1,0 +1,50 @@
+using Akka.Actor;
+using CretoAkka.Gates;
+using CretoAkka.Payloads;
+
+namespace CretoAkka.Senders;
+
+/// <summary>Opens the envelopes of one peer, and finds the senders of its messages. Not thread-safe.</summary>
+/// <param name="peer">The peer.</param>
+/// <param name="isProven">Whether its session has keys.</param>
+internal sealed class InboundSenders(Peer peer, bool isProven)
+{
+    private readonly IActorRef _target =
+        isProven ? PeerRef.SenderOf(peer, 0, isAsk: false, isProven) : PeerRef.Of(peer);
+
+    private (string? Address, ulong Hash) _targetPath;
+
+    // An actor often sends many messages of one type.
+    private (string? Enveloped, RouteEnvelope Envelope, string Manifest, IActorRef? Sender) _last;
+
+    /// <summary>Takes a message out of its envelope, if it has one.</summary>
+    /// <returns>The message, its sender, and the token of its recipient; 0: it is for the target actor.</returns>
+    public (Payload Payload, IActorRef Sender, ulong To) Open(in Payload payload)
+    {
+        if (payload.Serializer != RouteEnvelope.Number)
+            return (payload, _target, 0);
+        if (payload.Manifest != _last.Enveloped)
+        {
+            if (RouteEnvelope.Read(payload.Manifest) is not var (read, manifest))
+                return (payload, _target, 0); // No serializer has its number, so it is refused.
+            _last = (payload.Manifest, read, manifest, null);
+        }
+        var envelope = _last.Envelope;
+        var sender = envelope.From == 0 || envelope.FromPath == TargetHash()
+            ? _target
+            : _last.Sender ??= PeerRef.SenderOf(peer, envelope.From, envelope.IsAsk, isProven);
+        return (payload with { Serializer = envelope.Serializer, Manifest = _last.Manifest }, sender, envelope.To);
+    }
+
+    private ulong? TargetHash()
+    {
+        if ((peer.OwnTransport?.Target ?? peer.Address) is not { } address)
+            return null;
+        if (address != _targetPath.Address)
+        {
+            var hash = ActorPath.TryParse(address, out var path) ? RouteEnvelope.HashOf(path) : RouteEnvelope.HashOf(address);
+            _targetPath = (address, hash);
+        }
+        return _targetPath.Hash;
+    }
+}

@@ -1,0 +1,153 @@
+using Akka.Actor;
+using CretoAkka.AkkaInternals;
+using CretoAkka.Core.Queues;
+using CretoAkka.Gates;
+using CretoAkka.Payloads;
+
+namespace CretoAkka.Senders;
+
+/// <summary>
+/// The actors of this node that have sent messages to one peer, by random tokens. The peer's replies can reach these
+/// actors and no others. Used by the actor of the peer's circuit only.
+/// </summary>
+/// <remarks>
+/// An actor or <c>Ask</c> of this process is watched, and removed when it ends. The senders of forwarded messages are
+/// on other nodes and cannot be watched: an <c>Ask</c> is removed with its reply, and of the rest the latest stay.
+/// </remarks>
+internal sealed class SenderTable
+{
+    /// <summary>The maximum number of senders that are not watched. Peers decide how many there are.</summary>
+    public const int MaxUnwatched = 16_384;
+
+    private readonly Dictionary<IActorRef, Entry> _byActor = [];
+    private readonly Dictionary<ulong, Entry> _byToken = [];
+    private readonly LinkedList<Entry> _unwatched = [];
+    private readonly List<Pending<Outgoing>> _abandoned = [];
+    private readonly LocalWatcher _watcher;
+    private readonly Func<ulong> _nextToken;
+
+    /// <summary>Creates an empty table.</summary>
+    /// <param name="peer">The peer, whose actor gets a <see cref="SenderEnded"/> for each watched sender.</param>
+    /// <param name="nextToken">Returns a number that no peer can guess.</param>
+    public SenderTable(Peer peer, Func<ulong> nextToken)
+    {
+        _nextToken = nextToken;
+        _watcher = new(
+            PeerRef.Of(peer).Path / "senders", sender => peer.Actor.Tell(new SenderEnded(sender), ActorRefs.NoSender));
+    }
+
+    /// <summary>The number of senders.</summary>
+    public int Count => _byToken.Count;
+
+    /// <summary>Returns a message with the envelope of its route.</summary>
+    public RoutedMessage Wrap(Outgoing message, Route route)
+    {
+        var entry = route.Origin is { } origin ? Add(origin, route.Ask is not null) : null;
+        var envelope = new RouteEnvelope(
+            message.Serializer, entry?.Token ?? 0, entry?.PathHash ?? 0, route.To, entry?.IsAsk ?? false);
+        return new(message, route, entry?.Write(envelope, message.Manifest) ?? envelope.Write(message.Manifest));
+    }
+
+    /// <summary>Remembers a queued message of an <c>Ask</c>, so that it ends with the <c>Ask</c>.</summary>
+    public void Track(IActorRef ask, Pending<Outgoing> message) =>
+        (Add(ask, isAsk: true).Questions ??= []).Add(message);
+
+    /// <summary>Returns the recipient of a reply; null if it has ended, or if the token is made up.</summary>
+    public IActorRef? TakeRecipient(ulong token)
+    {
+        if (!_byToken.TryGetValue(token, out var entry))
+            return null;
+        entry.Questions?.RemoveAll(static question => question.State != PendingState.Queued);
+        if (entry is { IsAsk: true, Unwatched: not null })
+            Remove(entry.Actor);
+        return entry.Actor;
+    }
+
+    /// <summary>Removes a sender that has ended. Call <see cref="EndAbandoned"/> afterwards.</summary>
+    public void Remove(IActorRef sender)
+    {
+        if (!_byActor.Remove(sender, out var entry))
+            return;
+        _byToken.Remove(entry.Token);
+        if (entry.Unwatched is { } node)
+            _unwatched.Remove(node);
+        else if (entry.Questions is { } questions)
+            _abandoned.AddRange(questions);
+    }
+
+    /// <summary>Ends the messages of <c>Ask</c>s that have ended.</summary>
+    /// <param name="queue">The queue of the peer.</param>
+    /// <param name="isClosed">Whether the circuit is closed. A message in flight then probably arrives.</param>
+    public void EndAbandoned(OutboundQueue<Outgoing> queue, bool isClosed)
+    {
+        foreach (var question in _abandoned)
+        {
+            if (!isClosed || question.State == PendingState.Queued)
+                queue.End(question, PendingOutcome.Expired);
+        }
+        _abandoned.RemoveAll(static question => question.State == PendingState.Ended);
+    }
+
+    /// <summary>Removes all senders, so that those that live on do not keep this table.</summary>
+    public void Clear()
+    {
+        foreach (var entry in _byToken.Values.Where(entry => entry.Unwatched is null))
+            _watcher.Unwatch(entry.Actor);
+        _byActor.Clear();
+        _byToken.Clear();
+        _unwatched.Clear();
+    }
+
+    private Entry Add(IActorRef sender, bool isAsk)
+    {
+        if (_byActor.TryGetValue(sender, out var entry))
+        {
+            if (entry.Unwatched is { Next: not null } node)
+            {
+                _unwatched.Remove(node);
+                _unwatched.AddLast(node);
+            }
+            return entry;
+        }
+        ulong token;
+        do
+            token = _nextToken();
+        while (token == 0 || _byToken.ContainsKey(token));
+        _byActor[sender] = _byToken[token] = entry = new(sender, token, isAsk);
+        if (!_watcher.TryWatch(sender))
+            entry.Unwatched = _unwatched.AddLast(entry);
+        if (_unwatched.Count > MaxUnwatched)
+            Remove(_unwatched.First!.Value.Actor);
+        return entry;
+    }
+
+    private sealed class Entry(IActorRef actor, ulong token, bool isAsk)
+    {
+        private (RouteEnvelope Envelope, string Manifest, string Written) _last;
+
+        public IActorRef Actor => actor;
+
+        public ulong Token => token;
+
+        public bool IsAsk => isAsk;
+
+        // An actor of a third node must not pass for the target actor of this one, although it may have the same path.
+        public ulong PathHash { get; } = isAsk || actor.Path.Address.HasGlobalScope ? 0 : RouteEnvelope.HashOf(actor.Path);
+
+        public LinkedListNode<Entry>? Unwatched { get; set; }
+
+        public List<Pending<Outgoing>>? Questions { get; set; }
+
+        // An actor often sends many messages of one type.
+        public string Write(RouteEnvelope envelope, string manifest)
+        {
+            if (_last.Envelope != envelope || _last.Manifest != manifest)
+                _last = (envelope, manifest, envelope.Write(manifest));
+            return _last.Written;
+        }
+    }
+}
+
+/// <summary>Tells a circuit that the sender of messages has stopped, or that an <c>Ask</c> has ended.</summary>
+internal sealed record SenderEnded(IActorRef Sender)
+    : IPossiblyHarmful, INoSerializationVerificationNeeded, Akka.Event.IDeadLetterSuppression;

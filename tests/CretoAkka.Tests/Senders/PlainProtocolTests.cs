@@ -1,0 +1,79 @@
+using Akka.Actor;
+using Akka.Remote;
+using Akka.Remote.Transport;
+using CretoAkka.Authentication;
+using CretoAkka.Core.Circuits;
+using CretoAkka.Tests.Support;
+using static CretoAkka.Tests.Senders.Raft;
+
+namespace CretoAkka.Tests.Senders;
+
+/// <summary>A protocol that was written for Akka.Remote, over real Akka.Remote on loopback.</summary>
+[Trait("Decision", "D18")]
+public sealed class PlainProtocolTests : RemoteNetworkTest
+{
+    private const string Filter = """
+        akka.remote {
+          untrusted-mode = on
+          adapters.creto = "CretoAkka.Sessions.RemoteFilter,CretoAkka"
+          dot-netty.tcp.applied-adapters = ["trttl", "creto"]
+        }
+        """;
+
+    private const string Throttle = """akka.remote.dot-netty.tcp.applied-adapters = ["trttl"]""";
+
+    private static readonly TimeSpan Wait = TimeSpan.FromSeconds(60);
+    private static readonly string[] Names = ["a", "b", "c"];
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public async Task An_election_and_a_log_run_with_only_the_lookup_changed_and_survive_a_hung_follower(bool overCircuits, bool isProtected)
+    {
+        var keys = Names.ToDictionary(name => name, _ => Ed25519PeerAuthenticator.CreateKeyPair());
+        var known = keys.ToDictionary(pair => new PeerId(pair.Key), pair => pair.Value.Item2);
+        var nodes = Array.ConvertAll(Names, name => Node(
+            name, by: isProtected ? new Ed25519PeerAuthenticator(keys[name].Item1, known) : null, more: isProtected ? Filter : Throttle));
+        var replicas = Array.ConvertAll(nodes, node => node.System.ActorOf(Props.Create(() => new Raft()), "replica"));
+        Array.ForEach(nodes, node => node.Circuits.RegisterMessages(typeof(Raft).Assembly));
+        foreach (var (node, replica) in nodes.Zip(replicas))
+        {
+            var peers = await Task.WhenAll(nodes.Where(other => other != node).Select(other => FindAsync(node, other, overCircuits)));
+            await replica.Ask(new Raft.Peers([.. peers]), Wait);
+        }
+        Command[] commands = [.. Enumerable.Range(0, 20).Select(i => i % 3 == 2 ? new Delete("k") : (Command)new Put("k", $"{i}"))];
+
+        Assert.Equal(new Elected(1), await replicas[0].Ask<Elected>(new Campaign(), Wait));
+        foreach (var (i, command) in commands[..10].Index())
+            Assert.Equal(new Committed(i + 1), await replicas[0].Ask<Committed>(new Submit(command), Wait));
+        await AwaitLogAsync(replicas[2], commands[..10]);
+        await SetAsync(nodes[2], nodes[..2], Blackhole.Instance);
+        // The follower forwards these to the leader, and the leader's reply must find the client.
+        foreach (var (i, command) in commands[10..].Index())
+            Assert.Equal(new Committed(i + 11), await replicas[1].Ask<Committed>(new Submit(command), Wait));
+
+        Assert.Equal(commands, (await (await FindAsync(nodes[0], nodes[1], overCircuits)).Ask<Log>(new Read(), Wait)).Entries);
+        if (!overCircuits)
+            return; // Akka.Remote has lost the messages to the follower, and this protocol does not send them again.
+        await AwaitAssertAsync(() => Assert.Equal(CircuitState.Open, nodes[0].Circuits.GetState("c")), Wait);
+        await SetAsync(nodes[2], nodes[..2], Unthrottled.Instance);
+        await AwaitLogAsync(replicas[2], commands);
+    }
+
+    private static async Task<IActorRef> FindAsync(RemoteNode from, RemoteNode to, bool overCircuits)
+    {
+        var address = to.AddressOf("replica");
+        if (!overCircuits)
+            return await from.System.ActorSelection(address).ResolveOne(Wait);
+        from.Circuits.AddPeer(to.System.Name, address);
+        return from.Circuits.GetActor(to.System.Name);
+    }
+
+    private static Task<bool[]> SetAsync(RemoteNode node, RemoteNode[] others, ThrottleMode mode) => Task.WhenAll(others.Select(other =>
+        ((IRemoteActorRefProvider)((ExtendedActorSystem)node.System).Provider).Transport.ManagementCommand(
+            new SetThrottle(other.Address.WithProtocol("akka"), ThrottleTransportAdapter.Direction.Both, mode))));
+
+    private Task AwaitLogAsync(IActorRef replica, Command[] expected) =>
+        AwaitAssertAsync(async () => Assert.Equal(expected, (await replica.Ask<Log>(new Read(), Wait)).Entries), Wait);
+}

@@ -1,0 +1,87 @@
+using Akka.Actor;
+using Akka.TestKit.Xunit2;
+using CretoAkka.Gates;
+using CretoAkka.Payloads;
+using CretoAkka.Senders;
+using CretoAkka.Tests.Support;
+using CsCheck;
+
+namespace CretoAkka.Tests.Senders;
+
+/// <summary>The tokens of senders, and the envelopes that carry them.</summary>
+[Trait("Decision", "D18")]
+public sealed class SenderTableTests : TestKit
+{
+    private readonly Peer _peer;
+    private readonly SenderTable _table;
+    private ulong _tokens;
+
+    public SenderTableTests()
+    {
+        _peer = new("b", TestSettings.Peer) { Actor = TestActor };
+        _table = new(_peer, () => ++_tokens);
+    }
+
+    [Fact]
+    public void An_actor_is_forgotten_when_it_stops()
+    {
+        var actor = Sys.ActorOf(Props.Empty);
+        var token = TokenOf(actor);
+        Assert.Equal((token, actor), (TokenOf(actor), _table.TakeRecipient(token)));
+
+        Sys.Stop(actor);
+        _table.Remove(ExpectMsg<SenderEnded>(TimeSpan.FromSeconds(20)).Sender);
+
+        Assert.Equal((0, null), (_table.Count, _table.TakeRecipient(token)));
+    }
+
+    [Fact]
+    public async Task An_ask_is_forgotten_when_it_ends()
+    {
+        var ask = TestActor.Ask("question");
+        ExpectMsg("question");
+        _table.TakeRecipient(TokenOf(LastSender)).Tell("answer");
+
+        await ask;
+        _table.Remove(ExpectMsg<SenderEnded>(TimeSpan.FromSeconds(20)).Sender);
+
+        Assert.Equal(0, _table.Count);
+    }
+
+    [Fact]
+    public void A_forwarded_ask_is_forgotten_with_its_reply()
+    {
+        var token = TokenOf(PeerRef.SenderOf(_peer, 7, isAsk: true, isProven: false));
+
+        Assert.NotNull(_table.TakeRecipient(token));
+        Assert.Equal(0, _table.Count);
+    }
+
+    [Fact]
+    public void Forwarded_senders_are_bounded_and_displace_no_actor_of_this_node()
+    {
+        var own = TokenOf(TestActor);
+
+        for (var token = 1UL; token <= 2 * SenderTable.MaxUnwatched; token++)
+            TokenOf(PeerRef.SenderOf(_peer, token, isAsk: false, isProven: false));
+
+        Assert.Equal(SenderTable.MaxUnwatched + 1, _table.Count);
+        Assert.Equal(TestActor, _table.TakeRecipient(own));
+    }
+
+    [Fact]
+    public void The_envelope_keeps_its_bytes() => Assert.Equal(
+        ("AQAAAAAAAAACAAAAAAAAAAMAAAAAAAAAEQAAAAEAS", 0xaf63dc4c8601ec8c),
+        (new RouteEnvelope(17, From: 1, FromPath: 2, To: 3, IsAsk: true).Write("S"), RouteEnvelope.HashOf("a")));
+
+    [Fact]
+    public void Any_manifest_is_an_envelope_or_none() =>
+        Gen.OneOf(Gen.String[0, 60], Gen.String[Gen.Char["AZaz09-_= \n"], 38, 44]).Sample(
+            manifest => RouteEnvelope.Read(manifest) is not { } read || read.Manifest == manifest[40..], seed: "0000envelope", iter: 2_000);
+
+    private ulong TokenOf(IActorRef sender)
+    {
+        var wrapped = _table.Wrap(new Outgoing(17, "S", default, "text"), new Route(sender));
+        return RouteEnvelope.Read(RoutedMessage.HeaderOf(wrapped, RouteEnvelope.MinVersion).Manifest)!.Value.Envelope.From;
+    }
+}
