@@ -72,4 +72,5 @@ internal sealed class NamedCircuitsProvider : ExtensionIdProvider<NamedCircuits>
 /// <param name="Event">
 /// The event: a <see cref="Circuits.CircuitProtocol.IEvent"/> or a <see cref="Quorums.QuorumProtocol.IEvent"/>.
 /// </param>
-public sealed record InstanceEvent(string Instance, object Event) : IPossiblyHarmful;
+public sealed record InstanceEvent(string Instance, object Event)
+    : IPossiblyHarmful, INoSerializationVerificationNeeded;

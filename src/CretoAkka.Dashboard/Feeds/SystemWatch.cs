@@ -95,7 +95,7 @@ internal sealed class TimelineWatcher : UntypedActor, IWithTimers
             _timelines.Of(circuits.Instance).Keep(circuits.GetPeers());
     }
 
-    private sealed class Tick : IPossiblyHarmful
+    private sealed class Tick : IPossiblyHarmful, INoSerializationVerificationNeeded
     {
         public static readonly Tick Instance = new();
     }

@@ -3,6 +3,7 @@ using Akka.Event;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
+using CretoAkka.Payloads;
 using CretoAkka.Peers;
 
 namespace CretoAkka.Calls;
@@ -93,10 +94,10 @@ internal sealed class HealthCheckActor : ReceiveActor, IWithTimers
     }
 
     /// <summary>A peer has a new health check. The first one runs after an interval.</summary>
-    internal sealed record Begin(CircuitGate Gate) : IPossiblyHarmful;
+    internal sealed record Begin(CircuitGate Gate) : ILocalMessage;
 
-    private sealed record Due(CircuitGate Gate) : IPossiblyHarmful;
+    private sealed record Due(CircuitGate Gate) : ILocalMessage;
 
     private sealed record Ended(CircuitGate Gate, TimeSpan Deadline, Circuit Before, bool IsThere)
-        : IPossiblyHarmful, IDeadLetterSuppression;
+        : ILocalMessage, IDeadLetterSuppression;
 }

@@ -21,7 +21,7 @@ namespace CretoAkka.Circuits;
 public static class CircuitProtocol
 {
     /// <summary>A command to a circuit.</summary>
-    public interface ICommand : IPossiblyHarmful
+    public interface ICommand : IPossiblyHarmful, INoSerializationVerificationNeeded
     {
         /// <summary>The peer whose circuit handles the command.</summary>
         PeerId Peer { get; }
@@ -31,7 +31,7 @@ public static class CircuitProtocol
     public interface IReply : INoSerializationVerificationNeeded;
 
     /// <summary>An event about a circuit. It is published after the change that it describes.</summary>
-    public interface IEvent : IPossiblyHarmful
+    public interface IEvent : IPossiblyHarmful, INoSerializationVerificationNeeded
     {
         /// <summary>The peer whose circuit the event is about.</summary>
         PeerId Peer { get; }
@@ -313,7 +313,8 @@ public static class CircuitProtocol
     /// <param name="Peer">The peer that sent the message.</param>
     /// <param name="Payload">The message.</param>
     /// <param name="Number">The number to return in <see cref="Processed"/>.</param>
-    public sealed record Delivery(PeerId Peer, object Payload, long Number) : IPossiblyHarmful;
+    public sealed record Delivery(PeerId Peer, object Payload, long Number)
+        : IPossiblyHarmful, INoSerializationVerificationNeeded;
 
     /// <summary>Confirms that the target has processed a <see cref="Delivery"/>. There is no reply.</summary>
     /// <param name="Peer">The peer that sent the message.</param>
@@ -326,7 +327,8 @@ public static class CircuitProtocol
     /// </summary>
     /// <param name="Payload">The message. It must be immutable.</param>
     /// <param name="Traits">As in <see cref="Send"/>.</param>
-    public sealed record Broadcast(object Payload, MessageTraits? Traits = null) : IPossiblyHarmful;
+    public sealed record Broadcast(object Payload, MessageTraits? Traits = null)
+        : IPossiblyHarmful, INoSerializationVerificationNeeded;
 
     /// <summary>
     /// Declares that the protocol no longer needs the instances of a lane up to <paramref name="Instance"/>, like
@@ -336,7 +338,8 @@ public static class CircuitProtocol
     /// <param name="Instance">
     /// The last instance that is no longer needed. A number that is not higher than the last one changes nothing.
     /// </param>
-    public sealed record AdvanceWatermark(string Lane, long Instance) : IPossiblyHarmful;
+    public sealed record AdvanceWatermark(string Lane, long Instance)
+        : IPossiblyHarmful, INoSerializationVerificationNeeded;
 
     /// <summary>The message is on its way.</summary>
     /// <param name="Peer">The peer that receives the message.</param>

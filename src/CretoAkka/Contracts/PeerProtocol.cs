@@ -12,7 +12,7 @@ namespace CretoAkka.Peers;
 public static class PeerProtocol
 {
     /// <summary>A command that the supervisor handles itself.</summary>
-    public interface IPeerCommand : IPossiblyHarmful
+    public interface IPeerCommand : IPossiblyHarmful, INoSerializationVerificationNeeded
     {
         /// <summary>The peer.</summary>
         PeerId Peer { get; }

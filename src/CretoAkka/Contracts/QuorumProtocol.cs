@@ -10,7 +10,7 @@ namespace CretoAkka.Quorums;
 public static class QuorumProtocol
 {
     /// <summary>An event about the membership. Subscribe to this type to get all of them.</summary>
-    public interface IEvent : IPossiblyHarmful;
+    public interface IEvent : IPossiblyHarmful, INoSerializationVerificationNeeded;
 
     /// <summary>A new epoch has begun.</summary>
     /// <param name="Membership">The new membership.</param>

@@ -3,6 +3,7 @@ using CretoAkka.AkkaInternals;
 using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Metrics;
+using CretoAkka.Payloads;
 using CretoAkka.Sessions;
 using static CretoAkka.Circuits.CircuitProtocol;
 
@@ -144,10 +145,10 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
             held.Sender.Tell(new Forwarded(own, best), held.Gate.Peer.Actor);
     }
 
-    private sealed record AskEnded(Pending<HeldMessage> Question) : IPossiblyHarmful, Akka.Event.IDeadLetterSuppression;
+    private sealed record AskEnded(Pending<HeldMessage> Question) : ILocalMessage, Akka.Event.IDeadLetterSuppression;
 
     /// <summary>A peer may be healthy again.</summary>
-    internal sealed class Look : IPossiblyHarmful
+    internal sealed class Look : ILocalMessage
     {
         public static readonly Look Instance = new();
     }

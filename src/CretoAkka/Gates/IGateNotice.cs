@@ -1,12 +1,12 @@
-using Akka.Actor;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Quorums;
+using CretoAkka.Payloads;
 
 namespace CretoAkka.Gates;
 
 /// <summary>A change that a gate reports to its actor. Notices arrive in the order of the changes.</summary>
-internal interface IGateNotice : IPossiblyHarmful
+internal interface IGateNotice : ILocalMessage
 {
     /// <summary>The peer of the gate.</summary>
     PeerId Peer { get; }
@@ -62,8 +62,8 @@ internal sealed record SuccessWhileOpen(PeerId Peer) : IGateNotice;
 internal sealed record DeadlineMoved(PeerId Peer) : IGateNotice;
 
 /// <summary>Tells the actor of a health check that the circuit is half-open.</summary>
-internal sealed record ProbeWanted(CircuitGate Gate) : IPossiblyHarmful;
+internal sealed record ProbeWanted(CircuitGate Gate) : ILocalMessage;
 
 /// <summary>The first message to an actor: the gate refers to it now.</summary>
 /// <param name="Missed">The transition that the previous actor did not announce; null: there is none.</param>
-internal sealed record ActorAttached(CircuitTransition? Missed) : IPossiblyHarmful;
+internal sealed record ActorAttached(CircuitTransition? Missed) : ILocalMessage;

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using CretoAkka.Configuration;
 using CretoAkka.Gates;
+using CretoAkka.Payloads;
 
 namespace CretoAkka.Latency;
 
@@ -52,15 +53,15 @@ internal sealed class LatencyActor : ReceiveActor
     }
 
     /// <summary>A peer was added, or its settings changed.</summary>
-    internal sealed record Track(CircuitGate Gate) : IPossiblyHarmful;
+    internal sealed record Track(CircuitGate Gate) : ILocalMessage;
 
     /// <summary>A peer was removed.</summary>
-    internal sealed record Forget(PeerId Peer) : IPossiblyHarmful;
+    internal sealed record Forget(PeerId Peer) : ILocalMessage;
 
     /// <summary>A new process runs at the peer's address, or the peer has recovered from an outage.</summary>
-    internal sealed record Begin(PeerId Peer) : IPossiblyHarmful;
+    internal sealed record Begin(PeerId Peer) : ILocalMessage;
 
-    private sealed class Tick : IPossiblyHarmful
+    private sealed class Tick : ILocalMessage
     {
         public static readonly Tick Instance = new();
     }

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Akka.Actor;
 
 namespace CretoAkka.Payloads;
 
@@ -32,4 +33,10 @@ internal record Outgoing(int Serializer, string Manifest, ReadOnlyMemory<byte> D
 }
 
 /// <summary>Marks the library's own messages, which neither the application nor a peer may send as a payload.</summary>
-internal interface INotAPayload;
+internal interface INotAPayload : INoSerializationVerificationNeeded;
+
+/// <summary>
+/// Marks a message between the library's actors on one node. Akka's untrusted mode refuses it from other nodes, and
+/// <c>serialize-messages = on</c> leaves it alone.
+/// </summary>
+internal interface ILocalMessage : IPossiblyHarmful, INoSerializationVerificationNeeded;

@@ -242,23 +242,23 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     };
 
     /// <summary>A peer no longer takes a place in the isolation budget.</summary>
-    internal sealed class BudgetFreed : IPossiblyHarmful
+    internal sealed class BudgetFreed : ILocalMessage
     {
         public static readonly BudgetFreed Instance = new();
     }
 
     /// <summary>This node seems to be isolated from its peers, or reaches them again.</summary>
-    internal sealed record IsolationChanged(bool IsSuspected) : IPossiblyHarmful;
+    internal sealed record IsolationChanged(bool IsSuspected) : ILocalMessage;
 
     /// <summary>A child actor has stopped.</summary>
-    internal sealed record ActorStopped(IActorRef Actor) : IPossiblyHarmful, IDeadLetterSuppression;
+    internal sealed record ActorStopped(IActorRef Actor) : ILocalMessage, IDeadLetterSuppression;
 
-    private sealed class PauseOver : IPossiblyHarmful
+    private sealed class PauseOver : ILocalMessage
     {
         public static readonly PauseOver Instance = new();
     }
 
-    private sealed class Look : IPossiblyHarmful
+    private sealed class Look : ILocalMessage
     {
         public static readonly Look Instance = new();
     }

@@ -3,6 +3,7 @@ using Akka.Event;
 using Akka.Remote;
 using CretoAkka.Circuits;
 using CretoAkka.Gates;
+using CretoAkka.Payloads;
 
 namespace CretoAkka.Peers;
 
@@ -95,8 +96,8 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
             gate.Peer.NeedsRestart = false;
     }
 
-    private sealed record ConnectionAccepted(PeerId Peer) : IPossiblyHarmful;
+    private sealed record ConnectionAccepted(PeerId Peer) : ILocalMessage;
 
     /// <summary>A peer got another address, or was removed.</summary>
-    internal sealed record Moved(PeerId Peer) : IPossiblyHarmful;
+    internal sealed record Moved(PeerId Peer) : ILocalMessage;
 }

@@ -4,6 +4,7 @@ using Akka.Event;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Quorums;
 using CretoAkka.Gates;
+using CretoAkka.Payloads;
 using CretoAkka.Sessions;
 using static CretoAkka.Sessions.MemberReports;
 using static CretoAkka.Sessions.SessionProtocol.PrimaryReport;
@@ -202,12 +203,12 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
     }
 
     /// <summary>The application names the primary of a new view.</summary>
-    internal sealed record Begin(PeerId Primary, long View) : IPossiblyHarmful;
+    internal sealed record Begin(PeerId Primary, long View) : ILocalMessage;
 
     /// <summary>The circuit of a peer opened, closed, or may not open.</summary>
-    internal sealed record CircuitChanged(PeerId Peer) : IPossiblyHarmful;
+    internal sealed record CircuitChanged(PeerId Peer) : ILocalMessage;
 
-    private sealed class Tick : IPossiblyHarmful
+    private sealed class Tick : ILocalMessage
     {
         public static readonly Tick Instance = new();
     }

@@ -150,4 +150,4 @@ internal sealed class SenderTable
 
 /// <summary>Tells a circuit that the sender of messages has stopped, or that an <c>Ask</c> has ended.</summary>
 internal sealed record SenderEnded(IActorRef Sender)
-    : IPossiblyHarmful, INoSerializationVerificationNeeded, Akka.Event.IDeadLetterSuppression;
+    : ILocalMessage, Akka.Event.IDeadLetterSuppression;

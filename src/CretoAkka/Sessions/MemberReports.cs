@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Akka.Actor;
+using CretoAkka.Payloads;
 
 namespace CretoAkka.Sessions;
 
@@ -12,7 +12,7 @@ internal static class MemberReports
     /// <param name="IsWithdrawn">Whether this node does not suspect the primary.</param>
     /// <param name="Failing">The peers to which the circuits of this node have opened.</param>
     internal sealed record SendReport(
-        string Primary, long View, bool IsWithdrawn, ImmutableArray<string> Failing) : IPossiblyHarmful
+        string Primary, long View, bool IsWithdrawn, ImmutableArray<string> Failing) : ILocalMessage
     {
         /// <summary>Returns the same report without what it says about a peer.</summary>
         public SendReport Without(string peer) => this with
@@ -24,10 +24,10 @@ internal static class MemberReports
 
     /// <summary>A peer has proven to have sent a report.</summary>
     internal sealed record Reported(
-        PeerId Author, string Primary, long View, bool IsWithdrawn, ImmutableArray<string> Failing) : IPossiblyHarmful;
+        PeerId Author, string Primary, long View, bool IsWithdrawn, ImmutableArray<string> Failing) : ILocalMessage;
 
     /// <summary>Enough members report to a circuit that its peer fails, or is back.</summary>
-    internal sealed record MembersAgree(bool IsBack) : IPossiblyHarmful
+    internal sealed record MembersAgree(bool IsBack) : ILocalMessage
     {
         public static readonly MembersAgree Failing = new(IsBack: false);
         public static readonly MembersAgree Back = new(IsBack: true);

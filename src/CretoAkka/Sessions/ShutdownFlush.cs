@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using CretoAkka.Configuration;
+using CretoAkka.Payloads;
 
 namespace CretoAkka.Sessions;
 
@@ -71,15 +72,15 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
 
     /// <summary>The node is stopping: send queued messages now, and end those that cannot be sent.</summary>
     /// <param name="Most">The maximum duration.</param>
-    internal sealed record Begin(TimeSpan Most) : IPossiblyHarmful;
+    internal sealed record Begin(TimeSpan Most) : ILocalMessage;
 
     /// <summary>The flush is complete.</summary>
-    internal sealed class Done : IPossiblyHarmful
+    internal sealed class Done : ILocalMessage
     {
         public static readonly Done Instance = new();
     }
 
-    private sealed class TimeOver : IPossiblyHarmful
+    private sealed class TimeOver : ILocalMessage
     {
         public static readonly TimeOver Instance = new();
     }

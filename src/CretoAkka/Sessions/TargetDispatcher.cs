@@ -101,7 +101,7 @@ internal sealed class TargetDispatcher(
     private static bool IsName(string name) => name.Length is > 0 and <= PeerId.MaxLength;
 
     /// <summary>The peer asks this node to forward a message to another peer.</summary>
-    internal sealed record PassOn(RelayedMessage Message) : IPossiblyHarmful;
+    internal sealed record PassOn(RelayedMessage Message) : ILocalMessage;
 }
 
 /// <summary>Where a message of a peer went.</summary>

@@ -23,6 +23,11 @@ public sealed class OwnMessagesTests
     public void A_message_of_this_nodes_own_does_not_get_in_from_a_node_that_is_not_trusted(Type type) =>
         Assert.True(typeof(IPossiblyHarmful).IsAssignableFrom(type), $"{type} could be told from anywhere.");
 
+    [Theory]
+    [MemberData(nameof(Types))]
+    public void Serialize_messages_leaves_a_message_of_the_library_alone(Type type) =>
+        Assert.True(type.IsAssignableTo(typeof(INoSerializationVerificationNeeded)), $"Akka would serialize {type}.");
+
     private static bool IsOfAnActor(Type type) =>
         typeof(ActorBase).IsAssignableFrom(type.DeclaringType) && !Kept.Contains(type.Name, StringComparer.Ordinal);
 
