@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
+using CretoAkka.Payloads;
 using CretoAkka.Sessions;
 using static CretoAkka.Circuits.CircuitProtocol;
 
@@ -187,4 +188,5 @@ internal sealed class HeldMessages
 /// <param name="Message">The message, with its traits.</param>
 /// <param name="Carried">The form in which another peer carries it; null: another peer may answer it.</param>
 /// <param name="Sender">Gets the replies about the message, if it asked for a receipt.</param>
-internal sealed record HeldMessage(CircuitGate Gate, Send Message, RelayedMessage? Carried, IActorRef Sender);
+internal sealed record HeldMessage(CircuitGate Gate, Send Message, RelayedMessage? Carried, IActorRef Sender)
+    : ILocalMessage;

@@ -182,6 +182,9 @@ internal sealed class PeerLink
     /// <summary>Handles an answer of the peer.</summary>
     public void Take(IAnswer answer, TimeSpan now) => _session?.Take(answer, now);
 
+    /// <summary>Forgets a sender that has ended. <see cref="Advance"/> ends the messages of an <c>Ask</c>.</summary>
+    public void Forget(IActorRef sender) => _senders?.Remove(sender);
+
     /// <summary>Ends all pending messages.</summary>
     public void End(PendingOutcome outcome)
     {

@@ -1,6 +1,4 @@
-using Akka.Actor;
 using CretoAkka.Core.Circuits;
-using CretoAkka.Payloads;
 using CretoAkka.Tests.Support;
 using CretoAkka.Tests.Support.Virtual;
 
@@ -19,7 +17,7 @@ public sealed class SerializeMessagesTests : VirtualNetworkTest
         a.Circuits.SetMembership(1, [.. names]);
         a.Circuits.SetPrimary(B, view: 1);
         a.Circuits.Broadcast("first");
-        a.Circuits.GetActor(B).Tell(new Status.Failure(new IOException("No disk.")), a.Received);
+        a.Circuits.GetActor(B).Tell("told", a.Received);
         Network.Pass(Ms(1000));
 
         CutUntilOpen(a);
@@ -33,6 +31,6 @@ public sealed class SerializeMessagesTests : VirtualNetworkTest
         Network.Settle();
 
         Assert.Empty(nodes.SelectMany(node => node.Errors));
-        Assert.Equal("IOException: No disk.", Assert.IsType<PeerFailureException>(b.Received.Messages.OfType<Status.Failure>().Single().Cause).Message);
+        Assert.Equal(["first", "relayed", "told", "waits"], b.Received.Messages.Order());
     }
 }
