@@ -247,7 +247,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
     /// </summary>
     public string? WhyNotFor(Outgoing message)
     {
-        if (Version < StreamsVersion && message.Bytes > _node.Codec.MaxFrameBytes)
+        if (Version < StreamsVersion && message.Data.Length + message.Manifest.Length > _node.Codec.MaxFrameBytes)
             return string.Create(
                 CultureInfo.InvariantCulture,
                 $"{_gate.Peer.Id} runs an older version of CretoAkka, which takes messages of at most"

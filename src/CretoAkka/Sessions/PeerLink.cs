@@ -369,6 +369,7 @@ internal sealed class PeerLink
             return Refuse(payload, traits, refusal!);
         if (_session?.WhyNotFor(message) is { } unreadable)
             return Refuse(payload, traits, unreadable);
+        message = WithRoute(message, route);
         var result = Enqueue(message, traits, route, now);
         if (result.Message is null)
             return Refuse(payload, TooLarge(payload, message)); // The queue has counted it.
@@ -408,8 +409,8 @@ internal sealed class PeerLink
 
     private EnqueueResult<Outgoing> Enqueue(Outgoing message, MessageTraits traits, Route? route, TimeSpan now)
     {
-        if (route is { Origin: not null } or { To: not 0 })
-            (message, traits) = (WithRoute(message, route), route.To == 0 ? traits : traits.ForReplyTo(route.To));
+        if (route is { To: not 0 })
+            traits = traits.ForReplyTo(route.To);
         if (!traits.IsReserved)
             _gate.Peer.Credit?.Revoke();
         _limits.LimitCount(IsCutOffActor, now);
@@ -424,10 +425,13 @@ internal sealed class PeerLink
     private SenderTable Senders => _senders ??= new(_gate.Peer, _node.NextNonce);
 
     // A message from the actor that the peer sends to needs no envelope: replies go there anyway.
-    private RoutedMessage WithRoute(Outgoing message, Route route) =>
-        _session is null || (route.To == 0 && route.Origin!.Equals(_targets?.Last))
-            ? new(message, route, enveloped: null)
-            : Senders.Wrap(message, route);
+    private Outgoing WithRoute(Outgoing message, Route? route) => route switch
+    {
+        null or { Origin: null, To: 0 } => message,
+        _ when _session is null || (route.To == 0 && route.Origin!.Equals(_targets?.Last)) =>
+            new RoutedMessage(message, route, enveloped: null),
+        _ => Senders.Wrap(message, route),
+    };
 
     private Queued AsQueued(in EnqueueResult<Outgoing> result, MessageTraits traits, IActorRef? sender)
     {

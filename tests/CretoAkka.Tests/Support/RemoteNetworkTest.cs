@@ -57,7 +57,7 @@ public abstract class RemoteNetworkTest : TestKit
         var settings = TestSettings.Of(peer) with { Node = isNamed ? name : "" };
         settings = settings with
         {
-            Fallback = settings.Fallback with { MaxQueueBytes = settings.Fallback.MaxTotalBytes },
+            Fallback = settings.Fallback with { MaxQueueBytes = 1 << 25, MaxTotalBytes = 1 << 25 }, // The largest message, with a sender.
             Session = settings.Session with
             {
                 AcknowledgeProcessed = processed,

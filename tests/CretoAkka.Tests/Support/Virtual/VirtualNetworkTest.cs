@@ -18,6 +18,9 @@ public abstract class VirtualNetworkTest : IDisposable
 
     internal static readonly PeerSettings Peer = TestSettings.Peer with { RequestTimeout = T };
 
+    // A TestKit leaves its actor on the thread. It would be the sender of this test's messages, and make them larger.
+    protected VirtualNetworkTest() => Akka.Actor.Internal.InternalCurrentActorCellKeeper.Current = null;
+
     private protected VirtualNetwork Network { get; } = new() { Hocon = PlainSerializer.Hocon };
 
     public void Dispose()
