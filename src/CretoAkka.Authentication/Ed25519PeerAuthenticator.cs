@@ -25,7 +25,7 @@ public sealed class Ed25519PeerAuthenticator : IPeerAuthenticator, IDisposable
 
     private readonly FrozenDictionary<PeerId, PublicKey> _peers;
     private readonly Key _own;
-    private readonly bool _isOurs;
+    private readonly bool _ownsKey;
 
     /// <summary>Creates an authenticator from keys as bytes.</summary>
     /// <param name="privateKey">The private key of this node: 32 bytes, as RFC 8032 defines it. It is copied.</param>
@@ -38,7 +38,7 @@ public sealed class Ed25519PeerAuthenticator : IPeerAuthenticator, IDisposable
     {
         ArgumentNullException.ThrowIfNull(publicKeys);
         _peers = publicKeys.ToFrozenDictionary(pair => pair.Key, pair => PublicKeyOf(pair.Key, pair.Value));
-        (_own, _isOurs) = (PrivateKeyOf(privateKey), true);
+        (_own, _ownsKey) = (PrivateKeyOf(privateKey), true);
     }
 
     /// <summary>Creates an authenticator from NSec keys. The private key stays in NSec's own memory.</summary>
@@ -95,7 +95,7 @@ public sealed class Ed25519PeerAuthenticator : IPeerAuthenticator, IDisposable
     /// </summary>
     public void Dispose()
     {
-        if (_isOurs)
+        if (_ownsKey)
             _own.Dispose();
     }
 

@@ -10,7 +10,7 @@ namespace CretoAkka.Clustering;
 /// <summary>Keeps the peers and members of this node's circuits in step with its Akka.Cluster.</summary>
 public static class ClusterSensor
 {
-    private const string Alone = "creto-cluster";
+    private const string DefaultActorName = "creto-cluster";
 
     /// <summary>
     /// Starts an actor that applies cluster events to the circuits. A node that comes up is added as a peer and member.
@@ -47,8 +47,9 @@ public static class ClusterSensor
         return system.ActorOf(ClusterSensorActor.Props(circuits, options), NameOf(options.Instance));
     }
 
-    // The same pattern as the names of the supervisors.
-    private static string NameOf(string instance) => instance.Length == 0 ? Alone : $"{Alone}.{instance}";
+    // Follows the naming pattern of the supervisors.
+    private static string NameOf(string instance) =>
+        instance.Length == 0 ? DefaultActorName : $"{DefaultActorName}.{instance}";
 }
 
 /// <summary>
@@ -72,14 +73,14 @@ internal sealed class ClusterSensorActor : ReceiveActor
     {
         (_circuits, _options) = (circuits, options);
         _table = new(_circuits.Self, _cluster.SelfAddress, options.Name);
-        Receive<CurrentClusterState>(Begin);
-        Receive<MemberUp>(m => Come([m.Member]));
+        Receive<CurrentClusterState>(OnSnapshot);
+        Receive<MemberUp>(m => OnMembersUp([m.Member]));
         Receive<MemberLeft>(m => _leaving.Add(m.Member.Address));
         Receive<MemberRemoved>(Remove);
         Receive<IMemberEvent>(_ => { }); // On its way in or out: not yet.
         Receive<UnreachableMember>(m => Hint(m.Member.Address, PeerHint.MayBeGone));
         Receive<ReachableMember>(m => Hint(m.Member.Address, PeerHint.MayBeBack));
-        Receive<ClusterShuttingDown>(_ => EndFollowing());
+        Receive<ClusterShuttingDown>(_ => OnClusterShutdown());
     }
 
     /// <inheritdoc/>
@@ -99,9 +100,10 @@ internal sealed class ClusterSensorActor : ReceiveActor
     /// <inheritdoc/>
     protected override void PostStop() => _cluster.Unsubscribe(Self);
 
-    private void Begin(CurrentClusterState state) => Come([.. state.Members.Where(m => m.Status == MemberStatus.Up)]);
+    private void OnSnapshot(CurrentClusterState state) =>
+        OnMembersUp([.. state.Members.Where(m => m.Status == MemberStatus.Up)]);
 
-    private void Come(IReadOnlyCollection<Member> members)
+    private void OnMembersUp(IReadOnlyCollection<Member> members)
     {
         var changed = false;
         foreach (var node in members.Select(m => new ClusterNode(m.Address, m.Roles)))
@@ -116,11 +118,11 @@ internal sealed class ClusterSensorActor : ReceiveActor
                 Add(peer, node);
         }
         if (changed)
-            Declare();
+            DeclareMembers();
     }
 
     // This node has left the cluster, which now reports all members as removed. They may be well.
-    private void EndFollowing()
+    private void OnClusterShutdown()
     {
         _log.Warning("This node has left the cluster, so its peers and members no longer change");
         Become(() => ReceiveAny(static _ => { }));
@@ -147,7 +149,7 @@ internal sealed class ClusterSensorActor : ReceiveActor
         var peer = _table.At(address);
         if (!_table.Leave(address))
             return;
-        Declare();
+        DeclareMembers();
         if (_options.AddsPeers && peer is { } gone)
             _circuits.RemovePeer(gone);
     }
@@ -167,7 +169,7 @@ internal sealed class ClusterSensorActor : ReceiveActor
         }
     }
 
-    private void Declare()
+    private void DeclareMembers()
     {
         if (!_options.DeclaresMembers || !_table.IsMember)
             return;
@@ -185,9 +187,9 @@ internal sealed class ClusterSensorActor : ReceiveActor
 
 /// <summary>Maps the nodes of the cluster to members and their names. Needs no actor.</summary>
 /// <param name="self">The name of this node.</param>
-/// <param name="home">The address of this node.</param>
+/// <param name="selfAddress">The address of this node.</param>
 /// <param name="name">Returns the name of another node; null: it is not a peer.</param>
-internal sealed class MemberTable(PeerId self, Address home, Func<ClusterNode, PeerId?> name)
+internal sealed class MemberTable(PeerId self, Address selfAddress, Func<ClusterNode, PeerId?> name)
 {
     private readonly Dictionary<PeerId, ClusterNode> _peers = [];
     private readonly Dictionary<Address, PeerId> _names = [];
@@ -208,8 +210,8 @@ internal sealed class MemberTable(PeerId self, Address home, Func<ClusterNode, P
     /// <returns>Whether anything changed.</returns>
     public bool Up(ClusterNode node)
     {
-        if (node.Address.Equals(home))
-            return Became(true);
+        if (node.Address.Equals(selfAddress))
+            return SetIsMember(true);
         if (name(node) is not { } peer || peer == self || At(node.Address) == peer)
             return false;
         if (At(node.Address) is { } replaced)
@@ -225,12 +227,12 @@ internal sealed class MemberTable(PeerId self, Address home, Func<ClusterNode, P
     /// <returns>Whether anything changed.</returns>
     public bool Leave(Address address)
     {
-        if (address.Equals(home))
-            return Became(false);
+        if (address.Equals(selfAddress))
+            return SetIsMember(false);
         return _names.Remove(address, out var peer) && _peers.Remove(peer);
     }
 
-    private bool Became(bool member)
+    private bool SetIsMember(bool member)
     {
         var before = IsMember;
         IsMember = member;

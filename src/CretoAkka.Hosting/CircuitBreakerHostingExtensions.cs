@@ -143,14 +143,14 @@ public static class CircuitBreakerHostingExtensions
 
     private static void Start(AkkaConfigurationBuilder builder)
     {
-        builder.AddHocon(AkkasOwn(), HoconAddMode.Append);
+        builder.AddHocon(AkkaSection(), HoconAddMode.Append);
         builder.WithActors(static (system, registry) =>
             registry.Register<PeerSupervisor>(PeerCircuits.Get(system).Supervisor));
     }
 
     // Only the section akka. The circuits add the section creto below everything else themselves: added here, it would
     // override HOCON files that are added later.
-    private static Config AkkasOwn()
+    private static Config AkkaSection()
     {
         var akka = new HoconObject();
         akka.Items["akka"] = CretoConfiguration.Reference.ToConfig().GetValue("akka");

@@ -60,17 +60,17 @@ public sealed class PrometheusCircuitMetrics : ICircuitMetrics, IDisposable
     private NodeSeries? _node;
     private int _own; // Peers with series of their own.
     private int _detailed; // Those of them with all series.
-    private bool _on;
+    private bool _isEnabled;
 
     private PrometheusCircuitMetrics(
         CollectorRegistry registry, MetricsSettings settings, IReadOnlyList<CircuitMetric<PeerFacts>> ofPeers)
     {
-        _on = settings.Enabled;
+        _isEnabled = settings.Enabled;
         _maxPeers = settings.MaxPeers;
         _maxDetailed = settings.DetailedPeers;
         _families = new CircuitFamilies(registry, ofPeers);
         _shared = new SharedSeries(_families);
-        _claim = RegistryClaim.Take(registry, this);
+        _claim = RegistryClaim.Acquire(registry, this);
     }
 
     /// <summary>Creates an export of all metrics to a registry.</summary>
@@ -126,7 +126,7 @@ public sealed class PrometheusCircuitMetrics : ICircuitMetrics, IDisposable
     {
         lock (_lock)
         {
-            if (!_on)
+            if (!_isEnabled)
                 return;
             _node?.Remove();
             _node = new NodeSeries([.. NodeCatalogue.All.Select((_, line) => _families.Node.Series(line))], facts);
@@ -147,7 +147,7 @@ public sealed class PrometheusCircuitMetrics : ICircuitMetrics, IDisposable
         var reading = new PeerFactsReader(_families.Values, facts);
         lock (_lock)
         {
-            if (!_on)
+            if (!_isEnabled)
                 return NoMetrics.Instance;
             Leave(peer);
             var exported = Export(peer, reading);
@@ -173,7 +173,7 @@ public sealed class PrometheusCircuitMetrics : ICircuitMetrics, IDisposable
     {
         lock (_lock)
         {
-            _on = false;
+            _isEnabled = false;
             foreach (var peer in _peers.Values)
                 peer.Remove();
             _peers.Clear();
@@ -277,7 +277,7 @@ internal sealed class RegistryClaim
     /// Takes the right. The holder's Collect is called before each scrape, until the right is released.
     /// </summary>
     /// <exception cref="InvalidOperationException">Another export holds it.</exception>
-    public static RegistryClaim Take(CollectorRegistry registry, PrometheusCircuitMetrics holder)
+    public static RegistryClaim Acquire(CollectorRegistry registry, PrometheusCircuitMetrics holder)
     {
         var claim = Claims.GetValue(registry, static r => new RegistryClaim(r));
         if (Interlocked.CompareExchange(ref claim._holder, holder, null) is not null)

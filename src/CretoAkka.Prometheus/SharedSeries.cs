@@ -97,7 +97,7 @@ internal sealed class PeerFactsReader(Values values, Func<PeerFacts> facts)
     private double[]? _final;
 
     // The counters of the last reading that were above 0. Most never are, so this takes less memory than all values.
-    private readonly List<(int Place, double Value)> _counted = [];
+    private readonly List<(int Index, double Value)> _counted = [];
 
     /// <summary>Returns the values, usually in the given array.</summary>
     public double[] Read(double[] buffer)
@@ -105,7 +105,7 @@ internal sealed class PeerFactsReader(Values values, Func<PeerFacts> facts)
         // The values are read inside the lock. Otherwise two scrapes could store them in the wrong order, which would
         // look like a circuit that restarted.
         lock (_lock)
-            return _final ?? Take(values.Of(facts(), buffer));
+            return _final ?? ApplyReading(values.Of(facts(), buffer));
     }
 
     /// <summary>Reads the values a last time. Later calls return the same values.</summary>
@@ -116,7 +116,7 @@ internal sealed class PeerFactsReader(Values values, Func<PeerFacts> facts)
     }
 
     // If a counter is lower than before, it has restarted.
-    private double[] Take(double[] now)
+    private double[] ApplyReading(double[] now)
     {
         foreach (var (place, last) in _counted)
         {

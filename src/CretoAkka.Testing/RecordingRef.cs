@@ -14,13 +14,13 @@ namespace CretoAkka.Testing;
 public sealed class RecordingRef(ActorSystem system, Action<object>? taken = null) : MinimalActorRef
 {
     private static long _made;
-    private readonly ConcurrentQueue<(object Message, IActorRef Sender)> _told = [];
+    private readonly ConcurrentQueue<(object Message, IActorRef Sender)> _received = [];
 
     /// <summary>The messages received so far, in order.</summary>
-    public IReadOnlyList<object> Messages => [.. _told.Select(told => told.Message)];
+    public IReadOnlyList<object> Messages => [.. _received.Select(entry => entry.Message)];
 
     /// <summary>The sender of each message, in the same order.</summary>
-    public IReadOnlyList<IActorRef> Senders => [.. _told.Select(told => told.Sender)];
+    public IReadOnlyList<IActorRef> Senders => [.. _received.Select(entry => entry.Sender)];
 
     /// <inheritdoc/>
     // Each reference needs a path of its own: Akka treats references with the same path as equal, in the event stream
@@ -35,7 +35,7 @@ public sealed class RecordingRef(ActorSystem system, Action<object>? taken = nul
     /// <inheritdoc/>
     protected override void TellInternal(object message, IActorRef sender)
     {
-        _told.Enqueue((message, sender));
+        _received.Enqueue((message, sender));
         taken?.Invoke(message);
     }
 }

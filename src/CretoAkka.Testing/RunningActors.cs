@@ -17,7 +17,7 @@ internal sealed class RunningActors
         akka.actor.internal-dispatcher.executor = "CretoAkka.Testing.RunningActors+Configurator, CretoAkka.Testing"
         """;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(2);
     private static readonly ConditionalWeakTable<Settings, RunningActors> Systems = [];
 
     private readonly object _changed = new();
@@ -31,7 +31,7 @@ internal sealed class RunningActors
     public bool WaitForNone()
     {
         lock (_changed)
-            return _count == 0 || Monitor.Wait(_changed, Patience);
+            return _count == 0 || Monitor.Wait(_changed, IdleTimeout);
     }
 
     private void Add(int change)

@@ -157,7 +157,7 @@ public sealed class VirtualCircuits
 /// </summary>
 internal static class SettleBarrier
 {
-    private const int PatienceSeconds = 20;
+    private const int TimeoutSeconds = 20;
     private static readonly string[] Helpers =
     [
         "/user/creto/latency", "/user/creto/fallback", "/user/creto/remote", "/user/creto/primary",
@@ -197,8 +197,8 @@ internal static class SettleBarrier
             using (left)
             {
                 CircuitAssertionException.ThrowUnless(
-                    left.Wait(TimeSpan.FromSeconds(PatienceSeconds)),
-                    FormattableString.Invariant($"{left.CurrentCount} actors did not answer in {PatienceSeconds} s."));
+                    left.Wait(TimeSpan.FromSeconds(TimeoutSeconds)),
+                    FormattableString.Invariant($"{left.CurrentCount} actors did not answer in {TimeoutSeconds} s."));
             }
         };
     }

@@ -166,7 +166,7 @@ public sealed class VirtualNetwork : IDisposable
     private static readonly CretoSerializer Serializer = new(null);
 
     private readonly List<Logged> _log = [];
-    private readonly List<OnTheWay> _onTheWay = [];
+    private readonly List<InTransit> _inTransit = [];
     private long _sent;
 
     /// <summary>Everything that was sent, published or received on any node, in order.</summary>
@@ -197,7 +197,7 @@ public sealed class VirtualNetwork : IDisposable
             if (wire.Loses(message))
                 return;
             foreach (var carried in wire.Carries(message))
-                _onTheWay.Add(new(Now + wire.Delay(carried), ++_sent, from, to, wire, Written(carried), sender));
+                _inTransit.Add(new(Now + wire.Delay(carried), ++_sent, from, to, wire, Written(carried), sender));
         }
     }
 
@@ -221,22 +221,22 @@ public sealed class VirtualNetwork : IDisposable
 
     private bool Deliver()
     {
-        List<OnTheWay> due;
+        List<InTransit> due;
         lock (_lock)
         {
-            due = [.. _onTheWay.Where(IsDue).OrderBy(m => m.At).ThenBy(m => m.Number)];
-            _onTheWay.RemoveAll(due.ToHashSet(ReferenceEqualityComparer.Instance).Contains);
+            due = [.. _inTransit.Where(IsDue).OrderBy(m => m.At).ThenBy(m => m.Number)];
+            _inTransit.RemoveAll(due.ToHashSet(ReferenceEqualityComparer.Instance).Contains);
         }
         foreach (var m in due)
             Deliver(m);
         return due.Count > 0;
     }
 
-    private bool IsDue(OnTheWay message) => message.At <= Now
+    private bool IsDue(InTransit message) => message.At <= Now
         && !message.Wire.IsFrozen
         && !(_nodes.TryGetValue(message.To, out var node) && node.IsPaused);
 
-    private void Deliver(OnTheWay m)
+    private void Deliver(InTransit m)
     {
         if (!_nodes.TryGetValue(m.To, out var node) || node.IsDead)
             return;
@@ -264,7 +264,7 @@ public sealed class VirtualNetwork : IDisposable
     /// <param name="To">The node that the message was sent to; null: it was not sent.</param>
     internal sealed record Logged(TimeSpan At, string Node, object What, string? To);
 
-    private sealed record OnTheWay(
+    private sealed record InTransit(
         TimeSpan At, long Number, string From, string To, VirtualWire Wire, Func<object> Read,
         IActorRef Sender);
 }

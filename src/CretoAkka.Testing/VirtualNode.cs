@@ -21,7 +21,7 @@ public sealed class VirtualNode : IDisposable
         akka.coordinated-shutdown.run-by-clr-shutdown-hook = off
         """;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(20);
     private static readonly string[] Dispatching =
         ["akka.actor.default-dispatcher", "akka.actor.internal-dispatcher", "akka.actor.deployment"];
 
@@ -119,7 +119,7 @@ public sealed class VirtualNode : IDisposable
         if (IsDead)
             return;
         IsDead = true;
-        CircuitAssertionException.ThrowUnless(System.Terminate().Wait(Patience), $"{Name} did not terminate.");
+        CircuitAssertionException.ThrowUnless(System.Terminate().Wait(StopTimeout), $"{Name} did not terminate.");
     }
 
     /// <summary>Advances the time of the node.</summary>

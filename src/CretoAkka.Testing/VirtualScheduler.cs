@@ -25,28 +25,28 @@ internal sealed class VirtualScheduler(Config config, ILoggingAdapter log)
     /// <returns>Whether a timer fired.</returns>
     public bool Step(TimeSpan step)
     {
-        var fires = TakeDue(Now + step);
+        var fires = RemoveDue(Now + step);
         Advance(step);
         return fires;
     }
 
     void ITellScheduler.ScheduleTellOnce(TimeSpan delay, ICanTell receiver, object message, IActorRef sender)
     {
-        Note(delay);
+        TrackTimer(delay);
         ScheduleTellOnce(delay, receiver, message, sender);
     }
 
     void ITellScheduler.ScheduleTellOnce(
         TimeSpan delay, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable)
     {
-        Note(delay, cancelable: cancelable);
+        TrackTimer(delay, cancelable: cancelable);
         ScheduleTellOnce(delay, receiver, message, sender, cancelable);
     }
 
     void ITellScheduler.ScheduleTellRepeatedly(
         TimeSpan initialDelay, TimeSpan interval, ICanTell receiver, object message, IActorRef sender)
     {
-        Note(initialDelay, interval);
+        TrackTimer(initialDelay, interval);
         ScheduleTellRepeatedly(initialDelay, interval, receiver, message, sender);
     }
 
@@ -54,67 +54,67 @@ internal sealed class VirtualScheduler(Config config, ILoggingAdapter log)
         TimeSpan initialDelay, TimeSpan interval, ICanTell receiver, object message, IActorRef sender,
         ICancelable cancelable)
     {
-        Note(initialDelay, interval, cancelable);
+        TrackTimer(initialDelay, interval, cancelable);
         ScheduleTellRepeatedly(initialDelay, interval, receiver, message, sender, cancelable);
     }
 
     void IActionScheduler.ScheduleOnce(TimeSpan delay, Action action)
     {
-        Note(delay);
+        TrackTimer(delay);
         ScheduleOnce(delay, action);
     }
 
     void IActionScheduler.ScheduleOnce(TimeSpan delay, Action action, ICancelable cancelable)
     {
-        Note(delay, cancelable: cancelable);
+        TrackTimer(delay, cancelable: cancelable);
         ScheduleOnce(delay, action, cancelable);
     }
 
     void IActionScheduler.ScheduleRepeatedly(TimeSpan initialDelay, TimeSpan interval, Action action)
     {
-        Note(initialDelay, interval);
+        TrackTimer(initialDelay, interval);
         ScheduleRepeatedly(initialDelay, interval, action);
     }
 
     void IActionScheduler.ScheduleRepeatedly(
         TimeSpan initialDelay, TimeSpan interval, Action action, ICancelable cancelable)
     {
-        Note(initialDelay, interval, cancelable);
+        TrackTimer(initialDelay, interval, cancelable);
         ScheduleRepeatedly(initialDelay, interval, action, cancelable);
     }
 
     void IRunnableScheduler.ScheduleOnce(TimeSpan delay, IRunnable action)
     {
-        Note(delay);
+        TrackTimer(delay);
         ScheduleOnce(delay, action);
     }
 
     void IRunnableScheduler.ScheduleOnce(TimeSpan delay, IRunnable action, ICancelable cancelable)
     {
-        Note(delay, cancelable: cancelable);
+        TrackTimer(delay, cancelable: cancelable);
         ScheduleOnce(delay, action, cancelable);
     }
 
     void IRunnableScheduler.ScheduleRepeatedly(TimeSpan initialDelay, TimeSpan interval, IRunnable action)
     {
-        Note(initialDelay, interval);
+        TrackTimer(initialDelay, interval);
         ScheduleRepeatedly(initialDelay, interval, action);
     }
 
     void IRunnableScheduler.ScheduleRepeatedly(
         TimeSpan initialDelay, TimeSpan interval, IRunnable action, ICancelable cancelable)
     {
-        Note(initialDelay, interval, cancelable);
+        TrackTimer(initialDelay, interval, cancelable);
         ScheduleRepeatedly(initialDelay, interval, action, cancelable);
     }
 
-    private void Note(TimeSpan delay, TimeSpan? interval = null, ICancelable? cancelable = null)
+    private void TrackTimer(TimeSpan delay, TimeSpan? interval = null, ICancelable? cancelable = null)
     {
         lock (_lock)
             _entries.Enqueue(new(interval, cancelable), Now + delay);
     }
 
-    private bool TakeDue(DateTimeOffset until)
+    private bool RemoveDue(DateTimeOffset until)
     {
         var fires = false;
         lock (_lock)

@@ -52,24 +52,24 @@ public sealed record BackoffPolicy(double Factor, TimeSpan Maximum, double Jitte
     /// <param name="seed">Determines the random part: the same seed gives the same length.</param>
     public TimeSpan Period(TimeSpan basePeriod, int exponent, ulong seed)
     {
-        var grown = Math.Min(basePeriod.Ticks * Math.Pow(Factor, exponent), Longest(basePeriod));
+        var grown = Math.Min(basePeriod.Ticks * Math.Pow(Factor, exponent), MaxTicks(basePeriod));
         if (Jitter > 0)
-            grown *= 1 - Jitter * Unit(seed);
+            grown *= 1 - Jitter * UnitRandom(seed);
         return TimeSpan.FromTicks((long)grown); // The conversion stops at the largest long.
     }
 
     // The exponent after another trip. It stops once the period before this one was the longest. If it did not, a long
     // outage would lengthen the periods of a peer for as long as the outage lasted.
     internal int Grow(TimeSpan basePeriod, int exponent) =>
-        Grows && basePeriod.Ticks * Math.Pow(Factor, Math.Max(0, exponent - 1)) < Longest(basePeriod)
+        Grows && basePeriod.Ticks * Math.Pow(Factor, Math.Max(0, exponent - 1)) < MaxTicks(basePeriod)
             ? exponent + 1
             : exponent;
 
-    private long Longest(TimeSpan basePeriod) => Math.Max(Maximum.Ticks, basePeriod.Ticks);
+    private long MaxTicks(TimeSpan basePeriod) => Math.Max(Maximum.Ticks, basePeriod.Ticks);
 
     // The finalizer of SplitMix64 (Steele, Lea, Flood, OOPSLA 2014): neighbouring seeds give unrelated numbers in [0,
     // 1).
-    private static double Unit(ulong seed)
+    private static double UnitRandom(ulong seed)
     {
         var z = seed + 0x9E3779B97F4A7C15UL;
         z = (z ^ (z >> 30)) * 0xBF58476D1CE4E5B9UL;

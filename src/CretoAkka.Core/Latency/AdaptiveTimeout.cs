@@ -28,8 +28,8 @@ public static class AdaptiveTimeout
         if (window.Count < policy.MinSamples)
             return policy.BaseTimeout;
 
-        var wanted = Times(window.Percentile(policy.Percentile), policy.Multiplier);
-        return wanted < policy.MinTimeout ? policy.MinTimeout : Shorter(wanted, policy.MaxTimeout);
+        var wanted = Multiply(window.Percentile(policy.Percentile), policy.Multiplier);
+        return wanted < policy.MinTimeout ? policy.MinTimeout : Min(wanted, policy.MaxTimeout);
     }
 
     /// <summary>
@@ -39,7 +39,7 @@ public static class AdaptiveTimeout
     /// <param name="sample">The measured latency.</param>
     /// <param name="timeoutInForce">The peer's current timeout.</param>
     public static TimeSpan Clip(TimeSpan sample, TimeSpan timeoutInForce) =>
-        Shorter(sample, Times(timeoutInForce, ClipFactor));
+        Min(sample, Multiply(timeoutInForce, ClipFactor));
 
     /// <summary>
     /// Limits a timeout to <see cref="CapFactor"/> times the median of all peers, or to the base timeout if that is
@@ -53,8 +53,8 @@ public static class AdaptiveTimeout
     /// <param name="medianOfPeers">The median timeout of all peers.</param>
     public static TimeSpan Cap(TimeSpan timeout, AdaptiveTimeoutPolicy policy, TimeSpan medianOfPeers)
     {
-        var most = Times(medianOfPeers, CapFactor);
-        return Shorter(timeout, most < policy.BaseTimeout ? policy.BaseTimeout : most);
+        var limit = Multiply(medianOfPeers, CapFactor);
+        return Min(timeout, limit < policy.BaseTimeout ? policy.BaseTimeout : limit);
     }
 
     /// <summary>
@@ -72,10 +72,10 @@ public static class AdaptiveTimeout
         return sorted[(sorted.Length - 1) / 2];
     }
 
-    private static TimeSpan Shorter(TimeSpan a, TimeSpan b) => a < b ? a : b;
+    private static TimeSpan Min(TimeSpan a, TimeSpan b) => a < b ? a : b;
 
     // The conversion stops at the largest long.
-    private static TimeSpan Times(TimeSpan time, double factor) => new((long)(time.Ticks * factor));
+    private static TimeSpan Multiply(TimeSpan time, double factor) => new((long)(time.Ticks * factor));
 }
 
 /// <summary>The settings by which a timeout adapts to a peer's latency. The values are not validated here.</summary>
@@ -155,9 +155,9 @@ public sealed class PeerTimeout
     /// Whether the median of the peers can limit the timeout. It cannot while the samples suggest the base timeout or
     /// less.
     /// </summary>
-    public bool DependsOnMedian => Wanted > _policy.BaseTimeout;
+    public bool DependsOnMedian => UncappedTimeout > _policy.BaseTimeout;
 
-    private TimeSpan Wanted =>
+    private TimeSpan UncappedTimeout =>
         Window.Count < _policy.MinSamples ? _inherited : AdaptiveTimeout.Of(Window, _policy);
 
     /// <summary>
@@ -247,5 +247,5 @@ public sealed class PeerTimeout
     /// </param>
     /// <returns>The timeout that is now in force.</returns>
     public TimeSpan Recompute(TimeSpan medianOfPeers) =>
-        InForce = AdaptiveTimeout.Cap(Wanted, _policy, medianOfPeers);
+        InForce = AdaptiveTimeout.Cap(UncappedTimeout, _policy, medianOfPeers);
 }

@@ -53,7 +53,7 @@ internal sealed class ClassQueue<TItem>(
 
     private Pending<TItem>? FirstUnkeyed => Earlier(_simple.First, _unkeyed.First?.Value);
 
-    private Pending<TItem>? FirstDue => DueOrder<TItem>.Sooner(_simple.First, _due.First);
+    private Pending<TItem>? FirstDue => DueOrder<TItem>.FirstToExpire(_simple.First, _due.First);
 
     public bool Fits(int bytes) => bytes <= policy.MaxBytes;
 
@@ -74,7 +74,7 @@ internal sealed class ClassQueue<TItem>(
             Finish(message, PendingOutcome.Superseded, ref ended);
             return;
         }
-        Wait(message, ref ended);
+        InsertWaiting(message, ref ended);
         Shrink(message, now, ref ended);
     }
 
@@ -84,7 +84,7 @@ internal sealed class ClassQueue<TItem>(
     /// <summary>Takes out a waiting message.</summary>
     public void Send(Pending<TItem> message)
     {
-        Leave(message);
+        RemoveWaiting(message);
         message.Key?.Sent(message);
         message.State = PendingState.InFlight;
         _inFlight.AddAfter(_inFlight.Last, message);
@@ -93,7 +93,7 @@ internal sealed class ClassQueue<TItem>(
     /// <summary>Returns a message in flight to its position, if it is still useful.</summary>
     public void Return(Pending<TItem> message, TimeSpan now, ref List<Ended<TItem>>? ended)
     {
-        Land(message);
+        RemoveInFlight(message);
         message.State = PendingState.Queued;
         if (IsPassed(message))
             Finish(message, PendingOutcome.Superseded, ref ended);
@@ -104,7 +104,7 @@ internal sealed class ClassQueue<TItem>(
         else
         {
             message.Retries++;
-            Wait(message, ref ended);
+            InsertWaiting(message, ref ended);
         }
     }
 
@@ -121,9 +121,9 @@ internal sealed class ClassQueue<TItem>(
         if (outcome == PendingOutcome.Delivered)
             message.Key?.Delivered(message.Label.Version);
         if (message.State == PendingState.InFlight)
-            Land(message);
+            RemoveInFlight(message);
         else
-            Leave(message);
+            RemoveWaiting(message);
         Finish(message, outcome);
     }
 
@@ -189,7 +189,7 @@ internal sealed class ClassQueue<TItem>(
         order.First is { } first && first.Value == spared ? first.Next?.Value : order.First?.Value;
 
     private static Pending<TItem>? Earlier(Pending<TItem>? one, Pending<TItem>? other) =>
-        one is null || other?.Place < one.Place ? other : one;
+        one is null || other?.Position < one.Position ? other : one;
 
     private static bool IsExpired(Pending<TItem> message, TimeSpan now) => message.DueAt <= now;
 
@@ -218,17 +218,17 @@ internal sealed class ClassQueue<TItem>(
     }
 
     // Puts a message at its own position, or at that of the older version, which ends.
-    private void Wait(Pending<TItem> message, ref List<Ended<TItem>>? ended)
+    private void InsertWaiting(Pending<TItem> message, ref List<Ended<TItem>>? ended)
     {
         message.Key = message.Label.Key is { } key ? _keys.Of(key) : null;
         if (message.Key?.Waiting is { } older)
         {
-            TakePlace(older, message);
+            Supersede(older, message);
             Finish(older, PendingOutcome.Superseded, ref ended);
         }
         else
         {
-            OrderOf(message).Add(message.InOrder ??= new(message), new Rank(message.Place, message.Sequence));
+            OrderOf(message).Add(message.InOrder ??= new(message), new Rank(message.Position, message.Sequence));
             message.Lane?.Add(message);
         }
         if (message.Key is not null)
@@ -237,9 +237,9 @@ internal sealed class ClassQueue<TItem>(
         Count(message, isWaiting: true);
     }
 
-    private void TakePlace(Pending<TItem> older, Pending<TItem> newer)
+    private void Supersede(Pending<TItem> older, Pending<TItem> newer)
     {
-        newer.Place = older.Place;
+        newer.Position = older.Position;
         (newer.InOrder, older.InOrder) = (older.InOrder, null);
         newer.InOrder!.Value = newer;
         if (newer.InOrder.Chain != OrderOf(newer))
@@ -262,7 +262,7 @@ internal sealed class ClassQueue<TItem>(
         Count(older, isWaiting: false);
     }
 
-    private void Leave(Pending<TItem> message)
+    private void RemoveWaiting(Pending<TItem> message)
     {
         Count(message, isWaiting: false);
         if (message.IsSimple)
@@ -278,7 +278,7 @@ internal sealed class ClassQueue<TItem>(
             message.Key.Waiting = null;
     }
 
-    private void Land(Pending<TItem> message)
+    private void RemoveInFlight(Pending<TItem> message)
     {
         _inFlight.Remove(message);
         message.Key?.Landed(message);
@@ -325,14 +325,14 @@ public readonly record struct ClassStats(
 /// </remarks>
 internal sealed class DueOrder<TItem>(StepCount steps)
 {
-    private readonly PendingList<TItem> _inTurn = new();
-    private readonly SortedChain<Pending<TItem>> _between = new(steps);
+    private readonly PendingList<TItem> _inOrder = new();
+    private readonly SortedChain<Pending<TItem>> _outOfOrder = new(steps);
 
     /// <summary>The message that expires first; null if none waits.</summary>
-    public Pending<TItem>? First => Sooner(_inTurn.First, _between.First?.Value);
+    public Pending<TItem>? First => FirstToExpire(_inOrder.First, _outOfOrder.First?.Value);
 
     /// <summary>Returns the message that expires first; null if both are null.</summary>
-    public static Pending<TItem>? Sooner(Pending<TItem>? one, Pending<TItem>? other) =>
+    public static Pending<TItem>? FirstToExpire(Pending<TItem>? one, Pending<TItem>? other) =>
         one is null || (other is not null && RankOf(other) < RankOf(one)) ? other : one;
 
     /// <summary>Adds a message, whose <see cref="Pending{TItem}.DueAt"/> must be set.</summary>
@@ -340,21 +340,21 @@ internal sealed class DueOrder<TItem>(StepCount steps)
     {
         var rank = RankOf(message);
         steps.Value++;
-        if (_inTurn.Last is not { } last || RankOf(last) < rank)
-            _inTurn.AddAfter(_inTurn.Last, message);
-        else if (rank < RankOf(_inTurn.First!))
-            _inTurn.AddAfter(null, message);
+        if (_inOrder.Last is not { } last || RankOf(last) < rank)
+            _inOrder.AddAfter(_inOrder.Last, message);
+        else if (rank < RankOf(_inOrder.First!))
+            _inOrder.AddAfter(null, message);
         else
-            _between.Add(message.InDue = new(message), rank);
+            _outOfOrder.Add(message.InDue = new(message), rank);
     }
 
     public void Remove(Pending<TItem> message)
     {
         steps.Value++;
         if (message.InDue is { } link)
-            _between.Remove(link);
+            _outOfOrder.Remove(link);
         else
-            _inTurn.Remove(message);
+            _inOrder.Remove(message);
         message.InDue = null;
     }
 

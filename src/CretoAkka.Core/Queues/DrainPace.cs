@@ -13,7 +13,7 @@ public sealed class DrainPace(int perSecond)
 {
     // The number of messages that may leave at the same moment.
     private const double Burst = 32;
-    private static readonly TimeSpan ShortestWait = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan MinWait = TimeSpan.FromMilliseconds(10);
 
     private int _left;
     private double _tokens;
@@ -35,7 +35,7 @@ public sealed class DrainPace(int perSecond)
             return true;
         if (perSecond == 0)
         {
-            _left = now - _filledAt < ShortestWait ? _left : 0;
+            _left = now - _filledAt < MinWait ? _left : 0;
             return _left == 0;
         }
         _tokens = Math.Min(Burst, _tokens + (now - _filledAt).TotalSeconds * perSecond);
@@ -68,8 +68,8 @@ public sealed class DrainPace(int perSecond)
         {
             if (_left == 0 || _tokens >= 1)
                 return TimeSpan.Zero;
-            var wait = perSecond == 0 ? ShortestWait : TimeSpan.FromSeconds((1 - _tokens) / perSecond);
-            return _filledAt + (wait > ShortestWait ? wait : ShortestWait);
+            var wait = perSecond == 0 ? MinWait : TimeSpan.FromSeconds((1 - _tokens) / perSecond);
+            return _filledAt + (wait > MinWait ? wait : MinWait);
         }
     }
 }

@@ -1,7 +1,7 @@
 namespace CretoAkka.Core.Queues;
 
 /// <summary>The lanes of a queue. It stores the first lanes that are named, up to a limit.</summary>
-internal sealed class LaneTable<TItem>(int most, StepCount steps)
+internal sealed class LaneTable<TItem>(int maxLanes, StepCount steps)
 {
     private readonly Dictionary<string, Lane<TItem>> _lanes = new(StringComparer.Ordinal);
 
@@ -16,7 +16,7 @@ internal sealed class LaneTable<TItem>(int most, StepCount steps)
             return null;
         if (_lanes.TryGetValue(name, out var lane))
             return lane;
-        if (_lanes.Count == most)
+        if (_lanes.Count == maxLanes)
         {
             Refused++;
             return null;
@@ -53,22 +53,22 @@ internal sealed class Lane<TItem>(StepCount steps)
     private readonly SortedChain<Pending<TItem>>[] _waiting =
         [.. Enumerable.Range(0, Classes).Select(_ => new SortedChain<Pending<TItem>>(steps))];
 
-    private long? _mark;
+    private long? _watermark;
 
-    public bool Pass(long instance) => instance <= _mark;
+    public bool Pass(long instance) => instance <= _watermark;
 
     /// <summary>Raises the watermark. A lower one changes nothing.</summary>
     public void Advance(long instance)
     {
         if (!Pass(instance))
-            _mark = instance;
+            _watermark = instance;
     }
 
     public Pending<TItem>? Lowest(MessageClass of) => _waiting[of.Index].First?.Value;
 
     public void Add(Pending<TItem> message)
     {
-        var rank = new Rank(message.Label.Instance, message.Place);
+        var rank = new Rank(message.Label.Instance, message.Position);
         _waiting[message.Class.Index].Add(message.InLane ??= new(message), rank);
     }
 

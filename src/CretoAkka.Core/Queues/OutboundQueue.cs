@@ -83,7 +83,7 @@ public sealed class OutboundQueue<TItem>
 
     /// <summary>The time before which <see cref="Expire"/> ends nothing; null if no message waits.</summary>
     public TimeSpan? NextExpiry => Count == 0 ? null
-        : Earlier(_critical.NextExpiry, Earlier(_normal.NextExpiry, _bulk.NextExpiry));
+        : Min(_critical.NextExpiry, Min(_normal.NextExpiry, _bulk.NextExpiry));
 
     /// <summary>What happened to all messages so far, in all classes.</summary>
     public PendingLedger Ledger => _critical.Ledger + _normal.Ledger + _bulk.Ledger;
@@ -185,7 +185,7 @@ public sealed class OutboundQueue<TItem>
             queue.UpdateBusy();
     }
 
-    private static TimeSpan Earlier(TimeSpan a, TimeSpan b) => a < b ? a : b;
+    private static TimeSpan Min(TimeSpan a, TimeSpan b) => a < b ? a : b;
 
     /// <summary>
     /// The message that <see cref="TryDequeue"/> takes next; null if none may leave now. Critical messages come before

@@ -27,7 +27,7 @@ public sealed class Pending<TItem>
     {
         (Item, Bytes, Sequence, EnqueuedAt, Class) = (item, bytes, sequence, enqueuedAt, label.Class);
         if (label is not { Key: null, Version: 0, Lane: null, Instance: 0, ExpiresAt: null, IsReserved: false })
-            _details = new(label) { Place = sequence };
+            _details = new(label) { Position = sequence };
     }
 
     /// <summary>The message itself.</summary>
@@ -69,7 +69,7 @@ public sealed class Pending<TItem>
     internal TimeSpan DueAt { get; set; }
 
     /// <summary>The position in the order of its class: its own number, or that of the version it replaced.</summary>
-    internal long Place { get => _details?.Place ?? Sequence; set => Detailed.Place = value; }
+    internal long Position { get => _details?.Position ?? Sequence; set => Detailed.Position = value; }
 
     internal SortedChain<Pending<TItem>>.Link? InOrder { get => _details?.InOrder; set => Detailed.InOrder = value; }
 
@@ -86,12 +86,12 @@ public sealed class Pending<TItem>
 
     internal Pending<TItem>? NewerInFlight { get => _details?.Newer; set => Detailed.Newer = value; }
 
-    private Details Detailed => _details ??= new(Label) { Place = Sequence };
+    private Details Detailed => _details ??= new(Label) { Position = Sequence };
 
     private sealed class Details(in MessageLabel label)
     {
         public readonly MessageLabel Label = label;
-        public long Place;
+        public long Position;
         public SortedChain<Pending<TItem>>.Link? InOrder;
         public SortedChain<Pending<TItem>>.Link? InDue;
         public SortedChain<Pending<TItem>>.Link? InLane;

@@ -34,7 +34,7 @@ internal sealed class SortedChain<TValue>(StepCount steps)
         steps.Value++;
         if (Last is null || Last.Rank < rank)
         {
-            Thread(Last, link, null);
+            LinkBetween(Last, link, null);
             _unindexed ??= link;
             return;
         }
@@ -42,18 +42,18 @@ internal sealed class SortedChain<TValue>(StepCount steps)
             Index(_unindexed, _unindexed.Previous);
         var parent = _root is null ? null : rank < First!.Rank ? First : ParentFor(rank);
         if (parent is null)
-            Thread(null, link, First);
+            LinkBetween(null, link, First);
         else if (rank < parent.Rank)
-            Thread(parent.Previous, link, parent);
+            LinkBetween(parent.Previous, link, parent);
         else
-            Thread(parent, link, parent.Next);
+            LinkBetween(parent, link, parent.Next);
         Index(link, parent);
     }
 
     public void Remove(Link link)
     {
         while (link.Left is not null || link.Right is not null)
-            Raise(link.Right is null || link.Left?.Dice > link.Right.Dice ? link.Left! : link.Right);
+            RotateUp(link.Right is null || link.Left?.Priority > link.Right.Priority ? link.Left! : link.Right);
         if (link.Parent is not null || link == _root)
             Replace(link, null);
         else if (link == _unindexed)
@@ -82,7 +82,7 @@ internal sealed class SortedChain<TValue>(StepCount steps)
     // Adds a link to the tree as a leaf, and raises it to its priority.
     private void Index(Link link, Link? parent)
     {
-        (link.Parent, link.Dice) = (parent, Roll());
+        (link.Parent, link.Priority) = (parent, NextPriority());
         if (parent is null)
             _root = link;
         else if (link.Rank < parent.Rank)
@@ -90,11 +90,11 @@ internal sealed class SortedChain<TValue>(StepCount steps)
         else
             parent.Right = link;
         steps.Value++;
-        while (link.Parent?.Dice < link.Dice)
-            Raise(link);
+        while (link.Parent?.Priority < link.Priority)
+            RotateUp(link);
     }
 
-    private void Thread(Link? before, Link link, Link? after)
+    private void LinkBetween(Link? before, Link link, Link? after)
     {
         (link.Previous, link.Next) = (before, after);
         if (before is null)
@@ -108,7 +108,7 @@ internal sealed class SortedChain<TValue>(StepCount steps)
     }
 
     // Rotates a link with its parent.
-    private void Raise(Link link)
+    private void RotateUp(Link link)
     {
         var parent = link.Parent!;
         var isLeft = parent.Left == link;
@@ -138,7 +138,7 @@ internal sealed class SortedChain<TValue>(StepCount steps)
     }
 
     // The same history gives the same priorities: each is a hash (SplitMix64) of the number of links indexed so far.
-    private ulong Roll()
+    private ulong NextPriority()
     {
         var mix = unchecked(++_added * 0x9E3779B97F4A7C15);
         mix = unchecked((mix ^ (mix >> 30)) * 0xBF58476D1CE4E5B9);
@@ -166,7 +166,7 @@ internal sealed class SortedChain<TValue>(StepCount steps)
 
         public Link? Right { get; set; }
 
-        public ulong Dice { get; set; }
+        public ulong Priority { get; set; }
     }
 }
 

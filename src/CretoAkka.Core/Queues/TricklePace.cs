@@ -26,9 +26,9 @@ public sealed record TricklePace
     /// <summary>The size limit of a frame without a token, in bytes.</summary>
     public const int ProbeBytes = 8 * 1024;
 
-    private const int MostTokens = 4;
+    private const int MaxTokens = 4;
     private static readonly TimeSpan RefillInterval = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan LongestInterval = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan MaxInterval = TimeSpan.FromSeconds(8);
 
     private readonly TimeSpan _probeInterval;
 
@@ -42,12 +42,12 @@ public sealed record TricklePace
 
     private bool IsHeard { get; init; }
 
-    // The number of tokens at CountedAt. Credit is the time already earned toward the next one.
-    private int Tokens { get; init; } = MostTokens;
+    // The number of tokens at RefilledAt. Credit is the time already earned toward the next one.
+    private int Tokens { get; init; } = MaxTokens;
 
     private TimeSpan Credit { get; init; }
 
-    private TimeSpan CountedAt { get; init; }
+    private TimeSpan RefilledAt { get; init; }
 
     /// <summary>Creates the pace for a peer to which nothing was sent yet.</summary>
     /// <param name="probeInterval">The first interval between frames for a peer that does not answer.</param>
@@ -65,13 +65,13 @@ public sealed record TricklePace
     /// <param name="now">The current monotonic time.</param>
     /// <returns>0 if no frame may leave now.</returns>
     public int Allowance(TimeSpan now) =>
-        Count(now).Tokens > 0 ? FrameBytes : !IsAcknowledged && now >= NextProbe ? ProbeBytes : 0;
+        Refill(now).Tokens > 0 ? FrameBytes : !IsAcknowledged && now >= NextProbe ? ProbeBytes : 0;
 
     /// <summary>Returns the earliest time at which a frame may leave, if the peer sends nothing before.</summary>
     /// <param name="now">The current monotonic time.</param>
     public TimeSpan NextAt(TimeSpan now)
     {
-        var counted = Count(now);
+        var counted = Refill(now);
         var next = counted.Tokens > 0 ? now
             : IsAcknowledged ? now + (RefillInterval - counted.Credit)
             : NextProbe;
@@ -85,13 +85,13 @@ public sealed record TricklePace
     /// <param name="now">The current monotonic time.</param>
     public TricklePace Sent(int bytes, TimeSpan now)
     {
-        var counted = Count(now);
+        var counted = Refill(now);
         var takesToken = counted.Tokens > 0;
         return counted with
         {
             Frame = Frame + 1,
             Tokens = takesToken ? counted.Tokens - 1 : 0,
-            Interval = takesToken ? Interval : IsHeard ? _probeInterval : Longer(Interval),
+            Interval = takesToken ? Interval : IsHeard ? _probeInterval : Doubled(Interval),
             IntervalsDue = takesToken ? 1 : Math.Max(1, (bytes + ProbeBytes - 1) / ProbeBytes),
             LastSentAt = now,
             IsAcknowledged = false,
@@ -107,11 +107,11 @@ public sealed record TricklePace
     /// <param name="now">The current monotonic time.</param>
     public TricklePace Acknowledged(long frame, TimeSpan now)
     {
-        var counted = Count(now).Heard();
+        var counted = Refill(now).Heard();
         if (IsAcknowledged || frame != Frame || frame == 0)
             return counted;
-        var onItsWay = now - LastSentAt < RefillInterval ? now - LastSentAt : RefillInterval;
-        return (counted with { IsAcknowledged = true, Credit = counted.Credit + onItsWay }).Count(now);
+        var roundTrip = now - LastSentAt < RefillInterval ? now - LastSentAt : RefillInterval;
+        return (counted with { IsAcknowledged = true, Credit = counted.Credit + roundTrip }).Refill(now);
     }
 
     /// <summary>
@@ -121,22 +121,22 @@ public sealed record TricklePace
 
     private TimeSpan NextProbe => LastSentAt + (Interval * IntervalsDue);
 
-    private TricklePace Count(TimeSpan now)
+    private TricklePace Refill(TimeSpan now)
     {
-        var credit = IsAcknowledged ? Credit + (now - CountedAt) : Credit;
+        var credit = IsAcknowledged ? Credit + (now - RefilledAt) : Credit;
         var earned = credit.Ticks / RefillInterval.Ticks;
-        var isFull = Tokens + earned >= MostTokens;
+        var isFull = Tokens + earned >= MaxTokens;
         return this with
         {
-            Tokens = isFull ? MostTokens : Tokens + (int)earned,
+            Tokens = isFull ? MaxTokens : Tokens + (int)earned,
             Credit = isFull ? TimeSpan.Zero : credit - (RefillInterval * earned),
-            CountedAt = now,
+            RefilledAt = now,
         };
     }
 
-    private TimeSpan Longer(TimeSpan interval)
+    private TimeSpan Doubled(TimeSpan interval)
     {
-        var longest = _probeInterval > LongestInterval ? _probeInterval : LongestInterval;
+        var longest = _probeInterval > MaxInterval ? _probeInterval : MaxInterval;
         return interval * 2 < longest ? interval * 2 : longest;
     }
 }

@@ -100,11 +100,11 @@ public sealed class IsolationBudget
             return new(IsolationRefusal.LocalIsolation, []);
         if (request.Peer == Membership?.Self)
             return new(IsolationRefusal.BudgetSpent, []); // Nobody is cut off from itself.
-        var missing = Missing(request);
+        var missing = MissingWeight(request);
         if (missing <= 0)
             return new(IsolationRefusal.None, []);
 
-        var evicted = Evict(missing, GivingWay(request, now));
+        var evicted = ChooseEvictions(missing, EvictionCandidates(request, now));
         return evicted is null ? new(IsolationRefusal.BudgetSpent, []) : new(IsolationRefusal.None, evicted);
     }
 
@@ -121,7 +121,7 @@ public sealed class IsolationBudget
     public bool TryTake(in IsolationRequest request, TimeSpan now, [NotNullWhen(true)] out IsolationBudget? next)
     {
         next = null;
-        if (IsLocalIsolationSuspected && request.Rank == IsolationRank.Open || Missing(request) > 0
+        if (IsLocalIsolationSuspected && request.Rank == IsolationRank.Open || MissingWeight(request) > 0
             || request.Peer == Membership?.Self)
             return false;
         var holder = TryGet(request.Peer, out var held)
@@ -190,13 +190,13 @@ public sealed class IsolationBudget
         var reweighed = Holders.Aggregate(IsolatedPeers.None, (all, h) => all.Set(h, membership.WeightOf(h.Peer)));
         var next = new IsolationBudget(_policy, membership, reweighed, IsLocalIsolationSuspected);
         var automatic = Holders.Where(h => h.IsAutomatic).ToList();
-        evictions = next.Excess == 0 ? [] : next.Evict(next.Excess, automatic) ?? Ordered(automatic);
+        evictions = next.Excess == 0 ? [] : next.ChooseEvictions(next.Excess, automatic) ?? Ordered(automatic);
         return next;
     }
 
     // The weight that the request needs beyond what is free. Only members have a weight, and a peer that is already
     // isolated needs nothing more.
-    private Int128 Missing(in IsolationRequest request)
+    private Int128 MissingWeight(in IsolationRequest request)
     {
         if (Limit is not { } limit || request.IsOverride || TryGet(request.Peer, out _))
             return 0;
@@ -204,7 +204,7 @@ public sealed class IsolationBudget
         return weight == 0 ? 0 : Used + weight - limit;
     }
 
-    private IEnumerable<IsolationHolder> GivingWay(IsolationRequest request, TimeSpan now) =>
+    private IEnumerable<IsolationHolder> EvictionCandidates(IsolationRequest request, TimeSpan now) =>
         request.Rank != IsolationRank.Open
             ? _isolated.Evictable
             : _isolated.Evictable.TakeWhile(holder => now - holder.HeldSince >= _policy.Hold).Where(holder =>
@@ -213,7 +213,7 @@ public sealed class IsolationBudget
 
     // Chooses as few circuits as possible: one that is no longer needed after a heavier one was added stays isolated.
     // Null if not even all candidates make enough room.
-    private List<IsolationHolder>? Evict(Int128 missing, IEnumerable<IsolationHolder> candidates)
+    private List<IsolationHolder>? ChooseEvictions(Int128 missing, IEnumerable<IsolationHolder> candidates)
     {
         var evicted = new List<IsolationHolder>();
         var freed = Int128.Zero;

@@ -5,8 +5,8 @@ namespace CretoAkka.Core.Quorums;
 /// <summary>The members that take part in the protocol during one epoch, with their weights. Immutable.</summary>
 public sealed class Membership
 {
-    private static readonly TimeSpan BetweenTurns = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan LongestTurn = TimeSpan.FromMilliseconds(1500);
+    private static readonly TimeSpan TurnSpacing = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan MaxTurnDelay = TimeSpan.FromMilliseconds(1500);
 
     private readonly FrozenDictionary<string, long> _weights;
 
@@ -88,8 +88,8 @@ public sealed class Membership
             if (IsBetween(peer, member, Self))
                 turn++;
         }
-        var apart = LongestTurn / (_weights.Count - 1);
-        return turn * (apart < BetweenTurns ? apart : BetweenTurns);
+        var apart = MaxTurnDelay / (_weights.Count - 1);
+        return turn * (apart < TurnSpacing ? apart : TurnSpacing);
     }
 
     // Whether a name comes between two others in a circle, where the first name follows the last one.

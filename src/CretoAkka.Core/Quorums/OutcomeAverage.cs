@@ -10,17 +10,17 @@ public readonly record struct OutcomeAverage(double Value)
     private const double Weight = 0.2;
 
     // Outcomes before the latest 20 together make up 1 % of the average.
-    private const int Remembered = 20;
+    private const int MaxCount = 20;
 
     /// <summary>The number of outcomes in the average. It stops at 20, because older ones hardly count.</summary>
     public int Count { get; private init; }
 
     /// <summary>Adds one failure.</summary>
-    public OutcomeAverage Fail() => new(Value + Weight * (1 - Value)) { Count = Math.Min(Count + 1, Remembered) };
+    public OutcomeAverage Fail() => new(Value + Weight * (1 - Value)) { Count = Math.Min(Count + 1, MaxCount) };
 
     /// <summary>Adds successes.</summary>
     /// <param name="count">The number of successes.</param>
-    public OutcomeAverage Succeed(long count) => Value == 0 && Count == Remembered
+    public OutcomeAverage Succeed(long count) => Value == 0 && Count == MaxCount
         ? this
-        : new(Value * Math.Pow(1 - Weight, count)) { Count = (int)Math.Min(Count + count, Remembered) };
+        : new(Value * Math.Pow(1 - Weight, count)) { Count = (int)Math.Min(Count + count, MaxCount) };
 }

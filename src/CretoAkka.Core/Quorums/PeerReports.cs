@@ -20,12 +20,12 @@ namespace CretoAkka.Core.Quorums;
 public sealed class PeerReports
 {
     /// <summary>No members and no reports.</summary>
-    public static readonly PeerReports None = new(null, ImmutableDictionary<string, Words>.Empty);
+    public static readonly PeerReports None = new(null, ImmutableDictionary<string, MemberReport>.Empty);
 
-    private readonly ImmutableDictionary<string, Words> _words;
+    private readonly ImmutableDictionary<string, MemberReport> _reports;
 
-    private PeerReports(Membership? membership, ImmutableDictionary<string, Words> words) =>
-        (Membership, _words) = (membership, words);
+    private PeerReports(Membership? membership, ImmutableDictionary<string, MemberReport> reports) =>
+        (Membership, _reports) = (membership, reports);
 
     /// <summary>The members, whose reports count; null: none are declared, and no report counts.</summary>
     public Membership? Membership { get; }
@@ -33,7 +33,7 @@ public sealed class PeerReports
     /// <summary>Applies a membership. What was reported before it is dropped; its authors repeat it.</summary>
     /// <param name="membership">The membership.</param>
     public PeerReports Under(Membership membership) =>
-        ReferenceEquals(membership, Membership) ? this : new(membership, None._words);
+        ReferenceEquals(membership, Membership) ? this : new(membership, None._reports);
 
     /// <summary>Takes a report, which replaces the earlier one of the same member.</summary>
     /// <param name="author">The member that proved to have sent it.</param>
@@ -50,15 +50,15 @@ public sealed class PeerReports
         ArgumentNullException.ThrowIfNull(failing);
         if (Membership is not { } members || author == members.Self || members.WeightOf(author) == 0)
             return new(this, [], []);
-        var before = _words.GetValueOrDefault(author, Words.None);
-        var words = Words.Of(
+        var before = _reports.GetValueOrDefault(author, MemberReport.None);
+        var report = MemberReport.Of(
             failing.Where(peer => peer != author && members.WeightOf(peer) > 0), before, until, now);
-        var next = new PeerReports(members, _words.SetItem(author, words));
+        var next = new PeerReports(members, _reports.SetItem(author, report));
 
         // Each member that joins the others counts, even if they were enough before: some of them may have lied, and
         // the peer fails only now. What the author only repeats is not news, and checking it each time costs a lot.
-        var named = words.Failing.Keys.Where(peer => !before.Names(peer, now));
-        var withdrawn = words.Back.Keys.Where(peer => before.Names(peer, now));
+        var named = report.Failing.Keys.Where(peer => !before.ReportsFailing(peer, now));
+        var withdrawn = report.Back.Keys.Where(peer => before.ReportsFailing(peer, now));
         return new(
             next,
             [.. named.Where(peer => next.IsFailing(peer, now))],
@@ -68,19 +68,19 @@ public sealed class PeerReports
     /// <summary>Returns whether enough members report that their circuits to a peer have opened.</summary>
     /// <param name="peer">The name of the peer.</param>
     /// <param name="now">The current monotonic time.</param>
-    public bool IsFailing(string peer, TimeSpan now) => IsEnough(peer, now, static words => words.Failing);
+    public bool IsFailing(string peer, TimeSpan now) => IsEnough(peer, now, static report => report.Failing);
 
     /// <summary>Returns whether enough members lately reported that their circuits to a peer closed again.</summary>
     /// <param name="peer">The name of the peer.</param>
     /// <param name="now">The current monotonic time.</param>
-    public bool IsBack(string peer, TimeSpan now) => IsEnough(peer, now, static words => words.Back);
+    public bool IsBack(string peer, TimeSpan now) => IsEnough(peer, now, static report => report.Back);
 
-    private bool IsEnough(string peer, TimeSpan now, Func<Words, ImmutableDictionary<string, TimeSpan>> said)
+    private bool IsEnough(string peer, TimeSpan now, Func<MemberReport, ImmutableDictionary<string, TimeSpan>> peersOf)
     {
         var weight = Int128.Zero;
-        foreach (var (author, words) in _words)
+        foreach (var (author, report) in _reports)
         {
-            if (said(words).TryGetValue(peer, out var until) && now < until)
+            if (peersOf(report).TryGetValue(peer, out var until) && now < until)
                 weight += Membership!.WeightOf(author);
         }
         return weight > 0 && weight >= Membership!.EnoughReports;
@@ -89,22 +89,23 @@ public sealed class PeerReports
     /// <summary>What one member says, with the time until which it counts.</summary>
     /// <param name="Failing">The peers that the member cannot reach.</param>
     /// <param name="Back">The peers that it reaches again.</param>
-    private sealed record Words(
+    private sealed record MemberReport(
         ImmutableDictionary<string, TimeSpan> Failing, ImmutableDictionary<string, TimeSpan> Back)
     {
-        public static readonly Words None =
+        public static readonly MemberReport None =
             new(ImmutableDictionary<string, TimeSpan>.Empty, ImmutableDictionary<string, TimeSpan>.Empty);
 
-        public bool Names(string peer, TimeSpan now) => Failing.TryGetValue(peer, out var until) && now < until;
+        public bool ReportsFailing(string peer, TimeSpan now) =>
+            Failing.TryGetValue(peer, out var until) && now < until;
 
-        public static Words Of(IEnumerable<string> failing, Words before, TimeSpan until, TimeSpan now)
+        public static MemberReport Of(IEnumerable<string> failing, MemberReport before, TimeSpan until, TimeSpan now)
         {
             var named = failing.Distinct().ToImmutableDictionary(peer => peer, _ => until);
-            var withdrawn = before.Failing.Where(said => now < said.Value).Select(said => (said.Key, Until: until));
-            var back = before.Back.Where(said => now < said.Value).Select(said => (said.Key, Until: said.Value))
+            var withdrawn = before.Failing.Where(entry => now < entry.Value).Select(entry => (entry.Key, Until: until));
+            var back = before.Back.Where(entry => now < entry.Value).Select(entry => (entry.Key, Until: entry.Value))
                 .Concat(withdrawn)
-                .Where(said => !named.ContainsKey(said.Key))
-                .ToImmutableDictionary(said => said.Key, said => said.Until);
+                .Where(entry => !named.ContainsKey(entry.Key))
+                .ToImmutableDictionary(entry => entry.Key, entry => entry.Until);
             return new(named, back);
         }
     }

@@ -10,7 +10,7 @@ namespace CretoAkka.Core.Sessions;
 /// </remarks>
 internal struct AdaptiveWindow
 {
-    private static readonly TimeSpan ShortestPeriod = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan MinPeriod = TimeSpan.FromMilliseconds(100);
 
     private TimeSpan _roundTrip;
     private TimeSpan _periodStart;
@@ -46,7 +46,7 @@ internal struct AdaptiveWindow
     public void Acknowledged(int bytes, TimeSpan now)
     {
         _acknowledged += bytes;
-        var period = Math.Max(ShortestPeriod.Ticks, 2 * _roundTrip.Ticks);
+        var period = Math.Max(MinPeriod.Ticks, 2 * _roundTrip.Ticks);
         var elapsed = (now - _periodStart).Ticks;
         if (elapsed < period)
             return;

@@ -7,7 +7,7 @@ namespace CretoAkka.Core.Sessions;
 internal sealed class MarkerLog
 {
     // Expired markers are kept to measure the latency of late acknowledgements, but only this many.
-    private const int MostKept = 64;
+    private const int MaxEntries = 64;
 
     private readonly List<Entry> _entries = [];
 
@@ -33,7 +33,7 @@ internal sealed class MarkerLog
     /// <param name="through">The highest message number sent so far.</param>
     public long Add(TimeSpan now, TimeSpan deadline, long sends, long through)
     {
-        while (_entries.Count >= MostKept && _entries[0].Expired)
+        while (_entries.Count >= MaxEntries && _entries[0].Expired)
             _entries.RemoveAt(0);
 
         _entries.Add(new Entry(++Last, now, deadline, sends, through));

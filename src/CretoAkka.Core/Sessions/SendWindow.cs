@@ -8,8 +8,8 @@ namespace CretoAkka.Core.Sessions;
 /// </remarks>
 internal sealed class SendWindow<TItem>(int span)
 {
-    private const int Smallest = 16;
-    private const int LargestKept = 256;
+    private const int MinCapacity = 16;
+    private const int MaxIdleCapacity = 256;
 
     private readonly NumberRing _present = new(span);
     private Slot[] _slots = [];
@@ -64,13 +64,13 @@ internal sealed class SendWindow<TItem>(int span)
     /// <summary>Releases a large ring if it is empty.</summary>
     public void Trim()
     {
-        if (Count == 0 && _slots.Length > LargestKept)
+        if (Count == 0 && _slots.Length > MaxIdleCapacity)
             _slots = [];
     }
 
     private void Grow()
     {
-        var larger = new Slot[Math.Max(_slots.Length * 2, Smallest)];
+        var larger = new Slot[Math.Max(_slots.Length * 2, MinCapacity)];
         for (var number = Next(Lowest, Last - 1); number < Last; number = Next(number + 1, Last - 1))
             larger[number & (larger.Length - 1)] = this[number];
         _slots = larger;
@@ -139,13 +139,13 @@ internal struct Settlement<TItem>(
     private void Receive(long number)
     {
         var isReturned = _undeliverable.Covers(number);
-        var list = isReturned ? _returned ??= [] : _delivered ??= new(MostDeliveredFrom(number));
+        var list = isReturned ? _returned ??= [] : _delivered ??= new(MaxDeliveredFrom(number));
         list.Add(window.Remove(number));
         if (isReturned && _unreadable.Covers(number))
             (_unread ??= []).Add(list[^1]);
     }
 
-    private readonly int MostDeliveredFrom(long number) =>
+    private readonly int MaxDeliveredFrom(long number) =>
         (int)Math.Min(window.Count, acknowledgement.Highest - number + 1);
 
     // The message may also be missing because the acknowledgement is old, or left before the message arrived. Only a

@@ -20,7 +20,7 @@ namespace CretoAkka.Core.Sessions;
 public sealed class SessionReceiver
 {
     // The highest valid number. It is so low that additions cannot overflow.
-    private const long MostNumber = 1L << 62;
+    private const long MaxSequenceNumber = 1L << 62;
 
     private readonly SessionPolicy _policy;
     private readonly ulong _nonce;
@@ -64,7 +64,7 @@ public sealed class SessionReceiver
     /// </param>
     public void Advance(long lowest)
     {
-        if (lowest <= _lowest || lowest > MostNumber)
+        if (lowest <= _lowest || lowest > MaxSequenceNumber)
             return;
 
         _undeliverable.RemoveBelow(lowest, first: _lowest);
@@ -85,7 +85,7 @@ public sealed class SessionReceiver
     /// <returns>Whether to deliver the message.</returns>
     public Reception Accept(long number, int bytes, TimeSpan now)
     {
-        if (number < 1 || number > MostNumber || number - _lowest >= _policy.Span)
+        if (number < 1 || number > MaxSequenceNumber || number - _lowest >= _policy.Span)
             return Reception.OutOfWindow;
 
         // A duplicate is acknowledged again: it came because an acknowledgement was lost.
@@ -109,7 +109,7 @@ public sealed class SessionReceiver
     /// <summary>Returns whether <see cref="Accept"/> would return <see cref="Reception.New"/>.</summary>
     /// <param name="number">The number of the message.</param>
     public bool IsNew(long number) =>
-        number >= 1 && number <= MostNumber && number - _lowest < _policy.Span && !IsReceived(number);
+        number >= 1 && number <= MaxSequenceNumber && number - _lowest < _policy.Span && !IsReceived(number);
 
     /// <summary>Records that a message, which was just accepted, has no target.</summary>
     /// <param name="number">The number of the message.</param>

@@ -14,24 +14,24 @@ internal sealed class CircuitFeed : IDisposable
 {
     private const int FewPeers = 50;
 
-    private static readonly TimeSpan Often = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan Seldom = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan AtMost = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan ShortInterval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan LongInterval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly Lock _lock = new();
     private readonly SemaphoreSlim _changed = new(0);
     private readonly CircuitSource _source;
-    private readonly Seats _seats;
+    private readonly ClientLimit _clientLimit;
     private ImmutableArray<FeedClient> _clients = [];
     private CancellationTokenSource? _running;
     private bool _disposed;
 
     /// <summary>Creates a feed without clients.</summary>
     /// <param name="source">The circuits to read.</param>
-    /// <param name="seats">Limits the number of clients, together with the other feeds that share it.</param>
-    public CircuitFeed(CircuitSource source, Seats seats)
+    /// <param name="clientLimit">Limits the number of clients, together with the other feeds that share it.</param>
+    public CircuitFeed(CircuitSource source, ClientLimit clientLimit)
     {
-        (_source, _seats) = (source, seats);
+        (_source, _clientLimit) = (source, clientLimit);
         source.Timeline.OnAdded = Wake;
     }
 
@@ -46,7 +46,7 @@ internal sealed class CircuitFeed : IDisposable
     {
         lock (_lock)
         {
-            if (_disposed || !_seats.TryTake())
+            if (_disposed || !_clientLimit.TryAcquire())
                 return null;
             var client = new FeedClient();
             _clients = _clients.Add(client);
@@ -75,7 +75,7 @@ internal sealed class CircuitFeed : IDisposable
         {
             var others = _clients.Remove(client);
             if (others.Length < _clients.Length)
-                _seats.Leave();
+                _clientLimit.Release();
             _clients = others;
             if (_clients.IsEmpty)
                 Stop();
@@ -95,7 +95,7 @@ internal sealed class CircuitFeed : IDisposable
     }
 
     /// <summary>Returns the time between two frames if nothing happens.</summary>
-    public static TimeSpan IntervalFor(int peers) => peers > FewPeers ? Seldom : Often;
+    public static TimeSpan IntervalFor(int peers) => peers > FewPeers ? LongInterval : ShortInterval;
 
     public void Dispose()
     {
@@ -131,7 +131,7 @@ internal sealed class CircuitFeed : IDisposable
             var frame = Read();
             foreach (var client in _clients)
                 client.Offer(frame);
-            return IntervalFor(frame.Peers) - AtMost;
+            return IntervalFor(frame.Peers) - MinInterval;
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
@@ -141,14 +141,14 @@ internal sealed class CircuitFeed : IDisposable
 
     private async Task RunAsync(CancellationToken stopped)
     {
-        var interval = Often;
+        var interval = ShortInterval;
         try
         {
             while (true)
             {
                 await _changed.WaitAsync(interval, stopped);
                 interval = Offer() ?? interval;
-                await Task.Delay(AtMost, stopped); // What happens together comes together.
+                await Task.Delay(MinInterval, stopped); // What happens together comes together.
             }
         }
         catch (OperationCanceledException)
@@ -195,23 +195,23 @@ internal sealed class FeedClient
 /// Limits how many clients may be connected to a node at once, over all its feeds, because they all use the resources
 /// of the same node. Thread-safe.
 /// </summary>
-/// <param name="places">The maximum.</param>
-internal sealed class Seats(int places)
+/// <param name="maxClients">The maximum.</param>
+internal sealed class ClientLimit(int maxClients)
 {
     /// <summary>The maximum number of clients of one node.</summary>
-    public const int OfANode = 64;
+    public const int MaxPerNode = 64;
 
-    private int _free = places;
+    private int _free = maxClients;
 
     /// <summary>Takes a place; false if all are taken.</summary>
-    public bool TryTake()
+    public bool TryAcquire()
     {
         if (Interlocked.Decrement(ref _free) >= 0)
             return true;
-        Leave();
+        Release();
         return false;
     }
 
     /// <summary>Returns a place.</summary>
-    public void Leave() => Interlocked.Increment(ref _free);
+    public void Release() => Interlocked.Increment(ref _free);
 }

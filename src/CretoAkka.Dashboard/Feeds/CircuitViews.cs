@@ -13,8 +13,8 @@ internal sealed record CircuitView(CircuitSource Source, CircuitFeed Feed);
 internal sealed class CircuitViews : IDisposable
 {
     private readonly ConcurrentDictionary<string, CircuitView> _others = new(StringComparer.Ordinal);
-    private readonly Lock _making = new();
-    private readonly Seats _seats = new(Seats.OfANode);
+    private readonly Lock _lock = new();
+    private readonly ClientLimit _clientLimit = new(ClientLimit.MaxPerNode);
     private readonly CircuitDashboardOptions _options;
     private readonly Timelines _timelines;
     private readonly SystemWatch _watch;
@@ -25,7 +25,7 @@ internal sealed class CircuitViews : IDisposable
         _options = options;
         _timelines = new Timelines(time);
         _watch = new SystemWatch(_timelines);
-        Main = View(options, () => Called(circuits()), _timelines.Main);
+        Main = View(options, () => TrackMainInstance(circuits()), _timelines.Main);
     }
 
     /// <summary>The view for requests that name no instance.</summary>
@@ -42,12 +42,14 @@ internal sealed class CircuitViews : IDisposable
             return Main;
         if (_others.TryGetValue(instance, out var view))
             return view;
-        return main is not null && PeerCircuits.Find(main.ActorSystem, instance) is not null ? Make(instance) : null;
+        return main is not null && PeerCircuits.Find(main.ActorSystem, instance) is not null
+            ? CreateView(instance)
+            : null;
     }
 
     public void Dispose()
     {
-        lock (_making)
+        lock (_lock)
             _disposed = true;
         Main.Feed.Dispose();
         foreach (var view in _others.Values)
@@ -55,11 +57,11 @@ internal sealed class CircuitViews : IDisposable
         _watch.Dispose();
     }
 
-    private CircuitView? Make(string instance)
+    private CircuitView? CreateView(string instance)
     {
         // The commands of the application concern the whole node, so only the main page shows them.
         var options = new CircuitDashboardOptions { Node = _options.Node, Settings = _options.Settings };
-        lock (_making)
+        lock (_lock)
         {
             return _disposed ? null : _others.GetOrAdd(instance, name => View(
                 options,
@@ -71,13 +73,13 @@ internal sealed class CircuitViews : IDisposable
     private CircuitView View(CircuitDashboardOptions options, Func<PeerCircuits?> circuits, Timeline timeline)
     {
         var source = new CircuitSource(options, circuits, timeline, _watch);
-        return new CircuitView(source, new CircuitFeed(source, _seats));
+        return new CircuitView(source, new CircuitFeed(source, _clientLimit));
     }
 
-    private PeerCircuits? Called(PeerCircuits? circuits)
+    private PeerCircuits? TrackMainInstance(PeerCircuits? circuits)
     {
         if (circuits is not null)
-            _timelines.CallMain(circuits.Instance);
+            _timelines.SetMainInstance(circuits.Instance);
         return circuits;
     }
 }

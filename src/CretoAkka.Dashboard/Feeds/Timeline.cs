@@ -16,7 +16,7 @@ internal sealed class Timeline(TimeProvider time)
     /// The maximum number of entries of one outage: the first, which tells how it began, and the latest. A peer that is
     /// probed for hours must not fill the timeline.
     /// </summary>
-    public const int OfAnOutage = 4;
+    public const int MaxEntriesPerOutage = 4;
 
     private readonly Lock _lock = new();
     private readonly List<EntryJson> _entries = new(Capacity);
@@ -93,7 +93,7 @@ internal sealed class Timeline(TimeProvider time)
     {
         bool IsOfSameOutage(EntryJson other) => other.Since == entry.Since && other.Peer == entry.Peer;
 
-        if (entry.Since is not null && _entries.Count(IsOfSameOutage) >= OfAnOutage)
+        if (entry.Since is not null && _entries.Count(IsOfSameOutage) >= MaxEntriesPerOutage)
             _entries.RemoveAt(_entries.FindIndex(_entries.FindIndex(IsOfSameOutage) + 1, IsOfSameOutage));
         else if (_entries.Count == Capacity)
             _entries.RemoveAt(0);
@@ -125,7 +125,7 @@ internal sealed class Timelines(TimeProvider time)
     public Timeline Main { get; } = new(time);
 
     /// <summary>Sets the instance name of those circuits.</summary>
-    public void CallMain(string instance) => _main = instance;
+    public void SetMainInstance(string instance) => _main = instance;
 
     /// <summary>Returns whether those circuits have this instance name.</summary>
     public bool IsMain(string instance) => instance == _main;

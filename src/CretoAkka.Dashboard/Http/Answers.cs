@@ -8,23 +8,23 @@ namespace CretoAkka.Dashboard.Http;
 internal static class Answers
 {
     /// <summary>Responds with a status and a sentence.</summary>
-    public static Task SayAsync(HttpContext context, int status, string sentence)
+    public static Task WriteTextAsync(HttpContext context, int status, string sentence)
     {
         context.Response.StatusCode = status;
         context.Response.ContentType = "text/plain; charset=utf-8";
-        BeFresh(context);
+        SetNoStoreHeaders(context);
         return context.Response.WriteAsync(sentence + "\n", context.RequestAborted);
     }
 
     /// <summary>Sets <c>no-store</c> and <c>nosniff</c>.</summary>
-    public static void BeFresh(HttpContext context)
+    public static void SetNoStoreHeaders(HttpContext context)
     {
         context.Response.Headers.CacheControl = "no-store";
         context.Response.Headers.XContentTypeOptions = "nosniff";
     }
 
     /// <summary>Allows the pages of the configured nodes to read the response (CORS). Other origins may not.</summary>
-    public static void LetNodesRead(HttpContext context, DashboardSettings settings)
+    public static void SetCorsHeaders(HttpContext context, DashboardSettings settings)
     {
         context.Response.Headers.Append("Vary", "Origin");
         if (context.Request.Headers.Origin is [{ } origin] && settings.Nodes.Contains(origin, StringComparer.Ordinal))
@@ -44,7 +44,7 @@ internal static class AskedInstance
         views.Of(context.Request.Query.TryGetValue(Parameter, out var asked) ? asked.ToString() : null);
 
     /// <summary>Responds that there is no such instance.</summary>
-    public static Task RefuseAsync(HttpContext context) => Answers.SayAsync(
+    public static Task RefuseAsync(HttpContext context) => Answers.WriteTextAsync(
         context,
         StatusCodes.Status404NotFound,
         "There is no such instance on this node: creto.instances does not contain it, or nothing has started it.");

@@ -19,7 +19,7 @@ internal sealed class CircuitEndpoints
     /// <summary>The path of the API.</summary>
     public const string Path = "/api/circuits";
 
-    private static readonly TimeSpan ComeBackAfter = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ReconnectDelay = TimeSpan.FromSeconds(1);
 
     private readonly CircuitViews _views;
 
@@ -37,8 +37,8 @@ internal sealed class CircuitEndpoints
     {
         if (AskedInstance.Of(context, _views) is not { Source: var source })
             return AskedInstance.RefuseAsync(context);
-        Answers.BeFresh(context);
-        Answers.LetNodesRead(context, source.Settings);
+        Answers.SetNoStoreHeaders(context);
+        Answers.SetCorsHeaders(context, source.Settings);
         context.Response.ContentType = "application/json; charset=utf-8";
         return JsonSerializer.SerializeAsync(
             context.Response.Body, source.Read(), DashboardJson.Default.NodeJson, context.RequestAborted);
@@ -51,20 +51,20 @@ internal sealed class CircuitEndpoints
             await AskedInstance.RefuseAsync(context);
             return;
         }
-        Answers.LetNodesRead(context, view.Source.Settings);
+        Answers.SetCorsHeaders(context, view.Source.Settings);
         if (view.Feed.Join() is not { } client)
         {
-            await Answers.SayAsync(
+            await Answers.WriteTextAsync(
                 context,
                 StatusCodes.Status503ServiceUnavailable,
-                $"This node serves at most {Seats.OfANode} pages at a time, or is stopping. Try again later.");
+                $"This node serves at most {ClientLimit.MaxPerNode} pages at a time, or is stopping. Try again later.");
             return;
         }
         context.Response.Headers["X-Accel-Buffering"] = "no"; // Otherwise nginx holds events back.
         try
         {
-            var seen = SeenBefore(view, context.Request.Headers["Last-Event-ID"]);
-            await TypedResults.ServerSentEvents(TellAsync(view, client, seen, context.RequestAborted))
+            var seen = LastSeenEntry(view, context.Request.Headers["Last-Event-ID"]);
+            await TypedResults.ServerSentEvents(ReadEventsAsync(view, client, seen, context.RequestAborted))
                 .ExecuteAsync(context);
         }
         finally
@@ -73,10 +73,10 @@ internal sealed class CircuitEndpoints
         }
     }
 
-    private static async IAsyncEnumerable<SseItem<string>> TellAsync(
+    private static async IAsyncEnumerable<SseItem<string>> ReadEventsAsync(
         CircuitView view, FeedClient client, long seen, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        yield return new SseItem<string>(Hello(view), "hello") { ReconnectionInterval = ComeBackAfter };
+        yield return new SseItem<string>(Hello(view), "hello") { ReconnectionInterval = ReconnectDelay };
         await foreach (var frame in client.ReadAsync(cancellation))
         {
             // The entries come from the timeline, so none is lost where frames were dropped.
@@ -109,7 +109,7 @@ internal sealed class CircuitEndpoints
     }
 
     // A client that was connected to an earlier process has seen nothing of this timeline.
-    private static long SeenBefore(CircuitView view, string? lastEvent) =>
+    private static long LastSeenEntry(CircuitView view, string? lastEvent) =>
         lastEvent?.Split('-') is [var instance, var number]
         && instance == view.Feed.Instance
         && long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var seen)

@@ -32,7 +32,7 @@ internal sealed class ControlEndpoints
 
     private async Task ActAsync(HttpContext context)
     {
-        if (await MayAsync(context) is not { } source)
+        if (await AuthorizeAsync(context) is not { } source)
             return;
         var (id, act) = PathSegments.OfLastTwo(context);
         if (await ActBody.ReadAsync(context) is { } body)
@@ -41,7 +41,7 @@ internal sealed class ControlEndpoints
 
     private async Task PressAsync(HttpContext context)
     {
-        if (await MayAsync(context) is not { } source)
+        if (await AuthorizeAsync(context) is not { } source)
             return;
         var (target, name) = PathSegments.OfLastTwo(context);
         var outcome = await new ControlCommands(source).PressAsync(target, name, From(context), context.RequestAborted);
@@ -50,7 +50,7 @@ internal sealed class ControlEndpoints
 
     // Returns the circuits that the request may change; null if it may not, after responding with the reason. Only
     // clients with a valid token learn that an instance does not exist.
-    private async Task<CircuitSource?> MayAsync(HttpContext context)
+    private async Task<CircuitSource?> AuthorizeAsync(HttpContext context)
     {
         var source = AskedInstance.Of(context, _views)?.Source;
         if (ControlGuard.Refuse(context, (source ?? _views.Main.Source).Settings) is not var (status, sentence))
@@ -61,15 +61,15 @@ internal sealed class ControlEndpoints
         }
         if (status == StatusCodes.Status401Unauthorized)
             context.Response.Headers.WWWAuthenticate = "Bearer";
-        await Answers.SayAsync(context, status, sentence);
+        await Answers.WriteTextAsync(context, status, sentence);
         return null;
     }
 
     private static Task ReplyAsync(HttpContext context, ActOutcome outcome)
     {
         if (outcome.Reply is not { } reply)
-            return Answers.SayAsync(context, outcome.Status, outcome.Sentence);
-        Answers.BeFresh(context);
+            return Answers.WriteTextAsync(context, outcome.Status, outcome.Sentence);
+        Answers.SetNoStoreHeaders(context);
         context.Response.StatusCode = outcome.Status;
         context.Response.ContentType = "application/json; charset=utf-8";
         return JsonSerializer.SerializeAsync(
@@ -83,10 +83,10 @@ internal sealed class ControlEndpoints
 internal static class ActBody
 {
     /// <summary>The maximum length of a body, in bytes.</summary>
-    public const int Longest = 1024;
+    public const int MaxBytes = 1024;
 
-    private const double LeastSeconds = 0.001;
-    private const double MostSeconds = 24 * 60 * 60;
+    private const double MinSeconds = 0.001;
+    private const double MaxSeconds = 24 * 60 * 60;
     private const string Expected =
         "The body must be empty, or JSON such as {\"seconds\": 60, \"overrideBudget\": false}, with "
         + "seconds from 0.001 to 86400.";
@@ -94,22 +94,22 @@ internal static class ActBody
     /// <summary>Returns the options; null if the body is not valid, after responding with the reason.</summary>
     public static async Task<ActBodyJson?> ReadAsync(HttpContext context)
     {
-        var buffer = new byte[Longest + 1];
-        var length = context.Request.ContentLength > Longest
+        var buffer = new byte[MaxBytes + 1];
+        var length = context.Request.ContentLength > MaxBytes
             ? buffer.Length
             : await context.Request.Body.ReadAtLeastAsync(
                 buffer, buffer.Length, throwOnEndOfStream: false, context.RequestAborted);
-        if (length > Longest)
+        if (length > MaxBytes)
         {
-            await Answers.SayAsync(
-                context, StatusCodes.Status413PayloadTooLarge, $"A body has at most {Longest} bytes.");
+            await Answers.WriteTextAsync(
+                context, StatusCodes.Status413PayloadTooLarge, $"A body has at most {MaxBytes} bytes.");
             return null;
         }
         if (length == 0)
             return new ActBodyJson();
-        if (Parse(buffer.AsSpan(0, length)) is { Seconds: null or >= LeastSeconds and <= MostSeconds } body)
+        if (Parse(buffer.AsSpan(0, length)) is { Seconds: null or >= MinSeconds and <= MaxSeconds } body)
             return body;
-        await Answers.SayAsync(context, StatusCodes.Status400BadRequest, Expected);
+        await Answers.WriteTextAsync(context, StatusCodes.Status400BadRequest, Expected);
         return null;
     }
 

@@ -42,7 +42,7 @@ internal sealed class PageEndpoints
             + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
         context.Response.Headers.XFrameOptions = "DENY";
         context.Response.Headers["Referrer-Policy"] = "no-referrer";
-        Answers.BeFresh(context);
+        Answers.SetNoStoreHeaders(context);
         context.Response.ContentType = "text/html; charset=utf-8";
         var page = PageLink(context.Request);
         return context.Response.WriteAsync(

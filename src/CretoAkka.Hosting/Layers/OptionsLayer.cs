@@ -83,8 +83,8 @@ internal static class Key
 /// </summary>
 internal static class SectionLayer
 {
-    // The keys in these sections are names, which are not converted. The paths are relative to the root.
-    private static readonly string[] OfNames = ["instances", "circuit-breaker.peers", "quorum.members"];
+    // The keys in these sections are names, so they are not converted. The paths are relative to the root.
+    private static readonly string[] NameSections = ["instances", "circuit-breaker.peers", "quorum.members"];
 
     /// <summary>Adds the values of a section on top of a configuration. An absent section adds nothing.</summary>
     public static CretoConfiguration Over(CretoConfiguration below, string root, IConfiguration section) =>
@@ -98,7 +98,7 @@ internal static class SectionLayer
     private static IEnumerable<(string Key, string Value, string Path)> Values(
         string key, string inside, IConfiguration section) =>
         from child in section.GetChildren()
-        let isName = OfNames.Contains(inside, StringComparer.Ordinal)
+        let isName = NameSections.Contains(inside, StringComparer.Ordinal)
         let segment = isName ? Key.Quote(child.Key) : SegmentOf(inside, child.Key)
         // An instance has the same sections as the root.
         let below = isName ? "" : inside.Length == 0 ? segment : $"{inside}.{segment}"
@@ -126,8 +126,8 @@ internal static class SectionLayer
 
     private static IEnumerable<(string Key, string Value, string Path)> ValuesAt(
         string key, string inside, IConfigurationSection section) =>
-        !OfNames.Contains(inside, StringComparer.Ordinal) && List(section) is { } list ? [(key, list, section.Path)]
-        : section.Value is { } value ? [(key, InHocon(inside, value), section.Path)]
+        !NameSections.Contains(inside, StringComparer.Ordinal) && List(section) is { } list ? [(key, list, section.Path)]
+        : section.Value is { } value ? [(key, ToHocon(inside, value), section.Path)]
         : Values(key, inside, section);
 
     // .NET represents a list as keys that are numbers.
@@ -141,7 +141,7 @@ internal static class SectionLayer
 
     // .NET writes True, ObserveOnly and 00:00:12 where HOCON has true, observe-only and 12s. A text that its key reads
     // as it is, such as the name of a node, stays.
-    private static string InHocon(string path, string value)
+    private static string ToHocon(string path, string value)
     {
         var key = CretoKeys.All.Concat<SettingKey>(PeerKeys.Own).FirstOrDefault(known => known.Path == path);
         if (key is null || key.CanRead(value))

@@ -61,7 +61,7 @@ public sealed class FeedTests
             timeline.Add(Entry(EntryKind.Circuit, "b") with { Since = since, FailedProbes = probe });
 
         var entries = timeline.Between(0, long.MaxValue);
-        Assert.Equal(1 + Timeline.OfAnOutage, entries.Length);
+        Assert.Equal(1 + Timeline.MaxEntriesPerOutage, entries.Length);
         Assert.Equal(["Word", "Begins"], entries[..2].Select(entry => entry.Word));
         Assert.Equal(2 * Timeline.Capacity, entries[^1].FailedProbes);
     }
@@ -71,7 +71,7 @@ public sealed class FeedTests
     {
         using var views = new CircuitViews(new CircuitDashboardOptions(), () => null, TimeProvider.System);
         var feed = views.Main.Feed;
-        var clients = Enumerable.Range(0, Seats.OfANode).Select(_ => feed.Join()!).ToList();
+        var clients = Enumerable.Range(0, ClientLimit.MaxPerNode).Select(_ => feed.Join()!).ToList();
 
         Assert.Null(feed.Join());
         feed.Leave(clients[0]);
@@ -87,7 +87,7 @@ public sealed class FeedTests
             new CircuitDashboardOptions(), () => throw new InvalidOperationException("Starting."), TimeProvider.System);
         var feed = views.Main.Feed;
 
-        for (var i = 0; i <= Seats.OfANode; i++)
+        for (var i = 0; i <= ClientLimit.MaxPerNode; i++)
             Assert.Throws<InvalidOperationException>(feed.Join);
 
         Assert.Equal(0, feed.Clients);
@@ -98,7 +98,7 @@ public sealed class FeedTests
     {
         using var views = new CircuitViews(new CircuitDashboardOptions(), () => null, TimeProvider.System);
         var feed = views.Main.Feed;
-        var clients = Enumerable.Range(0, Seats.OfANode).Select(_ => feed.Join()!).ToList();
+        var clients = Enumerable.Range(0, ClientLimit.MaxPerNode).Select(_ => feed.Join()!).ToList();
 
         feed.Leave(clients[0]);
         feed.Leave(clients[0]);

@@ -98,7 +98,7 @@ public sealed class InstanceTests
         await using var host = await Host.StartAsync(Section);
         PeerCircuits.Get(host.System, "bulk").AddPeer("node-3");
         var open = new Stack<EventReader>();
-        for (var i = 0; i < Seats.OfANode; i++)
+        for (var i = 0; i < ClientLimit.MaxPerNode; i++)
         {
             open.Push(await host.StreamAsync(query: i % 2 == 0 ? Bulk : ""));
             await open.Peek().UntilAsync("hello");
