@@ -48,8 +48,7 @@ public static class ClusterSensor
     }
 
     // Follows the naming pattern of the supervisors.
-    private static string NameOf(string instance) =>
-        instance.Length == 0 ? DefaultActorName : $"{DefaultActorName}.{instance}";
+    private static string NameOf(string instance) => instance.Length == 0 ? DefaultActorName : $"{DefaultActorName}.{instance}";
 }
 
 /// <summary>
@@ -121,14 +120,14 @@ internal sealed class ClusterSensorActor : ReceiveActor
             DeclareMembers();
     }
 
-    // This node has left the cluster, which now reports all members as removed. They may be well.
+    // This node has left the cluster, which now reports all members as removed, although they may be healthy.
     private void OnClusterShutdown()
     {
         _log.Warning("This node has left the cluster, so its peers and members no longer change");
         Become(() => ReceiveAny(static _ => { }));
     }
 
-    // A member that was about to leave is gone, even if it was downed before it had left.
+    // A member that was leaving is removed, even if it was downed before it finished leaving.
     private void Remove(MemberRemoved removed)
     {
         var address = removed.Member.Address;
@@ -194,7 +193,7 @@ internal sealed class MemberTable(PeerId self, Address selfAddress, Func<Cluster
     private readonly Dictionary<PeerId, ClusterNode> _peers = [];
     private readonly Dictionary<Address, PeerId> _names = [];
 
-    /// <summary>Whether this node itself is a member. Before that, there is no membership to declare.</summary>
+    /// <summary>Whether this node itself is a member. Until then, there is no membership to declare.</summary>
     public bool IsMember { get; private set; }
 
     /// <summary>All members, this node included.</summary>
@@ -204,8 +203,9 @@ internal sealed class MemberTable(PeerId self, Address selfAddress, Func<Cluster
     public PeerId? At(Address address) => _names.TryGetValue(address, out var peer) ? peer : (PeerId?)null;
 
     /// <summary>
-    /// Adds a node that is up. If two nodes have the same name, the later one keeps it, because a node that restarts
-    /// elsewhere comes up under its old name. If two nodes have the same address, the earlier one no longer exists.
+    /// Adds a node that is up. If two nodes have the same name, the later node keeps the name, because a node that
+    /// restarts elsewhere comes up under its old name. If two nodes have the same address, the earlier one no longer
+    /// exists.
     /// </summary>
     /// <returns>Whether anything changed.</returns>
     public bool Up(ClusterNode node)

@@ -61,8 +61,8 @@ public static class CircuitBreakerHostingExtensions
 
     /// <summary>
     /// Starts a named instance of circuits beside the circuits without a name. See
-    /// <see cref="PeerCircuits.Get(ActorSystem, string)"/>. It has the same settings as those, except what
-    /// <paramref name="configure"/> changes.
+    /// <see cref="PeerCircuits.Get(ActorSystem, string)"/>. It inherits the settings of the unnamed circuits, except
+    /// those that <paramref name="configure"/> changes.
     /// </summary>
     /// <param name="builder">The builder of the actor system.</param>
     /// <param name="instance">The name of the instance. It need not be listed in HOCON.</param>
@@ -87,12 +87,12 @@ public static class CircuitBreakerHostingExtensions
     /// <remarks>
     /// <para>
     /// The section <c>creto</c> of the file overrides other HOCON. When the file changes, the running circuits apply it
-    /// as <see cref="PeerCircuits.ReloadSettings"/> does. The log says what has changed. If something is wrong, it says
-    /// so, and the settings in force stay.
+    /// as <see cref="PeerCircuits.ReloadSettings"/> does. The log says what has changed. An invalid change is logged,
+    /// and the settings in force stay.
     /// </para>
     /// <para>
-    /// Other sections are read at the start only. So is the whole file if <paramref name="mode"/> is not
-    /// <see cref="HoconAddMode.Prepend"/>, or if it has no section <c>creto</c>.
+    /// Other sections are read only at the start. The whole file is read only at the start if <paramref name="mode"/>
+    /// is not <see cref="HoconAddMode.Prepend"/>, or if it has no section <c>creto</c>.
     /// </para>
     /// </remarks>
     /// <param name="builder">The builder of the actor system.</param>
@@ -148,8 +148,8 @@ public static class CircuitBreakerHostingExtensions
             registry.Register<PeerSupervisor>(PeerCircuits.Get(system).Supervisor));
     }
 
-    // Only the section akka. The circuits add the section creto below everything else themselves: added here, it would
-    // override HOCON files that are added later.
+    // Returns only the section akka. The circuits add the section creto themselves, as the lowest layer. If it were
+    // added here, it would override HOCON files that are added later.
     private static Config AkkaSection()
     {
         var akka = new HoconObject();

@@ -32,8 +32,8 @@ public sealed class FallbackOptions
     public int? MaxQueueSize { get; set; }
 
     /// <summary>
-    /// How long after a session has opened its circuit <see cref="MaxQueueSize"/> begins to apply: 0 to 1 day, default
-    /// 5 s. Key <c>grace-period</c>.
+    /// The delay before <see cref="MaxQueueSize"/> applies to a circuit that its session has opened: 0 to 1 day,
+    /// default 5 s. Key <c>grace-period</c>.
     /// </summary>
     public TimeSpan? GracePeriod { get; set; }
 
@@ -55,7 +55,7 @@ public sealed class FallbackOptions
     public TimeSpan? MaxQueueTime { get; set; }
 
     /// <summary>
-    /// How often a lost message is sent again at most: 0 to 1,000, default 3. Key <c>max-retries</c>.
+    /// The maximum number of retries for a lost message: 0 to 1,000, default 3. Key <c>max-retries</c>.
     /// </summary>
     public int? MaxRetries { get; set; }
 

@@ -32,8 +32,7 @@ public abstract class CircuitOptions
     public int? SuccessThreshold { get; set; }
 
     /// <summary>
-    /// The timeout of a call where the adaptive timeout is off: 1 ms to 1 day, default 10 s. Key
-    /// <c>request-timeout</c>.
+    /// The timeout of a call when the adaptive timeout is off: 1 ms to 1 day, default 10 s. Key <c>request-timeout</c>.
     /// </summary>
     public TimeSpan? RequestTimeout { get; set; }
 
@@ -148,7 +147,7 @@ public sealed class SlowCallOptions
     /// <summary>Whether the rule applies: default false. Key <c>enabled</c>.</summary>
     public bool? Enabled { get; set; }
 
-    /// <summary>How long a slow call takes at least: 1 ms to 1 day, default 1 s. Key <c>duration</c>.</summary>
+    /// <summary>The duration from which a call is slow: 1 ms to 1 day, default 1 s. Key <c>duration</c>.</summary>
     public TimeSpan? Duration { get; set; }
 
     /// <summary>The share of slow calls that opens the circuit: above 0 to 1, default 0.5. Key <c>rate</c>.</summary>

@@ -79,7 +79,7 @@ public sealed class DashboardOptions
     public IList<string> Nodes { get; } = [];
 
     /// <summary>
-    /// Where your team reads the runbook, to which the page and the commands link: default <c>docs/runbook.md</c>. Key
+    /// The location of your runbook, to which the page and the commands link: default <c>docs/runbook.md</c>. Key
     /// <c>runbook</c>.
     /// </summary>
     public string? Runbook { get; set; }

@@ -14,8 +14,8 @@ public sealed class QuorumOptions
     public FaultModel? FaultModel { get; set; }
 
     /// <summary>
-    /// The weight of members that this node may cut off at once. Default: what the protocol tolerates, written
-    /// <c>auto</c> in HOCON. Whatever the value, the other members always make up a quorum, unless an operator
+    /// The weight of members that this node may cut off at once. Default: the weight that the protocol tolerates,
+    /// written <c>auto</c> in HOCON. Whatever the value, the other members always make up a quorum, unless an operator
     /// overrides the limit. Key <c>max-open</c>.
     /// </summary>
     public long? MaxOpen { get; set; }
@@ -27,8 +27,8 @@ public sealed class QuorumOptions
     public double? Margin { get; set; }
 
     /// <summary>
-    /// How long more members than could be faulty must be silent before this node suspects that it is isolated itself:
-    /// 1 ms to 1 day, default 2 s. Key <c>local-isolation-window</c>.
+    /// This node suspects that it is isolated itself when more members than could be faulty are silent for this long: 1
+    /// ms to 1 day, default 2 s. Key <c>local-isolation-window</c>.
     /// </summary>
     public TimeSpan? LocalIsolationWindow { get; set; }
 

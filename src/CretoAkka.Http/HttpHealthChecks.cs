@@ -12,10 +12,10 @@ internal sealed class HttpHealthChecks(
 {
     private static readonly HttpRequestOptionsKey<bool> CheckKey = new("CretoAkka.HealthCheck");
 
-    /// <summary>Whether a request is a health check, which has asked its circuit already.</summary>
+    /// <summary>Whether a request is a health check, which its circuit has already admitted.</summary>
     public static bool IsCheck(HttpRequestMessage request) => request.Options.TryGetValue(CheckKey, out _);
 
-    /// <summary>Begins to check the peers that the options list, in place of an older handler.</summary>
+    /// <summary>Starts checking the peers listed in the options, taking over from an older handler.</summary>
     public void WatchListedPeers()
     {
         foreach (var address in options.Peers)
@@ -32,7 +32,7 @@ internal sealed class HttpHealthChecks(
         }
     }
 
-    /// <summary>Checks a known peer where this request goes, and with its version of HTTP.</summary>
+    /// <summary>Starts checking a known peer, using this request's address and HTTP version.</summary>
     public void Watch(PeerId peer, HttpRequestMessage request)
     {
         if (circuits.Find(peer) is not { Peer.IsPinged: false } gate)

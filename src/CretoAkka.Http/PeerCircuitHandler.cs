@@ -39,7 +39,8 @@ public sealed class PeerCircuitHandler : DelegatingHandler
     {
     }
 
-    // A factory replaces its handlers every few minutes. Its checks use the pipeline of the moment, and outlive them.
+    // A factory replaces its handlers every few minutes. The factory's health checks outlive the handlers, and use
+    // whichever pipeline is current.
     internal PeerCircuitHandler(
         PeerCircuits circuits, PeerCircuitHandlerOptions options, Func<HttpMessageHandler>? pipeline)
     {
@@ -111,7 +112,7 @@ public sealed class PeerCircuitHandler : DelegatingHandler
             : _call with { Kind = kind, Timeout = timeout == Timeout.InfiniteTimeSpan ? TimeSpan.MaxValue : timeout };
     }
 
-    // A response that comes after its call has ended would keep its connection for ever.
+    // A response that arrives after its call has ended would hold its connection for ever.
     private static async Task DiscardAsync(Task<HttpResponseMessage>? sent)
     {
         if (sent is null)

@@ -41,11 +41,11 @@ public static class PeerCircuitHttpExtensions
     }
 
     /// <summary>
-    /// Tells the circuits of each request that comes in from a peer, so that an open circuit probes the peer soon.
+    /// Reports each incoming request from a peer to the circuits, so that an open circuit probes the peer soon.
     /// </summary>
     /// <remarks>
-    /// This is only a hint, see <see cref="PeerCircuits.Hint"/>. It is no success, and adds no peer. So a client that
-    /// claims the name of a peer causes no more than an early probe.
+    /// This is only a hint, see <see cref="PeerCircuits.Hint"/>. It does not count as a success, and adds no peer. So a
+    /// client that claims the name of a peer causes no more than an early probe.
     /// </remarks>
     /// <param name="app">The application. Call this before the middleware that answers the peers.</param>
     /// <param name="peerOf">

@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace CretoAkka.Http;
 
-/// <summary>The header in which a request names the node that sent it. Nothing proves that name.</summary>
+/// <summary>The header in which a request names the node that sent it. The name is not authenticated.</summary>
 internal static class PeerHeader
 {
     private const string Name = "Creto-Peer";

@@ -18,7 +18,7 @@ internal static class Checksum
     /// <summary>Returns a JSON object with its checksum.</summary>
     public static byte[] Append(ReadOnlySpan<byte> json) => [.. json[..^1], .. Before, .. Of(json[..^1]), .. After];
 
-    /// <summary>Returns whether the bytes end in a checksum that is not theirs. False if they have none.</summary>
+    /// <summary>Returns whether the bytes end in a checksum that does not match. False if they have none.</summary>
     public static bool IsWrong(ReadOnlySpan<byte> json)
     {
         var content = json.Length - Before.Length - Digits - After.Length;

@@ -19,9 +19,9 @@ public static class CircuitMemory
     /// Returns when the stored state is in force, or after <see cref="MemorySettings.RestoreTimeout"/>.
     /// </remarks>
     /// <param name="circuits">The circuits.</param>
-    /// <param name="settings">Where to store it.</param>
+    /// <param name="settings">Where to store the state.</param>
     /// <exception cref="CretoConfigurationException">
-    /// The store would forget, or the directory cannot be used.
+    /// The store is not durable, or the directory cannot be used.
     /// </exception>
     public static void Start(PeerCircuits circuits, MemorySettings settings)
     {

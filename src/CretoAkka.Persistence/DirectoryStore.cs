@@ -6,13 +6,12 @@ using Google.Protobuf;
 namespace CretoAkka.Persistence;
 
 /// <summary>
-/// A snapshot store for bytes, with a file for each snapshot. Names and contents of the files are those of Akka's local
-/// store, so each reads what the other wrote.
+/// A snapshot store for bytes, with a file for each snapshot. File names and contents match those of Akka's local
+/// store, so each store can read the other's files.
 /// </summary>
 /// <remarks>
-/// Akka's own store is not used. It returns an older snapshot without a sign if the latest is damaged, fails for good
-/// on a temporary file that a killed process left, does not wait for the disk, and has one directory for a whole actor
-/// system.
+/// Akka's own store is not used. It silently returns an older snapshot if the latest is damaged, fails permanently on a
+/// temporary file that a killed process left, does not flush to disk, and has one directory for a whole actor system.
 /// </remarks>
 internal sealed class DirectoryStore : ReceiveActor
 {
@@ -33,7 +32,7 @@ internal sealed class DirectoryStore : ReceiveActor
         Receive<DeleteSnapshots>(m => Answer(() => Delete(m), e => new DeleteSnapshotsFailure(m.Criteria, e)));
     }
 
-    // Akka's envelope is a protocol buffer: the number of the serializer for bytes, and then the tag of the payload.
+    // Akka's envelope is a protocol buffer: the id of the byte array serializer, then the tag of the payload.
     private static ReadOnlySpan<byte> Envelope => [0x08, 0x04, 0x12];
 
     private void Answer(Func<object> work, Func<Exception, object> failure)
@@ -128,6 +127,6 @@ internal sealed class DirectoryStore : ReceiveActor
         }
     }
 
-    /// <summary>The content of a file that is no snapshot. Saving it writes the same bytes again.</summary>
+    /// <summary>The content of a file that is not a valid snapshot. Saving it writes the same bytes again.</summary>
     private sealed record BrokenFile(byte[] Bytes) : INoSerializationVerificationNeeded;
 }

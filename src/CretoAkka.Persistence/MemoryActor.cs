@@ -8,15 +8,15 @@ using CretoAkka.Quorums;
 namespace CretoAkka.Persistence;
 
 /// <summary>
-/// Restores what the last process knew of its peers, and then saves each change. It uses snapshots alone: the latest
-/// good one says everything. At most one load or save is with the store at a time.
+/// Restores the peers' state from the last process, and then saves each change. It uses only snapshots, because the
+/// latest valid snapshot holds the whole state. At most one load or save is in progress at a time.
 /// </summary>
 internal sealed class MemoryActor : ReceiveActor, IWithTimers
 {
-    // Events announce almost every change at once. The rest is found by checking at this interval.
+    // Events announce almost every change at once. Polling at this interval finds the rest.
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
-    // A check reads all peers. Without a pause, a change of all of them would take quadratic time.
+    // A check reads all peers. Without a pause between checks, a change to every peer would take quadratic time.
     private static readonly TimeSpan MinPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(30);
@@ -33,7 +33,8 @@ internal sealed class MemoryActor : ReceiveActor, IWithTimers
     private TimeSpan _backoff = FirstBackoff;
     private bool _hasReportedFailure;
 
-    // The highest number in use. Each attempt takes a new one, because Akka deletes the number of a failed save.
+    // The highest snapshot number in use. Each attempt takes a new number, because Akka deletes the snapshot of a
+    // failed save.
     private long _number;
     private (long Number, string? Key) _saved;
     private (SnapshotMetadata Metadata, string? Key)? _saving;
@@ -57,7 +58,7 @@ internal sealed class MemoryActor : ReceiveActor, IWithTimers
 
     private string DamagedId => $"{_id}/damaged";
 
-    // The highest number that may be good.
+    // The highest snapshot number that is not known to be damaged.
     private long LoadBound => _damaged.Count == 0 ? long.MaxValue : _damaged.Last().Snapshot.Metadata.SequenceNr - 1;
 
     /// <inheritdoc/>
@@ -93,7 +94,7 @@ internal sealed class MemoryActor : ReceiveActor, IWithTimers
 
     private void Load() => Request(new LoadSnapshot(_id, new SnapshotSelectionCriteria(LoadBound), LoadBound));
 
-    // Returns whether the search has ended. No bound is ever 0, because some stores read that as no bound.
+    // Returns whether the search has ended. The bound is never 0, because some stores treat 0 as unbounded.
     private bool Examine(SelectedSnapshot? found)
     {
         Timers.CancelAll();
@@ -172,7 +173,7 @@ internal sealed class MemoryActor : ReceiveActor, IWithTimers
         Continue();
     }
 
-    // A shutdown gets one attempt of its own, without a pause, after the save that is under way.
+    // A shutdown gets one immediate attempt of its own, after any save in progress.
     private void Continue()
     {
         if (_saving is not null)
@@ -227,7 +228,7 @@ internal sealed class MemoryActor : ReceiveActor, IWithTimers
             SaveNext();
             return;
         }
-        // The good one before stays, in case the latest is damaged. Some stores read a bound of 0 as no bound.
+        // Keep the previous good snapshot, in case the latest is damaged. Some stores treat 0 as unbounded.
         if (_saved.Number > 1)
             _store.Tell(new DeleteSnapshots(_id, new SnapshotSelectionCriteria(_saved.Number - 1)));
         _saved = (metadata.SequenceNr, key);
@@ -241,7 +242,7 @@ internal sealed class MemoryActor : ReceiveActor, IWithTimers
             _log.Error("This node stops, and the latest changes of its circuits cannot be stored: {Reason}", reason);
         else if (!_hasReportedFailure)
             _log.Error("The circuits cannot be stored. This node retries until the store works: {Reason}", reason);
-        // The store may have kept it all the same, so the state is saved again even if it changes back.
+        // The store may have kept the snapshot despite the failure, so save again even if the state changes back.
         (_hasReportedFailure, _mayHaveChanged, _saved.Key) = (true, true, null);
         BackOff();
         Continue();
@@ -268,7 +269,7 @@ internal sealed class MemoryActor : ReceiveActor, IWithTimers
         _backoff = 2 * _backoff < MaxBackoff ? 2 * _backoff : MaxBackoff;
     }
 
-    /// <summary>The node stops: save now, and answer with the same message afterwards.</summary>
+    /// <summary>Asks for a final save before the node stops. The actor replies with the same message.</summary>
     internal sealed class SaveNow : INoSerializationVerificationNeeded
     {
         public static readonly SaveNow Instance = new();
@@ -296,13 +297,13 @@ internal sealed class Restoration
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile string _obstacle = "the store has not answered";
 
-    /// <summary>Why it has not ended yet.</summary>
+    /// <summary>The reason why the restore has not finished.</summary>
     public string Obstacle { get => _obstacle; set => _obstacle = value; }
 
-    /// <summary>The stored state is in force, or there is none that can be used.</summary>
+    /// <summary>Signals that the stored state is in force, or that no usable state exists.</summary>
     public void End() => _ended.TrySetResult();
 
     /// <summary>Waits in real time, because the waiting thread may be the one that moves a virtual clock.</summary>
-    /// <returns>Whether it has ended.</returns>
+    /// <returns>Whether the restore has finished.</returns>
     public bool Wait(TimeSpan timeout) => _ended.Task.Wait(timeout);
 }

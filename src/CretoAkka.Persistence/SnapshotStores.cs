@@ -18,10 +18,10 @@ internal static class SnapshotStores
 
     /// <summary>Returns the actor of a store that only one instance of circuits uses.</summary>
     /// <param name="system">The actor system.</param>
-    /// <param name="settings">Name the store.</param>
+    /// <param name="settings">The settings that choose the store.</param>
     /// <param name="name">The name for the store.</param>
     /// <exception cref="CretoConfigurationException">
-    /// The store would forget, or the directory cannot be used.
+    /// The store is not durable, or the directory cannot be used.
     /// </exception>
     public static IActorRef Start(ExtendedActorSystem system, MemorySettings settings, string name)
     {
@@ -36,15 +36,15 @@ internal static class SnapshotStores
         if (type.IsAssignableTo(typeof(MemorySnapshotStore)) || type == typeof(NoSnapshotStore))
             throw Wrong(
                 "creto.memory.snapshot-store", plugin, "a store that outlives the process: this one keeps nothing");
-        // Akka's local store reads this key, whatever its own path is.
+        // Akka's local store reads this key, regardless of its own plugin path.
         if (type == typeof(LocalSnapshotStore))
             return InDirectory(system, $"{Stores}.local.dir", config.GetString($"{Stores}.local.dir"), name);
-        // A proxy works only under its own path. It has no breaker: the store behind it has.
+        // A proxy works only under its own plugin path. It has no breaker; only the store behind it has one.
         if (type == typeof(PersistencePluginProxy))
             return persistence.SnapshotStoreFor(plugin);
 
-        // An instance has one breaker for all its users, so failed saves of the circuits would stop the application's
-        // persistent actors.
+        // A store instance has one breaker for all its users. If the circuits shared an instance, their failed saves
+        // would stop the application's persistent actors.
         var own = $"{Stores}.{name}";
         system.Settings.InjectTopLevelFallback(At(own, NoBreaker.WithFallback(config.GetConfig(plugin))));
         return persistence.SnapshotStoreFor(own);

@@ -8,7 +8,7 @@ using CretoAkka.Peers;
 namespace CretoAkka.Persistence;
 
 /// <summary>
-/// What is stored of a node's circuits: JSON, format version 1. Every later version reads it. Fields may be added; a
+/// The stored state of a node's circuits: JSON, format version 1. Every later version reads it. Fields may be added; a
 /// field that changes its meaning needs another version. Immutable.
 /// </summary>
 internal sealed record StoredCircuits
@@ -29,7 +29,9 @@ internal sealed record StoredCircuits
     /// <summary>The circuits that opened by themselves and are not closed yet.</summary>
     public required ImmutableArray<StoredCircuit> Open { get; init; }
 
-    /// <summary>Is the same for two objects that say the same of all peers. Times are compared roughly.</summary>
+    /// <summary>
+    /// A key that is equal for two snapshots with the same state of all peers. Times are compared roughly.
+    /// </summary>
     [JsonIgnore]
     public string Key => string.Join('\n', Charged) + "\n\n" + string.Join('\n', Open.Select(circuit =>
         string.Create(CultureInfo.InvariantCulture, $"{circuit.Peer} {circuit.Trips} {EndOf(circuit)}")));
@@ -37,7 +39,7 @@ internal sealed record StoredCircuits
     private long EndOf(StoredCircuit circuit) =>
         circuit.Left == 0 ? 0 : WrittenAt.AddSeconds(circuit.Left).ToUnixTimeSeconds() / 10;
 
-    /// <summary>Returns what a node knows now.</summary>
+    /// <summary>Captures the current state of a node.</summary>
     public static StoredCircuits Of(NodeMemory memory, DateTimeOffset now) => new()
     {
         Version = Current,
@@ -50,10 +52,10 @@ internal sealed record StoredCircuits
         ],
     };
 
-    /// <summary>Writes it for the snapshot store.</summary>
+    /// <summary>Serializes the state for the snapshot store.</summary>
     public byte[] Write() => Checksum.Append(JsonSerializer.SerializeToUtf8Bytes(this, Format));
 
-    /// <summary>Reads what the snapshot store returned; null if it cannot, with the reason.</summary>
+    /// <summary>Deserializes a snapshot; returns null and the reason if it is unreadable.</summary>
     public static StoredCircuits? TryRead(object? snapshot, out SnapshotFlaw flaw)
     {
         flaw = new("it is cut off, or no snapshot of circuits");
@@ -87,7 +89,7 @@ internal sealed record StoredCircuits
         return document.Deserialize<StoredCircuits>(Format) is { IsPossible: true } stored ? stored : null;
     }
 
-    // The first release wrote no checksum, so this is all that can be known about its snapshots.
+    // The first release wrote no checksum, so its snapshots can only be checked for plausibility.
     private bool IsPossible => !Charged.IsDefault && !Open.IsDefault
         && Charged.All(IsName)
         && Open.All(circuit => IsName(circuit?.Peer) && double.IsFinite(circuit!.Left))
@@ -95,7 +97,7 @@ internal sealed record StoredCircuits
 
     private static bool IsName(string? peer) => peer is { Length: > 0 and <= PeerId.MaxLength };
 
-    /// <summary>Returns the circuits as they are by now: time has passed since they were stored.</summary>
+    /// <summary>Returns the circuits, adjusted for the time that has passed since they were stored.</summary>
     public (IReadOnlyDictionary<PeerId, RememberedCircuit> Open, IReadOnlyCollection<string> Charged) At(
         DateTimeOffset now)
     {
@@ -111,10 +113,10 @@ internal readonly record struct SnapshotFlaw(string Reason, bool IsLater = false
 
 /// <summary>One open circuit as it is stored.</summary>
 /// <param name="Peer">The name of the peer.</param>
-/// <param name="Left">What is left of the open period, in seconds.</param>
+/// <param name="Left">The remaining open period, in seconds.</param>
 /// <param name="Trips">The trips that lengthen the next open period.</param>
-/// <param name="Cause">Why it opened. A text, because a later version may know more causes.</param>
-/// <param name="LastFailure">The last failure before it opened, likewise.</param>
+/// <param name="Cause">Why it opened. A string, because a later version may know more causes.</param>
+/// <param name="LastFailure">The last failure before it opened, also as a string.</param>
 /// <param name="IsSessionSilent">Whether the session's silence opened it.</param>
 internal sealed record StoredCircuit(
     string Peer, double Left, int Trips, string Cause, string LastFailure, bool IsSessionSilent)

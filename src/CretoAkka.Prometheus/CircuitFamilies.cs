@@ -12,8 +12,8 @@ namespace CretoAkka.Prometheus;
 /// </remarks>
 internal sealed class CircuitFamilies
 {
-    // From a call within one rack to twice the longest default timeout (30 s): a call that ended at its deadline must
-    // not share a bucket with infinity.
+    // The buckets range from a call within one rack to twice the longest default timeout (30 s), so that a call that
+    // ends at its deadline does not fall into the +Inf bucket.
     private static readonly double[] Buckets =
         [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60];
 
@@ -47,7 +47,7 @@ internal sealed class CircuitFamilies
     /// <summary>All lines of <see cref="Peers"/>.</summary>
     public int[] All { get; }
 
-    /// <summary>Calculates the values of those metrics.</summary>
+    /// <summary>Calculates the values of the peer metrics.</summary>
     public Values Values { get; }
 
     /// <summary>The metrics of the node.</summary>

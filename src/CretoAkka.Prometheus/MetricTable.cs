@@ -22,14 +22,14 @@ internal sealed class MetricTable<TFacts>
 
     public IReadOnlyList<CircuitMetric<TFacts>> Catalogue { get; }
 
-    /// <summary>Returns the numbers of the lines of the catalogue that are, or are not, details.</summary>
+    /// <summary>Returns the indexes of either the detail lines or the basic lines of the catalogue.</summary>
     public int[] Lines(bool areDetails) =>
         [.. Catalogue.Index().Where(line => line.Item.IsDetail == areDetails).Select(line => line.Index)];
 
     /// <summary>Returns the series of one line of the catalogue.</summary>
     public ICollectorChild Series(int line, params string[] labels) => _families[line].Series(Labels(line, labels));
 
-    /// <summary>Removes those series, as far as they exist.</summary>
+    /// <summary>Removes the series with these labels, if they exist.</summary>
     public void Remove(params string[] labels)
     {
         for (var i = 0; i < _families.Length; i++)

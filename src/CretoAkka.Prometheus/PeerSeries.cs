@@ -4,8 +4,8 @@ using Prometheus;
 namespace CretoAkka.Prometheus;
 
 /// <summary>
-/// Series of some lines of the catalogue, with the same peer label. They are looked up once, because a lookup costs
-/// several times as much as a new value.
+/// The series of some catalogue lines for one peer label. They are cached, because a lookup costs several times as much
+/// as setting a value.
 /// </summary>
 internal sealed class PeerSeries
 {
@@ -45,7 +45,7 @@ internal sealed class PeerSeries
     {
         for (var i = 0; i < _lines.Length; i++)
         {
-            // Most counters stay at 0, where their series began.
+            // Most counters stay at their initial value of 0.
             var line = _lines[i];
             if (values[line] > 0 || !_families.Values.IsCounter(line))
                 MetricTable<PeerFacts>.Publish(_series[i], values[line]);
@@ -64,7 +64,7 @@ internal sealed class LatencySeries : IPeerMetrics
     private readonly Histogram.Child _failed;
     private readonly Histogram.Child _timedOut;
 
-    /// <summary>Creates them, at 0.</summary>
+    /// <summary>Creates the empty histograms.</summary>
     public LatencySeries(Histogram latency, string label)
     {
         _latency = latency;

@@ -87,7 +87,7 @@ public sealed class PrometheusCircuitMetrics : ICircuitMetrics, IDisposable
         return Start(registry, settings, PeerCatalogue.All);
     }
 
-    /// <summary>Creates an export of selected metrics, to save memory: every series of every peer takes some.</summary>
+    /// <summary>Creates an export of selected metrics, to save memory: each series of each peer has a cost.</summary>
     /// <param name="registry">
     /// The registry. It takes one export at a time, so give each actor system of a process its own.
     /// </param>
@@ -197,7 +197,7 @@ public sealed class PrometheusCircuitMetrics : ICircuitMetrics, IDisposable
             settings.Enabled ? registry : global::Prometheus.Metrics.NewCustomRegistry(), settings, ofPeers);
     }
 
-    // The first peers have all series of their own, and the next some.
+    // The first peers get all series of their own, later peers get only the basic ones, and the rest share.
     private ExportedPeer Export(PeerId peer, PeerFactsReader reading)
     {
         if (_own == _maxPeers || peer.Value == SharedLabel)
@@ -258,8 +258,8 @@ public sealed class PrometheusCircuitMetrics : ICircuitMetrics, IDisposable
 }
 
 /// <summary>
-/// The right to export circuits to a registry. Only one export holds it at a time, because two exports would mix up
-/// peers with the same name.
+/// An exclusive claim on a registry. Only one export holds it at a time, because two exports would mix up peers with
+/// the same name.
 /// </summary>
 internal sealed class RegistryClaim
 {
@@ -274,7 +274,7 @@ internal sealed class RegistryClaim
     }
 
     /// <summary>
-    /// Takes the right. The holder's Collect is called before each scrape, until the right is released.
+    /// Acquires the claim. The holder's Collect is called before each scrape, until the claim is released.
     /// </summary>
     /// <exception cref="InvalidOperationException">Another export holds it.</exception>
     public static RegistryClaim Acquire(CollectorRegistry registry, PrometheusCircuitMetrics holder)
@@ -286,6 +286,6 @@ internal sealed class RegistryClaim
         return claim;
     }
 
-    /// <summary>Releases the right; does nothing if <paramref name="holder"/> does not hold it.</summary>
+    /// <summary>Releases the claim; does nothing if <paramref name="holder"/> does not hold it.</summary>
     public void Release(PrometheusCircuitMetrics holder) => Interlocked.CompareExchange(ref _holder, null, holder);
 }

@@ -16,8 +16,8 @@ internal sealed record ExportedPeer(PeerFactsReader Reading, PeerSeries? Series,
 }
 
 /// <summary>
-/// The series that several peers share: some share all of theirs, others only details. Used under the lock of its
-/// owner.
+/// The series that several peers share: some peers share all their series, others only the details. Used under the lock
+/// of its owner.
 /// </summary>
 /// <remarks>
 /// The series are created for the first peer that needs them and stay after the last has left: if they came back at 0,
@@ -32,7 +32,7 @@ internal sealed class SharedSeries(CircuitFamilies families)
     private LatencySeries? _latency;
     private double[] _departed = families.Values.None();
 
-    /// <summary>Prepares what the peer needs, and returns what records its latencies.</summary>
+    /// <summary>Creates the shared series that the peer needs, and returns its latency recorder.</summary>
     public IPeerMetrics Join(ExportedPeer peer)
     {
         if (peer.Series is null)
@@ -57,7 +57,7 @@ internal sealed class SharedSeries(CircuitFamilies families)
         _departed = families.Values.None();
     }
 
-    /// <summary>Starts to add up the values of those who share now.</summary>
+    /// <summary>Starts adding up the values of the peers that currently share series.</summary>
     public SharedValues Start()
     {
         PeerSeries.Register([_basics, _details]);
@@ -71,7 +71,7 @@ internal sealed class SharedValues(Values values, PeerSeries? basics, PeerSeries
     private double[]? _ofBasics;
     private double[]? _ofDetails;
 
-    /// <summary>Adds those of a peer.</summary>
+    /// <summary>Adds the values of one peer.</summary>
     public void Add(double[] ofPeer, bool onlyDetails)
     {
         if (!onlyDetails)
@@ -96,7 +96,7 @@ internal sealed class PeerFactsReader(Values values, Func<PeerFacts> facts)
     private double[]? _before;
     private double[]? _final;
 
-    // The counters of the last reading that were above 0. Most never are, so this takes less memory than all values.
+    // The non-zero counters of the last reading. Most counters stay at 0, so this takes less memory than an array.
     private readonly List<(int Index, double Value)> _counted = [];
 
     /// <summary>Returns the values, usually in the given array.</summary>

@@ -6,12 +6,12 @@ using Akka.Dispatch;
 namespace CretoAkka.Testing;
 
 /// <summary>
-/// Counts the actors of one system that run or are about to. If there are none, a test can move its clock without
-/// first asking each actor, which takes far longer. Thread-safe.
+/// Counts the running and scheduled actors of one system. If there are none, a test can advance its clock without first
+/// asking each actor, which takes far longer. Thread-safe.
 /// </summary>
 internal sealed class RunningActors
 {
-    /// <summary>The settings that make both of Akka's usual dispatchers count.</summary>
+    /// <summary>The settings that make both of Akka's usual dispatchers count their running actors.</summary>
     public const string Hocon = """
         akka.actor.default-dispatcher.executor = "CretoAkka.Testing.RunningActors+Configurator, CretoAkka.Testing"
         akka.actor.internal-dispatcher.executor = "CretoAkka.Testing.RunningActors+Configurator, CretoAkka.Testing"
@@ -27,7 +27,7 @@ internal sealed class RunningActors
     public static RunningActors Of(Settings system) => Systems.GetOrCreateValue(system);
 
     /// <summary>Waits until no actor runs.</summary>
-    /// <returns>False if one keeps running, which an actor of the test may do on purpose.</returns>
+    /// <returns>False if an actor keeps running, which an actor of the test may do on purpose.</returns>
     public bool WaitForNone()
     {
         lock (_changed)
@@ -44,14 +44,15 @@ internal sealed class RunningActors
         }
     }
 
-    /// <summary>Akka creates it by its name.</summary>
+    /// <summary>Akka creates this class by its type name.</summary>
     internal sealed class Configurator(Config config, IDispatcherPrerequisites prerequisites)
         : ExecutorServiceConfigurator(config, prerequisites)
     {
         public override ExecutorService Produce(string id) => new Executor(id, Of(Prerequisites.Settings));
     }
 
-    // An actor that sends a message schedules its receiver before it ends itself, so the count is not zero in between.
+    // An actor that sends a message schedules the receiver before its own run ends, so the count never drops to zero in
+    // between.
     private sealed class Executor(string id, RunningActors running) : ExecutorService(id)
     {
         public override void Execute(IRunnable run)

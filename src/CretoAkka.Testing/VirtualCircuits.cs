@@ -164,7 +164,7 @@ internal static class SettleBarrier
         "/user/creto/checks",
     ];
 
-    // A selection by path takes several messages, a reference that is known one.
+    // Caches actor references: a selection by path takes several messages, a known reference only one.
     private static readonly ConditionalWeakTable<PeerCircuits, ConcurrentDictionary<string, IActorRef>> Found = [];
 
     /// <summary>Sends the messages to the circuits, their helper actors and the other actors.</summary>

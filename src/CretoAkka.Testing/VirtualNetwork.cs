@@ -106,7 +106,7 @@ public sealed class VirtualNetwork : IDisposable
     public void Pass(TimeSpan span, Action? each = null)
     {
         Settle();
-        // The first step after one in which something happened settles too: an answer may have come late.
+        // Also settle in the step that follows a busy step, because an answer may have come late.
         for (var (end, isBusy) = (Now + span, true); Now < end;)
         {
             each?.Invoke();

@@ -35,7 +35,7 @@ public sealed class VirtualNode : IDisposable
     {
         var time = new VirtualTime();
         Name = name;
-        // An actor of the test may wait for a task, or run on a dispatcher that does not count.
+        // A test's own actor may wait for a task, or run on a dispatcher that does not count running actors.
         var isCounted = replica is null && !Dispatching.Any(config.HasPath);
         if (isCounted)
             config = config.WithFallback(RunningActors.Hocon);

@@ -24,7 +24,9 @@ public sealed class VirtualWire
     /// <summary>Returns whether a message is lost.</summary>
     internal Func<object, bool> Loses { get; set; }
 
-    /// <summary>Returns what arrives for a message: the message itself, several copies, or another message.</summary>
+    /// <summary>
+    /// Maps a sent message to the messages that arrive: the message itself, several copies, or another message.
+    /// </summary>
     internal Func<object, IEnumerable<object>> Carries { get; set; } = static message => [message];
 
     /// <summary>Whether sending throws an exception at the sender.</summary>

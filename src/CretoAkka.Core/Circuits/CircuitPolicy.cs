@@ -58,8 +58,8 @@ public sealed record BackoffPolicy(double Factor, TimeSpan Maximum, double Jitte
         return TimeSpan.FromTicks((long)grown); // The conversion stops at the largest long.
     }
 
-    // The exponent after another trip. It stops once the period before this one was the longest. If it did not, a long
-    // outage would lengthen the periods of a peer for as long as the outage lasted.
+    // Returns the exponent after another trip. The exponent stops growing once the previous period has reached the
+    // maximum. Otherwise a long outage would lengthen the peer's periods for as long as the outage lasted.
     internal int Grow(TimeSpan basePeriod, int exponent) =>
         Grows && basePeriod.Ticks * Math.Pow(Factor, Math.Max(0, exponent - 1)) < MaxTicks(basePeriod)
             ? exponent + 1

@@ -19,8 +19,10 @@ public sealed record FailureRateRule(double FailureRate, int MinimumOutcomes, in
 /// Opens a circuit when too many of the latest calls took too long, although they succeeded. While the circuit is
 /// half-open, a slow call counts as a failure.
 /// </summary>
-/// <param name="Duration">How long a slow call takes at least.</param>
-/// <param name="Rate">The share of slow calls that opens the circuit, where a slow call stands for a failure.</param>
+/// <param name="Duration">The duration from which a call is slow.</param>
+/// <param name="Rate">
+/// The share of slow calls that opens the circuit. This rule counts slow calls as its failures.
+/// </param>
 public sealed record SlowCallRule(TimeSpan Duration, FailureRateRule Rate);
 
 /// <summary>The latest outcomes of a closed circuit, to which a <see cref="FailureRateRule"/> applies.</summary>
@@ -51,7 +53,7 @@ public sealed class OutcomeWindow(FailureRateRule rule)
     /// <summary>The number of outcomes in the window when the last one was added.</summary>
     public long Count => _byTime?.Count ?? _byCount!.Count;
 
-    /// <summary>The number of failures among them.</summary>
+    /// <summary>The number of failures in the window.</summary>
     public long Failures => _byTime?.Failures ?? _byCount!.Failures;
 
     /// <summary>Removes all outcomes.</summary>
@@ -84,15 +86,15 @@ public sealed class OutcomeWindow(FailureRateRule rule)
     }
 
     /// <summary>
-    /// Returns what <see cref="Fail"/> would return, without adding the failure. A caller needs it if it may have to
-    /// decide again.
+    /// Returns what <see cref="Fail"/> would return, without adding the failure. Use it for a decision that may have to
+    /// be retried.
     /// </summary>
     /// <param name="now">The current monotonic time.</param>
     public bool WouldTrip(TimeSpan now)
     {
         var (count, failures) = _byTime?.WithFailure(Paced(now)) ?? _byCount!.WithFailure();
 
-        // Not rate * count: as a double, 0.07 * 100 is more than 7.
+        // Divide instead of comparing with rate * count: as a double, 0.07 * 100 is more than 7.
         return count >= rule.MinimumOutcomes && (double)failures / count >= rule.FailureRate;
     }
 
@@ -210,7 +212,7 @@ internal sealed class OutcomeSlices(TimeSpan span)
     private ref Slice SliceAt(TimeSpan now)
     {
         _slices ??= new Slice[Slices];
-        // Never goes back: two callers may both have read the clock before either of them arrives here.
+        // The slice number never decreases: two callers may read the clock in one order and arrive in the other.
         var number = Math.Max(_newest, now.Ticks / _length);
         if (number - _newest >= Slices)
             Clear();

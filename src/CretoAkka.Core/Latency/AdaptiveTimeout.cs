@@ -74,7 +74,7 @@ public static class AdaptiveTimeout
 
     private static TimeSpan Min(TimeSpan a, TimeSpan b) => a < b ? a : b;
 
-    // The conversion stops at the largest long.
+    // The conversion saturates at long.MaxValue.
     private static TimeSpan Multiply(TimeSpan time, double factor) => new((long)(time.Ticks * factor));
 }
 
@@ -123,14 +123,14 @@ public sealed record AdaptiveTimeoutPolicy
 /// </example>
 public sealed class PeerTimeout
 {
-    // Samples are dropped by whole periods, so each counts for one to two of them. This needs no time for each sample.
+    // Samples expire a whole period at a time, so each lives for one to two periods and needs no timestamp.
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
 
     private AdaptiveTimeoutPolicy _policy;
     private TimeSpan _periodEnds;
     private int _samplesInPeriod;
 
-    // The timeout in force while there are too few samples: the base timeout, or what an earlier incarnation had.
+    // The timeout in force while there are too few samples: the base timeout, or that of an earlier incarnation.
     private TimeSpan _inherited;
 
     /// <summary>Creates the timeout of a peer that has not answered yet. The base timeout is in force.</summary>
@@ -145,7 +145,10 @@ public sealed class PeerTimeout
         InForce = _inherited = policy.BaseTimeout;
     }
 
-    /// <summary>The samples of the peer's current incarnation. Only read them; <see cref="Record"/> adds one.</summary>
+    /// <summary>
+    /// The samples of the peer's current incarnation. Treat the window as read-only, and add samples with
+    /// <see cref="Record"/>.
+    /// </summary>
     public LatencyWindow Window { get; private set; }
 
     /// <summary>The timeout for work that starts now.</summary>
@@ -197,8 +200,8 @@ public sealed class PeerTimeout
     /// stay, however old they are. Call it after <see cref="Record"/>.
     /// </summary>
     /// <remarks>
-    /// Without this, a few slow answers would determine the timeout of a peer until as many others have come as the
-    /// window holds. This can take minutes.
+    /// Without this, a few slow answers would determine the timeout of a peer until newer samples have filled the
+    /// window. This can take minutes.
     /// </remarks>
     /// <param name="now">The current monotonic time.</param>
     public void Expire(TimeSpan now)

@@ -8,25 +8,25 @@ namespace CretoAkka.Core.Latency;
 /// </summary>
 /// <remarks>
 /// <para>
-/// To add a sample takes one vectorised pass over the window and one move within it. To read a percentile or the mean
+/// Adding a sample takes one vectorised pass over the window and one move within it. Reading a percentile or the mean
 /// takes one access. Neither allocates.
 /// </para>
 /// <para>
 /// The samples are sorted, because each new sample is followed by a read. A heap or a sketch would be cheaper to write,
-/// but either inexact or slower to read. Each sample is stored only once, together with a number of half its size that
-/// tells which one is the oldest. This saves memory, because every peer has a window.
+/// but either inexact or slower to read. Each sample is stored only once, together with a 16-bit ring index that gives
+/// its age. This saves memory, because every peer has a window.
 /// </para>
 /// <para>Mutable and not thread-safe.</para>
 /// </remarks>
 public sealed class LatencyWindow
 {
-    // Fills the places without a sample, and is larger than every sample.
+    // Fills the unused slots. It is larger than every sample.
     private const int Empty = int.MaxValue;
 
     // Slightly longer than the window, so that its last vector is complete.
     private readonly int[] _sorted;
 
-    // For each sample, the turn at which it leaves. The turns are numbered in a circle.
+    // The ring index of each sample. A sample is replaced when _turn comes round to its index.
     private readonly ushort[] _turns;
     private int _turn;
     private long _sum;
@@ -119,7 +119,7 @@ public sealed class LatencyWindow
         (_turn, _sum, Count) = (0, 0, 0);
     }
 
-    // 1 for the latest sample, 2 for the one before it.
+    // Returns 1 for the latest sample, 2 for the previous sample, and so on.
     private int Age(int turn) => turn < _turn ? _turn - turn : _turn - turn + Capacity;
 
     private void Replace(int from, int added)
@@ -139,7 +139,7 @@ public sealed class LatencyWindow
         Array.Copy(_turns, from, _turns, to, count);
     }
 
-    // Counts the samples below it. This has no branches that a processor can mispredict; a binary search has one at
+    // Counts the smaller samples. The scan has no branches that a processor can mispredict; a binary search has one at
     // each step.
     private int Rank(int sample)
     {

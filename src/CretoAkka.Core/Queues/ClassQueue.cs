@@ -1,6 +1,6 @@
 namespace CretoAkka.Core.Queues;
 
-/// <summary>The messages of one class for one peer: those that wait, in order, and those in flight.</summary>
+/// <summary>The waiting and in-flight messages of one class for one peer.</summary>
 internal sealed class ClassQueue<TItem>(
     QueuePolicy policy,
     OutboundPolicy outbound,
@@ -11,8 +11,8 @@ internal sealed class ClassQueue<TItem>(
     // Simple messages expire in the order in which they leave, so one list is enough for them.
     private readonly PendingList<TItem> _simple = new();
 
-    // The other waiting messages by position (with a key, without one, and reserved), and by expiry. The orders differ
-    // where a message took the position of an older one.
+    // The other waiting messages, ordered by position (keyed, unkeyed and reserved) and by expiry. The two orders
+    // differ when a newer version takes the position of an older message.
     private readonly SortedChain<Pending<TItem>> _keyed = new(steps);
     private readonly SortedChain<Pending<TItem>> _unkeyed = new(steps);
     private readonly SortedChain<Pending<TItem>> _reserved = new(steps);
@@ -40,7 +40,7 @@ internal sealed class ClassQueue<TItem>(
 
     public long Bytes => _bytes;
 
-    /// <summary>The bytes that count for the limits: those of the waiting messages, and their overhead.</summary>
+    /// <summary>The bytes that count toward the limits: the waiting messages plus their overhead.</summary>
     public long Footprint => _bytes + ((long)Waiting * outbound.MessageOverhead);
 
     /// <summary>Whether <see cref="QueuePolicy.MaxCount"/> applies.</summary>
@@ -81,7 +81,7 @@ internal sealed class ClassQueue<TItem>(
     /// <summary>Counts a message that was not accepted.</summary>
     public void Refuse() => _ledger = _ledger with { Refused = _ledger.Refused + 1 };
 
-    /// <summary>Takes out a waiting message.</summary>
+    /// <summary>Dequeues a waiting message, which is then in flight.</summary>
     public void Send(Pending<TItem> message)
     {
         RemoveWaiting(message);
@@ -108,14 +108,14 @@ internal sealed class ClassQueue<TItem>(
         }
     }
 
-    /// <summary>Ends a message that has not ended, whether it waits or is in flight.</summary>
+    /// <summary>Ends a waiting or in-flight message.</summary>
     public void End(Pending<TItem> message, PendingOutcome outcome, ref List<Ended<TItem>>? ended)
     {
         End(message, outcome);
         (ended ??= new(1)).Add(new Ended<TItem>(message, outcome));
     }
 
-    /// <summary>Does the same for a caller that needs no list of ended messages.</summary>
+    /// <summary>Ends a waiting or in-flight message without adding it to a list of ended messages.</summary>
     public void End(Pending<TItem> message, PendingOutcome outcome)
     {
         if (outcome == PendingOutcome.Delivered)
@@ -157,13 +157,13 @@ internal sealed class ClassQueue<TItem>(
     }
 
     /// <summary>
-    /// The message that ends first if there is no room: the oldest one without a key, then the oldest one with a key. A
-    /// key marks what a protocol needs, such as a vote. Other traffic must not displace it.
+    /// Returns the message to drop when the queue is full: the oldest without a key, then the oldest with a key. Keys
+    /// mark messages that a protocol needs, such as votes, so other traffic must not displace them.
     /// </summary>
     /// <param name="spared">
-    /// A new message. It ends only if it has no key and all others do, or if they are reserved.
+    /// A new message. It is dropped only if it has no key and all others have one, or if all others are reserved.
     /// </param>
-    /// <returns>Null if no message waits that is not reserved.</returns>
+    /// <returns>Null if the queue is empty or holds only reserved messages.</returns>
     // A new message without a key is spared anyway, because it waits behind all others.
     public Pending<TItem>? FirstToDrop(Pending<TItem>? spared = null) =>
         FirstUnkeyed ?? Oldest(_keyed, spared) ?? _keyed.First?.Value;
@@ -217,7 +217,7 @@ internal sealed class ClassQueue<TItem>(
         steps.Value++;
     }
 
-    // Puts a message at its own position, or at that of the older version, which ends.
+    // Inserts a message at its own position, or supersedes an older version and takes that version's position.
     private void InsertWaiting(Pending<TItem> message, ref List<Ended<TItem>>? ended)
     {
         message.Key = message.Label.Key is { } key ? _keys.Of(key) : null;
@@ -319,9 +319,9 @@ public readonly record struct ClassStats(
 /// reading the first one are O(1). Adding elsewhere is O(log n) on average.
 /// </summary>
 /// <remarks>
-/// Nearly all messages may wait equally long, so they arrive in this order. They are in a plain list, which uses links
-/// that every message has anyway. Messages with an expiry of their own, and messages that return, may belong in
-/// between. Each of them gets a link in a sorted chain.
+/// Nearly all messages have the same maximum age, so they arrive in order of expiry. These are in a plain list, which
+/// uses links that every message has anyway. Messages with an expiry of their own, and messages that return, may belong
+/// in between. Each of them gets a link in a sorted chain.
 /// </remarks>
 internal sealed class DueOrder<TItem>(StepCount steps)
 {

@@ -52,7 +52,7 @@ public sealed class DrainPace(int perSecond)
         _tokens--;
     }
 
-    /// <summary>Records that a message leaves, if it may.</summary>
+    /// <summary>Takes a token for one message; returns false if the rate limit allows none.</summary>
     internal bool TryTake(TimeSpan now)
     {
         if (!Allows(now))

@@ -31,9 +31,9 @@ internal sealed class KeyVersionTable<TItem>(StepCount steps)
 
 /// <summary>The known versions of one key, while one of them waits or is in flight.</summary>
 /// <remarks>
-/// The record is not needed for longer, because no message of the key can return to the queue then. So memory is
-/// bounded by the queue and the window. The messages in flight are ordered by version, because an older one is not
-/// accepted after a newer one.
+/// After that, no message of the key can return to the queue, so the record is removed. So memory is bounded by the
+/// queue and the window. The messages in flight are ordered by version, because an older one is not accepted after a
+/// newer one.
 /// </remarks>
 internal sealed class KeyVersions<TItem>(string key)
 {
@@ -42,7 +42,7 @@ internal sealed class KeyVersions<TItem>(string key)
 
     public string Key { get; } = key;
 
-    /// <summary>The message that waits. All but the newest have ended.</summary>
+    /// <summary>The waiting version. Only the newest version waits; older ones have been superseded.</summary>
     public Pending<TItem>? Waiting { get; set; }
 
     public bool IsPending => Waiting is not null || _newestInFlight is not null;

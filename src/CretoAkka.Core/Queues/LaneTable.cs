@@ -1,11 +1,11 @@
 namespace CretoAkka.Core.Queues;
 
-/// <summary>The lanes of a queue. It stores the first lanes that are named, up to a limit.</summary>
+/// <summary>The lanes of a queue. Lanes are added on first use, up to a limit.</summary>
 internal sealed class LaneTable<TItem>(int maxLanes, StepCount steps)
 {
     private readonly Dictionary<string, Lane<TItem>> _lanes = new(StringComparer.Ordinal);
 
-    /// <summary>The number of times that a lane was named for which there was no room.</summary>
+    /// <summary>How often a new lane was refused because the table was full.</summary>
     public long Refused { get; private set; }
 
     /// <summary>Returns a lane, and adds it if it is new. Null if there is no name, or no room.</summary>

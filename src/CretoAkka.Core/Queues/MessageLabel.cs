@@ -10,8 +10,8 @@ public readonly record struct MessageLabel
     public MessageClass Class { get; init; }
 
     /// <summary>
-    /// The name of the thing of which the message is a version; null if there is none. Within a class, a newer version
-    /// replaces a waiting older one with the same key. Keys are compared by ordinal.
+    /// The key under which newer versions supersede this message; null if there is none. Within a class, a newer
+    /// version replaces a waiting older one with the same key. Keys are compared by ordinal.
     /// </summary>
     public string? Key { get; init; }
 

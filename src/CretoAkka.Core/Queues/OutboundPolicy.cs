@@ -21,8 +21,7 @@ public sealed record OutboundPolicy
     public int MaxBulkBytes { get; init; } = 16 * 1024;
 
     /// <summary>
-    /// The number of lanes that a queue can store. At least 0. The first lanes that are named take the places, and keep
-    /// them.
+    /// The number of lanes that a queue can store. At least 0. Lanes are added on first use and never removed.
     /// </summary>
     public int MaxLanes { get; init; } = 16;
 
@@ -35,7 +34,7 @@ public sealed record OutboundPolicy
     /// <summary>The share of both limits to which a busy queue must fall to be no longer busy. From 0 to 1.</summary>
     public double CalmBelow { get; init; } = 0.5;
 
-    /// <summary>The bytes that each waiting message takes beside its own, for the limits in bytes.</summary>
+    /// <summary>The overhead of each waiting message in bytes, which counts toward the byte limits.</summary>
     internal int MessageOverhead { get; init; }
 }
 

@@ -14,7 +14,7 @@ namespace CretoAkka.Core.Queues;
 /// <para>
 /// A newer version of a key replaces the waiting older one and takes its position, so the order is kept. A version ends
 /// at once, when it is enqueued or returns, if a newer one waits, is in flight or was delivered, or if the same version
-/// waits. Messages in flight are not called back. The queue remembers a delivered version only while another message of
+/// waits. Messages in flight are not recalled. The queue remembers a delivered version only while another message of
 /// its key waits or is in flight, so memory is bounded. The same key in two classes is two keys.
 /// </para>
 /// <para>
@@ -81,7 +81,7 @@ public sealed class OutboundQueue<TItem>
     /// </summary>
     public bool IsBusy => _critical.IsBusy || _normal.IsBusy || _bulk.IsBusy;
 
-    /// <summary>The time before which <see cref="Expire"/> ends nothing; null if no message waits.</summary>
+    /// <summary>The earliest time at which <see cref="Expire"/> may end a message; null if none waits.</summary>
     public TimeSpan? NextExpiry => Count == 0 ? null
         : Min(_critical.NextExpiry, Min(_normal.NextExpiry, _bulk.NextExpiry));
 
@@ -178,7 +178,7 @@ public sealed class OutboundQueue<TItem>
         return ended is null ? Array.Empty<Ended<TItem>>() : ended;
     }
 
-    // Called at the end of each operation, because the numbers in between do not matter.
+    // Called once at the end of each operation, because intermediate counts do not matter.
     private void UpdateBusy()
     {
         foreach (var queue in _classes)
@@ -247,7 +247,9 @@ public sealed class OutboundQueue<TItem>
     // Only the newest version of a key waits. If no message waits in a lane, the head of the queue is next.
     public Pending<TItem>? TrickleHead => _critical.Head ?? _lanes.Lowest(MessageClass.Normal) ?? _normal.Head;
 
-    /// <summary>The same among normal messages, except that one without a key never overtakes another.</summary>
+    /// <summary>
+    /// The next normal message for a rate-limited send. A message without a key never overtakes another message.
+    /// </summary>
     internal Pending<TItem>? OrderedTrickleHead =>
         _lanes.Lowest(MessageClass.Normal) is { Key: not null } lowest ? lowest : _normal.Head;
 
@@ -331,7 +333,7 @@ public sealed class OutboundQueue<TItem>
     /// Messages of these instances that are enqueued or return later end too.
     /// </summary>
     /// <remarks>
-    /// Messages in flight are not called back. A watermark that is not higher than the last one changes nothing.
+    /// Messages in flight are not recalled. A watermark that is not higher than the last one changes nothing.
     /// </remarks>
     /// <param name="lane">The name of the lane.</param>
     /// <param name="instance">The highest instance that is no longer needed.</param>

@@ -19,8 +19,8 @@ public enum PendingState
 /// <typeparam name="TItem">The type of the message.</typeparam>
 public sealed class Pending<TItem>
 {
-    // Null while the message is simple, which saves more than half of its memory. Every setter of a detail creates it,
-    // so none may be called while the message waits in the list of simple messages.
+    // Null while the message is simple, which saves more than half of its memory. Setting any detail allocates this
+    // object, so no setter may be called while the message is in the list of simple messages.
     private Details? _details;
 
     internal Pending(TItem item, int bytes, long sequence, TimeSpan enqueuedAt, in MessageLabel label)
@@ -62,13 +62,17 @@ public sealed class Pending<TItem>
 
     internal MessageClass Class { get; }
 
-    /// <summary>Whether the message has no more than a class, and has never been in a sorted chain.</summary>
+    /// <summary>
+    /// Whether the message's label has only a class, and the message has never been in a sorted chain.
+    /// </summary>
     internal bool IsSimple => _details is null;
 
     /// <summary>The time at which the message expires while it waits.</summary>
     internal TimeSpan DueAt { get; set; }
 
-    /// <summary>The position in the order of its class: its own number, or that of the version it replaced.</summary>
+    /// <summary>
+    /// The position in its class's queue: its own sequence number, or that of the version it replaced.
+    /// </summary>
     internal long Position { get => _details?.Position ?? Sequence; set => Detailed.Position = value; }
 
     internal SortedChain<Pending<TItem>>.Link? InOrder { get => _details?.InOrder; set => Detailed.InOrder = value; }

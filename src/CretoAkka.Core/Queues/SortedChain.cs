@@ -15,7 +15,7 @@ internal sealed class SortedChain<TValue>(StepCount steps)
     private Link? _root;
     private ulong _added;
 
-    // This link and all after it are not in the tree yet; null: all are.
+    // The first link that is not in the tree yet. No later link is either. Null if all links are in the tree.
     private Link? _unindexed;
 
     public Link? First { get; private set; }
@@ -79,7 +79,7 @@ internal sealed class SortedChain<TValue>(StepCount steps)
         return at;
     }
 
-    // Adds a link to the tree as a leaf, and raises it to its priority.
+    // Adds a link to the tree as a leaf, and rotates it up according to its priority.
     private void Index(Link link, Link? parent)
     {
         (link.Parent, link.Priority) = (parent, NextPriority());
@@ -137,7 +137,7 @@ internal sealed class SortedChain<TValue>(StepCount steps)
             parent.Right = by;
     }
 
-    // The same history gives the same priorities: each is a hash (SplitMix64) of the number of links indexed so far.
+    // Priorities are deterministic: each is a hash (SplitMix64) of the number of links indexed so far.
     private ulong NextPriority()
     {
         var mix = unchecked(++_added * 0x9E3779B97F4A7C15);
@@ -148,7 +148,7 @@ internal sealed class SortedChain<TValue>(StepCount steps)
 
     internal sealed class Link(TValue value)
     {
-        /// <summary>The linked value. Another value may take its place.</summary>
+        /// <summary>The linked value. It can be replaced without moving the link.</summary>
         public TValue Value { get; set; } = value;
 
         public Rank Rank { get; set; }

@@ -1,14 +1,14 @@
 namespace CretoAkka.Core.Queues;
 
-/// <summary>Limits how much may be sent to a peer while its circuit is not closed, and when.</summary>
+/// <summary>The rate limit for sending to a peer whose circuit is not closed: a token bucket.</summary>
 /// <remarks>
 /// <para>
-/// The pace starts with four tokens. Each allows one frame of <see cref="FrameBytes"/>. While the last frame is
+/// The bucket starts with four tokens. Each allows one frame of <see cref="FrameBytes"/>. While the last frame is
 /// acknowledged, a new token comes every 250 ms. So a healthy peer whose circuit an operator holds open receives nearly
 /// all important messages.
 /// </para>
 /// <para>
-/// Once a frame is acknowledged, the time since it was sent counts too, but for one token at most. So a token comes
+/// Once a frame is acknowledged, its round trip also counts toward the refill, for at most one token. So a token comes
 /// every 250 ms even if the peer is far away, and a peer that acknowledges slowly does not collect tokens for a burst.
 /// </para>
 /// <para>

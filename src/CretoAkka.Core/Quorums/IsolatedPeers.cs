@@ -24,7 +24,7 @@ internal sealed class IsolatedPeers
     /// <summary>The sum of their weights.</summary>
     public Int128 Weight { get; }
 
-    /// <summary>All of them, in no order.</summary>
+    /// <summary>All isolated peers, in no particular order.</summary>
     public IEnumerable<IsolationHolder> All => _all.Values;
 
     /// <summary>The members whose circuits opened by themselves, in the order in which they were isolated.</summary>
@@ -33,7 +33,7 @@ internal sealed class IsolatedPeers
     /// <summary>Looks up a peer.</summary>
     public bool TryGet(string peer, out IsolationHolder holder) => _all.TryGetValue(peer, out holder);
 
-    /// <summary>Adds a peer, or replaces it. Its weight must not change.</summary>
+    /// <summary>Adds or replaces a peer. The weight of an existing peer must not change.</summary>
     public IsolatedPeers Set(IsolationHolder holder, long weight)
     {
         var others = Remove(holder.Peer, weight);
@@ -43,7 +43,7 @@ internal sealed class IsolatedPeers
             others.Weight + weight);
     }
 
-    /// <summary>Removes a peer that was added with this weight, if it is there.</summary>
+    /// <summary>Removes a peer, if present. The weight must be the one it was added with.</summary>
     public IsolatedPeers Remove(string peer, long weight) =>
         TryGet(peer, out var held) ? new(_all.Remove(peer), _evictable.Remove(held), Weight - weight) : this;
 

@@ -9,7 +9,7 @@ namespace CretoAkka.Core.Quorums;
 /// </summary>
 /// <remarks>
 /// <para>
-/// When a circuit opens, its peer takes its weight from the budget, and gives it back when the circuit closes. If the
+/// When a circuit opens, the peer's weight is charged to the budget, and is released when the circuit closes. If the
 /// budget does not suffice, the circuit stays closed, unless other circuits can close to make room.
 /// </para>
 /// <para>
@@ -79,17 +79,17 @@ public sealed class IsolationBudget
     /// <returns>False if the peer is not isolated.</returns>
     public bool TryGet(string peer, out IsolationHolder holder) => _isolated.TryGet(peer, out holder);
 
-    /// <summary>Decides whether a peer may be isolated, and which circuits must close before.</summary>
+    /// <summary>Decides whether a peer may be isolated, and which circuits must close first.</summary>
     /// <remarks>
     /// <para>
     /// Only circuits that opened by themselves can be closed to make room: half-open ones before open ones, and among
     /// these the peer with the best outcomes first.
     /// </para>
     /// <para>
-    /// A quarantine or an operator command closes them at once. Another circuit that wants to open by itself closes
-    /// them only if they have been isolated for <see cref="IsolationPolicy.Hold"/>, and if its own peer is worse by
-    /// <see cref="IsolationPolicy.Margin"/>. A circuit that has been half-open for as long closes for any request,
-    /// because without traffic it might stay half-open forever.
+    /// A quarantine or an operator command evicts such circuits at once. A circuit that opens by itself evicts them
+    /// only if they have been isolated for <see cref="IsolationPolicy.Hold"/>, and if its own peer is worse by
+    /// <see cref="IsolationPolicy.Margin"/>. A circuit that has been half-open for the hold time is evicted for any
+    /// request, because without traffic it might stay half-open forever.
     /// </para>
     /// </remarks>
     /// <param name="request">The peer to isolate.</param>
@@ -109,7 +109,7 @@ public sealed class IsolationBudget
     }
 
     /// <summary>
-    /// Isolates a peer, if no other circuit must close before. If the peer is already isolated, only its rank changes.
+    /// Isolates a peer, if no other circuit must close first. If the peer is already isolated, only its rank changes.
     /// </summary>
     /// <param name="request">The peer to isolate.</param>
     /// <param name="now">The current monotonic time.</param>
@@ -141,7 +141,7 @@ public sealed class IsolationBudget
             ? With(held with { Rank = rank, RankedSince = now })
             : this;
 
-    /// <summary>Gives a peer's weight back, because its circuit has closed.</summary>
+    /// <summary>Releases a peer's weight, because its circuit has closed.</summary>
     /// <param name="peer">The name of the peer.</param>
     /// <returns>The same object if the peer is not isolated.</returns>
     public IsolationBudget GiveBack(string peer) =>
@@ -165,7 +165,7 @@ public sealed class IsolationBudget
 
     private long WeightOf(string peer) => Membership?.WeightOf(peer) ?? 0;
 
-    // Which circuits close to make room.
+    // Eviction: choosing the circuits that close to make room.
 
     /// <summary>Applies the membership of a new epoch.</summary>
     /// <param name="membership">The new membership.</param>
@@ -211,8 +211,8 @@ public sealed class IsolationBudget
                 (holder.Rank == IsolationRank.HalfOpen && now - holder.RankedSince >= _policy.Hold)
                 || request.Badness - holder.Badness >= _policy.Margin);
 
-    // Chooses as few circuits as possible: one that is no longer needed after a heavier one was added stays isolated.
-    // Null if not even all candidates make enough room.
+    // Chooses as few circuits as possible: a candidate stays isolated if a heavier one, chosen later, makes its
+    // eviction unnecessary. Returns null if evicting all candidates would not make enough room.
     private List<IsolationHolder>? ChooseEvictions(Int128 missing, IEnumerable<IsolationHolder> candidates)
     {
         var evicted = new List<IsolationHolder>();
@@ -280,7 +280,7 @@ public readonly record struct IsolationHolder(
 
 /// <summary>The answer of a budget to an <see cref="IsolationRequest"/>.</summary>
 /// <param name="Refusal">Why the peer may not be isolated; <see cref="IsolationRefusal.None"/> if it may.</param>
-/// <param name="Evictions">The circuits that must close before.</param>
+/// <param name="Evictions">The circuits that must close first.</param>
 public readonly record struct IsolationPlan(IsolationRefusal Refusal, IReadOnlyList<IsolationHolder> Evictions)
 {
     /// <summary>Whether the peer may be isolated once the circuits in <see cref="Evictions"/> are closed.</summary>
@@ -310,7 +310,7 @@ public enum IsolationRefusal
     None,
 
     /// <summary>
-    /// The isolated peers use up the budget, and too few of them can make room. Also the answer for this node itself,
+    /// The isolated peers use up the budget, and too few of them can make room. Also returned for this node itself,
     /// which is never isolated.
     /// </summary>
     BudgetSpent,

@@ -21,7 +21,7 @@ public sealed class Membership
     {
     }
 
-    // With a comparer of names, through which a test counts the lookups.
+    // Takes a comparer of names, so that a test can count the lookups.
     internal Membership(
         long epoch, string self, IReadOnlyDictionary<string, long> weights, FaultModel model,
         IEqualityComparer<string> names)
@@ -52,8 +52,9 @@ public sealed class Membership
     public QuorumRule Rule { get; }
 
     /// <summary>
-    /// The weight of members that must report the same before this node believes it. Byzantine faults: more than f, so
-    /// one of them is correct. Crash faults: nobody lies, so they and this node weigh a quorum.
+    /// The weight of members whose reports must agree before this node believes them. Byzantine faults: more than f, so
+    /// that one reporter is correct. Crash faults: no member lies, so the reporters and this node need only weigh a
+    /// quorum.
     /// </summary>
     internal Int128 EnoughReports => Model == FaultModel.Byzantine
         ? Rule.Faulty + 1
@@ -68,13 +69,13 @@ public sealed class Membership
     public long WeightOf(string peer) => _weights.GetValueOrDefault(peer);
 
     /// <summary>
-    /// Returns how long this node lets other members go first when all of them want to ask a peer at the same time.
+    /// Returns how long this node delays its ping when all members want to ping the same peer at once.
     /// </summary>
     /// <remarks>
-    /// The members take their turns in the order of their names, beginning after the peer. So all of them calculate
-    /// different turns without a word to each other, and none is first at every peer. The turns are 50 ms apart, or
-    /// less, so that the last one comes after at most 1.5 s. The first one waits too, because an answer that is already
-    /// on its way may make its ping superfluous.
+    /// The members take their turns in the order of their names, beginning after the peer. So each member calculates a
+    /// different turn without coordination, and no member is first for every peer. The turns are 50 ms apart, or less,
+    /// so that the last one comes after at most 1.5 s. The first member waits too, because an answer in transit may
+    /// make its ping unnecessary.
     /// </remarks>
     /// <param name="peer">The name of the peer.</param>
     /// <returns>Zero if the peer is not a member.</returns>
@@ -92,7 +93,7 @@ public sealed class Membership
         return turn * (apart < TurnSpacing ? apart : TurnSpacing);
     }
 
-    // Whether a name comes between two others in a circle, where the first name follows the last one.
+    // Whether a name lies between two others in circular order, in which the first name follows the last.
     private static bool IsBetween(string from, string name, string to) => IsBefore(from, to)
         ? IsBefore(from, name) && IsBefore(name, to)
         : IsBefore(from, name) || IsBefore(name, to);

@@ -3,17 +3,15 @@ using System.Collections.Immutable;
 namespace CretoAkka.Core.Quorums;
 
 /// <summary>
-/// What the other members report about each peer: that their circuits to it have opened, or have closed again.
-/// Immutable.
+/// The other members' reports that their circuits to a peer have opened or closed again. Immutable.
 /// </summary>
 /// <remarks>
 /// <para>
-/// Something is believed once so many members report it that one of them must be correct. The peer itself does not
-/// count. Each report replaces the earlier one of the same member, so only its author can withdraw it, and it has an
-/// end.
+/// A claim is believed once so many members report it that one of them must be correct. A peer's report about itself
+/// does not count. Each report expires, and replaces its author's previous report, so only the author can withdraw it.
 /// </para>
 /// <para>
-/// Even then it only says when to ask the peer: it counts as neither success nor failure. See
+/// A believed claim only decides when to ping the peer. It counts as neither success nor failure. See
 /// <see cref="Links.OutboundLink{TItem, TPermit}.HearOfFailure"/>.
 /// </para>
 /// </remarks>
@@ -30,20 +28,20 @@ public sealed class PeerReports
     /// <summary>The members, whose reports count; null: none are declared, and no report counts.</summary>
     public Membership? Membership { get; }
 
-    /// <summary>Applies a membership. What was reported before it is dropped; its authors repeat it.</summary>
+    /// <summary>Applies a membership. Earlier reports are dropped; their authors will repeat them.</summary>
     /// <param name="membership">The membership.</param>
     public PeerReports Under(Membership membership) =>
         ReferenceEquals(membership, Membership) ? this : new(membership, None._reports);
 
-    /// <summary>Takes a report, which replaces the earlier one of the same member.</summary>
-    /// <param name="author">The member that proved to have sent it.</param>
+    /// <summary>Records a report, which replaces its author's previous report.</summary>
+    /// <param name="author">The authenticated sender.</param>
     /// <param name="failing">
-    /// All peers to which the circuits of the author have opened. The author withdraws what it reported of others.
+    /// All peers to which the circuits of the author have opened. Its earlier reports about other peers are withdrawn.
     /// </param>
-    /// <param name="until">When the report ends, unless its author repeats it.</param>
+    /// <param name="until">When the report expires, unless its author repeats it.</param>
     /// <param name="now">The current monotonic time.</param>
     /// <returns>
-    /// The next reports, and the peers of which the author reports something new that enough members report now.
+    /// The updated reports, and the peers for which the author's report has changed and enough members now agree.
     /// </returns>
     public ReportStep Take(string author, IEnumerable<string> failing, TimeSpan until, TimeSpan now)
     {
@@ -55,8 +53,8 @@ public sealed class PeerReports
             failing.Where(peer => peer != author && members.WeightOf(peer) > 0), before, until, now);
         var next = new PeerReports(members, _reports.SetItem(author, report));
 
-        // Each member that joins the others counts, even if they were enough before: some of them may have lied, and
-        // the peer fails only now. What the author only repeats is not news, and checking it each time costs a lot.
+        // Every new reporter counts, even if there were enough before: some of the earlier ones may have lied, and the
+        // peer fails only now. A repeated report is not news, and checking it each time would be expensive.
         var named = report.Failing.Keys.Where(peer => !before.ReportsFailing(peer, now));
         var withdrawn = report.Back.Keys.Where(peer => before.ReportsFailing(peer, now));
         return new(
@@ -70,7 +68,7 @@ public sealed class PeerReports
     /// <param name="now">The current monotonic time.</param>
     public bool IsFailing(string peer, TimeSpan now) => IsEnough(peer, now, static report => report.Failing);
 
-    /// <summary>Returns whether enough members lately reported that their circuits to a peer closed again.</summary>
+    /// <summary>Returns whether enough members recently reported that their circuits to a peer closed again.</summary>
     /// <param name="peer">The name of the peer.</param>
     /// <param name="now">The current monotonic time.</param>
     public bool IsBack(string peer, TimeSpan now) => IsEnough(peer, now, static report => report.Back);
@@ -86,7 +84,7 @@ public sealed class PeerReports
         return weight > 0 && weight >= Membership!.EnoughReports;
     }
 
-    /// <summary>What one member says, with the time until which it counts.</summary>
+    /// <summary>One member's report, with the expiry time of each entry.</summary>
     /// <param name="Failing">The peers that the member cannot reach.</param>
     /// <param name="Back">The peers that it reaches again.</param>
     private sealed record MemberReport(

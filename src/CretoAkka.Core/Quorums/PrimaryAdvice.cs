@@ -17,8 +17,8 @@ namespace CretoAkka.Core.Quorums;
 /// reporters and this node weigh a quorum, which a new primary needs too.
 /// </para>
 /// <para>
-/// Each report names the primary and the view, and has an end. So nothing that was reported in one view counts in the
-/// next. At most one report of each member is kept.
+/// Each report names the primary and the view, and expires. So no report from one view counts in the next. At most one
+/// report of each member is kept.
 /// </para>
 /// </remarks>
 public sealed class PrimaryAdvice
@@ -48,10 +48,10 @@ public sealed class PrimaryAdvice
     /// <summary>Whether this node suspects the primary.</summary>
     public bool IsSuspectedHere { get; private init; }
 
-    /// <summary>The latest report of each member that has not withdrawn it. Some may have ended.</summary>
+    /// <summary>The latest report of each member that has not withdrawn it. Some may have expired.</summary>
     public IReadOnlyDictionary<string, PrimaryReport> Reports => _reports;
 
-    /// <summary>Applies a membership. The reports of those who are no longer members are dropped.</summary>
+    /// <summary>Applies a membership. Reports of former members are dropped.</summary>
     /// <param name="membership">The membership.</param>
     public PrimaryAdvice Under(Membership membership) => ReferenceEquals(membership, Membership)
         ? this
@@ -69,14 +69,14 @@ public sealed class PrimaryAdvice
         ? this
         : new(this) { Primary = primary, View = view, IsSuspectedHere = false };
 
-    /// <summary>Applies what this node thinks of the primary itself.</summary>
+    /// <summary>Records whether this node suspects the primary.</summary>
     /// <param name="isSuspected">Whether it suspects the primary.</param>
     /// <returns>The same object if nothing changed.</returns>
     public PrimaryAdvice Suspect(bool isSuspected) =>
         isSuspected == IsSuspectedHere ? this : new(this) { IsSuspectedHere = isSuspected };
 
-    /// <summary>Takes a report, which replaces the earlier one of the same member.</summary>
-    /// <param name="author">The member that proved to have sent it.</param>
+    /// <summary>Records a report, which replaces its author's previous report.</summary>
+    /// <param name="author">The authenticated sender.</param>
     /// <param name="report">The report; null: the member withdraws its earlier one.</param>
     /// <returns>The same object if the author is this node or no member, or if nothing changed.</returns>
     public PrimaryAdvice Take(string author, PrimaryReport? report)
@@ -107,6 +107,6 @@ public sealed class PrimaryAdvice
 /// <param name="Primary">The name of the primary.</param>
 /// <param name="View">The view that the primary leads.</param>
 /// <param name="Until">
-/// When the report ends, unless its author repeats it. On the clock of the node that received it.
+/// When the report expires, unless its author repeats it. On the clock of the node that received it.
 /// </param>
 public readonly record struct PrimaryReport(string Primary, long View, TimeSpan Until);

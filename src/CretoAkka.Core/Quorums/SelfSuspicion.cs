@@ -7,7 +7,7 @@ namespace CretoAkka.Core.Quorums;
 /// <param name="Since">The time since which this node has suspected itself; null if it does not.</param>
 /// <remarks>
 /// <para>
-/// The suspicion begins when the silent members weigh more than n - Q, so that the others are no quorum. A member
+/// The suspicion begins when the silent members weigh more than n - Q, so that the rest do not form a quorum. A member
 /// counts as silent if it has left requests unanswered for a full window, and if its circuit is closed or opened within
 /// the latest window.
 /// </para>
@@ -48,7 +48,7 @@ public readonly record struct SelfSuspicion(TimeSpan? Since)
         members.Aggregate(Int128.Zero, (sum, m) => which(m) ? sum + m.Weight : sum);
 }
 
-/// <summary>What this node has noticed of one other member, for <see cref="SelfSuspicion.Look"/>.</summary>
+/// <summary>The liveness of one other member as this node sees it, for <see cref="SelfSuspicion.Look"/>.</summary>
 /// <param name="Weight">The weight of the member.</param>
 /// <param name="IsClosed">Whether its circuit is closed.</param>
 /// <param name="TrippedAt">When its circuit last opened by itself; null if it never did.</param>

@@ -17,14 +17,14 @@ internal struct AdaptiveWindow
     private long _acknowledged;
     private long _acknowledgedBefore;
 
-    // The marker that measures the round trip, because it left behind few bytes; 0: there is none.
+    // The marker that measures the round trip, chosen because few bytes were in flight ahead of it; 0: none.
     private long _timedMarker;
 
     /// <summary>Returns the size of the window, within the bounds of a policy.</summary>
     public readonly int Bytes(SessionPolicy policy) => (int)Math.Max(
         policy.WindowBytes, Math.Min(policy.WindowMaxBytes, Math.Max(_acknowledged, _acknowledgedBefore)));
 
-    /// <summary>Records that a marker is sent while so many bytes are unacknowledged.</summary>
+    /// <summary>Records that a marker is sent while <paramref name="outstanding"/> bytes are unacknowledged.</summary>
     public void Marked(long marker, int outstanding, SessionPolicy policy)
     {
         if (_timedMarker == 0 && outstanding <= policy.WindowBytes / 4)
@@ -34,7 +34,7 @@ internal struct AdaptiveWindow
     /// <summary>Learns the round trip from a marker that was acknowledged.</summary>
     public void Measured(in SettledMarker marker)
     {
-        // Time in the session's own queue must not lengthen the period, which would lengthen that queue again.
+        // Exclude the session's own queueing delay: it would lengthen the period, and so lengthen the queue again.
         if (marker is { Outcome: not MarkerOutcome.Late, Latency: { } latency }
             && (marker.Number == _timedMarker || latency < _roundTrip))
             _roundTrip = latency;
@@ -42,7 +42,7 @@ internal struct AdaptiveWindow
             _timedMarker = 0;
     }
 
-    /// <summary>Records that the peer acknowledged so many more bytes, which may be none.</summary>
+    /// <summary>Records newly acknowledged bytes. The count may be zero.</summary>
     public void Acknowledged(int bytes, TimeSpan now)
     {
         _acknowledged += bytes;

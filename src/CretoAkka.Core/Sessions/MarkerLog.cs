@@ -6,7 +6,7 @@ namespace CretoAkka.Core.Sessions;
 /// </remarks>
 internal sealed class MarkerLog
 {
-    // Expired markers are kept to measure the latency of late acknowledgements, but only this many.
+    // Limits the expired markers that are kept to measure the latency of late acknowledgements.
     private const int MaxEntries = 64;
 
     private readonly List<Entry> _entries = [];
@@ -17,20 +17,20 @@ internal sealed class MarkerLog
     /// <summary>The last marker that was acknowledged; 0 if none was.</summary>
     public long LastAnswered { get; private set; }
 
-    /// <summary>The highest message number that was sent before the last acknowledged marker.</summary>
+    /// <summary>The highest sequence number that was sent before the last acknowledged marker.</summary>
     public long AnsweredThrough { get; private set; }
 
     /// <summary>The number of markers whose deadline has not passed.</summary>
     public int Waiting { get; private set; }
 
-    /// <summary>The earliest of their deadlines; null if there is none.</summary>
+    /// <summary>The earliest deadline of a waiting marker; null if none waits.</summary>
     public TimeSpan? NextDeadline { get; private set; }
 
     /// <summary>Adds a marker and returns its number.</summary>
     /// <param name="now">When the marker is sent.</param>
     /// <param name="deadline">When the marker fails.</param>
     /// <param name="sends">The number of messages that were sent, or sent again, since the last marker.</param>
-    /// <param name="through">The highest message number sent so far.</param>
+    /// <param name="through">The highest sequence number sent so far.</param>
     public long Add(TimeSpan now, TimeSpan deadline, long sends, long through)
     {
         while (_entries.Count >= MaxEntries && _entries[0].Expired)
@@ -98,7 +98,7 @@ internal sealed class MarkerLog
     }
 
     /// <summary>
-    /// Returns the highest message number that a marker covers, or <see cref="AnsweredThrough"/> if that is higher.
+    /// Returns the highest sequence number that a marker covers, or <see cref="AnsweredThrough"/> if that is higher.
     /// </summary>
     public long Through(long marker)
     {

@@ -5,20 +5,20 @@ internal sealed class MarkerSchedule
 {
     private long _sendsSinceMarker;
 
-    // When the last marker was due, or when it was sent if that was at quite another time. So a late wake-up delays one
-    // marker, but not the next ones.
+    // When the last marker was due, or when it was sent if that was far from its due time. So a late wake-up delays one
+    // marker, but not the following ones.
     private TimeSpan _beat;
 
-    // The last marker before the latency had to be measured anew.
+    // The last marker that was sent before latency measurement restarted.
     private long _measuredFrom;
 
     /// <summary>The markers that are not acknowledged yet.</summary>
     public MarkerLog Log { get; } = new();
 
-    /// <summary>Counts messages whose loss the next marker judges.</summary>
+    /// <summary>Counts messages toward the loss rate of the next marker.</summary>
     public void CountSend(int messages = 1) => _sendsSinceMarker += messages;
 
-    /// <summary>Lets no marker judge the messages that were sent since the last one.</summary>
+    /// <summary>Excludes the messages sent since the last marker from the loss rate.</summary>
     public void ForgetSends() => _sendsSinceMarker = 0;
 
     /// <summary>
@@ -47,7 +47,7 @@ internal sealed class MarkerSchedule
     /// <param name="policy">The settings of the session.</param>
     /// <param name="timeout">How long to wait for the acknowledgement.</param>
     /// <param name="hasOutstanding">Whether any message is unacknowledged.</param>
-    /// <param name="through">The highest message number sent so far.</param>
+    /// <param name="through">The highest sequence number sent so far.</param>
     /// <param name="now">The current monotonic time.</param>
     public long Mark(SessionPolicy policy, TimeSpan timeout, bool hasOutstanding, long through, TimeSpan now)
     {

@@ -4,8 +4,8 @@ namespace CretoAkka.Core.Sessions;
 /// <remarks>
 /// <para>
 /// A correct sender sends a part only after the one before was acknowledged, so the parts arrive in order. But parts
-/// come from the network and may be wrong on purpose. So nothing here throws, no more than one message of the largest
-/// size is stored, and memory grows only with the data that has arrived, not with the announced size.
+/// come from the network and may be malicious. So nothing here throws, no more than one message of the largest size is
+/// stored, and memory grows only with the data that has arrived, not with the announced size.
 /// </para>
 /// <para>Mutable and not thread-safe.</para>
 /// </remarks>
@@ -23,7 +23,7 @@ public sealed class PartJoiner(int maxBytes)
     public int Bytes { get; private set; }
 
     /// <summary>Adds a part.</summary>
-    /// <param name="number">The message number under which the part arrived.</param>
+    /// <param name="number">The sequence number of the part.</param>
     /// <param name="part">The position of the part.</param>
     /// <param name="data">The bytes of the part.</param>
     /// <param name="message">The whole message if this part completes it; otherwise null.</param>

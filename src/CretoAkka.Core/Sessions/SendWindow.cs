@@ -17,7 +17,7 @@ internal sealed class SendWindow<TItem>(int span)
     /// <summary>The lowest outstanding number, or the next number if nothing is outstanding.</summary>
     public long Lowest { get; private set; } = 1;
 
-    /// <summary>The highest number that was assigned; 0 if there is none.</summary>
+    /// <summary>The highest sequence number that was assigned; 0 if there is none.</summary>
     public long Last { get; private set; }
 
     public int Count { get; private set; }
@@ -31,8 +31,7 @@ internal sealed class SendWindow<TItem>(int span)
     public ref Slot this[long number] => ref _slots[number & (_slots.Length - 1)];
 
     /// <summary>
-    /// Returns the first outstanding number from one number up to another, or one more than the latter if there is
-    /// none.
+    /// Returns the first outstanding sequence number in a range, or <paramref name="through"/> + 1 if there is none.
     /// </summary>
     public long Next(long from, long through) => _present.Next(true, from, through);
 
@@ -107,7 +106,7 @@ internal struct Settlement<TItem>(
     private List<TItem>? _unread;
     private List<LostMessage<TItem>>? _lost;
 
-    /// <summary>Visits each outstanding number about which the acknowledgement says something.</summary>
+    /// <summary>Visits each outstanding sequence number that the acknowledgement covers.</summary>
     public void Run()
     {
         var through = Math.Max(acknowledgement.Highest, markers.Through(acknowledgement.Marker));
@@ -122,8 +121,8 @@ internal struct Settlement<TItem>(
 
     public AckResult<TItem> Result(TimeSpan now, IReadOnlyList<ExpiredMarker> expired)
     {
-        // An incomplete acknowledgement does not show the loss for each marker. The loss that it does show decides for
-        // all.
+        // A truncated acknowledgement does not show the loss for each marker, so the loss in the part that it covers
+        // decides for all markers.
         bool? shown = _cutShort ? acknowledgement.ShowsLoss(policy) : null;
         var settled = markers.Settle(acknowledgement.Marker, now, policy, shown);
         return new AckResult<TItem>(

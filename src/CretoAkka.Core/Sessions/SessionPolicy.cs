@@ -36,8 +36,8 @@ public sealed record SessionPolicy
     public int MarkersPerTimeout { get; init; } = 5;
 
     /// <summary>
-    /// The number of markers at the start of a session, and after each recovery of the peer, that are sent as often as
-    /// if the timeout were <see cref="MinTimeout"/>. At least 0.
+    /// How many markers are sent at a faster rate, as if the timeout were <see cref="MinTimeout"/>, at the start of a
+    /// session and after each recovery of the peer. At least 0.
     /// </summary>
     /// <remarks>
     /// An adaptive timeout needs samples. With these markers it has them after about a second, instead of after several
@@ -96,7 +96,7 @@ public sealed record SessionPolicy
     /// <summary>Whether the peer speaks wire version 4, in which each class is an ordered stream.</summary>
     internal bool IsOrdered { get; init; }
 
-    /// <summary>Whether the window of a stream allows more messages in proportion as its bytes grow.</summary>
+    /// <summary>Whether a stream's message limit grows in proportion to its window in bytes.</summary>
     internal bool WindowMessagesGrow { get; init; }
 
     /// <summary>The size up to which the chunks of a large message grow with the window.</summary>
@@ -114,7 +114,8 @@ public sealed record SessionPolicy
     internal int AckAfterBytes => Math.Min(WindowBytes / 4, FrameBytes);
 
     /// <summary>
-    /// The largest distance between two message numbers that either side can store: twice <see cref="WindowMessages"/>.
+    /// The largest distance between two sequence numbers that either side can store: twice
+    /// <see cref="WindowMessages"/>.
     /// </summary>
     public int Span => 2 * WindowMessages;
 
@@ -130,7 +131,7 @@ public sealed record SessionPolicy
     /// <remarks>
     /// <see cref="MarkersPerTimeout"/> markers are sent within four fifths of a timeout. The last fifth is reserve for
     /// late timers, so that a silent peer is detected within two timeouts. The interval is at most
-    /// <see cref="KeepAlive"/>. With longer ones, a long timeout would have few samples, and would stay long after the
+    /// <see cref="KeepAlive"/>. Longer intervals would give few samples, so the timeout would stay high long after the
     /// peer has become fast again.
     /// </remarks>
     /// <param name="timeout">The timeout in force.</param>
@@ -140,7 +141,7 @@ public sealed record SessionPolicy
         return interval < KeepAlive ? interval : KeepAlive;
     }
 
-    /// <summary>Returns the bytes that a frame may have with a window of some size.</summary>
+    /// <summary>Returns the frame size limit for a given window size, in bytes.</summary>
     internal int FrameBytesFor(int windowBytes) => (int)Math.Max(
         FrameBytes, Math.Min(FrameMaxBytes, (long)FrameBytes * windowBytes / Math.Max(1, WindowBytes)));
 
@@ -155,6 +156,6 @@ public sealed record SessionPolicy
             : 1;
     }
 
-    // Allows for rounding: a product of doubles may be slightly less than the whole number that is meant.
+    // Allows for rounding: a product of doubles may be slightly less than the exact integer.
     internal bool IsLoss(long missing, long sent) => missing > MaxLoss * sent + 1e-9;
 }

@@ -4,8 +4,8 @@ using System.Numerics;
 namespace CretoAkka.Core.Sessions;
 
 /// <summary>
-/// The receiving side of a session: it recognises messages that arrive twice, and creates the acknowledgements. The
-/// other side is <see cref="SessionSender{TItem}"/>.
+/// The receiving side of a session: it detects duplicates, and creates the acknowledgements. The other side is
+/// <see cref="SessionSender{TItem}"/>.
 /// </summary>
 /// <remarks>
 /// <para>
@@ -13,13 +13,13 @@ namespace CretoAkka.Core.Sessions;
 /// <see cref="Undeliverable"/> or <see cref="Unreadable"/> if you cannot deliver it), then <see cref="Mark"/>.
 /// </para>
 /// <para>
-/// All numbers come from the network and may be wrong on purpose. So no method throws, memory is limited by the window,
-/// and a call costs no more than the numbers that it covers. Mutable and not thread-safe.
+/// All sequence numbers come from the network and may be malicious. So no method throws, memory is limited by the
+/// window, and a call costs no more than the numbers that it covers. Mutable and not thread-safe.
 /// </para>
 /// </remarks>
 public sealed class SessionReceiver
 {
-    // The highest valid number. It is so low that additions cannot overflow.
+    // The highest valid sequence number, low enough that additions cannot overflow.
     private const long MaxSequenceNumber = 1L << 62;
 
     private readonly SessionPolicy _policy;
@@ -32,7 +32,7 @@ public sealed class SessionReceiver
     // Received numbers without a target, from _lowest on.
     private readonly NumberRing _undeliverable;
 
-    // Those of the undeliverable numbers whose messages could not be read.
+    // The undeliverable sequence numbers whose messages could not be read.
     private readonly NumberRing _unreadable;
 
     private long _lowest = 1;
@@ -79,7 +79,7 @@ public sealed class SessionReceiver
     }
 
     /// <summary>Records that a message arrived.</summary>
-    /// <param name="number">The number of the message.</param>
+    /// <param name="number">The sequence number of the message.</param>
     /// <param name="bytes">The size of the message.</param>
     /// <param name="now">The current monotonic time.</param>
     /// <returns>Whether to deliver the message.</returns>
@@ -107,12 +107,12 @@ public sealed class SessionReceiver
     }
 
     /// <summary>Returns whether <see cref="Accept"/> would return <see cref="Reception.New"/>.</summary>
-    /// <param name="number">The number of the message.</param>
+    /// <param name="number">The sequence number of the message.</param>
     public bool IsNew(long number) =>
         number >= 1 && number <= MaxSequenceNumber && number - _lowest < _policy.Span && !IsReceived(number);
 
     /// <summary>Records that a message, which was just accepted, has no target.</summary>
-    /// <param name="number">The number of the message.</param>
+    /// <param name="number">The sequence number of the message.</param>
     public void Undeliverable(long number)
     {
         if (number >= _lowest && number <= _highest && IsReceived(number))
@@ -122,7 +122,7 @@ public sealed class SessionReceiver
     /// <summary>
     /// Records that a message, which was just accepted, could not be read. It is reported as undeliverable too.
     /// </summary>
-    /// <param name="number">The number of the message.</param>
+    /// <param name="number">The sequence number of the message.</param>
     public void Unreadable(long number)
     {
         Undeliverable(number);
@@ -165,8 +165,8 @@ public sealed class SessionReceiver
 
     private bool IsReceived(long number) => number <= _contiguous || _received.Contains(number);
 
-    // Returns the ranges of numbers that are in a set, or are not in it. If there are too many, through is the last
-    // number before the first range that is left out.
+    // Returns the ranges of numbers that are present in a set, or absent from it. If there are too many ranges,
+    // `through` is lowered to the last number before the first omitted range.
     private ImmutableArray<NumberRange> Runs(
         NumberRing ring, bool present, long first, long last, out long through)
     {
@@ -209,7 +209,7 @@ public enum Reception
 }
 
 /// <summary>
-/// A set of message numbers within a limited range. Each takes one bit, at the position of the number modulo the
+/// A set of sequence numbers within a limited range. Each takes one bit, at the position of the number modulo the
 /// capacity.
 /// </summary>
 /// <remarks>

@@ -12,12 +12,12 @@ namespace CretoAkka.Core.Sessions;
 /// <para>
 /// A marker is a request for an acknowledgement. Only markers succeed or fail. A marker succeeds if it is acknowledged
 /// before its deadline, and if no more than <see cref="SessionPolicy.MaxLoss"/> of the messages sent since the last
-/// marker are missing. A message is missing if a marker that was sent after it arrived, but the message did not. It
-/// counts only for that marker, so a thousand messages that are lost together are one failure.
+/// marker are missing. A message is missing if a later marker arrived and the message did not. It counts only for that
+/// marker, so a thousand messages that are lost together are one failure.
 /// </para>
 /// <para>
-/// Acknowledgements come from the network and may be wrong on purpose. So none of them causes an exception, and none
-/// costs more than the outstanding numbers. Mutable and not thread-safe.
+/// Acknowledgements come from the network and may be malicious. So none of them causes an exception, and none costs
+/// more than the outstanding numbers. Mutable and not thread-safe.
 /// </para>
 /// </remarks>
 /// <typeparam name="TItem">The type of the messages.</typeparam>
@@ -91,11 +91,12 @@ public sealed class SessionSender<TItem>
     internal int FrameBytes => _policy.FrameBytesFor(WindowBytes);
 
     /// <summary>
-    /// The lowest outstanding number, or the next number if nothing is outstanding. Every frame must contain it.
+    /// The lowest outstanding sequence number, or the next number if nothing is outstanding. Every frame must contain
+    /// it.
     /// </summary>
     public long Lowest => _window.Lowest;
 
-    /// <summary>The highest number that was sent; 0 if nothing was sent.</summary>
+    /// <summary>The highest sequence number that was sent; 0 if nothing was sent.</summary>
     public long Highest => _window.Last;
 
     /// <summary>The number of markers that are not acknowledged and whose deadline has not passed.</summary>
@@ -120,7 +121,7 @@ public sealed class SessionSender<TItem>
     /// <param name="counts">
     /// Whether the loss of the message counts against the session. Use false for bulk messages.
     /// </param>
-    /// <returns>The number of the message.</returns>
+    /// <returns>The sequence number of the message.</returns>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="bytes"/> is negative.</exception>
     /// <exception cref="InvalidOperationException">The window is full. Check <see cref="HasRoom"/> before.</exception>
     public long Add(TItem item, int bytes, bool counts = true)
@@ -163,7 +164,7 @@ public sealed class SessionSender<TItem>
     public IReadOnlyList<long> VoidMarkers() => Schedule.Log.Void();
 
     /// <summary>Applies an acknowledgement.</summary>
-    /// <param name="acknowledgement">The acknowledgement. It may come from anybody: its content is checked.</param>
+    /// <param name="acknowledgement">The acknowledgement. It is untrusted, so its content is validated.</param>
     /// <param name="now">The current monotonic time.</param>
     /// <returns>What the acknowledgement changed.</returns>
     public AckResult<TItem> Take(in Acknowledgement acknowledgement, TimeSpan now)
@@ -185,7 +186,7 @@ public sealed class SessionSender<TItem>
     }
 
     /// <summary>Records that a lost message is sent again, with the same number.</summary>
-    /// <param name="number">The number of the message, see <see cref="LostMessage{TItem}.Number"/>.</param>
+    /// <param name="number">The sequence number of the message, see <see cref="LostMessage{TItem}.Number"/>.</param>
     /// <returns>False if the message has arrived meanwhile or was given up. Do not send it then.</returns>
     public bool Resend(long number)
     {
@@ -204,7 +205,7 @@ public sealed class SessionSender<TItem>
     /// <summary>
     /// Stops waiting for the acknowledgement of a message. The receiver learns this from <see cref="Lowest"/>.
     /// </summary>
-    /// <param name="number">The number of the message.</param>
+    /// <param name="number">The sequence number of the message.</param>
     /// <returns>False if the message was not outstanding.</returns>
     public bool GiveUp(long number)
     {
@@ -292,8 +293,7 @@ public readonly record struct ExpiredMarker(long Number, TimeSpan SentAt, TimeSp
 
 /// <summary>A message that did not arrive when it was last sent.</summary>
 /// <param name="Number">
-/// The number of the message. Send it again with the same number, so that a receiver which has it after all drops the
-/// copy.
+/// The sequence number of the message. Resend it with the same number, so that the receiver can detect a duplicate.
 /// </param>
 /// <param name="Item">The message.</param>
 /// <param name="Retries">How often it was sent again before.</param>
@@ -322,6 +322,6 @@ public sealed record AckResult<TItem>(
     IReadOnlyList<SettledMarker> Settled,
     IReadOnlyList<ExpiredMarker> Expired)
 {
-    /// <summary>Those of the undeliverable messages that the peer could not read, in the same order.</summary>
+    /// <summary>The undeliverable messages that the peer could not read, in the same order.</summary>
     public IReadOnlyList<TItem> Unreadable { get; init; } = Array.Empty<TItem>();
 }

@@ -7,8 +7,8 @@ using CretoAkka.Dashboard.Json;
 namespace CretoAkka.Dashboard.Feeds;
 
 /// <summary>
-/// Reads the circuits while at least one client is connected, also at once after each change, and gives every client
-/// the same frame. A slow client delays nobody: it loses older frames. Thread-safe.
+/// While a client is connected, reads the circuits periodically and after each change, and sends every client the same
+/// frame. A slow client loses older frames instead of delaying the others. Thread-safe.
 /// </summary>
 internal sealed class CircuitFeed : IDisposable
 {
@@ -86,8 +86,8 @@ internal sealed class CircuitFeed : IDisposable
     /// <summary>Reads the current state as a frame.</summary>
     public FeedFrame Read()
     {
-        // The number is read first: an entry that is added meanwhile is already in this state, and is sent with the
-        // next frame.
+        // Read the entry number before the state. An entry that is added in between is reflected in this state, and is
+        // sent with the next frame.
         var last = _source.Timeline.Last;
         var node = _source.Read();
         var state = JsonSerializer.Serialize(node, DashboardJson.Default.NodeJson);
@@ -122,8 +122,8 @@ internal sealed class CircuitFeed : IDisposable
             _changed.Release();
     }
 
-    // Returns the time until the next frame; null if the code of the host threw, as while a node restarts. The next
-    // tick tries again, and until then the page shows that its frame is old.
+    // Publishes a frame and returns the time until the next; null if the host's code threw, as it may while a node
+    // restarts. The next tick tries again, and until then the page shows that its frame is stale.
     private TimeSpan? Offer()
     {
         try
@@ -203,7 +203,7 @@ internal sealed class ClientLimit(int maxClients)
 
     private int _free = maxClients;
 
-    /// <summary>Takes a place; false if all are taken.</summary>
+    /// <summary>Acquires a slot; false if none is free.</summary>
     public bool TryAcquire()
     {
         if (Interlocked.Decrement(ref _free) >= 0)
@@ -212,6 +212,6 @@ internal sealed class ClientLimit(int maxClients)
         return false;
     }
 
-    /// <summary>Returns a place.</summary>
+    /// <summary>Releases a slot.</summary>
     public void Release() => Interlocked.Increment(ref _free);
 }

@@ -4,17 +4,19 @@ using CretoAkka.Core.Circuits;
 namespace CretoAkka.Dashboard.Feeds;
 
 /// <summary>
-/// Dates the outages of peers by the wall clock. An outage keeps its date however often it is read, so that the date
-/// tells which readings and events belong to the same outage. Thread-safe.
+/// Assigns wall-clock start times to the outages of peers. An outage keeps its start time however often it is read, so
+/// the time identifies the readings and events of one outage. Thread-safe.
 /// </summary>
 internal sealed class OutageDates(TimeProvider time)
 {
-    /// <summary>More outages than this within <see cref="FlappingWindow"/> are flapping, as in the alert.</summary>
+    /// <summary>
+    /// A circuit with more outages than this within <see cref="FlappingWindow"/> is flapping, as in the alert.
+    /// </summary>
     private const int FlappingAbove = 3;
 
     private static readonly TimeSpan FlappingWindow = TimeSpan.FromMinutes(15);
 
-    // Two readings of one outage differ by the time between reading the circuit and reading the wall clock.
+    // Two readings of one outage's start differ by the delay between reading the circuit and the wall clock.
     private static readonly TimeSpan Tolerance = TimeSpan.FromSeconds(5);
 
     private readonly ConcurrentDictionary<PeerId, DatedOutage> _last = new();
@@ -33,7 +35,7 @@ internal sealed class OutageDates(TimeProvider time)
         return IsSame(kept, dated) ? kept with { FailedProbes = outage.FailedProbes } : dated;
     }
 
-    /// <summary>Returns the last outage of a peer, and that it is over from now on; null if that was known.</summary>
+    /// <summary>Marks a peer's last outage as over and returns it; null if it was already marked.</summary>
     public DatedOutage? End(PeerId peer)
     {
         if (!_last.TryGetValue(peer, out var last) || last.IsOver)
@@ -43,15 +45,13 @@ internal sealed class OutageDates(TimeProvider time)
     }
 
     /// <summary>
-    /// Does the same if the peer was suspected in that outage, and not cut off: no event tells that this is over.
+    /// Like <see cref="End"/>, but only if the peer was suspected rather than cut off. No event announces the end of a
+    /// suspicion.
     /// </summary>
     public DatedOutage? EndSuspicion(PeerId peer) =>
         _last.TryGetValue(peer, out var last) && last.IsSuspected ? End(peer) : null;
 
-    /// <summary>
-    /// Returns the beginning of the first of the latest outages if they are so many that the circuit flaps; otherwise
-    /// null.
-    /// </summary>
+    /// <summary>Returns the start of the earliest recent outage if the circuit is flapping; otherwise null.</summary>
     public DateTimeOffset? FlappingSince(PeerId peer) =>
         _last.TryGetValue(peer, out var last)
         && last.Begins.Length > FlappingAbove
@@ -59,14 +59,14 @@ internal sealed class OutageDates(TimeProvider time)
             ? last.Begins[0]
             : null;
 
-    /// <summary>Forgets all peers but these.</summary>
+    /// <summary>Removes all peers except the given ones.</summary>
     public void Retain(IEnumerable<PeerId> peers)
     {
         foreach (var gone in _last.Keys.Except(peers))
             _last.TryRemove(gone, out _);
     }
 
-    // An event may tell of an earlier outage than a reading has seen already.
+    // An event may belong to an older outage than the latest reading does.
     private static DatedOutage Merge(DatedOutage last, DatedOutage next)
     {
         if (IsSame(last, next))
@@ -84,13 +84,13 @@ internal sealed class OutageDates(TimeProvider time)
 }
 
 /// <summary>An outage of a peer, by the wall clock. Immutable.</summary>
-/// <param name="Number">Its number, as the circuit counts.</param>
+/// <param name="Number">The circuit's number for this outage.</param>
 /// <param name="Since">When it began.</param>
 /// <param name="FailedProbes">How many probes have failed since.</param>
-/// <param name="Begins">When the latest outages began, this one last.</param>
+/// <param name="Begins">The start times of the latest outages, ending with this one.</param>
 internal sealed record DatedOutage(long Number, DateTimeOffset Since, long FailedProbes, DateTimeOffset[] Begins)
 {
-    /// <summary>Whether the timeline has told that it is over.</summary>
+    /// <summary>Whether the timeline has recorded the end of the outage.</summary>
     public bool IsOver { get; init; }
 
     /// <summary>Whether the peer is suspected, and not cut off.</summary>

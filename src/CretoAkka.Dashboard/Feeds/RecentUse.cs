@@ -3,7 +3,7 @@ using CretoAkka.Dashboard.Json;
 namespace CretoAkka.Dashboard.Feeds;
 
 /// <summary>
-/// What each peer did over the last minute, from counters that are read every few seconds. Thread-safe.
+/// Each peer's activity over the last minute, from counters that are sampled every few seconds. Thread-safe.
 /// </summary>
 internal sealed class RecentUse(TimeProvider time)
 {
@@ -16,7 +16,7 @@ internal sealed class RecentUse(TimeProvider time)
     private readonly long _origin = time.GetTimestamp();
     private readonly Dictionary<PeerId, Queue<Reading>> _readings = [];
 
-    /// <summary>Keeps the counters of all peers, and forgets peers that are not among them.</summary>
+    /// <summary>Samples the counters of the given peers, and removes all other peers.</summary>
     public void Keep(IReadOnlyCollection<PeerReport> peers)
     {
         var now = time.GetElapsedTime(_origin);
@@ -63,7 +63,7 @@ internal sealed class RecentUse(TimeProvider time)
             peer.Messages.Ledger.Delivered,
             peer.Messages.Ledger.Overflowed);
 
-        // Counters begin at 0 again where the node restarted, or the peer was removed and added.
+        // Counters restart at 0 when the node restarts, or when the peer is removed and added again.
         public bool Continues(in Reading before) =>
             Successes >= before.Successes && Failures >= before.Failures && Delivered >= before.Delivered;
 

@@ -13,8 +13,8 @@ internal sealed class Timeline(TimeProvider time)
     public const int Capacity = 256;
 
     /// <summary>
-    /// The maximum number of entries of one outage: the first, which tells how it began, and the latest. A peer that is
-    /// probed for hours must not fill the timeline.
+    /// The maximum number of entries for one outage. Its first entry, which gives the cause, and its latest entries are
+    /// kept, so that a peer that is probed for hours does not fill the timeline.
     /// </summary>
     public const int MaxEntriesPerOutage = 4;
 
@@ -35,7 +35,7 @@ internal sealed class Timeline(TimeProvider time)
     /// <summary>The dates of the outages of these circuits.</summary>
     public OutageDates Outages { get; } = new(time);
 
-    /// <summary>What the peers did over the last minute.</summary>
+    /// <summary>The peers' activity over the last minute.</summary>
     public RecentUse Recent { get; } = new(time);
 
     /// <summary>Returns the latest evidence against a peer, as far as the timeline saw it.</summary>
@@ -54,7 +54,7 @@ internal sealed class Timeline(TimeProvider time)
             });
     }
 
-    /// <summary>Keeps the counters of the peers, for what they did lately. Call it at each interval.</summary>
+    /// <summary>Samples the peers' counters for <see cref="Recent"/>. Call it at each interval.</summary>
     public void Keep(IReadOnlyCollection<PeerReport> peers)
     {
         Recent.Keep(peers);
@@ -124,10 +124,10 @@ internal sealed class Timelines(TimeProvider time)
     /// <summary>The timeline of the circuits that the host has chosen.</summary>
     public Timeline Main { get; } = new(time);
 
-    /// <summary>Sets the instance name of those circuits.</summary>
+    /// <summary>Sets the instance name of the main circuits.</summary>
     public void SetMainInstance(string instance) => _main = instance;
 
-    /// <summary>Returns whether those circuits have this instance name.</summary>
+    /// <summary>Returns whether the main circuits have this instance name.</summary>
     public bool IsMain(string instance) => instance == _main;
 
     /// <summary>
@@ -149,7 +149,7 @@ internal sealed class Timelines(TimeProvider time)
 /// <summary>Converts events to entries of a timeline.</summary>
 internal static class Entries
 {
-    /// <summary>Returns the entry for an event; null if another event already says the same.</summary>
+    /// <summary>Returns the entry for an event; null if it duplicates another event.</summary>
     public static EntryJson? Of(object happened) => happened switch
     {
         CircuitProtocol.CircuitOpened e => Moved(e.Peer, "Open", e.Cause) with { Failure = FailureOf(e) },
@@ -185,7 +185,7 @@ internal static class Entries
         Kind = EntryKind.Act, Peer = target, Word = act, Cause = reply, From = from, IsManual = true,
     };
 
-    /// <summary>Returns the entry for a peer that was suspected, and does well again.</summary>
+    /// <summary>Returns the entry for a suspected peer that is healthy again.</summary>
     public static EntryJson Trusted(PeerId peer) =>
         new() { Kind = EntryKind.Trusted, Peer = peer.Value, Word = "Trusted", Cause = "its latest outcomes are good" };
 

@@ -6,10 +6,10 @@ namespace CretoAkka.Dashboard.Feeds;
 /// <summary>Finds what is wrong with a peer.</summary>
 internal static class Troubles
 {
-    /// <summary>Returns null if nothing is.</summary>
+    /// <summary>Returns the peer's trouble; null if the peer is healthy.</summary>
     /// <param name="peer">The report on the peer.</param>
     /// <param name="evidence">The proven fault of the peer; null: there is none.</param>
-    /// <param name="lately">What it did over the last minute; null: not known.</param>
+    /// <param name="lately">Its activity over the last minute; null: not known.</param>
     /// <param name="dates">Dates its outages.</param>
     /// <param name="runbook">Where the runbook is.</param>
     public static TroubleJson? Of(

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace CretoAkka.Dashboard.Http;
 
-/// <summary>Writes what all HTTP responses have in common.</summary>
+/// <summary>Helpers for the headers and bodies of all HTTP responses.</summary>
 internal static class Answers
 {
     /// <summary>Responds with a status and a sentence.</summary>

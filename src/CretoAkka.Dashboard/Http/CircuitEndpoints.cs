@@ -79,7 +79,7 @@ internal sealed class CircuitEndpoints
         yield return new SseItem<string>(Hello(view), "hello") { ReconnectionInterval = ReconnectDelay };
         await foreach (var frame in client.ReadAsync(cancellation))
         {
-            // The entries come from the timeline, so none is lost where frames were dropped.
+            // The entries come from the timeline, so dropped frames lose no entries.
             var entries = view.Source.Timeline.Between(seen, frame.LastEntry);
             if (entries.Length > 0)
                 yield return new SseItem<string>(

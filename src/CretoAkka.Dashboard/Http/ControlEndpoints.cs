@@ -48,8 +48,8 @@ internal sealed class ControlEndpoints
         await ReplyAsync(context, outcome);
     }
 
-    // Returns the circuits that the request may change; null if it may not, after responding with the reason. Only
-    // clients with a valid token learn that an instance does not exist.
+    // Returns the circuits that the request may change. If the request is refused, responds with the reason and returns
+    // null. Only clients with a valid token learn that an instance does not exist.
     private async Task<CircuitSource?> AuthorizeAsync(HttpContext context)
     {
         var source = AskedInstance.Of(context, _views)?.Source;

@@ -21,7 +21,9 @@ internal sealed class PageEndpoints
     /// <summary>Maps the endpoints.</summary>
     /// <param name="routes">Where to map them.</param>
     /// <param name="path">The path of the page, with a slash before it.</param>
-    /// <param name="hasOwnApi">Whether the page uses the API below its own path, instead of that beside it.</param>
+    /// <param name="hasOwnApi">
+    /// Whether the page uses the API below its own path, instead of the host's shared API.
+    /// </param>
     /// <param name="views">The circuits to show.</param>
     public static void Map(IEndpointRouteBuilder routes, string path, bool hasOwnApi, CircuitViews views)
     {
@@ -52,8 +54,8 @@ internal sealed class PageEndpoints
             context.RequestAborted);
     }
 
-    // The link from the page to itself, to which the names of its files are added. It is relative, because a proxy may
-    // have removed the beginning of the path that the browser knows.
+    // Returns the page's link to itself, the base for the links to its files. The link is relative, because a proxy may
+    // have stripped a prefix from the path that the browser uses.
     private static string PageLink(HttpRequest request)
     {
         var path = request.PathBase.Add(request.Path).ToUriComponent();

@@ -18,13 +18,13 @@ internal sealed record CircuitJson
 
     public required bool Suspected { get; init; }
 
-    /// <summary>Whether the node reaches the peer: the name of a <c>PeerReach</c>.</summary>
+    /// <summary>The peer's reachability: the name of a <c>PeerReach</c>.</summary>
     public required string Reach { get; init; }
 
     /// <summary>Whether the circuit can only close after the node or the peer has restarted.</summary>
     public required bool NeedsRestart { get; init; }
 
-    /// <summary>The time since the last answer of a peer that is silent; null: it is not.</summary>
+    /// <summary>The time since a silent peer's last answer; null if the peer is not silent.</summary>
     public double? SilentFor { get; init; }
 
     /// <summary>The proven fault of the peer; null: there is none.</summary>

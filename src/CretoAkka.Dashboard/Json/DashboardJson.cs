@@ -15,7 +15,7 @@ internal sealed record HelloJson(
 /// <summary>The additional commands of the application, as JSON.</summary>
 internal sealed record PanelJson(string Title, ActJson[] Acts);
 
-/// <summary>One such command.</summary>
+/// <summary>One command of the application, as JSON.</summary>
 internal sealed record ActJson(string Target, string Name);
 
 /// <summary>The options of a command, as JSON.</summary>

@@ -9,7 +9,7 @@ internal static class EntryKind
     /// <summary>A circuit was not allowed to open.</summary>
     public const string Refused = "refused";
 
-    /// <summary>A peer that was suspected does well again.</summary>
+    /// <summary>A suspected peer is healthy again.</summary>
     public const string Trusted = "trusted";
 
     /// <summary>A circuit in mode ObserveOnly would have opened.</summary>
@@ -56,7 +56,7 @@ internal sealed record EntryJson
     public string? Failure { get; init; }
 
     /// <summary>
-    /// When the outage began that the entry belongs to; null: it belongs to none. All entries of one outage have the
+    /// The start of the outage that the entry belongs to; null if there is none. All entries of one outage have the
     /// same value.
     /// </summary>
     public DateTimeOffset? Since { get; init; }

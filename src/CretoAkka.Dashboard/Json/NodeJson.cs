@@ -19,7 +19,7 @@ internal sealed record NodeJson(
     QuorumJson? Quorum,
     CircuitJson[] Circuits)
 {
-    /// <summary>Where the team of the node reads the runbook.</summary>
+    /// <summary>The location of the runbook for this node.</summary>
     public required string Runbook { get; init; }
 }
 
@@ -50,13 +50,13 @@ internal sealed record QuorumJson(
     long Refusals,
     long Evictions)
 {
-    /// <summary>The alert that the state means; null: none.</summary>
+    /// <summary>The alert that matches the state; null: none.</summary>
     public required string? Alert { get; init; }
 
-    /// <summary>Where the runbook says what to do; null: there is no alert.</summary>
+    /// <summary>The link to the alert's section of the runbook; null: there is no alert.</summary>
     public required string? Runbook { get; init; }
 
-    /// <summary>Returns null if no membership is declared.</summary>
+    /// <summary>Converts the state of the membership; null if no membership is declared.</summary>
     /// <param name="stats">The state of the membership.</param>
     /// <param name="isAnySuspected">Whether a peer fails and may not be cut off.</param>
     /// <param name="runbook">Where the runbook is.</param>
@@ -85,6 +85,6 @@ internal sealed record QuorumJson(
         };
     }
 
-    // A sum of weights may exceed the range of JSON readers; then the largest number stands for it.
+    // A sum of weights may exceed the range of JSON readers, so it is clamped.
     private static long Whole(Int128 weight) => (long)Int128.Clamp(weight, long.MinValue, long.MaxValue);
 }

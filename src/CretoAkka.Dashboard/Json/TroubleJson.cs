@@ -15,15 +15,15 @@ internal sealed record TroubleJson
     /// <summary>How many times the peer was probed since, and the circuit opened again.</summary>
     public required long FailedProbes { get; init; }
 
-    /// <summary>The alert that means this trouble.</summary>
+    /// <summary>The alert that matches this trouble.</summary>
     public required string Alert { get; init; }
 
-    /// <summary>Where the runbook says what to do.</summary>
+    /// <summary>The link to the alert's section of the runbook.</summary>
     public required string Runbook { get; init; }
 }
 
 /// <summary>What a peer did over the last minute, as JSON.</summary>
-/// <param name="Seconds">How long ago the counting began: less than a minute where the node or peer is new.</param>
+/// <param name="Seconds">The length of the period: less than a minute if the node or peer is new.</param>
 /// <param name="Successes">The number of successes.</param>
 /// <param name="Failures">The number of failures.</param>
 /// <param name="SuccessRate">The share of successes, from 0 to 1; null: there were neither.</param>
@@ -47,6 +47,6 @@ internal static class Alerts
     public const string QuorumAtRisk = nameof(QuorumAtRisk);
     public const string SafetyAlarm = nameof(SafetyAlarm);
 
-    /// <summary>Returns where the runbook says what to do, as the links of the alerts do.</summary>
+    /// <summary>Returns the link to an alert's section of the runbook, as in the alert rules.</summary>
     public static string Link(string runbook, string alert) => $"{runbook}#{alert.ToLowerInvariant()}";
 }

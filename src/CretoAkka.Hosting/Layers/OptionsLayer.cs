@@ -84,7 +84,7 @@ internal static class Key
 internal static class SectionLayer
 {
     // The keys in these sections are names, so they are not converted. The paths are relative to the root.
-    private static readonly string[] NameSections = ["instances", "circuit-breaker.peers", "quorum.members"];
+    private static readonly string[] SectionsKeyedByName = ["instances", "circuit-breaker.peers", "quorum.members"];
 
     /// <summary>Adds the values of a section on top of a configuration. An absent section adds nothing.</summary>
     public static CretoConfiguration Over(CretoConfiguration below, string root, IConfiguration section) =>
@@ -105,7 +105,7 @@ internal static class SectionLayer
         from value in ValuesAt($"{key}.{segment}", below, child)
         select value;
 
-    // .NET's configuration ignores case, so FAILURETHRESHOLD does not show where its words begin. The known keys do.
+    // .NET's configuration ignores case, so FAILURETHRESHOLD has no word boundaries. The known keys supply them.
     private static readonly Lazy<Dictionary<string, string>> Segments = new(() => (
         from setting in CretoConfiguration.Reference.Effective()
         let segments = setting.Key.Split('.')[1..]
@@ -139,8 +139,8 @@ internal static class SectionLayer
         return isList ? $"[{string.Join(", ", items.Select(item => item.Value))}]" : null;
     }
 
-    // .NET writes True, ObserveOnly and 00:00:12 where HOCON has true, observe-only and 12s. A text that its key reads
-    // as it is, such as the name of a node, stays.
+    // .NET writes True, ObserveOnly and 00:00:12 where HOCON has true, observe-only and 12s. The value of a text
+    // setting, such as the name of a node, is not converted.
     private static string ToHocon(string path, string value)
     {
         var key = CretoKeys.All.Concat<SettingKey>(PeerKeys.Own).FirstOrDefault(known => known.Path == path);

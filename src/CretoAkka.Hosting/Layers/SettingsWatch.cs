@@ -127,8 +127,8 @@ internal sealed class HostedFile(string path)
 }
 
 /// <summary>
-/// Notices that a source of .NET's configuration has lost all its values. This is how a file reads that is broken or
-/// missing, and its values would be replaced by defaults. Not thread-safe.
+/// Detects a source of .NET's configuration that has lost all its values. A broken or missing file looks like that, and
+/// its values would be replaced by defaults. Not thread-safe.
 /// </summary>
 internal sealed class SourceGuard
 {
