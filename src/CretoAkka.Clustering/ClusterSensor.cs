@@ -48,7 +48,8 @@ public static class ClusterSensor
     }
 
     // Follows the naming pattern of the supervisors.
-    private static string NameOf(string instance) => instance.Length == 0 ? DefaultActorName : $"{DefaultActorName}.{instance}";
+    private static string NameOf(string instance) =>
+        instance.Length == 0 ? DefaultActorName : $"{DefaultActorName}.{instance}";
 }
 
 /// <summary>

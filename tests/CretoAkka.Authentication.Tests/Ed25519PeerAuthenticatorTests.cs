@@ -57,7 +57,7 @@ public sealed class Ed25519PeerAuthenticatorTests
     [InlineData(31)]
     [InlineData(32)] // all zeros: a point that makes every secret the same
     [InlineData(33)]
-    public void What_is_no_public_key_gives_no_secret(int length)
+    public void An_invalid_public_key_gives_no_secret(int length)
     {
         using var any = new Ed25519PeerAuthenticator(A.PrivateKey, Peers);
         using var exchange = any.BeginExchange();

@@ -111,7 +111,7 @@ public sealed class ClusterSensorTests : TestKit
     }
 
     [Fact]
-    public async Task Where_settings_say_who_is_a_peer_nodes_that_come_and_go_change_nothing()
+    public async Task With_peers_from_the_settings_joining_and_leaving_nodes_change_nothing()
     {
         // c says nothing to a, or a would know it by that.
         var (a, b, _) = (Node("a", declares: false, adds: false), Node("b"), Node("c", followsNobody: true));
@@ -132,7 +132,7 @@ public sealed class ClusterSensorTests : TestKit
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void What_the_cluster_says_of_a_nodes_reach_brings_a_ping_to_it_forward(bool reachable)
+    public void A_reachability_event_of_the_cluster_brings_the_next_ping_forward(bool reachable)
     {
         const string patient = """
             creto.circuit-breaker.timeout = 1h

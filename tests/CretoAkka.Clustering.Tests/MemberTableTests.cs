@@ -33,7 +33,7 @@ public sealed class MemberTableTests
     }
 
     [Fact]
-    public void What_is_known_already_changes_nothing()
+    public void A_repeated_event_changes_nothing()
     {
         Assert.True(_table.Up(Node(2)));
         Assert.False(_table.Up(Node(2)));
@@ -62,7 +62,7 @@ public sealed class MemberTableTests
     }
 
     [Fact]
-    public void Nobody_takes_this_nodes_own_name()
+    public void No_other_node_takes_this_nodes_name()
     {
         Assert.False(_table.Up(Node(2, "creto-id:me")));
         Assert.Equal(["me"], Members());

@@ -64,7 +64,7 @@ public sealed class FollowTests : IDisposable
     }
 
     [Fact]
-    public async Task A_changed_section_of_akka_is_said_to_wait_for_the_next_start()
+    public async Task A_change_to_the_akka_section_is_reported_as_needing_a_restart()
     {
         var file = Write("node.conf", "creto.circuit-breaker.mode = off");
         await using var node = await StartAsync(akka => akka.AddCretoHoconFile(file).WithCircuitBreakers());

@@ -25,7 +25,7 @@ public sealed class HealthTests
         """;
 
     [Fact]
-    public async Task A_node_that_cuts_off_nobody_is_healthy()
+    public async Task A_node_that_isolates_no_peer_is_healthy()
     {
         await using var node = await StartAsync(Members);
 
@@ -37,7 +37,7 @@ public sealed class HealthTests
     }
 
     [Fact]
-    public async Task What_the_protocol_tolerates_degrades()
+    public async Task A_tolerated_failure_makes_the_node_degraded()
     {
         await using var node = await StartAsync(Members);
         Fail(node, "node-3");
@@ -99,7 +99,7 @@ public sealed class HealthTests
 
     [Fact]
     [Trait("Decision", "D18")]
-    public async Task A_quarantine_of_akka_is_told_with_what_ends_it()
+    public async Task An_akka_quarantine_is_reported_with_its_remedy()
     {
         await using var node = await StartAsync("");
         node.Circuits.AddPeer("node-2", "akka.tcp://node-2@127.0.0.1:1/user/replica");

@@ -56,7 +56,7 @@ public sealed class OptionsTests
     }
 
     [Fact]
-    public void A_peer_that_is_named_is_known_whatever_is_said_of_it()
+    public void A_named_peer_is_known_regardless_of_its_options()
     {
         var options = new CretoOptions();
         options.CircuitBreaker.Peers["quiet"] = new PeerOptions();

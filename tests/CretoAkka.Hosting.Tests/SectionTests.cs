@@ -67,7 +67,7 @@ public sealed class SectionTests
     }
 
     [Fact]
-    public void What_is_wrong_is_said_with_where_it_stands()
+    public void An_invalid_setting_is_reported_with_its_location()
     {
         var problems = Over(("CircuitBreaker:Timeout", "30"), ("CircuitBreaker:Timeot", "30s")).Check();
 

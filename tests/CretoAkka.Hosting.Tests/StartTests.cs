@@ -32,7 +32,7 @@ public sealed class StartTests
     }
 
     [Fact]
-    public async Task What_is_wrong_stops_the_host_with_a_sentence()
+    public async Task An_invalid_setting_stops_the_host_with_an_explanation()
     {
         var thrown = await Assert.ThrowsAsync<CretoConfigurationException>(() =>
             Node.StartAsync((b, _) => b.WithCircuitBreakers(o => o.CircuitBreaker.FailureThreshold = 0)));
@@ -43,7 +43,7 @@ public sealed class StartTests
     }
 
     [Fact]
-    public async Task Akka_gets_what_it_needs_of_the_reference_below_what_the_user_says()
+    public async Task Akka_gets_the_reference_settings_as_a_fallback_below_the_users()
     {
         await using var plain = await Node.StartAsync((b, _) => b.WithCircuitBreakers());
         await using var own = await Node.StartAsync((b, _) => b

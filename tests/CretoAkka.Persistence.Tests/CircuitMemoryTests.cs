@@ -103,7 +103,7 @@ public sealed class CircuitMemoryTests : IDisposable
     [InlineData($"{Head}[null],\"open\":[]}}", "a value in it is impossible", false)]
     [InlineData($"{Head}[],\"open\":[null]}}", "a value in it is impossible", false)]
     [InlineData($$"""{{Head}}[],"open":[{"peer":"a"},{"peer":"a"}]}""", "a value in it is impossible", false)]
-    public void What_cannot_be_read_is_refused_with_the_reason(string written, string reason, bool isLater)
+    public void An_unreadable_snapshot_is_refused_with_the_reason(string written, string reason, bool isLater)
     {
         Assert.Null(StoredCircuits.TryRead(Encoding.UTF8.GetBytes(written), out var flaw));
         Assert.StartsWith(reason, flaw.Reason, StringComparison.Ordinal);

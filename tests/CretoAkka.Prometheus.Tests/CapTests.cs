@@ -61,7 +61,7 @@ public sealed class CapTests
     }
 
     [Fact]
-    public async Task The_shared_state_is_the_worst_of_those_who_share_it()
+    public async Task The_shared_state_is_the_worst_state_of_the_sharing_peers()
     {
         using var world = new World(maxPeers: 0);
         world.Add("closed");
@@ -108,7 +108,7 @@ public sealed class CapTests
     }
 
     [Fact]
-    public async Task A_place_that_becomes_free_goes_to_the_next_peer_added()
+    public async Task A_freed_slot_goes_to_the_next_peer_added()
     {
         using var world = new World(maxPeers: 1);
         world.Add("a");

@@ -19,7 +19,7 @@ public sealed class CatalogueTests
     }
 
     [Fact]
-    public async Task What_concerns_no_peer_has_its_name_labels_and_value()
+    public async Task A_node_metric_has_its_name_labels_and_value()
     {
         using var world = new World();
         world.Metrics.AddNode(() => Made.NodeFacts(Members));
@@ -28,7 +28,7 @@ public sealed class CatalogueTests
     }
 
     [Fact]
-    public async Task Without_a_membership_what_it_gives_a_meaning_is_absent()
+    public async Task Without_a_membership_the_metrics_that_need_one_are_absent()
     {
         using var world = new World();
         var members = (Membership?)Members;

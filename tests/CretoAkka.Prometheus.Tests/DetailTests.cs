@@ -58,7 +58,7 @@ public sealed class DetailTests
     }
 
     [Fact]
-    public async Task The_place_of_a_peer_with_details_goes_to_the_next_that_is_added()
+    public async Task The_slot_of_a_peer_with_details_goes_to_the_next_peer_added()
     {
         using var world = new World(detailedPeers: 1);
         world.Add("a");

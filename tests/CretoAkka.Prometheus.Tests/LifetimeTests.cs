@@ -55,7 +55,7 @@ public sealed class LifetimeTests
     }
 
     [Fact]
-    public async Task What_a_removed_peer_still_observes_is_lost_and_harms_nothing()
+    public async Task Observations_of_a_removed_peer_are_dropped_harmlessly()
     {
         using var world = new World();
         var circuit = world.Add("a");

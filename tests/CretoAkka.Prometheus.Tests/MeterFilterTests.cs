@@ -16,7 +16,7 @@ public sealed class MeterFilterTests
     [InlineData(nameof(Scenarios.FilterFirst))]
     [InlineData(nameof(Scenarios.ExportFirst))]
     [InlineData(nameof(Scenarios.ExportFirstAndOtherDefaults))]
-    public async Task It_holds_beside_that_of_the_circuits_whichever_came_first(string scenario)
+    public async Task The_applications_filter_applies_beside_that_of_the_circuits_in_either_order(string scenario)
     {
         using var wanted = new Meter("Wanted");
         using var unwanted = new Meter("Unwanted");

@@ -80,7 +80,7 @@ public sealed class PeerNamesProperties
     [InlineData("domain\\user", "domain\\\\user")]
     [InlineData("a\nb", "a\\\\u000Ab")]
     [InlineData("a\\u000Ab", "a\\\\u005Cu000Ab")]
-    public async Task A_label_is_the_name_with_what_is_hostile_escaped(string name, string written)
+    public async Task A_label_is_the_name_with_unsafe_characters_escaped(string name, string written)
     {
         using var world = new World();
         world.Add(name);

@@ -23,7 +23,7 @@ public sealed class PromtoolTests
     }
 
     [PromtoolFact]
-    public async Task Promtool_refuses_what_is_no_scrape()
+    public async Task Promtool_refuses_an_invalid_scrape()
     {
         var (status, _) = await Promtool.CheckMetrics("circuit_breaker_state{peer_id=\"a} 0\n");
 

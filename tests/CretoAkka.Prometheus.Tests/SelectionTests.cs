@@ -11,7 +11,7 @@ public sealed class SelectionTests
     private static readonly MetricsSettings Settings = new() { Enabled = true, MaxPeers = 100 };
 
     [Fact]
-    public async Task Those_that_are_named_are_there_with_the_latency_and_no_others()
+    public async Task Only_the_selected_metrics_and_the_latency_are_exported()
     {
         using var world = new World(global::Prometheus.Metrics.NewCustomRegistry(), ofPeers: StateAndTrips);
         world.Add("a").Stats = new CircuitStats { Trips = 7, State = CircuitState.Open };
@@ -23,7 +23,7 @@ public sealed class SelectionTests
     }
 
     [Fact]
-    public async Task Peers_that_share_a_series_share_those_that_are_named()
+    public async Task Peers_that_share_a_series_share_the_selected_metrics()
     {
         using var world = new World(
             global::Prometheus.Metrics.NewCustomRegistry(), maxPeers: 0, ofPeers: StateAndTrips);

@@ -9,14 +9,14 @@ public sealed class ScriptedPeerTests : CircuitsTest
     public ScriptedPeerTests() => _peer = new ScriptedPeer(Virtual.Time);
 
     [Fact]
-    public async Task It_answers_until_it_is_told_otherwise()
+    public async Task A_scripted_peer_answers_by_default()
     {
         Assert.Equal(7, await Call());
         Assert.Equal((1, 1L), (_peer.Calls, Circuits.GetStats(Node2).Successes));
     }
 
     [Fact]
-    public async Task It_fails_as_often_as_it_was_told_and_then_answers_again()
+    public async Task A_scripted_peer_fails_the_given_number_of_times_and_then_answers_again()
     {
         _peer.Fail(new IOException("cue"), times: 2);
         Assert.Equal("cue", (await Assert.ThrowsAsync<IOException>(Call)).Message);
@@ -27,7 +27,7 @@ public sealed class ScriptedPeerTests : CircuitsTest
     }
 
     [Fact]
-    public async Task It_fails_until_its_circuit_is_open_and_is_called_no_more()
+    public async Task A_failing_peer_is_no_longer_called_once_its_circuit_is_open()
     {
         _peer.Fail(new IOException());
         for (var i = 0; i < CircuitPolicy.Default.FailureThreshold; i++)
@@ -40,7 +40,7 @@ public sealed class ScriptedPeerTests : CircuitsTest
     }
 
     [Fact]
-    public async Task One_that_hangs_costs_the_calls_deadline_in_virtual_time()
+    public async Task A_hung_peer_costs_the_calls_deadline_in_virtual_time()
     {
         _peer.Hang(times: 1);
         var call = Call();
@@ -54,7 +54,7 @@ public sealed class ScriptedPeerTests : CircuitsTest
     }
 
     [Fact]
-    public async Task One_that_hangs_for_good_does_so_until_it_is_told_to_answer()
+    public async Task A_permanently_hung_peer_hangs_until_it_is_told_to_answer()
     {
         _peer.Hang();
         var calls = new[] { Call(), Call() };
@@ -66,7 +66,7 @@ public sealed class ScriptedPeerTests : CircuitsTest
     }
 
     [Fact]
-    public async Task One_that_is_slow_answers_after_its_time()
+    public async Task A_slow_peer_answers_after_its_delay()
     {
         _peer.Answer(after: TimeSpan.FromSeconds(2));
         var call = Call();

@@ -37,7 +37,7 @@ public sealed class TransitionLogTests : CircuitsTest
     }
 
     [Fact]
-    public void What_was_not_expected_is_told_with_all_that_happened()
+    public void An_unexpected_transition_is_reported_with_the_whole_history()
     {
         Virtual.Bring(Node2, CircuitState.Open);
 

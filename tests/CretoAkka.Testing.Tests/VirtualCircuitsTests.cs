@@ -47,7 +47,7 @@ public sealed class VirtualCircuitsTests : CircuitsTest
     }
 
     [Fact]
-    public void What_an_actor_of_the_test_was_told_is_handled_once_it_has_settled()
+    public void Settling_waits_for_the_messages_of_a_tests_own_actor()
     {
         var slow = System.ActorOf(Props.Create(() => new Counter()));
         Virtual.Include(slow);

@@ -23,7 +23,7 @@ public sealed class VirtualNetworkTests : IDisposable
     public void Dispose() => _network.Dispose();
 
     [Fact]
-    public void What_is_broadcast_arrives_everywhere_and_is_acknowledged()
+    public void A_broadcast_arrives_everywhere_and_is_acknowledged()
     {
         A.Circuits.Broadcast("vote");
         _network.Pass(TimeSpan.FromSeconds(1));
@@ -45,7 +45,7 @@ public sealed class VirtualNetworkTests : IDisposable
     }
 
     [Fact]
-    public void A_node_that_stands_still_is_cut_off_and_gets_what_waited_for_it_when_it_goes_on()
+    public void A_paused_node_is_cut_off_and_gets_its_queued_messages_when_it_resumes()
     {
         _network.Nodes["d"].IsPaused = true;
         _network.PassUntil(() => A.Circuits.GetState("d") == CircuitState.Open, Minute);
@@ -61,7 +61,7 @@ public sealed class VirtualNetworkTests : IDisposable
     }
 
     [Fact]
-    public void A_wire_that_is_cut_opens_the_circuit_of_who_sends_over_it_until_it_is_mended()
+    public void A_cut_wire_opens_the_senders_circuit_until_it_is_restored()
     {
         _network.Wire("a", "b").IsCut = true;
         _network.PassUntil(() => A.Circuits.GetState("b") == CircuitState.Open, Minute);
@@ -91,7 +91,7 @@ public sealed class VirtualNetworkTests : IDisposable
     }
 
     [Fact]
-    public void A_node_that_dies_and_starts_again_gets_what_it_did_not_take()
+    public void A_restarted_node_gets_the_messages_it_had_not_received()
     {
         _network.Nodes["b"].Dispose();
         A.Circuits.Send("b", "vote");

@@ -5,7 +5,7 @@ public sealed class VirtualTimeTests : CircuitsTest
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
     [Fact]
-    public void It_begins_at_the_same_moment_in_every_run_and_moves_with_the_systems_scheduler()
+    public void The_clock_starts_at_the_same_moment_in_every_run_and_moves_with_the_systems_scheduler()
     {
         Assert.Equal(VirtualTime.Start, Virtual.Time.GetUtcNow());
         var from = Virtual.Time.GetTimestamp();

@@ -84,7 +84,7 @@ internal static class Key
 internal static class SectionLayer
 {
     // The keys in these sections are names, so they are not converted. The paths are relative to the root.
-    private static readonly string[] SectionsKeyedByName = ["instances", "circuit-breaker.peers", "quorum.members"];
+    private static readonly string[] NameSections = ["instances", "circuit-breaker.peers", "quorum.members"];
 
     /// <summary>Adds the values of a section on top of a configuration. An absent section adds nothing.</summary>
     public static CretoConfiguration Over(CretoConfiguration below, string root, IConfiguration section) =>
@@ -126,7 +126,8 @@ internal static class SectionLayer
 
     private static IEnumerable<(string Key, string Value, string Path)> ValuesAt(
         string key, string inside, IConfigurationSection section) =>
-        !NameSections.Contains(inside, StringComparer.Ordinal) && List(section) is { } list ? [(key, list, section.Path)]
+        !NameSections.Contains(inside, StringComparer.Ordinal) && List(section) is { } list
+            ? [(key, list, section.Path)]
         : section.Value is { } value ? [(key, ToHocon(inside, value), section.Path)]
         : Values(key, inside, section);
 

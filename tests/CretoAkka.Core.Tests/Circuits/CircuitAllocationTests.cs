@@ -8,7 +8,7 @@ public class CircuitAllocationTests
 
     [Theory]
     [MemberData(nameof(Idle))]
-    public void What_changes_nothing_in_closed_allocates_nothing(string what)
+    public void An_input_that_leaves_a_closed_circuit_unchanged_allocates_nothing(string what)
     {
         var play = new Played();
         play.Do(CircuitInput.Renew());

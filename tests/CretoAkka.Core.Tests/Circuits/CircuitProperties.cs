@@ -37,7 +37,7 @@ public class CircuitProperties
     }, iter: Histories);
 
     [Fact]
-    public void It_does_not_matter_who_looks_when() => CircuitHistory.Any.Sample(history =>
+    public void The_result_does_not_depend_on_when_the_circuit_is_read() => CircuitHistory.Any.Sample(history =>
     {
         var world = new CircuitWorld(history.Policy);
         var seldom = Circuit.Create(history.Policy, now: world.Now);

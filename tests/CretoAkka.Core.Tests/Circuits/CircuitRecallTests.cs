@@ -28,14 +28,14 @@ public class CircuitRecallTests
     }
 
     [Fact]
-    public void What_was_forced_is_over()
+    public void A_forced_mode_is_not_recalled()
     {
         var forced = Fresh.Step(CircuitInput.ForceOpen(), default, Policy).Next;
         Assert.Equal(CircuitState.Closed, Fresh.Recall(forced, Later, Policy, mayOpen: true).State);
     }
 
     [Fact]
-    public void What_somebody_did_to_the_new_circuit_meanwhile_stays_and_has_no_end()
+    public void A_command_to_the_new_circuit_survives_the_recall_and_has_no_deadline()
     {
         foreach (var input in new[] { CircuitInput.Quarantine(), CircuitInput.ForceOpen(), CircuitInput.ForceClose() })
         {
@@ -46,7 +46,7 @@ public class CircuitRecallTests
     }
 
     [Fact]
-    public void Who_was_closed_is_not_suspected_for_want_of_room() =>
+    public void A_peer_that_was_closed_is_not_suspected_when_the_budget_is_full() =>
         Assert.False(Fresh.Recall(Fresh, Later, Policy, mayOpen: false).IsSuspected);
 
     [Fact]

@@ -95,7 +95,7 @@ public class CircuitReportTests
     }
 
     [Fact]
-    public void What_started_before_a_renewal_belongs_to_an_earlier_generation()
+    public void Work_started_before_a_renewal_belongs_to_an_earlier_generation()
     {
         var play = new Played().HalfOpened();
         play.Wait(TimeSpan.FromSeconds(1));

@@ -158,7 +158,7 @@ public class OutcomeWindowTests
     }
 
     [Fact]
-    public void Nothing_of_what_was_cleared_counts_as_leaving()
+    public void Cleared_outcomes_are_not_subtracted_again()
     {
         var window = ByCount(minimum: 2, capacity: 2);
         Fails(window, 2);

@@ -32,7 +32,7 @@ public class HealthScoreTests
         Assert.True(HealthScore.Of(0, 3, null, Reference, null) < HealthScore.Unknown);
 
     [Fact]
-    public void Who_was_asked_and_never_answered_has_nothing_for_recency() => // 0.5 x 2.5/8 + 0.3 x 1/2
+    public void A_peer_that_was_asked_and_never_answered_scores_zero_for_recency() => // 0.5 x 2.5/8 + 0.3 x 1/2
         Assert.Equal(0.30625, HealthScore.Of(0, 3, null, Reference, null), precision: 12);
 
     [Fact]

@@ -60,7 +60,7 @@ public class LatencyWindowTests
     [InlineData(-0.1)]
     [InlineData(100.1)]
     [InlineData(double.NaN)]
-    public void What_is_no_percentage_is_refused(double percent) =>
+    public void An_invalid_percentile_is_refused(double percent) =>
         Assert.Throws<ArgumentOutOfRangeException>(() => Filled(3).Percentile(percent));
 
     [Fact]

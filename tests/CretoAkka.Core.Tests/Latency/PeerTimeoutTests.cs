@@ -120,7 +120,7 @@ public class PeerTimeoutTests
     }
 
     [Fact]
-    public void What_an_earlier_incarnation_left_survives_a_new_base_timeout()
+    public void A_timeout_inherited_from_an_earlier_incarnation_survives_a_new_base_timeout()
     {
         Answer(10, Ms(150));
         _peer.Recompute(Median);
@@ -134,7 +134,7 @@ public class PeerTimeoutTests
     [Theory]
     [InlineData(10, 300)]
     [InlineData(9, 10_000)]
-    public void Another_number_of_samples_starts_anew_with_what_was_in_force_for_good_reason(int answers, int expected)
+    public void Changing_max_samples_clears_the_window_and_keeps_a_measured_timeout(int answers, int expected)
     {
         Answer(answers, Ms(150));
         _peer.Recompute(Median);

@@ -18,7 +18,7 @@ public class DrainPaceTests
     }
 
     [Fact]
-    public void What_waited_leaves_at_the_rate_and_what_comes_later_at_once()
+    public void The_backlog_is_rate_limited_and_later_messages_leave_at_once()
     {
         var pace = new DrainPace(10);
         pace.Begin(2, Start);
@@ -51,7 +51,7 @@ public class DrainPaceTests
     }
 
     [Fact]
-    public void Whoever_waits_waits_ten_milliseconds_at_least()
+    public void A_wait_lasts_at_least_ten_milliseconds()
     {
         var pace = new DrainPace(1000);
         pace.Begin(1, Start);

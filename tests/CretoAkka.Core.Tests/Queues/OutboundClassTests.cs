@@ -46,7 +46,7 @@ public class OutboundClassTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void Critical_messages_trickle_first_then_the_lowest_instance_then_what_is_in_no_lane_and_never_bulk()
+    public void A_rate_limited_send_takes_critical_messages_then_the_lowest_instance_then_those_without_a_lane_and_never_bulk()
     {
         Add("loose");
         AddInstance("nine", 9);
@@ -87,7 +87,7 @@ public class OutboundClassTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void What_trickled_and_is_lost_returns_to_its_place()
+    public void A_lost_message_of_a_rate_limited_send_returns_to_its_position()
     {
         AddInstance("nine", 9);
         AddInstance("eight", 8);

@@ -55,7 +55,7 @@ public class OutboundCostTests
     [InlineData(1)]
     [InlineData(100)]
     [InlineData(Many)]
-    public void A_watermark_costs_what_it_purges(int purged)
+    public void The_cost_of_a_watermark_is_proportional_to_the_messages_it_purges(int purged)
     {
         Fill(i => Scattered(i));
         var steps = _queue.Steps;
@@ -66,7 +66,7 @@ public class OutboundCostTests
     [Theory]
     [InlineData(1)]
     [InlineData(100)]
-    public void A_trickle_costs_what_it_takes(int taken)
+    public void The_cost_of_a_rate_limited_send_is_proportional_to_the_messages_it_takes(int taken)
     {
         Fill(i => Scattered(i));
         var steps = _queue.Steps;
@@ -83,7 +83,7 @@ public class OutboundCostTests
     }
 
     [Fact]
-    public void A_new_incarnation_costs_what_was_in_flight()
+    public void The_cost_of_a_new_incarnation_is_proportional_to_the_messages_in_flight()
     {
         Fill(i => InOrder(i));
         for (var i = 0; i < 100; i++)

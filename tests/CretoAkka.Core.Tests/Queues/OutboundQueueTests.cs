@@ -84,7 +84,7 @@ public class OutboundQueueTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void A_newer_version_has_its_own_age_in_the_place_of_the_older()
+    public void A_newer_version_keeps_its_own_age_at_the_position_of_the_older()
     {
         AddVersion("old", 1);
         Add("b");
@@ -95,7 +95,7 @@ public class OutboundQueueTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void What_was_lost_returns_to_its_place_and_counts_it()
+    public void A_lost_message_returns_to_its_position_and_counts_a_retry()
     {
         Add("a");
         Add("b");
@@ -107,7 +107,7 @@ public class OutboundQueueTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void What_returns_too_often_is_exhausted_and_too_late_expired()
+    public void A_message_that_returns_too_often_is_exhausted_and_one_that_returns_too_late_expires()
     {
         var message = Add("a").Message!;
         foreach (var _ in new[] { 1, 2 })
@@ -147,7 +147,7 @@ public class OutboundQueueTests : OutboundQueueFixture
     [Theory]
     [InlineData(PendingOutcome.Removed)]
     [InlineData(PendingOutcome.ShutDown)]
-    public void Everything_pending_can_end_in_one_way_in_flight_too(PendingOutcome outcome)
+    public void All_pending_messages_can_end_with_one_outcome_including_those_in_flight(PendingOutcome outcome)
     {
         Add("a");
         Take();
@@ -169,7 +169,7 @@ public class OutboundQueueTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void It_is_busy_above_the_high_mark_until_it_is_down_at_the_low_one()
+    public void A_queue_is_busy_above_the_high_mark_until_it_falls_to_the_low_mark()
     {
         foreach (var item in new[] { "a", "b", "c" })
             Add(item);
@@ -183,7 +183,7 @@ public class OutboundQueueTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void It_is_busy_by_bytes_as_well_and_says_which_class()
+    public void A_queue_is_also_busy_by_bytes_and_reports_which_class()
     {
         AddOf(MessageClass.Critical, "vital", 76);
         Assert.True(Queue.Stats(MessageClass.Critical).IsBusy);
@@ -221,7 +221,7 @@ public class OutboundQueueTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void Each_end_is_told_once()
+    public void Each_ended_message_is_reported_once()
     {
         var told = new List<(string, PendingOutcome)>();
         var queue = new OutboundQueue<string>(
@@ -236,6 +236,6 @@ public class OutboundQueueTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void Unless_told_otherwise_a_class_holds_a_megabyte_and_a_large_bulk_message_leaves_in_parts_of_16_KiB() =>
+    public void By_default_a_class_holds_a_megabyte_and_a_large_bulk_message_leaves_in_parts_of_16_KiB() =>
         Assert.Equal((1 << 20, 1 << 14), (QueuePolicy.Default.MaxBytes, OutboundPolicy.Default.MaxBulkBytes));
 }

@@ -6,7 +6,7 @@ namespace CretoAkka.Core.Tests.Queues;
 public class OutboundSupersedeTests : OutboundQueueFixture
 {
     [Fact]
-    public void A_newer_version_takes_the_place_of_the_older()
+    public void A_newer_version_takes_the_position_of_the_older()
     {
         AddVersion("old", 1);
         Add("b");
@@ -15,7 +15,7 @@ public class OutboundSupersedeTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void A_newer_version_that_is_lost_returns_to_the_place_that_it_took()
+    public void A_lost_newer_version_returns_to_the_position_that_it_took()
     {
         AddVersion("old", 1);
         Add("b");
@@ -38,7 +38,7 @@ public class OutboundSupersedeTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void What_is_in_flight_stays_in_flight()
+    public void A_message_in_flight_is_not_recalled()
     {
         AddVersion("old", 1);
         var old = Take();
@@ -48,7 +48,7 @@ public class OutboundSupersedeTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void What_is_lost_is_superseded_by_a_newer_version_that_waits()
+    public void A_lost_message_is_superseded_by_a_newer_version_that_waits()
     {
         AddVersion("old", 1);
         var old = Take();
@@ -57,7 +57,7 @@ public class OutboundSupersedeTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void What_is_lost_is_superseded_by_a_newer_version_in_flight()
+    public void A_lost_message_is_superseded_by_a_newer_version_in_flight()
     {
         AddVersion("old", 1);
         var old = Take();
@@ -67,7 +67,7 @@ public class OutboundSupersedeTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void What_is_lost_is_superseded_by_a_newer_version_delivered_meanwhile()
+    public void A_lost_message_is_superseded_by_a_newer_version_delivered_meanwhile()
     {
         AddVersion("old", 1);
         var old = Take();
@@ -77,7 +77,7 @@ public class OutboundSupersedeTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void What_is_lost_returns_where_the_newer_version_is_lost_for_good()
+    public void A_lost_message_returns_if_the_newer_version_is_lost_for_good()
     {
         AddVersion("old", 1);
         var old = Take();
@@ -149,7 +149,7 @@ public class OutboundSupersedeTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void A_watermark_ends_what_waits_at_it_or_below_lowest_first()
+    public void A_watermark_ends_the_waiting_messages_at_or_below_it_lowest_first()
     {
         AddInstance("c", 3);
         AddInstance("b", 2);
@@ -168,7 +168,7 @@ public class OutboundSupersedeTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void What_comes_or_returns_below_the_watermark_ends_at_once_and_marks_only_rise()
+    public void A_message_that_arrives_or_returns_below_the_watermark_ends_at_once_and_watermarks_only_rise()
     {
         AddInstance("sent", 5);
         var sent = Take();

@@ -22,7 +22,7 @@ public class TricklePaceTests
     }
 
     [Fact]
-    public void A_token_comes_back_every_250_ms_once_the_last_frame_is_acknowledged_its_way_included()
+    public void A_token_is_refilled_every_250_ms_once_the_last_frame_is_acknowledged_including_its_round_trip()
     {
         SpendAll();
         Assert.Equal(0, _pace.Allowance(At(999)));
@@ -33,7 +33,7 @@ public class TricklePaceTests
     }
 
     [Fact]
-    public void A_frame_that_is_long_on_its_way_earns_one_token_and_no_more()
+    public void A_frame_with_a_long_round_trip_earns_only_one_token()
     {
         SpendAll();
         _pace = _pace.Acknowledged(4, At(900));
@@ -44,7 +44,7 @@ public class TricklePaceTests
     }
 
     [Fact]
-    public void An_acknowledgement_told_twice_earns_once()
+    public void A_duplicate_acknowledgement_earns_nothing()
     {
         SpendAll();
         _pace = _pace.Acknowledged(4, At(100)).Acknowledged(4, At(200));
@@ -52,7 +52,7 @@ public class TricklePaceTests
     }
 
     [Fact]
-    public void What_is_earned_adds_up_over_frames()
+    public void Credit_accumulates_across_frames()
     {
         SpendAll();
         _pace = _pace.Acknowledged(4, At(0));
@@ -95,7 +95,7 @@ public class TricklePaceTests
     }
 
     [Fact]
-    public void A_peer_that_is_heard_has_the_probe_interval_again()
+    public void Activity_of_the_peer_resets_the_probe_interval()
     {
         SpendAll();
         Send(1000);
@@ -128,7 +128,7 @@ public class TricklePaceTests
     }
 
     [Fact]
-    public void A_probe_interval_above_8_s_stays_what_it_is()
+    public void A_probe_interval_above_8_s_does_not_change()
     {
         _pace = new TricklePace(TimeSpan.FromSeconds(20));
         SpendAll();

@@ -15,7 +15,7 @@ public class ChargesTests
     }
 
     [Fact]
-    public void Who_is_forgiven_is_charged_no_more_and_others_still_are()
+    public void A_forgiven_peer_is_no_longer_charged_and_others_still_are()
     {
         var charges = Charges.None.Add("n1").Add("n2");
 

@@ -18,7 +18,7 @@ public class IsolationBudgetProperties
     private static readonly Gen<FaultModel> Models = Gen.Bool.Select(b => b ? FaultModel.Crash : FaultModel.Byzantine);
 
     [Fact]
-    public void Whoever_is_closed_makes_a_quorum_through_failures_evidence_operators_and_epochs() =>
+    public void Members_with_closed_circuits_form_a_quorum_through_failures_evidence_operators_and_epochs() =>
         Gen.Select(Weights, Models, Histories, Weights).Sample((weights, model, history, later) =>
         {
             var world = new BudgetWorld(BudgetOf.Weighing(1, model, weights));

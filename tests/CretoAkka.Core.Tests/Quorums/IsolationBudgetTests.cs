@@ -26,7 +26,7 @@ public class IsolationBudgetTests
     }
 
     [Fact]
-    public void Who_is_cut_off_asks_again_for_nothing()
+    public void A_second_request_for_an_isolated_peer_costs_nothing()
     {
         var budget = BudgetOf.Size(4).Take("n1").Rerank("n1", HalfOpen, default);
 
@@ -53,7 +53,7 @@ public class IsolationBudgetTests
         Assert.Equal(limit, BudgetOf.Size(7, maxOpen).Limit);
 
     [Fact]
-    public void A_peer_that_is_worse_by_the_margin_takes_the_place_of_one_that_has_held_it()
+    public void A_peer_that_is_worse_by_the_margin_evicts_another_after_the_hold_time()
     {
         var budget = BudgetOf.Size(4).Take("n1", badness: 0.6);
 
@@ -63,7 +63,7 @@ public class IsolationBudgetTests
     }
 
     [Fact]
-    public void Half_open_gives_way_before_open_and_then_the_least_bad()
+    public void Half_open_circuits_are_evicted_before_open_ones_and_then_the_least_bad()
     {
         var budget = BudgetOf.Size(10)
             .Take("n1", badness: 0.3).Take("n2", badness: 0.2).Take("n3", badness: 0.5).Rerank("n3", HalfOpen, default);
@@ -72,7 +72,7 @@ public class IsolationBudgetTests
     }
 
     [Fact]
-    public void Evidence_and_operators_need_no_margin_and_never_give_way()
+    public void Evidence_and_operators_need_no_margin_and_are_never_evicted()
     {
         var held = BudgetOf.Size(4).Take("n1");
         var quarantined = BudgetOf.Size(4).Take("n1", Quarantined);
@@ -95,7 +95,7 @@ public class IsolationBudgetTests
     }
 
     [Fact]
-    public void A_half_open_peer_that_stays_so_does_not_hold_the_last_place_for_ever()
+    public void A_peer_that_stays_half_open_does_not_hold_the_last_slot_for_ever()
     {
         var budget = BudgetOf.Size(4).Take("n1").Rerank("n1", HalfOpen, TimeSpan.FromSeconds(30));
 
@@ -115,7 +115,7 @@ public class IsolationBudgetTests
     }
 
     [Fact]
-    public void A_membership_that_shrinks_evicts_at_once_but_not_what_was_forced()
+    public void A_shrinking_membership_evicts_at_once_except_forced_circuits()
     {
         var budget = BudgetOf.Size(7).Take("n1", ForcedOpen).Take("n2");
 
@@ -148,7 +148,7 @@ public class IsolationBudgetTests
     }
 
     [Fact]
-    public void What_changes_nothing_gives_the_same_budget()
+    public void An_operation_that_changes_nothing_returns_the_same_budget()
     {
         var budget = BudgetOf.Size(4).Take("n1");
 
@@ -160,7 +160,7 @@ public class IsolationBudgetTests
     }
 
     [Fact]
-    public void Other_numbers_hold_for_those_that_are_cut_off_already()
+    public void A_new_policy_applies_to_peers_that_are_already_isolated()
     {
         var budget = BudgetOf.Size(7).Take("n1").Take("n2").Under(new IsolationPolicy(1, BudgetOf.Hold));
 
@@ -168,7 +168,7 @@ public class IsolationBudgetTests
     }
 
     [Fact]
-    public void What_an_operator_insisted_on_stays_so_when_the_circuit_is_forced_again()
+    public void An_operators_override_stays_when_the_circuit_is_forced_again()
     {
         var budget = BudgetOf.Size(4).Take("n1", ForcedOpen, isOverride: true).Take("n1", ForcedOpen);
 
@@ -188,7 +188,7 @@ public class IsolationBudgetTests
     }
 
     [Fact]
-    public void Of_equals_the_one_that_was_cut_off_first_gives_way_and_then_the_first_by_name()
+    public void Among_equal_peers_the_first_isolated_is_evicted_and_then_the_first_by_name()
     {
         var budget = BudgetOf.Size(7).Take("n2", badness: 0.5, at: 1).Take("n1", badness: 0.5, at: 2);
         Assert.Equal(["n2"], budget.Ask("n3", badness: 1, at: 40).Evicted());
@@ -203,7 +203,7 @@ public class IsolationBudgetTests
             .Ask("n2", badness: 0.75, at: 30).IsGranted);
 
     [Fact]
-    public void Of_those_that_a_heavier_one_made_superfluous_only_as_many_stay_as_there_is_room_for()
+    public void Candidates_that_a_heavier_eviction_made_unnecessary_stay_only_as_far_as_there_is_room()
     {
         var members = BudgetOf.Weighing(1, FaultModel.Crash, 5, 2, 2, 5, 7);
         var budget = new IsolationBudget(new IsolationPolicy(null, BudgetOf.Hold), members)

@@ -23,7 +23,7 @@ public class PeerReportsTests
     }
 
     [Fact]
-    public void What_a_peer_says_about_itself_and_what_strangers_and_this_node_say_does_not_count()
+    public void Reports_from_the_peer_itself_from_non_members_and_from_this_node_do_not_count()
     {
         var reports = _none.Take("n2", ["n1"], Until, Now).Next;
         foreach (var author in (string[])["n1", "n0", "n2", "x"])
@@ -81,7 +81,7 @@ public class PeerReportsTests
     }
 
     [Fact]
-    public void Who_never_reported_a_peer_or_reports_it_again_does_not_say_that_it_is_back()
+    public void A_member_that_never_reported_a_peer_or_reports_it_again_does_not_count_it_as_back()
     {
         var reports = _none.Take("n2", ["n1"], Until, Now).Next.Take("n2", [], Until, Now).Next;
         Assert.Empty(reports.Take("n3", [], Until, Now).Back);

@@ -76,7 +76,7 @@ public class PrimaryAdviceTests
     }
 
     [Fact]
-    public void Reports_of_those_who_are_no_longer_members_are_dropped()
+    public void Reports_of_former_members_are_dropped()
     {
         var later = Standing.Under(BudgetOf.Members(3, epoch: 2));
         Assert.Equal(["n2"], later.Reports.Keys);
@@ -92,7 +92,7 @@ public class PrimaryAdviceTests
     }
 
     [Fact]
-    public void Repeating_what_is_known_returns_the_same_advice()
+    public void A_repeated_input_returns_the_same_advice()
     {
         Assert.Same(Standing, Standing.Suspect(true));
         Assert.Same(Standing, Standing.Take("n2", Report));
@@ -103,7 +103,7 @@ public class PrimaryAdviceTests
     [InlineData(3, 1)]
     [InlineData(4, 2)]
     [InlineData(5, 2)]
-    public void Where_nobody_lies_the_advice_stands_once_a_quorum_suspects_the_primary(int members, int needed)
+    public void With_crash_faults_the_advice_stands_once_a_quorum_suspects_the_primary(int members, int needed)
     {
         var advice = PrimaryAdvice.None.Under(BudgetOf.Members(members, model: FaultModel.Crash)).Begin("n1", 1)
             .Suspect(true);

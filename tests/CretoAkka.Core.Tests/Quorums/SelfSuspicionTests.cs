@@ -12,7 +12,7 @@ public class SelfSuspicionTests
     private static readonly MemberSigns Silent = new(1, true, null, Seconds(8), Seconds(8));
 
     [Fact]
-    public void One_silent_member_says_nothing_about_ourselves() =>
+    public void One_silent_member_does_not_raise_the_suspicion() =>
         Assert.False(Look([Silent, Talking, Talking], 10).IsSuspected);
 
     [Fact]
@@ -33,7 +33,7 @@ public class SelfSuspicionTests
     }
 
     [Fact]
-    public void It_ends_when_a_quorum_with_ourselves_has_acknowledged_something_since()
+    public void The_suspicion_ends_when_a_quorum_including_this_node_has_acknowledged_since_it_began()
     {
         var suspicion = new SelfSuspicion(Seconds(10));
         var back = Talking with { HeardAt = Seconds(11) };

@@ -34,7 +34,7 @@ public class TurnTests
     public void The_member_whose_name_follows_that_of_the_peer_goes_first() => Assert.Equal(50, Turn(4, "n2", "n1"), 0.05);
 
     [Fact]
-    public void Who_is_no_member_is_asked_at_once() => Assert.Equal(0, Turn(4, "n0", "x"));
+    public void A_non_member_is_pinged_at_once() => Assert.Equal(0, Turn(4, "n0", "x"));
 
     private static IEnumerable<string> Others(int members, string peer) =>
         Enumerable.Range(0, members).Select(i => $"n{i}").Where(name => name != peer);

@@ -36,7 +36,7 @@ public class AckThresholdTests
     }
 
     [Fact]
-    public void What_was_acknowledged_counts_no_more()
+    public void Acknowledged_messages_no_longer_count_toward_the_threshold()
     {
         var receiver = Receiver(SessionPolicy.Default);
         receiver.Accept(1, 32 * 1024, Now);

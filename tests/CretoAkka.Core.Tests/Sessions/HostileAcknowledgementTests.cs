@@ -27,7 +27,7 @@ public class HostileAcknowledgementTests
     public void A_marker_never_sent_is_beyond() => AssertRefused(AckVerdict.BeyondSent, Honest with { Marker = 2 });
 
     [Fact]
-    public void Another_incarnation_is_told_from_the_first_one_known()
+    public void A_new_incarnation_is_detected_against_the_first_known_one()
     {
         var sender = Sender();
         Assert.Null(sender.Incarnation);
@@ -38,7 +38,7 @@ public class HostileAcknowledgementTests
     }
 
     [Fact]
-    public void Another_incarnation_than_the_handshake_told_is_not_taken() =>
+    public void An_incarnation_that_differs_from_the_handshake_is_rejected() =>
         Assert.Equal(
             AckVerdict.OtherIncarnation,
             new SessionSender<int>(SessionPolicy.Default, Nonce, incarnation: 4).Take(Honest, Now).Verdict);

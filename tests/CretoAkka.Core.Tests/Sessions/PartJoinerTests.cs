@@ -74,7 +74,7 @@ public sealed class PartJoinerTests
     }
 
     [Fact]
-    public void Whatever_comes_no_more_is_held_than_a_message_may_have_and_only_whole_messages_come_out() =>
+    public void For_any_input_memory_stays_within_the_message_limit_and_only_whole_messages_come_out() =>
         Gen.Select(Gen.Long[1, 4], WildIndex, WildIndex, Gen.Int[0, 60], Gen.Int[0, 9]).Array[200].Sample(parts =>
         {
             var joiner = new PartJoiner(Most);

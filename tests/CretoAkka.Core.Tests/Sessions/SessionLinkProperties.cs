@@ -17,7 +17,7 @@ public class SessionLinkProperties
         Gen.Select(Gen.Int[0, 1_000_000], Gen.Bool, Gen.Double[0, 0.6], Gen.Double[0, 0.5], Gen.Int[1, 80]);
 
     [Fact]
-    public void Whatever_the_link_did_once_it_heals_everything_was_handed_over_exactly_once() =>
+    public void After_any_faults_a_healed_link_has_delivered_every_message_exactly_once() =>
         Links.Sample((seed, small, loss, duplicates, delay) =>
         {
             var world = Run(seed, small, loss, duplicates, delay, maxRetries: int.MaxValue);
@@ -29,7 +29,7 @@ public class SessionLinkProperties
 
     [Fact]
     [Trait("Decision", "D15")]
-    public void Whatever_is_given_up_each_message_is_handed_over_at_most_once_and_ends_once() =>
+    public void When_messages_are_given_up_each_is_delivered_at_most_once_and_ends_once() =>
         Links.Sample((seed, small, loss, duplicates, delay) =>
         {
             var world = Run(seed, small, loss, duplicates, delay, maxRetries: 1);

@@ -67,7 +67,7 @@ public class SessionLossTests : SenderWorld
     }
 
     [Fact]
-    public void An_acknowledgement_cut_short_says_nothing_of_what_lies_beyond()
+    public void A_truncated_acknowledgement_does_not_cover_later_sequence_numbers()
     {
         Send(400);
         Sender.Mark(Ms(0), T);

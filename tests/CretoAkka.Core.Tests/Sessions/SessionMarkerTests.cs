@@ -103,7 +103,7 @@ public class SessionMarkerTests : SenderWorld
     }
 
     [Fact]
-    public void An_answer_at_the_deadline_finds_the_marker_expired_even_if_nobody_looked()
+    public void An_answer_at_the_deadline_finds_the_marker_expired_even_without_an_earlier_check()
     {
         Send(1);
         Sender.Mark(Ms(100), T);

@@ -19,6 +19,6 @@ public class SessionPolicyTests
         Assert.Equal(TimeSpan.FromSeconds(expected), Policy.TimeoutFor(TimeSpan.FromSeconds(adaptive)));
 
     [Fact]
-    public void Unless_told_otherwise_a_window_has_128_KiB_and_a_frame_32() =>
+    public void By_default_a_window_has_128_KiB_and_a_frame_32() =>
         Assert.Equal((128 << 10, 32 << 10), (SessionPolicy.Default.WindowBytes, SessionPolicy.Default.FrameBytes));
 }

@@ -33,7 +33,7 @@ public class SessionReceiverTests
     }
 
     [Fact]
-    public void Sixteen_ranges_are_told_and_the_highest_stops_before_the_seventeenth()
+    public void Sixteen_ranges_are_reported_and_the_highest_stops_before_the_seventeenth()
     {
         for (var number = 2; number <= 40; number += 2)
             Accept(number);
@@ -44,7 +44,7 @@ public class SessionReceiverTests
     }
 
     [Fact]
-    public void More_missing_targets_than_can_be_told_stop_the_highest_as_well()
+    public void Too_many_undeliverable_ranges_also_limit_the_highest()
     {
         for (var number = 1; number <= 40; number++)
         {
@@ -61,7 +61,7 @@ public class SessionReceiverTests
     }
 
     [Fact]
-    public void A_missing_target_beyond_where_the_missing_ranges_end_is_told_later()
+    public void An_undeliverable_number_beyond_the_last_missing_range_is_reported_later()
     {
         for (var number = 2; number <= 40; number += 2)
             Accept(number);
@@ -114,7 +114,7 @@ public class SessionReceiverTests
     }
 
     [Fact]
-    public void What_the_sender_gave_up_is_neither_missing_nor_new_any_more()
+    public void A_message_that_the_sender_gave_up_is_neither_missing_nor_new()
     {
         Accept(1, 4, 5);
         _receiver.Advance(4);
@@ -161,7 +161,7 @@ public class SessionReceiverTests
     }
 
     [Fact]
-    public void Leaps_of_the_lowest_number_cost_their_sender_its_session_and_nobody_memory()
+    public void Jumps_of_the_lowest_number_harm_only_the_senders_session_and_use_no_memory()
     {
         Accept(2, 64, 4096);
         for (var lowest = 1L; lowest < 1L << 61; lowest *= 2)
@@ -193,7 +193,7 @@ public class SessionReceiverTests
         (ack.Highest, ack.Missing.Length, ack.Undeliverable.Length);
 
     [Fact]
-    public void Numbers_that_come_in_pairs_the_wrong_way_round_are_new_however_many_come()
+    public void Any_number_of_swapped_pairs_is_accepted_as_new()
     {
         var receiver = new SessionReceiver(SessionPolicy.Default with { WindowMessages = 20 }, 1, 1);
         for (var number = 1; number < 500; number += 2)
@@ -205,7 +205,7 @@ public class SessionReceiverTests
     }
 
     [Fact]
-    public void What_came_early_is_forgotten_once_its_sender_has_passed_it()
+    public void An_early_message_is_forgotten_once_the_sender_has_passed_it()
     {
         var receiver = new SessionReceiver(SessionPolicy.Default with { WindowMessages = 20 }, 1, 1);
         for (var number = 1; number < 500; number += 2)
@@ -251,7 +251,7 @@ public class SessionReceiverTests
     }
 
     [Fact]
-    public void What_comes_early_takes_a_bit()
+    public void An_early_message_takes_one_bit()
     {
         var before = GC.GetAllocatedBytesForCurrentThread();
         _receiver.Accept(2, 1, Now);

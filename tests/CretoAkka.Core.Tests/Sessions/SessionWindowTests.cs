@@ -75,7 +75,7 @@ public class SessionWindowTests : SenderWorld
     }
 
     [Fact]
-    public void Of_messages_without_a_target_those_that_could_not_be_read_are_told_apart()
+    public void Unreadable_messages_are_distinguished_from_other_undeliverable_ones()
     {
         Send(5);
         var result = TakeUndeliverable(highest: 5, marker: 0, new(2, 4), new(1, 1), new(3, 4));
@@ -120,7 +120,7 @@ public class SessionWindowTests : SenderWorld
     }
 
     [Fact]
-    public void What_was_sent_again_is_part_of_what_a_marker_speaks_of()
+    public void A_resent_message_is_covered_by_the_next_marker()
     {
         Send(5);
         Sender.Mark(Ms(0), T);

@@ -44,7 +44,7 @@ public sealed class DemoPageTests(Chromium chromium)
     }
 
     [ChromiumFact]
-    public async Task Whoever_follows_the_link_forces_and_resets_a_circuit_and_it_is_logged()
+    public async Task A_user_who_follows_the_link_can_force_and_reset_a_circuit_and_it_is_logged()
     {
         await using var demo = await Demo.StartAsync(control: true);
         await using var page = await chromium.OpenAsync(demo.Link);

@@ -87,7 +87,7 @@ public sealed class HostPageTests(Chromium chromium)
     }
 
     [ChromiumFact]
-    public async Task On_a_phone_whatever_can_be_pressed_is_as_tall_as_a_finger_and_nothing_stands_out()
+    public async Task On_a_phone_every_control_is_as_tall_as_a_finger_and_nothing_overflows()
     {
         await using var host = await Host.WithControlAsync();
         host.Circuits.AddPeer("node-2");
@@ -108,7 +108,7 @@ public sealed class HostPageTests(Chromium chromium)
     }
 
     [ChromiumFact]
-    public async Task The_second_page_of_a_host_below_a_path_base_shows_and_does_what_is_its_own()
+    public async Task The_second_page_of_a_host_below_a_path_base_shows_and_controls_its_own_circuits()
     {
         await using var host = await Host.WithControlAsync(map: app =>
         {
@@ -129,7 +129,7 @@ public sealed class HostPageTests(Chromium chromium)
     }
 
     [ChromiumFact]
-    public async Task An_instance_is_a_link_away_and_its_page_shows_and_does_what_is_its_own()
+    public async Task An_instance_is_a_link_away_and_its_page_shows_and_controls_its_own_circuits()
     {
         await using var host = await Host.WithControlAsync("creto.instances.bulk { }");
         host.Circuits.AddPeer("node-2");

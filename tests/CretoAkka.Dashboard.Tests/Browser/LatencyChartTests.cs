@@ -57,7 +57,7 @@ public sealed class LatencyChartTests(Chromium chromium)
     }
 
     [ChromiumFact]
-    public async Task What_a_finger_points_at_stays_when_it_is_lifted()
+    public async Task A_touch_selection_stays_when_the_finger_is_lifted()
     {
         await using var node = await NodeAsync();
         await using var host = await Host.StartAsync($"creto.dashboard.nodes = [\"{node.Address}\"]");

@@ -45,7 +45,7 @@ public sealed class LyingNodeTests(Chromium chromium)
     ];
 
     [ChromiumFact]
-    public async Task What_no_node_says_is_told_so_and_breaks_nothing()
+    public async Task An_invalid_frame_is_reported_and_breaks_nothing()
     {
         var liars = await Task.WhenAll(Wrong.Select((frame, i) => LyingNode.StartAsync(("state", Good(NameOf(i))), frame)));
         var nodes = string.Join(", ", liars.Select(liar => $"\"{liar.Address}\""));
@@ -81,7 +81,7 @@ public sealed class LyingNodeTests(Chromium chromium)
     }
 
     [ChromiumFact]
-    public async Task Whatever_another_node_dates_ahead_or_names_the_own_nodes_entries_and_peers_stay()
+    public async Task Future_dates_and_false_names_from_another_node_do_not_displace_this_nodes_entries_and_peers()
     {
         var flood = string.Join(',', Enumerable.Range(1, 256).Select(number => Entry(number, "9999-01-01")));
         await using var liar = await LyingNode.StartAsync(("state", Many(300)), ("entries", $"[{flood}]"));

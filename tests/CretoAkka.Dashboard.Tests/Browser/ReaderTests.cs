@@ -50,7 +50,7 @@ public sealed class ReaderTests(Chromium chromium)
     }
 
     [ChromiumFact]
-    public async Task Whatever_can_be_pressed_chosen_or_gone_to_has_a_name()
+    public async Task Every_control_and_link_has_an_accessible_name()
     {
         await using var host = await HostAsync();
         await using var page = await OpenAsync(host);
@@ -81,7 +81,7 @@ public sealed class ReaderTests(Chromium chromium)
     }
 
     [ChromiumFact]
-    public async Task What_moves_is_read_out_all_of_it_and_so_is_what_it_means_for_the_quorum()
+    public async Task Every_state_change_is_announced_with_its_effect_on_the_quorum()
     {
         await using var host = await HostAsync();
         await using var page = await OpenAsync(host);

@@ -36,7 +36,7 @@ public sealed class FeedTests
     }
 
     [Fact]
-    public void A_refusal_that_repeats_itself_is_said_once_until_something_else_happens()
+    public void A_repeated_refusal_is_recorded_once_until_something_else_happens()
     {
         var timeline = new Timeline(TimeProvider.System);
 
@@ -81,7 +81,7 @@ public sealed class FeedTests
     }
 
     [Fact]
-    public void Who_could_not_be_told_anything_takes_no_place()
+    public void A_client_whose_first_frame_fails_holds_no_slot()
     {
         using var views = new CircuitViews(
             new CircuitDashboardOptions(), () => throw new InvalidOperationException("Starting."), TimeProvider.System);
@@ -94,7 +94,7 @@ public sealed class FeedTests
     }
 
     [Fact]
-    public void Who_leaves_twice_leaves_one_place()
+    public void A_client_that_leaves_twice_releases_one_slot()
     {
         using var views = new CircuitViews(new CircuitDashboardOptions(), () => null, TimeProvider.System);
         var feed = views.Main.Feed;

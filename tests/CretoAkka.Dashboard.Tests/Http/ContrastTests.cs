@@ -21,7 +21,7 @@ public sealed partial class ContrastTests
     ];
 
     [Fact]
-    public async Task Words_can_be_told_from_their_ground_by_light_and_by_dark()
+    public async Task Text_has_enough_contrast_in_the_light_and_dark_themes()
     {
         await using var host = await Host.StartAsync();
         var css = await host.Http.GetStringAsync(new Uri(host.Url, "/circuits/page.css"));

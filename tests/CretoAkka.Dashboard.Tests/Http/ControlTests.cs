@@ -10,7 +10,7 @@ namespace CretoAkka.Dashboard.Tests.Http;
 public sealed class ControlTests
 {
     [Fact]
-    public async Task Where_control_is_not_allowed_nobody_may_do_anything_whatever_the_token()
+    public async Task With_control_disabled_every_command_is_refused_regardless_of_the_token()
     {
         await using var host = await Host.StartAsync($"creto.dashboard.token = \"{Host.Token}\"");
         host.Circuits.AddPeer("node-2");
@@ -28,7 +28,7 @@ public sealed class ControlTests
     [InlineData("wrong")]
     [InlineData(Host.Token + "x")]
     [InlineData("A-TOKEN-OF-THE-TESTS")]
-    public async Task Without_the_token_nobody_may_do_anything(string? token)
+    public async Task Without_the_token_every_command_is_refused(string? token)
     {
         await using var host = await Host.WithControlAsync();
         host.Circuits.AddPeer("node-2");
@@ -58,7 +58,7 @@ public sealed class ControlTests
     }
 
     [Fact]
-    public async Task Who_may_forces_resets_and_releases_and_it_is_told()
+    public async Task An_authorized_client_forces_resets_and_releases_and_it_is_recorded()
     {
         await using var host = await Host.WithControlAsync();
         host.Circuits.AddPeer("node-2");
@@ -109,7 +109,7 @@ public sealed class ControlTests
     }
 
     [Fact]
-    public async Task What_does_not_exist_costs_a_sentence_and_makes_nothing()
+    public async Task An_unknown_target_or_command_gets_an_error_and_creates_nothing()
     {
         await using var host = await Host.WithControlAsync();
         host.Circuits.AddPeer("node-2");

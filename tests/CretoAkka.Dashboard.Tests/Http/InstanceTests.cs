@@ -11,7 +11,7 @@ public sealed class InstanceTests
     private const string Section = "creto.instances.bulk { }";
 
     [Fact]
-    public async Task An_instance_is_asked_for_by_its_name_and_each_answer_says_whose_it_is_and_which_there_are()
+    public async Task An_instance_is_requested_by_name_and_each_response_names_it_and_lists_all_instances()
     {
         await using var host = await Host.StartAsync(Section);
         host.Circuits.AddPeer("node-2");
@@ -23,7 +23,7 @@ public sealed class InstanceTests
     }
 
     [Fact]
-    public async Task What_happens_in_an_instance_is_told_to_those_alone_who_listen_to_it()
+    public async Task Events_of_an_instance_reach_only_its_own_clients()
     {
         await using var host = await Host.StartAsync(Section);
         var bulk = PeerCircuits.Get(host.System, "bulk");
@@ -40,7 +40,7 @@ public sealed class InstanceTests
     }
 
     [Fact]
-    public async Task A_page_that_is_given_an_instance_tells_what_happens_in_that_one()
+    public async Task A_page_that_is_given_an_instance_streams_its_events()
     {
         await using var host = await Host.StartAsync(
             Section);

@@ -10,7 +10,7 @@ namespace CretoAkka.Dashboard.Tests.Http;
 public sealed class StreamTests
 {
     [Fact]
-    public async Task A_stream_says_who_it_is_and_then_what_is_known_without_any_traffic()
+    public async Task A_stream_sends_a_hello_and_then_the_state_without_any_traffic()
     {
         await using var host = await Host.StartAsync("creto.dashboard.nodes = [\"http://127.0.0.1:5080\"]");
         host.Circuits.AddPeer("node-2");
@@ -28,7 +28,7 @@ public sealed class StreamTests
     }
 
     [Fact]
-    public async Task What_happens_is_told_at_once_with_its_cause_and_the_countdown_runs()
+    public async Task An_event_is_sent_at_once_with_its_cause_and_the_countdown_runs()
     {
         await using var host = await Host.StartAsync();
         host.Circuits.AddPeer("node-2");
@@ -51,7 +51,7 @@ public sealed class StreamTests
     }
 
     [Fact]
-    public async Task A_quarantine_of_akka_is_told_with_what_ends_it()
+    public async Task An_akka_quarantine_is_reported_with_its_remedy()
     {
         await using var host = await Host.StartAsync();
         host.Circuits.AddPeer("node-2", "akka.tcp://node-2@127.0.0.1:1/user/replica");
@@ -66,7 +66,7 @@ public sealed class StreamTests
     }
 
     [Fact]
-    public async Task A_host_that_cannot_say_for_a_while_where_its_circuits_are_is_asked_again()
+    public async Task A_host_that_temporarily_fails_to_return_its_circuits_is_asked_again()
     {
         PeerCircuits? circuits = null;
         var (asked, fails) = (0, false);
@@ -91,7 +91,7 @@ public sealed class StreamTests
     }
 
     [Fact]
-    public async Task Who_comes_back_hears_what_it_missed_and_nothing_twice()
+    public async Task A_reconnecting_client_gets_the_missed_entries_without_duplicates()
     {
         await using var host = await Host.StartAsync();
         await using (var first = await host.StreamAsync())
@@ -111,7 +111,7 @@ public sealed class StreamTests
     }
 
     [Fact]
-    public async Task A_listener_that_does_not_read_holds_nobody_up()
+    public async Task A_client_that_does_not_read_does_not_delay_the_others()
     {
         await using var host = await Host.StartAsync();
         for (var i = 0; i < 40; i++)
@@ -146,7 +146,7 @@ public sealed class StreamTests
     }
 
     [Fact]
-    public async Task A_node_that_is_down_says_so_and_is_followed_into_its_next_life()
+    public async Task A_node_that_is_down_is_reported_and_is_followed_after_its_restart()
     {
         PeerCircuits? circuits = null;
         await using var host = await Host.StartAsync(configure: options =>

@@ -39,7 +39,7 @@ public sealed class TroubleTests
     }
 
     [Fact]
-    public async Task What_went_on_lately_is_counted_and_not_what_went_on_since_the_start()
+    public async Task Only_recent_activity_is_counted_not_the_total_since_the_start()
     {
         await using var host = await Host.StartAsync();
         host.Circuits.AddPeer("node-2");
