@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace CretoAkka.Core.Circuits;
 
 /// <summary>
@@ -35,6 +37,7 @@ public sealed record SlowCallRule(TimeSpan Duration, FailureRateRule Rate);
 /// <para>Mutable and not thread-safe: the caller must hold a lock.</para>
 /// </remarks>
 /// <param name="rule">The rule, which also determines the size of the window.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OutcomeWindow(FailureRateRule rule)
 {
     private readonly OutcomeSlices? _byTime = rule.Span is { } span ? new OutcomeSlices(span) : null;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.InteropServices;
 
 namespace CretoAkka.Core.Latency;
@@ -6,6 +7,7 @@ namespace CretoAkka.Core.Latency;
 /// Calculates a timeout from the measured latency of a peer. <see cref="PeerTimeout"/> applies these functions for one
 /// peer. They are pure.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class AdaptiveTimeout
 {
     /// <summary>A sample counts for at most this many times the timeout in force.</summary>
@@ -121,6 +123,7 @@ public sealed record AdaptiveTimeoutPolicy
 /// var timeout = peer.Recompute(medianOfPeers: peer.InForce); // 400 ms: twice the 99th percentile
 /// </code>
 /// </example>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PeerTimeout
 {
     // Samples expire a whole period at a time, so each lives for one to two periods and needs no timestamp.

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace CretoAkka.Core.Latency;
 
 /// <summary>
@@ -13,6 +15,7 @@ namespace CretoAkka.Core.Latency;
 /// An unknown peer scores 0.5. That is less than a healthy peer that answers at the usual speed (0.85), and more than a
 /// peer that fails. The function is pure.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class HealthScore
 {
     /// <summary>The score of a peer about which nothing is known.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Numerics;
 
 namespace CretoAkka.Core.Latency;
@@ -18,6 +19,7 @@ namespace CretoAkka.Core.Latency;
 /// </para>
 /// <para>Mutable and not thread-safe.</para>
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LatencyWindow
 {
     // Fills the unused slots. It is larger than every sample.

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace CretoAkka.Core.Queues;
 
 /// <summary>
@@ -9,6 +11,7 @@ namespace CretoAkka.Core.Queues;
 /// not delayed forever. Mutable and not thread-safe. Time is an argument and must never go back.
 /// </remarks>
 /// <param name="perSecond">The number of messages per second; 0: after a short pause, there is no limit.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DrainPace(int perSecond)
 {
     // The number of messages that may leave at the same moment.

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace CretoAkka.Core.Queues;
 
 /// <summary>
 /// Describes a message to an <see cref="OutboundQueue{TItem}"/>. The default is a normal message that no other message
 /// replaces and that has no expiry of its own.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct MessageLabel
 {
     /// <summary>The class, which determines what is sent first.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace CretoAkka.Core.Queues;
 
 /// <summary>The limits of an <see cref="OutboundQueue{TItem}"/>. The values are not validated here.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record OutboundPolicy
 {
     /// <summary>The default limits.</summary>
@@ -45,6 +48,7 @@ public sealed record OutboundPolicy
 /// </param>
 /// <param name="MaxAge">How long a message may wait after it was accepted. Longer than zero.</param>
 /// <param name="MaxRetries">How often a message may return to the queue. At least 0.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record QueuePolicy(int MaxCount, long MaxBytes, TimeSpan MaxAge, int MaxRetries)
 {
     /// <summary>The default limits.</summary>

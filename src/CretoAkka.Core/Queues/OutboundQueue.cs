@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 
 namespace CretoAkka.Core.Queues;
@@ -36,6 +37,7 @@ namespace CretoAkka.Core.Queues;
 ///     queue.End(message, PendingOutcome.Delivered); // or Requeue, if it was lost
 /// </code>
 /// </example>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OutboundQueue<TItem>
 {
     private readonly StepCount _steps = new();
@@ -411,6 +413,7 @@ public sealed class OutboundQueue<TItem>
 /// <param name="Ended">
 /// The messages that ended: the oldest to make room, an older version, or the message itself.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct EnqueueResult<TItem>(
     Pending<TItem>? Message, int Position, IReadOnlyList<Ended<TItem>> Ended)
 {

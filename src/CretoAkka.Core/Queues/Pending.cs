@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace CretoAkka.Core.Queues;
 
 /// <summary>The state of an accepted message.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum PendingState
 {
     /// <summary>It waits in the queue.</summary>
@@ -17,6 +20,7 @@ public enum PendingState
 /// A message that an <see cref="OutboundQueue{TItem}"/> accepted. Not thread-safe: use it only where you use its queue.
 /// </summary>
 /// <typeparam name="TItem">The type of the message.</typeparam>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Pending<TItem>
 {
     // Null while the message is simple, which saves more than half of its memory. Setting any detail allocates this
@@ -109,6 +113,7 @@ public sealed class Pending<TItem>
 /// <summary>A message that ended, and how.</summary>
 /// <param name="Message">The message.</param>
 /// <param name="Outcome">How it ended.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Ended<TItem>(Pending<TItem> Message, PendingOutcome Outcome);
 
 /// <summary>

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace CretoAkka.Core.Queues;
 
 /// <summary>The rate limit for sending to a peer whose circuit is not closed: a token bucket.</summary>
@@ -18,6 +20,7 @@ namespace CretoAkka.Core.Queues;
 /// </para>
 /// <para>Immutable. Time is an argument and must never go back.</para>
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TricklePace
 {
     /// <summary>The size limit of a frame that uses a token, in bytes.</summary>

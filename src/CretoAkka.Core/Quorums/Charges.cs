@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 
 namespace CretoAkka.Core.Quorums;
 
 /// <summary>The peers that are proven faulty. Each is counted once, however often it is charged. Immutable.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Charges
 {
     /// <summary>No charged peers.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 
@@ -28,6 +29,7 @@ namespace CretoAkka.Core.Quorums;
 ///     Console.WriteLine(next.Limit - next.Used); // 0: of four members, only one may be isolated
 /// </code>
 /// </example>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class IsolationBudget
 {
     private readonly IsolationPolicy _policy;
@@ -252,6 +254,7 @@ public sealed class IsolationBudget
 /// The average of the peer's outcomes, from 0 (all successes) to 1 (all failures). See <see cref="OutcomeAverage"/>.
 /// </param>
 /// <param name="IsOverride">Whether an operator command isolates the peer even if the budget does not allow it.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct IsolationRequest(
     string Peer, IsolationRank Rank, double Badness = 0, bool IsOverride = false);
 
@@ -281,6 +284,7 @@ public readonly record struct IsolationHolder(
 /// <summary>The answer of a budget to an <see cref="IsolationRequest"/>.</summary>
 /// <param name="Refusal">Why the peer may not be isolated; <see cref="IsolationRefusal.None"/> if it may.</param>
 /// <param name="Evictions">The circuits that must close first.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct IsolationPlan(IsolationRefusal Refusal, IReadOnlyList<IsolationHolder> Evictions)
 {
     /// <summary>Whether the peer may be isolated once the circuits in <see cref="Evictions"/> are closed.</summary>
@@ -326,6 +330,7 @@ public enum IsolationRefusal
 /// </param>
 /// <param name="Hold">How long a peer stays isolated before another peer can take its place.</param>
 /// <param name="Margin">How much worse the outcomes of that other peer must be. From 0 to 1.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record IsolationPolicy(long? MaxOpen, TimeSpan Hold, double Margin = 0.2)
 {
     /// <summary>A suspected peer is trusted again when the average of its outcomes falls below this value.</summary>

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace CretoAkka.Core.Quorums;
 
 /// <summary>
@@ -5,6 +7,7 @@ namespace CretoAkka.Core.Quorums;
 /// and each new outcome has a weight of 0.2. Immutable.
 /// </summary>
 /// <param name="Value">From 0 (all successes) to 1 (all failures).</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct OutcomeAverage(double Value)
 {
     private const double Weight = 0.2;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 
 namespace CretoAkka.Core.Quorums;
 
@@ -15,6 +16,7 @@ namespace CretoAkka.Core.Quorums;
 /// <see cref="Links.OutboundLink{TItem, TPermit}.HearOfFailure"/>.
 /// </para>
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PeerReports
 {
     /// <summary>No members and no reports.</summary>
@@ -117,4 +119,5 @@ public sealed class PeerReports
 /// <param name="Back">
 /// The peers that the author no longer reports, if enough members now report that their circuits to them closed again.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ReportStep(PeerReports Next, IReadOnlyList<string> Failing, IReadOnlyList<string> Back);

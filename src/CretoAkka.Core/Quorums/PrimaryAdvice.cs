@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 
 namespace CretoAkka.Core.Quorums;
 
@@ -21,6 +22,7 @@ namespace CretoAkka.Core.Quorums;
 /// report of each member is kept.
 /// </para>
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PrimaryAdvice
 {
     /// <summary>No primary, no members and no reports.</summary>
@@ -109,4 +111,5 @@ public sealed class PrimaryAdvice
 /// <param name="Until">
 /// When the report expires, unless its author repeats it. On the clock of the node that received it.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct PrimaryReport(string Primary, long View, TimeSpan Until);

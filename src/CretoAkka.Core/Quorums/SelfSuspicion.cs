@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace CretoAkka.Core.Quorums;
 
 /// <summary>
@@ -15,6 +17,7 @@ namespace CretoAkka.Core.Quorums;
 /// The suspicion ends when members that weigh Q, including this node, have acknowledged something since it began.
 /// </para>
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct SelfSuspicion(TimeSpan? Since)
 {
     /// <summary>Whether this node suspects that it is isolated.</summary>
@@ -56,5 +59,6 @@ public readonly record struct SelfSuspicion(TimeSpan? Since)
 /// The time since which it has left requests unanswered; null if it owes no answer, or is never asked.
 /// </param>
 /// <param name="HeardAt">When it last acknowledged something; null if it never did.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct MemberSigns(
     long Weight, bool IsClosed, TimeSpan? TrippedAt, TimeSpan? SilentSince, TimeSpan? HeardAt);

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace CretoAkka.Core.Sessions;
 
 /// <summary>Joins the parts of a large message. A session receives the parts of only one message at a time.</summary>
@@ -10,6 +12,7 @@ namespace CretoAkka.Core.Sessions;
 /// <para>Mutable and not thread-safe.</para>
 /// </remarks>
 /// <param name="maxBytes">The size of the largest message, in bytes.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PartJoiner(int maxBytes)
 {
     // The latest message that began or was abandoned. Parts of older ones are ignored.
@@ -83,6 +86,7 @@ public sealed class PartJoiner(int maxBytes)
 /// <param name="First">The number of the message's first part, which identifies the message.</param>
 /// <param name="Index">The position of this part, from 0.</param>
 /// <param name="Count">The number of parts of the message. At least 2.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MessagePart(long First, int Index, int Count)
 {
     /// <summary>Whether this is the last part.</summary>

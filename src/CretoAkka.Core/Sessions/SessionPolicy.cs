@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace CretoAkka.Core.Sessions;
 
 /// <summary>The settings of a session, which both sides use. The values are not validated here.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SessionPolicy
 {
     /// <summary>The default settings.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Numerics;
 
 namespace CretoAkka.Core.Sessions;
@@ -17,6 +18,7 @@ namespace CretoAkka.Core.Sessions;
 /// window, and a call costs no more than the numbers that it covers. Mutable and not thread-safe.
 /// </para>
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SessionReceiver
 {
     // The highest valid sequence number, low enough that additions cannot overflow.
@@ -196,6 +198,7 @@ public sealed class SessionReceiver
 }
 
 /// <summary>Says what to do with a message that arrived.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum Reception
 {
     /// <summary>Deliver it to its target.</summary>

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace CretoAkka.Core.Sessions;
 
 /// <summary>
@@ -30,6 +32,7 @@ namespace CretoAkka.Core.Sessions;
 /// Console.WriteLine(result.Delivered.Count); // 1
 /// </code>
 /// </example>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SessionSender<TItem>
 {
     private SessionPolicy _policy;
@@ -238,6 +241,7 @@ public sealed class SessionSender<TItem>
 }
 
 /// <summary>How a sender judges an acknowledgement.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum AckVerdict
 {
     /// <summary>It is valid and was applied.</summary>
@@ -259,6 +263,7 @@ public enum AckVerdict
 }
 
 /// <summary>How a marker ended.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum MarkerOutcome
 {
     /// <summary>A success: it was acknowledged in time, and enough of the messages before it had arrived.</summary>
@@ -283,12 +288,14 @@ public enum MarkerOutcome
 /// The time from sending to acknowledgement, even if it was late. Null if the acknowledgement was for a later marker
 /// and only covers this one, so that there is nothing to measure.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct SettledMarker(long Number, MarkerOutcome Outcome, TimeSpan? Latency);
 
 /// <summary>A marker that was not acknowledged before its deadline. This is a failure.</summary>
 /// <param name="Number">The number of the marker.</param>
 /// <param name="SentAt">When it was sent.</param>
 /// <param name="Deadline">When it failed.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct ExpiredMarker(long Number, TimeSpan SentAt, TimeSpan Deadline);
 
 /// <summary>A message that did not arrive when it was last sent.</summary>
@@ -297,6 +304,7 @@ public readonly record struct ExpiredMarker(long Number, TimeSpan SentAt, TimeSp
 /// </param>
 /// <param name="Item">The message.</param>
 /// <param name="Retries">How often it was sent again before.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct LostMessage<TItem>(long Number, TItem Item, int Retries);
 
 /// <summary>
@@ -314,6 +322,7 @@ public readonly record struct LostMessage<TItem>(long Number, TItem Item, int Re
 /// </param>
 /// <param name="Settled">The markers that were acknowledged.</param>
 /// <param name="Expired">The markers whose deadline had passed before the acknowledgement arrived.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AckResult<TItem>(
     AckVerdict Verdict,
     IReadOnlyList<TItem> Delivered,
