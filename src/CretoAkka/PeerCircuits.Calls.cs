@@ -214,7 +214,7 @@ public sealed partial class PeerCircuits
     /// the peer is removed.
     /// </remarks>
     /// <param name="peer">The peer to check. It is added if it is unknown.</param>
-    /// <param name="check">Asks the peer whether it is there. It must not block. Null: no more checks.</param>
+    /// <param name="check">Checks whether the peer is alive. It must not block. Null: no more checks.</param>
     /// <exception cref="ArgumentException">The peer has a session, whose pings do this work.</exception>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
     /// <example>
@@ -251,7 +251,9 @@ public sealed partial class PeerCircuits
         return (gate.Kinds.Find(kind) ?? (isShared ? gate.Latency : new(gate.Peer.Settings))).Stats;
     }
 
-    /// <summary>Sets the health check of a known peer, which may still give way to another one.</summary>
+    /// <summary>
+    /// Sets the health check of a known peer. A peer that was added on first use can still be evicted.
+    /// </summary>
     internal void SetHealthCheck(CircuitGate gate, Func<CancellationToken, Task<bool>>? check)
     {
         gate.Peer.HealthCheck = check is null ? null : new(check, _checks);

@@ -16,8 +16,8 @@ public sealed partial class PeerCircuits
     /// How long, longer than zero; then the circuit becomes half-open. Null: until <see cref="Reset"/>.
     /// </param>
     /// <param name="overrideBudget">
-    /// Whether to open the circuit at any price. If false, the command is refused if this node reaches the peer, and
-    /// would reach less than a quorum without it.
+    /// Whether to open the circuit even if that costs the quorum. If false, the command is refused if this node reaches
+    /// the peer, and would reach less than a quorum without it.
     /// </param>
     /// <returns>Whether the command was applied. It is refused for a quarantined peer.</returns>
     /// <exception cref="ArgumentOutOfRangeException">The duration is not longer than zero.</exception>

@@ -8,9 +8,8 @@ namespace CretoAkka;
 public sealed partial class PeerCircuits
 {
     /// <summary>
-    /// Gives a peer a connection of the application. It takes the place of an earlier one. Messages that wait leave
-    /// over it in their order, and messages that were lost with the earlier one are sent again. Adds the peer if it is
-    /// unknown.
+    /// Gives a peer a connection of the application. It replaces an earlier connection. Waiting messages are sent over
+    /// it in order, and messages that were lost with the earlier one are sent again. Adds the peer if it is unknown.
     /// </summary>
     /// <remarks>
     /// Both nodes call this for each other, and pass each frame that arrives to
@@ -48,7 +47,7 @@ public sealed partial class PeerCircuits
     /// </summary>
     /// <param name="peer">The name of the peer.</param>
     /// <param name="connection">The connection.</param>
-    /// <returns>Whether it was in use. Another one may have taken its place already.</returns>
+    /// <returns>Whether it was in use. Another connection may have replaced it already.</returns>
     public bool Disconnect(PeerId peer, IPeerConnection connection)
     {
         ArgumentNullException.ThrowIfNull(connection);

@@ -74,7 +74,7 @@ public sealed partial class PeerCircuits
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            return null; // Akka throws again why an extension could not be made.
+            return null; // Akka rethrows the error of an extension that failed.
         }
     }
 }

@@ -88,12 +88,12 @@ public sealed partial class PeerCircuits
     /// sends it directly.
     /// </summary>
     /// <remarks>
-    /// A message is passed on at most once. If no peer can carry it, it waits until one can, or until its own peer is
+    /// A message is relayed at most once. If no peer can relay it, it waits until one can, or until its own peer is
     /// reachable again.
     /// </remarks>
     /// <param name="peer">The peer that receives the message.</param>
     /// <param name="payload">
-    /// The message. It must be immutable, and signed by its author, because the peer that carries it may change it.
+    /// The message. It must be immutable, and signed by its author, because the relaying peer may change it.
     /// </param>
     /// <param name="traits">As in <see cref="Send"/>.</param>
     /// <exception cref="ArgumentNullException">There is no message.</exception>
@@ -117,8 +117,8 @@ public sealed partial class PeerCircuits
         ArgumentNullException.ThrowIfNull(payload);
         var writing = new SharedWriting(_node.Codec, payload);
         var isForNobody = true;
-        // Open circuits come first. Their messages wait anyway, and a thread of the pool continues with the actor that
-        // got its message last.
+        // Tell open circuits first. A pool thread continues with the actor that was told last, and that should be one
+        // that can send at once.
         foreach (var gate in _peers.Gates.Where(g => g.Peer.TakesMessages).OrderBy(g => g.Circuit.AdmitsFreely))
         {
             isForNobody = false;
@@ -200,7 +200,7 @@ public sealed partial class PeerCircuits
         _peers.Find(peer)?.Peer.Counters.MessageStats ?? MessageStats.Nothing;
 
     /// <summary>
-    /// Returns the numbers of messages that wait until any peer can answer or carry them. There,
+    /// Returns the numbers of messages that wait until any peer can answer or relay them. There,
     /// <see cref="Core.Queues.PendingLedger.Forwarded"/> counts the messages that were given to a peer.
     /// </summary>
     public MessageStats GetHeldMessages() => _held.Stats;

@@ -103,7 +103,7 @@ public sealed partial class PeerCircuits
     public bool RemovePeer(PeerId peer) => _peers.Remove(peer);
 
     /// <summary>
-    /// Reports a sign from outside the library that a peer may be back, or gone. If its circuit is open, the next ping
+    /// Reports a hint from outside the library that a peer may be back, or gone. If its circuit is open, the next ping
     /// may be sent earlier. If the peer has no session, <see cref="PeerHint.MayBeBack"/> ends the open period instead.
     /// Changes nothing if the peer is unknown.
     /// </summary>
@@ -112,7 +112,7 @@ public sealed partial class PeerCircuits
     /// a session, that period lasts at least <c>session.probe-interval</c>.
     /// </remarks>
     /// <param name="peer">The name of the peer.</param>
-    /// <param name="hint">What the sign suggests.</param>
+    /// <param name="hint">The hint.</param>
     public void Hint(PeerId peer, PeerHint hint)
     {
         if (_peers.Find(peer) is not { } gate)
@@ -194,7 +194,7 @@ public sealed partial class PeerCircuits
             SilentFor = SilenceOf(gate),
         };
 
-    // An idle peer that nobody has asked is not silent.
+    // An idle peer with no outstanding request does not count as silent.
     private TimeSpan? SilenceOf(CircuitGate gate)
     {
         var (signs, now) = (gate.Peer.Signs, gate.Now);

@@ -151,8 +151,8 @@ public sealed partial class PeerCircuits
     /// </remarks>
     /// <param name="sender">The <c>Sender</c> that the target actor sees while it handles the message.</param>
     /// <returns>
-    /// The peer; null if nothing proves it: this node has no authenticator, another peer carried the message here, or
-    /// it arrived outside a session.
+    /// The peer; null if nothing proves it: this node has no authenticator, another peer relayed the message, or it
+    /// arrived outside a session.
     /// </returns>
     public static PeerId? ProvenSender(IActorRef? sender) =>
         sender is PeerRef { IsProven: true } proven ? proven.Peer : (PeerId?)null;

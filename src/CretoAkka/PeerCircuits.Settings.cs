@@ -11,7 +11,7 @@ namespace CretoAkka;
 public sealed partial class PeerCircuits
 {
     private readonly SettingsSource? _source;
-    private CretoSettings _read; // As the configuration had them last. Protected by _declaring.
+    private CretoSettings _read; // The settings as last read. Protected by _declaring.
 
     /// <summary>Returns the settings of one circuit.</summary>
     /// <param name="peer">The name of the peer.</param>
@@ -92,8 +92,8 @@ public sealed partial class PeerCircuits
 
     /// <summary>
     /// Reads the configuration of this node again, and applies what has changed in it as
-    /// <see cref="UpdateSettings(CretoSettings)"/> does. Only what <see cref="ConfigurationLayers"/> add can change,
-    /// because an actor system keeps the configuration that it was started with.
+    /// <see cref="UpdateSettings(CretoSettings)"/> does. Only the values from <see cref="ConfigurationLayers"/> can
+    /// change, because an actor system keeps the configuration that it was started with.
     /// </summary>
     /// <returns>Whether anything changed.</returns>
     /// <exception cref="CretoConfigurationException">
@@ -104,7 +104,7 @@ public sealed partial class PeerCircuits
     {
         lock (_declaring)
         {
-            // What an operator has changed since stays, unless the configuration changes too.
+            // If the configuration is unchanged, keep the changes that an operator has made since it was read.
             if (_source?.Read() is not { } read || read == _read)
                 return false;
             var isChanged = UpdateSettings(read);

@@ -106,7 +106,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
         _checks = ActorCreation.Create(Supervisor, HealthCheckActor.Props(_peers, _calls), "checks");
         InboundEntryPoint.Open(system, _peers, _node, Supervisor);
         Schedule(system, meter);
-        if (setup.Time == TimeProvider.System) // Another time may stand still while the system waits for it.
+        if (setup.Time == TimeProvider.System) // A virtual clock may stand still during the wait.
             ShutdownFlush.Register(system, Supervisor, settings.Session.FlushTimeout, _log);
 
         Begin(settings);
@@ -152,7 +152,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
     /// <summary>The name by which peers know this node: <c>creto.node</c>, or the name of the actor system.</summary>
     public PeerId Self => _node.Name;
 
-    /// <summary>What must not be forgotten when the process ends.</summary>
+    /// <summary>The state that must survive a restart of the process.</summary>
     internal NodeMemory Memory => new(_peers, _budget);
 
     /// <summary>The number of slots for calls, in use or kept for the next calls.</summary>
@@ -280,8 +280,8 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
         });
     }
 
-    // Events of a named instance are wrapped. Otherwise a subscriber to the events of the instance without a name would
-    // take them for events of that instance.
+    // Events of a named instance are wrapped. Otherwise subscribers would mistake them for events of the unnamed
+    // instance.
     private void Publish(object @event) => _system.EventStream.Publish(
         Instance.Length == 0 ? @event : new InstanceEvent(Instance, @event));
 }

@@ -17,7 +17,7 @@ public sealed class PeerCircuitsProvider : ExtensionIdProvider<PeerCircuits>
     /// <exception cref="CretoConfigurationException">The settings are invalid.</exception>
     public override PeerCircuits CreateExtension(ExtendedActorSystem system) => Make(system, instance: "");
 
-    /// <summary>Creates an instance with a name, or the one without if the name is empty.</summary>
+    /// <summary>Creates an instance. An empty name means the unnamed instance.</summary>
     internal static PeerCircuits Make(ExtendedActorSystem system, string instance)
     {
         var setup = system.Settings.Setup.Get<PeerCircuitsSetup>().GetOrElse(new PeerCircuitsSetup());

@@ -18,14 +18,14 @@ internal sealed class LiveActor
 
     /// <summary>Returns the actor as it runs now; null if it has stopped, or has no mailbox in this process.</summary>
     public static LiveActor? Of(IActorRef actor) =>
-        // The mailbox is read before IsTerminated, so that the mailbox for dead letters is never kept.
+        // Read the mailbox before IsTerminated. Otherwise the dead-letter mailbox of a stopped actor could be kept.
         actor is ActorRefWithCell { Underlying: ActorCell { Mailbox: { } mailbox } cell } && !HasStopped(actor)
             ? new(actor, cell, mailbox)
             : null;
 
     /// <summary>Returns whether a reference is this actor, and the actor still runs.</summary>
     /// <remarks>
-    /// Akka replaces the mailbox of an actor that stops. To compare that reference is cheaper than
+    /// Akka replaces the mailbox of an actor that stops. Comparing that reference is cheaper than
     /// <see cref="HasStopped"/>, which reads memory that the actor's thread writes for each message.
     /// </remarks>
     public bool IsStill(IActorRef target) =>

@@ -38,7 +38,7 @@ internal static class SerializerTables
             ByName(after)[name] = serializer;
         foreach (var (number, serializer) in ByNumber(before).ToList())
             ByNumber(after)[number] = serializer;
-        // An earlier look-up of a type must not hide the binding that the change has added for it.
+        // A cached look-up of a type must not hide the binding that the change has added for that type.
         foreach (var (type, serializer) in ByType(before).Where(binding => !added.Exists(binding.Key.IsAssignableTo)))
             ByType(after)[type] = serializer;
     }

@@ -6,19 +6,19 @@ namespace CretoAkka.Authentication;
 /// The authentication of one node: counts, logs and reports its failures. Without an authenticator it accepts every
 /// peer. Thread-safe.
 /// </summary>
-/// <param name="by">The authenticator; null: peers need not prove anything.</param>
+/// <param name="by">The authenticator; null: peers are not authenticated.</param>
 /// <param name="log">Receives one warning for each peer and kind of failure.</param>
 /// <param name="charge">Called with a peer and the proof of its misbehaviour.</param>
 internal sealed class NodeAuthentication(IPeerAuthenticator? by, ILoggingAdapter log, Action<PeerId, string> charge)
 {
-    // Peers' names come from the network, so their number needs a bound.
+    // Peer names come from the network, so the number of logged names needs a limit.
     private const int MostSaid = 1000;
 
     private readonly HashSet<(PeerId, AuthenticationFailure)> _said = [];
     private readonly Lock _saying = new();
     private long _dropped;
 
-    /// <summary>The authenticator; null: peers need not prove anything.</summary>
+    /// <summary>The authenticator; null: peers are not authenticated.</summary>
     public IPeerAuthenticator? By => by;
 
     /// <summary>Whether the peer's key is known. True for every peer if there is no authenticator.</summary>

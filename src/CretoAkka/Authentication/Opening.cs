@@ -44,7 +44,7 @@ internal sealed record Opening(
             new(keys[(2 * SessionKey.Length)..]));
     }
 
-    /// <summary>Returns whether another opening is for the same session.</summary>
+    /// <summary>Returns whether another handshake is for the same session.</summary>
     public bool IsSame(Opening other) =>
         this with { Key = default } == other with { Key = default } && Key.Span.SequenceEqual(other.Key.Span);
 

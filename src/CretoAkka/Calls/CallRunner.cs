@@ -9,8 +9,8 @@ using CretoAkka.Peers;
 namespace CretoAkka.Calls;
 
 /// <summary>
-/// Runs calls to peers: asks the circuit, starts the operation, ends the call at its deadline and reports its outcome.
-/// Thread-safe.
+/// Runs calls to peers: asks the circuit for a permit, starts the operation, ends the call at its deadline and reports
+/// its outcome. Thread-safe.
 /// </summary>
 internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slots, ILoggingAdapter log)
 {
@@ -65,8 +65,8 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         return running.IsCompletedSuccessfully ? new(CallResult<T>.Of(running.Result)) : Await(running);
     }
 
-    /// <summary>Runs a health check, if the circuit wants one.</summary>
-    /// <returns>Whether the peer answered that it is there.</returns>
+    /// <summary>Runs a health check, if the circuit admits one.</summary>
+    /// <returns>Whether the peer passed the check.</returns>
     public async Task<bool> Check(CircuitGate gate, HealthCheck check)
     {
         var (now, timeout) = (clock.Now, peers.Settings.Session.MinTimeout);
@@ -100,7 +100,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         return slot.TryEnd(permit.Version) ? slot.Finish(outcome) : CompletionReply.Stale;
     }
 
-    // Returns the circuit that refuses the call; null: it is admitted.
+    // Returns null if the call is admitted, otherwise the circuit that refuses it.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private Circuit? Admit(CircuitGate gate, CallOptions? options, out AdmittedCall call)
     {
@@ -114,7 +114,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         return refusing;
     }
 
-    // A peer that was away has to catch up, which takes longer than the calls that its timeout was learned from.
+    // After an outage a peer has to catch up, so its calls take longer than those that trained its timeout.
     private static TimeSpan TimeoutAfterOutage(CircuitGate gate, LatencyRecorder samples) =>
         gate.Peer.Settings.AdaptiveTimeout is { BaseTimeout: var least } && least > samples.Timeout
             ? least
@@ -128,7 +128,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
             return known;
         if (gate.Kinds.TryAdd(kind, gate.Peer.Settings) is { } added)
         {
-            gate.Latency.Reader?.HasNews(); // The reader of the peer finds the new kind.
+            gate.Latency.Reader?.HasNews(); // Makes the peer's sample reader pick up the new kind.
             return added;
         }
         if (Interlocked.Exchange(ref _hasWarnedOfKinds, 1) == 0)

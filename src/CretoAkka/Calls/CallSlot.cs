@@ -18,7 +18,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
 
     private readonly Action _onCompleted;
 
-    // A new one for each call: the work that an operation began, such as a stream, may keep its token.
+    // Not reused between calls: work that an operation began, such as a stream, may keep its token.
     private CancellationTokenSource _cancellation = null!;
     private ManualResetValueTaskSourceCore<T> _source;
     private ValueTask<T> _running;
@@ -190,7 +190,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     protected override void Closed() =>
         Abandon(new OperationCanceledException("The actor system has terminated."));
 
-    // The caller gets the end of the call through this source, now or later.
+    // Returns the value task through which the caller gets the result, now or later.
     private ValueTask<T> Pending()
     {
         LeaveCache();
@@ -203,10 +203,10 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
             (_cached, _isLent) = (null, false);
     }
 
-    // How the end of the operation reaches the caller and the circuit.
+    // Reporting the end of the operation to the caller and to the circuit.
 
     /// <summary>
-    /// Returns the exception of a failed task without throwing it: to throw it again costs several times as much.
+    /// Returns the exception of a failed task without throwing it. Rethrowing costs several times as much.
     /// </summary>
     private static Exception FaultOf(in ValueTask<T> faulted) => faulted.AsTask().Exception!.InnerException!;
 
@@ -226,7 +226,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
             End(result);
     }
 
-    // Returns the exception of the operation; null: it has a result.
+    // Consumes the operation's task. Returns its exception, or null if it has a result.
     private Exception? Take(out T result)
     {
         result = default!;
@@ -246,7 +246,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     private void End(T result)
     {
         _registration.Dispose();
-        _source.SetResult(result); // The caller goes on within: nothing may come after.
+        _source.SetResult(result); // Must be last: it runs the caller's continuation.
     }
 
     private void End(Exception exception)
@@ -263,7 +263,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         return null;
     }
 
-    // Returns the exception of a user's classifier, if it throws: the permit must be returned in any case.
+    // Catches and returns the exception of a user's classifier, because the permit must be released in any case.
     private Exception? ReportAsked(T result)
     {
         var (outcome, thrown) = (Outcome.Neutral, (Exception?)null);
@@ -342,8 +342,8 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         }
         catch (Exception)
         {
-            // The caller's own context accepts no more work. Continue, because the current thread has other calls to
-            // end.
+            // The caller's synchronization context accepts no more work. Continue, because this thread has other calls
+            // to end.
         }
         _ = _cancellation.CancelAsync();
     }
@@ -355,8 +355,8 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         ReturnUnread();
     }
 
-    // Enough by itself if the caller never got the source: then neither the source nor the operation's task needs a
-    // reset.
+    // Returns the slot without resetting the source or the operation's task. That is enough if the caller never got the
+    // source.
     private void ReturnUnread()
     {
         if (_caller.CanBeCanceled)

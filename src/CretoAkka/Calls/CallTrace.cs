@@ -17,7 +17,7 @@ internal readonly struct CallTrace
     public bool IsNone => _own is null && _caller is null;
 
     /// <summary>
-    /// Begins the activity of a call. What this thread does next belongs to it, until <see cref="Leave"/>.
+    /// Starts the activity of a call. It is this thread's current activity until <see cref="Leave"/>.
     /// </summary>
     public static CallTrace Begin(CircuitGate gate) =>
         CircuitTelemetry.Source.HasListeners() || gate.Latency.IsObserved ? BeginAsked(gate) : default;
@@ -42,7 +42,7 @@ internal readonly struct CallTrace
     {
         var (before, activity) = (Activity.Current, _own ?? _caller);
         if (activity is { IsStopped: false })
-            Activity.Current = activity; // Whoever observes the latency finds its trace here.
+            Activity.Current = activity; // Latency observers read the current activity.
         try
         {
             var reply = slot.ReportBare(outcome, cause, now);

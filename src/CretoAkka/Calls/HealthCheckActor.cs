@@ -15,7 +15,8 @@ namespace CretoAkka.Calls;
 /// <remarks>A check reports its outcome to the gate as a call does.</remarks>
 internal sealed class HealthCheckActor : ReceiveActor, IWithTimers
 {
-    // The deadlines of the running checks. One that has timed out holds up nothing, even before its end arrives here.
+    // The deadlines of the running checks. A check that has timed out no longer delays the next, even before its result
+    // arrives.
     private readonly Dictionary<CircuitGate, TimeSpan> _running = [];
     private readonly PeerTable _peers;
     private readonly CallRunner _calls;
@@ -37,7 +38,7 @@ internal sealed class HealthCheckActor : ReceiveActor, IWithTimers
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
-    // Checks stand in for pings, and cross the same network.
+    // Health checks use the timing of pings, because they replace pings and cross the same network.
     private SessionSettings Pings => _peers.Settings.Session;
 
     private HealthCheck? CheckOf(CircuitGate gate) =>
@@ -54,11 +55,12 @@ internal sealed class HealthCheckActor : ReceiveActor, IWithTimers
         Schedule(gate);
         if (!AreCallsEnough(gate, circuit))
             Check(gate);
-        else if (circuit.FailureRuns.Session > 0) // An answered call stands in for the check that is left out.
+        else if (circuit.FailureRuns.Session > 0) // An answered call replaces the skipped check.
             gate.Apply(CircuitInput.Succeed(circuit.Generation, OutcomeSource.Session));
     }
 
-    // A peer that has just started may be too slow for a check. That must not reopen a circuit that its calls close.
+    // A peer that has just started may be too slow for a check. A failed check must not reopen a circuit that
+    // successful calls are closing.
     private bool AreCallsEnough(CircuitGate gate, Circuit circuit)
     {
         var isAnswering = gate.Now - gate.Latency.LastAnswer < Pings.KeepAlive;

@@ -16,7 +16,8 @@ internal abstract class PermitSlot(SlotTable table)
     private const int VersionShift = 2;
     private const int UsesOfAPlace = 16;
 
-    // The golden ratio as a part of all numbers: multiples of it, modulo 1, are spread evenly and have no period.
+    // The fractional part of the golden ratio, scaled to 2^32. Its multiples are evenly distributed and have no short
+    // period.
     private const uint TurnStep = 0x9E3779B9;
 
     private static int _slots;
@@ -32,15 +33,15 @@ internal abstract class PermitSlot(SlotTable table)
     private LatencyRecorder? _samples;
     private bool _voided;
 
-    // Which processor's counter gets the outcomes of this slot: one that used the slot recently. To look up the current
-    // processor costs as much as to count.
+    // The counter stripe for this slot's outcomes: that of a processor that used the slot recently. Cached, because
+    // looking up the current processor costs as much as the increment.
     private int _place;
 
     // Decides whether the latency of the next permit is a sample. Calls that start together use different slots, so
     // slots begin at different numbers.
     private uint _turn = TurnStep * (uint)Interlocked.Increment(ref _slots);
 
-    // Used only by the sweeper: the word that it saw last, and since when.
+    // Used only by the sweeper: the last word that it read, and when it first read that word.
     private long _seen = -1;
     private TimeSpan _seenSince;
 
@@ -56,10 +57,12 @@ internal abstract class PermitSlot(SlotTable table)
     /// <summary>How long the permit is valid.</summary>
     public TimeSpan Timeout => _timeout;
 
-    /// <summary>When the permit started. For an untimed one, the time of the last sweep before.</summary>
+    /// <summary>When the permit started. For an untimed permit, the time of the last sweep before its start.</summary>
     protected TimeSpan StartedAt => _startedAt;
 
-    /// <summary>The time at which the permit ends. For an untimed one, the time of the last sweep.</summary>
+    /// <summary>
+    /// The time to record as the end of the permit. For an untimed permit, the time of the last sweep.
+    /// </summary>
     protected TimeSpan Now => _timing == CallTiming.Untimed ? table.SweptAt : Gate.Now;
 
     /// <summary>The trace of the call. Set before the permit starts.</summary>
@@ -70,7 +73,9 @@ internal abstract class PermitSlot(SlotTable table)
     /// </summary>
     public bool IsRetired { get => _retired; set => _retired = value; }
 
-    /// <summary>Whether the slot was not used since the last <see cref="IsLeftAlone"/>. Only for the sweeper.</summary>
+    /// <summary>
+    /// Whether the slot was not used since the last <see cref="IsLeftAlone"/>. Only the sweeper may call it.
+    /// </summary>
     public bool IsUntouched => Volatile.Read(ref _word) == _seen;
 
     /// <summary>The table that sweeps this slot.</summary>
@@ -86,11 +91,11 @@ internal abstract class PermitSlot(SlotTable table)
     /// rare.
     /// </remarks>
     /// <param name="gate">The gate of the peer.</param>
-    /// <param name="admission">What the outcome is bound to.</param>
-    /// <param name="samples">Gets the latency. Null: the use is a health check, and no call.</param>
-    /// <param name="now">The time; null: the clock is read only if somebody needs the duration.</param>
+    /// <param name="admission">The generation that the outcome belongs to.</param>
+    /// <param name="samples">Records the latency; null for a health check.</param>
+    /// <param name="now">The time; null: the clock is read only if the duration is needed.</param>
     /// <param name="timeout">How long the permit is valid.</param>
-    /// <param name="isTimed">Whether somebody needs to know how long it runs.</param>
+    /// <param name="isTimed">Whether the duration is needed even if it is not sampled.</param>
     public int Start(
         CircuitGate gate,
         in Admission admission,
@@ -100,8 +105,8 @@ internal abstract class PermitSlot(SlotTable table)
         bool isTimed = false)
     {
         table.Expect(timeout);
-        // Written only if they change: the garbage collector has to record every reference that is stored.
-        // A counter belongs to one generation of one gate.
+        // Write the references only if they change: each stored reference costs a write barrier. A counter belongs to
+        // one generation of one gate, so the same counter means the same gate.
         if (admission.Counter is null || !ReferenceEquals(_admission.Counter, admission.Counter))
             (Gate, _admission) = (gate, admission);
         if (!ReferenceEquals(_samples, samples))
@@ -118,12 +123,12 @@ internal abstract class PermitSlot(SlotTable table)
             (_timing, _startedAt) = (CallTiming.Untimed, table.SweptAt);
             Volatile.Write(ref _deadline, long.MaxValue);
         }
-        var version = Version(Volatile.Read(ref _word)) + 1; // At rest, so nobody else writes it.
+        var version = Version(Volatile.Read(ref _word)) + 1; // No other thread writes an idle slot.
         if ((version & (UsesOfAPlace - 1)) == 1)
             _place = Processors.Mine;
         Volatile.Write(ref _word, Word(version));
         if (_retired)
-            table.Add(this); // The sweeper let it go meanwhile.
+            table.Add(this); // The sweeper has retired this slot meanwhile.
         return version;
     }
 
@@ -139,7 +144,7 @@ internal abstract class PermitSlot(SlotTable table)
                 return true;
             if (seen != (running | Voiding))
                 return false;
-            spin.SpinOnce(); // The sweeper is giving the permit back as neutral, which waits for nothing.
+            spin.SpinOnce(); // The sweeper is voiding the permit, which takes only a moment.
         }
     }
 
@@ -211,7 +216,7 @@ internal abstract class PermitSlot(SlotTable table)
         Closed();
     }
 
-    /// <summary>Whether the slot was unused for so long that it can be removed. Only for the sweeper.</summary>
+    /// <summary>Whether the slot was unused for so long that it can be removed. Only the sweeper may call it.</summary>
     public bool IsLeftAlone(TimeSpan now)
     {
         var word = Volatile.Read(ref _word);
@@ -238,8 +243,8 @@ internal abstract class PermitSlot(SlotTable table)
     {
     }
 
-    // An exception is not an answer, so its latency is no sample. Otherwise connections that fail at once would shorten
-    // the timeout of those that succeed.
+    // An exception is not an answer, so its latency is not sampled. Otherwise connections that fail at once would
+    // shorten the timeout of those that succeed.
     private void Measure(LatencyRecorder samples, Outcome outcome, FailureCause cause, TimeSpan now)
     {
         var isAnswer = outcome == Outcome.Success || cause == FailureCause.Result;
@@ -257,8 +262,8 @@ internal abstract class PermitSlot(SlotTable table)
             Gate.Latency.Observe(latency, Status(outcome, cause));
     }
 
-    // An untimed call has no deadline while its operation has not returned. It started before the first sweep that sees
-    // it, so a deadline that counts from there is not early.
+    // An untimed call has no deadline until its operation returns a task. Count its timeout from the first sweep that
+    // sees it: the call started before that sweep, so this deadline is never early.
     private bool HasHeldItsThread(long word, TimeSpan now)
     {
         if (_timing != CallTiming.Untimed)
@@ -280,15 +285,19 @@ internal abstract class PermitSlot(SlotTable table)
     };
 }
 
-/// <summary>What is measured of a call. This is decided before it starts, so that no duration is preferred.</summary>
+/// <summary>
+/// How a call is measured. Decided before the call starts, so that samples are not biased by duration.
+/// </summary>
 internal enum CallTiming
 {
-    /// <summary>Nobody needs its duration. Reading the clock would take longer than all the rest.</summary>
+    /// <summary>
+    /// The duration is not needed. Reading the clock would cost more than the rest of the call's overhead.
+    /// </summary>
     Untimed,
 
-    /// <summary>Somebody gets how long each call takes.</summary>
+    /// <summary>The duration is measured, but not sampled.</summary>
     Timed,
 
-    /// <summary>How long it takes is also a sample for the adaptive timeout.</summary>
+    /// <summary>The duration is measured, and is a sample for the adaptive timeout.</summary>
     Sampled,
 }

@@ -22,7 +22,7 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
     private readonly Lock _lock = new();
     private readonly Dictionary<PermitSlot, int> _places = [];
     private readonly Stack<int> _free = [];
-    private readonly List<PermitSlot> _leaving = []; // The sweeper's own.
+    private readonly List<PermitSlot> _leaving = []; // Used only by the sweeper.
 
     // Queues, not stacks: the slots that were unused for longest are at the front, and steady use allocates nothing.
     private readonly ConcurrentDictionary<Type, ConcurrentQueue<PermitSlot>> _pools = new();
@@ -58,7 +58,9 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
     public HashSet<CircuitGate> Called() => Volatile.Read(ref _slots)
         .Where(static slot => slot is { IsRunning: true }).Select(static slot => slot!.Gate).ToHashSet();
 
-    /// <summary>Makes sure that a deadline with this timeout is noticed in time.</summary>
+    /// <summary>
+    /// Shortens the sweep interval if necessary, so that a deadline with this timeout is noticed in time.
+    /// </summary>
     public void Expect(TimeSpan timeout)
     {
         var current = Volatile.Read(ref _tick);
@@ -81,7 +83,7 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
         return false;
     }
 
-    /// <summary>Takes back a slot that is no longer in use.</summary>
+    /// <summary>Returns an unused slot to its pool.</summary>
     public void GiveBack(PermitSlot slot) => Pool(slot.GetType()).Enqueue(slot);
 
     /// <summary>Adds a slot that is new, or that was removed before.</summary>
@@ -122,7 +124,7 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
     /// </summary>
     /// <remarks>
     /// A deadline never passes early, and at most one interval late. If an untimed call holds its thread for a while
-    /// before it returns a task, that while is added, up to one more interval. Only one timer may call this at a time.
+    /// before it returns a task, that time is added, up to one more interval. Only one timer may call this at a time.
     /// </remarks>
     public void Sweep()
     {
@@ -131,7 +133,7 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
         var paused = _hasSwept && now - SweptAt > longest;
         _hasSwept = true;
         Volatile.Write(ref _sweptAt, now.Ticks);
-        _leaving.Clear(); // Nobody is in it twice, whatever a sweep before this threw.
+        _leaving.Clear(); // An earlier sweep that threw may have left entries.
         foreach (var slot in Volatile.Read(ref _slots))
         {
             if (slot is null)
@@ -166,14 +168,14 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
             var wanted = Math.Max(MinTick, timeout.Ticks / NodeClock.TicksPerTimeout);
             if (wanted >= _tick)
                 return;
-            Volatile.Write(ref _sweptAt, clock.Now.Ticks); // The long interval that ends here was no pause.
+            Volatile.Write(ref _sweptAt, clock.Now.Ticks); // The last long interval is not a pause.
             Volatile.Write(ref _tick, Math.Max(MinTick, Math.Min(wanted, _tick / 2)));
         }
         TickShortened?.Invoke();
     }
 
-    // A permit that starts meanwhile is either noticed by the second check, or sees that its slot was removed, and adds
-    // it again.
+    // A permit that starts meanwhile is safe: either the second check notices it, or it sees that its slot was retired
+    // and adds the slot again.
     private void Retire()
     {
         lock (_lock)

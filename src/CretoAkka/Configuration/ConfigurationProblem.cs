@@ -6,7 +6,7 @@ using CretoAkka.Configuration.Hocon;
 
 namespace CretoAkka.Configuration;
 
-/// <summary>One error in a configuration: its place, the value and the expected value. Immutable.</summary>
+/// <summary>One error in a configuration: its location, the value and the expected value. Immutable.</summary>
 public sealed record ConfigurationProblem
 {
     private const int LongestValue = 60;
@@ -15,7 +15,7 @@ public sealed record ConfigurationProblem
         ConfigurationOrigin origin, string? key, string? value, string expected, string sentence) =>
         (Origin, Key, Value, Expected, Sentence) = (origin, key, value, expected, sentence);
 
-    /// <summary>The place of the wrong value.</summary>
+    /// <summary>Where the wrong value was set.</summary>
     public ConfigurationOrigin Origin { get; }
 
     /// <summary>The full key; null if the text could not be parsed.</summary>

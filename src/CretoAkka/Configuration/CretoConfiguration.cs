@@ -26,7 +26,7 @@ namespace CretoAkka.Configuration;
 /// </example>
 public sealed class CretoConfiguration
 {
-    // An object of its own, so that a file of the same name is not taken for it.
+    // A separate string instance, compared by reference, so that a user's file of the same name is not mistaken for it.
     internal static readonly string ReferenceName = string.Concat("reference", ".conf");
 
     private readonly ImmutableArray<ObjectExpression> _layers;
@@ -39,7 +39,7 @@ public sealed class CretoConfiguration
     public static CretoConfiguration Reference { get; } =
         new CretoConfiguration([], System.Environment.GetEnvironmentVariable).WithText(ReadReference(), ReferenceName);
 
-    /// <summary>Returns whether a value is of the reference configuration.</summary>
+    /// <summary>Returns whether a value comes from the reference configuration.</summary>
     internal static bool IsReference(ConfigurationOrigin origin) => ReferenceEquals(origin.Source, ReferenceName);
 
     /// <summary>The names of the profiles that <see cref="WithProfile"/> takes, sorted.</summary>
@@ -222,7 +222,7 @@ public sealed class CretoConfiguration
         return problems.IsEmpty ? reader : throw new CretoConfigurationException(problems);
     }
 
-    // What Akka's parser has misread may be the cause of the other problems.
+    // Values that Akka's parser has misread may cause the other problems, so they are reported with them.
     private ImmutableArray<ConfigurationProblem> ProblemsOf(InstancesReader reader)
     {
         var whole = Whole();

@@ -58,7 +58,7 @@ public sealed record CretoSettings
     /// <summary>Settings of the live page. Section <c>creto.dashboard</c>.</summary>
     public DashboardSettings Dashboard { get; init; } = DashboardSettings.ReadOnly;
 
-    /// <summary>Where circuits outlive the process. Section <c>creto.memory</c>.</summary>
+    /// <summary>Where the state of circuits is stored across restarts. Section <c>creto.memory</c>.</summary>
     public MemorySettings Memory { get; init; } = MemorySettings.Off;
 
     /// <summary>
@@ -255,7 +255,9 @@ public sealed record FallbackSettings
     /// <summary>The default of <see cref="MaxQueueBytes"/>, which a smaller total lowers.</summary>
     internal const long DefaultMaxQueueBytes = 64 * 1024 * 1024;
 
-    /// <summary>The bytes that each queued message counts beside its own: about those of the queue's objects.</summary>
+    /// <summary>
+    /// The bytes added to the size of each queued message: roughly the size of the queue's own objects.
+    /// </summary>
     internal const int MessageOverhead = 128;
 
     /// <summary>
@@ -324,8 +326,8 @@ public sealed record QuorumSettings
     public required long? MaxOpen { get; init; }
 
     /// <summary>
-    /// How much worse a peer must be to take the place of a peer that is cut off, from 0 to 1. It is the difference
-    /// between their average outcomes, where a failure counts 1 and a success 0. Key <c>margin</c>.
+    /// How much worse a peer must be to evict a peer that is cut off from the isolation budget, from 0 to 1. It is the
+    /// difference between their average outcomes, where a failure counts 1 and a success 0. Key <c>margin</c>.
     /// </summary>
     public required double Margin { get; init; }
 

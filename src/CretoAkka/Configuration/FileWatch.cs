@@ -22,12 +22,12 @@ internal sealed class FileWatch : IDisposable
     private volatile SourceFile[] _files = [];
     private volatile string _refused = "";
 
-    // Only the timer uses these. It starts again when a check has ended.
+    // Only the timer callback uses these fields. It never overlaps itself: the timer restarts after each check.
     private SourceFile[] _seen = [];
     private int _steadyChecks;
 
-    /// <summary>Watches nothing yet.</summary>
-    /// <param name="log">Says why changes are refused.</param>
+    /// <summary>Creates a watch without files.</summary>
+    /// <param name="log">Receives the reasons why changes are refused.</param>
     /// <param name="onChange">
     /// Called on any thread, sometimes without a change, and perhaps once more after <see cref="Dispose"/>. It must not
     /// throw an exception.
@@ -49,7 +49,7 @@ internal sealed class FileWatch : IDisposable
     /// Logs that changed settings are refused, once for each change. Until the next success, the function is called
     /// every second: the mistake may be in a file that is included only now, which is not known yet.
     /// </summary>
-    /// <param name="problems">What is wrong; empty: nothing.</param>
+    /// <param name="problems">The problems; empty if there are none.</param>
     public void Refuse(string problems)
     {
         if (problems.Length == 0)
@@ -62,12 +62,14 @@ internal sealed class FileWatch : IDisposable
         var changed = now.Except(files).ToList();
         if (changed.Count > 0 && changed.TrueForAll(file => file.IsEmpty))
             AwaitContent($"{changed[0].Path} {SourceFile.Emptied}");
-        // With the texts, because two changes may be refused for the same reason.
+        // Compare the file contents too, because two different changes may be refused for the same reason.
         else if (IsNews(string.Join('\n', now.Select(file => file.Text).Prepend(problems))))
             _log.Error("The changed settings are refused, and the settings in force stay: {Problems}", problems);
     }
 
-    /// <summary>Logs once that a source of settings is empty. That is no error: it may be half written.</summary>
+    /// <summary>
+    /// Logs once that a source of settings is empty. This is not an error: the source may be half written.
+    /// </summary>
     /// <param name="reason">Names the source.</param>
     public void AwaitContent(string reason)
     {
@@ -80,7 +82,7 @@ internal sealed class FileWatch : IDisposable
 
     private bool IsNews(string refusal) => Interlocked.Exchange(ref _refused, refusal) != refusal;
 
-    // Editors write a file in several steps, so a change counts only when the next check finds the same.
+    // Editors write a file in several steps, so a change counts only when the next check reads the same content.
     private void Check()
     {
         SourceFile[] now = [.. _files.Select(file => file.ReadAgain())];

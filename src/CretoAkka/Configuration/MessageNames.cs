@@ -5,7 +5,7 @@ using CretoAkka.Payloads;
 namespace CretoAkka.Configuration;
 
 /// <summary>
-/// Finds the assemblies and types that <c>creto.session.messages</c> names. Names from peers never get here.
+/// Finds the assemblies and types that <c>creto.session.messages</c> names. Never called with names from peers.
 /// </summary>
 internal static class MessageNames
 {
@@ -40,7 +40,7 @@ internal static class MessageNames
         return table.Types;
     }
 
-    // The name of a type's assembly usually is, or begins, the namespace of the type.
+    // A type's namespace usually equals the name of its assembly, or begins with that name.
     private static Type? Find(string name, Assembly? application)
     {
         for (var dot = name.LastIndexOf('.'); dot > 0; dot = name.LastIndexOf('.', dot - 1))

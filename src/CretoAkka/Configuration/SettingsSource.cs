@@ -7,8 +7,8 @@ using CretoAkka.Configuration.Keys;
 namespace CretoAkka.Configuration;
 
 /// <summary>
-/// Reads the settings of one instance of circuits from where the actor system has them: complete settings in code, or
-/// its configuration with the layers over it. Can be used again after a layer has changed. Not thread-safe.
+/// Reads the settings of one instance of circuits, either from settings built in code or from the actor system's
+/// configuration and its layers. Can be used again after a layer has changed. Not thread-safe.
 /// </summary>
 internal sealed class SettingsSource(ExtendedActorSystem system, CretoSettings? inCode, string instance)
 {
@@ -57,7 +57,7 @@ internal sealed class SettingsSource(ExtendedActorSystem system, CretoSettings? 
         }
         catch (CretoConfigurationException)
         {
-            // A section of another library cannot be resolved here. It is not for the circuits to judge.
+            // A section of another library cannot be resolved here. Ignore it: the circuits do not read it.
         }
     }
 }

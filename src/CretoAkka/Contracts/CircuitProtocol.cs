@@ -188,14 +188,15 @@ public static class CircuitProtocol
     /// <summary>The circuit closed. Calls and messages pass again.</summary>
     /// <param name="Peer">The peer that can be used again.</param>
     /// <param name="Cause">
-    /// Why the circuit closed: the peer recovered, an operator closed it, or its place was needed for a worse peer.
+    /// Why the circuit closed: the peer recovered, an operator closed it, or it was evicted from the isolation budget
+    /// for a worse peer.
     /// </param>
     /// <param name="Stats">The counters of the circuit at that time.</param>
     public sealed record CircuitClosed(PeerId Peer, TransitionCause Cause, CircuitStats Stats) : IEvent;
 
     /// <summary>
     /// The circuit closed, and the messages that wait for the peer are sent next. Not published if the circuit closed
-    /// only because its place was needed for a worse peer.
+    /// only because it was evicted from the isolation budget for a worse peer.
     /// </summary>
     /// <remarks>
     /// Use this event to replace waiting messages by a summary: see <see cref="PeerCircuits.AdvanceWatermark"/>.
@@ -242,8 +243,8 @@ public static class CircuitProtocol
     /// <param name="After">The settings that apply now.</param>
     public sealed record SettingsChanged(PeerId Peer, PeerSettings Before, PeerSettings After) : IEvent;
 
-    // Checked when the command is created. A circuit could only fail on such a command, and its sender would wait for a
-    // reply.
+    // Validate when the command is created. Otherwise the circuit would throw, and the sender would wait for a reply
+    // that never comes.
     private static TimeSpan? NotNegative(TimeSpan? latency) => latency < TimeSpan.Zero
         ? throw new ArgumentOutOfRangeException(nameof(latency), latency, "A latency must not be negative.")
         : latency;
@@ -272,7 +273,7 @@ public static class CircuitProtocol
         public object Payload { get; init; } = Payload ?? throw new ArgumentNullException(nameof(Payload));
 
         /// <summary>
-        /// Serializes the message once for all receivers of a broadcast; null: the message is no broadcast.
+        /// Serializes the message once for all receivers of a broadcast; null: the message is not a broadcast.
         /// </summary>
         internal SharedWriting? Writing { get; init; }
 
@@ -289,18 +290,16 @@ public static class CircuitProtocol
     /// </summary>
     /// <param name="Peer">The peer that receives the message.</param>
     /// <param name="Payload">
-    /// The message. It must be immutable, and signed by its author, because the peer that carries it may change it.
+    /// The message. It must be immutable, and signed by its author, because the relaying peer may change it.
     /// </param>
     /// <param name="Traits">As in <see cref="Send"/>.</param>
-    /// <param name="Receipt">
-    /// As in <see cref="Send"/>. <see cref="Forwarded"/> names the peer that carries the message.
-    /// </param>
+    /// <param name="Receipt">As in <see cref="Send"/>. <see cref="Forwarded"/> names the relaying peer.</param>
     /// <exception cref="ArgumentNullException">There is no message.</exception>
     public sealed record Relay(PeerId Peer, object Payload, MessageTraits? Traits = null, bool Receipt = false)
         : ICommand
     {
         /// <summary>
-        /// The message. It must be immutable, and signed by its author, because the peer that carries it may change it.
+        /// The message. It must be immutable, and signed by its author, because the relaying peer may change it.
         /// </summary>
         public object Payload { get; init; } = Payload ?? throw new ArgumentNullException(nameof(Payload));
     }
@@ -355,7 +354,7 @@ public static class CircuitProtocol
     /// <param name="Peer">The peer that the message was for.</param>
     public sealed record Superseded(PeerId Peer) : IReply;
 
-    /// <summary>The message was given to another peer, to answer it or to carry it.</summary>
+    /// <summary>The message was given to another peer, to answer it or to relay it.</summary>
     /// <param name="Peer">The peer that the message was for.</param>
     /// <param name="Alternative">The peer that got the message.</param>
     public sealed record Forwarded(PeerId Peer, PeerId Alternative) : IReply;

@@ -1,7 +1,7 @@
 namespace CretoAkka.Latency;
 
 /// <summary>The latest latencies of one peer, and the timeout that follows from them. Immutable.</summary>
-/// <param name="Samples">The number of latencies that the other values rest on.</param>
+/// <param name="Samples">The number of latencies that the other values are computed from.</param>
 /// <param name="P50">The median; zero without samples.</param>
 /// <param name="P99">The 99th percentile (nearest rank); zero without samples.</param>
 /// <param name="Mean">The mean; zero without samples.</param>

@@ -42,13 +42,13 @@ public sealed record MessageStats(
     /// </summary>
     public bool IsBusy { get; init; }
 
-    /// <summary>The numbers of critical messages.</summary>
+    /// <summary>The statistics of critical messages.</summary>
     public ClassStats Critical { get; init; }
 
-    /// <summary>The numbers of normal messages.</summary>
+    /// <summary>The statistics of normal messages.</summary>
     public ClassStats Normal { get; init; }
 
-    /// <summary>The numbers of bulk messages.</summary>
+    /// <summary>The statistics of bulk messages.</summary>
     public ClassStats Bulk { get; init; }
 
     internal const int Classes = 3;

@@ -19,8 +19,8 @@ public sealed record MessageTraits
     public MessageClass Class { get; init; } = MessageClass.Normal;
 
     /// <summary>
-    /// Names what the message is a version of, for example one vote. A newer version replaces an older one that still
-    /// waits for the same peer in the same class. Null: nothing replaces the message.
+    /// Identifies a series of versions of one message, for example one vote. A newer version replaces an older one that
+    /// still waits for the same peer in the same class. Null: nothing replaces the message.
     /// </summary>
     public string? SupersedeKey { get; init; }
 
@@ -48,8 +48,8 @@ public sealed record MessageTraits
 
     /// <summary>
     /// The size of the message in bytes, if it waits for an actor of this node. Such a message is never serialized, so
-    /// the limits of the queue in bytes count what this says. The default is 0: then only their number is limited. For
-    /// all other peers the size of the serialized message counts.
+    /// the limits of the queue in bytes use this value. The default is 0: then only the number of messages is limited.
+    /// For all other peers the size of the serialized message counts.
     /// </summary>
     public int Size
     {
@@ -62,7 +62,7 @@ public sealed record MessageTraits
     /// <summary>Whether the sender has waited for room, so that the message is never dropped to make room.</summary>
     internal bool IsReserved { get; init; }
 
-    /// <summary>Returns what a queue needs to know about a message with these traits that is sent now.</summary>
+    /// <summary>Returns the queue label for a message with these traits that is sent now.</summary>
     internal MessageLabel ToLabel(TimeSpan now) => new()
     {
         Class = Class,

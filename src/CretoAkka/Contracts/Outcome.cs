@@ -9,7 +9,7 @@ public enum Outcome
     /// <summary>The peer did not do what it was asked to do.</summary>
     Failure = 1,
 
-    /// <summary>Nothing about the peer: the caller cancelled, or the answer is to be ignored.</summary>
+    /// <summary>The call says nothing about the peer: the caller cancelled, or the answer is to be ignored.</summary>
     Neutral = 2,
 }
 

@@ -88,9 +88,9 @@ internal sealed class CircuitMeter : IDisposable
 }
 
 /// <summary>
-/// The peers of one meter. The first peers get a tag of their own, up to a limit; the others share one. Of those with
-/// their own tag, only the first have it for details too. The shared counters keep the counts of peers that were
-/// removed. Thread-safe.
+/// The peers of one meter. The first peers, up to a limit, get their own tag; the others share one. A second limit says
+/// how many peers use their own tag for detail metrics too. The shared counters keep the counts of removed peers.
+/// Thread-safe.
 /// </summary>
 internal sealed class MeteredPeers(MetricsSettings settings)
 {
@@ -105,7 +105,7 @@ internal sealed class MeteredPeers(MetricsSettings settings)
     private readonly int[] _members = new int[Enum.GetValues<Share>().Length];
     private Share _mostShared = Share.Nothing;
 
-    /// <summary>What a peer shares with others.</summary>
+    /// <summary>Which series a peer shares with other peers.</summary>
     private enum Share
     {
         Nothing = 0,

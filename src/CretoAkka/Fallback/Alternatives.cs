@@ -12,7 +12,7 @@ namespace CretoAkka.Fallback;
 internal sealed class Alternatives(
     IEnumerable<CircuitGate> gates, PeerId self, NodeClock clock, FallbackSettings bounds)
 {
-    // The rest of a peer's queue is kept for its own messages.
+    // Messages of other peers may fill one part in this many of a peer's queue. The rest is for its own messages.
     private const int PartForOthers = 4;
 
     /// <summary>
@@ -26,7 +26,7 @@ internal sealed class Alternatives(
     /// <summary>Returns a ranking of the healthy peers that take messages and have room for more.</summary>
     public Ranking ForAnswers() => new(gates, clock, MayAnswer);
 
-    /// <summary>Returns a ranking of the healthy peers that can carry a message, and have room for more.</summary>
+    /// <summary>Returns a ranking of the healthy peers that can relay a message, and have room for more.</summary>
     public Ranking ForCarrying() => new(gates, clock, gate => gate.Peer.HasSession && MayAnswer(gate));
 
     /// <summary>Returns whether any healthy peer takes messages and has room for more.</summary>
@@ -49,7 +49,7 @@ internal sealed class Alternatives(
         gate.Peer.Id != self && !gate.IsRetired && gate.Circuit is { AdmitsFreely: true, IsSuspected: false };
 }
 
-/// <summary>Orders peers by their <see cref="HealthScore"/>, which rests on recent outcomes and latencies.</summary>
+/// <summary>Orders peers by their <see cref="HealthScore"/>, which is based on recent outcomes and latencies.</summary>
 internal static class PeerHealth
 {
     // Scores that differ by less than a hundredth are equal, because an old failure never leaves an average completely.

@@ -10,13 +10,14 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Fallback;
 
 /// <summary>
-/// Gives messages to the healthiest other peer while the circuit of their own peer is open. It handles messages that
-/// any peer may answer, or may carry. If no peer is healthy, it keeps them for the first that is, their own included.
+/// Routes messages to the healthiest other peer while the circuit of their addressee is open. It handles messages that
+/// any peer may answer or relay. If no peer is healthy, it holds them for the first peer that becomes healthy, which
+/// may be the addressee.
 /// </summary>
 internal sealed class FallbackRouter : ReceiveActor, IWithTimers
 {
-    // The actor of a circuit that closes notifies this actor. Nothing does so if a peer is added or is no longer
-    // suspected, so this actor also checks at this interval.
+    // A circuit that closes notifies this actor. A peer that is added or is no longer suspected does not, so this actor
+    // also polls at this interval.
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     private readonly Alternatives _peers;
@@ -26,7 +27,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
     private readonly Ranking _forCarrying;
 
     /// <summary>Creates the actor.</summary>
-    /// <param name="peers">Finds the peers that can answer or carry a message.</param>
+    /// <param name="peers">Finds the peers that can answer or relay a message.</param>
     /// <param name="held">Keeps the messages that no peer can take now.</param>
     /// <param name="clock">The clock of this node.</param>
     public static Props Props(Alternatives peers, HeldMessages held, NodeClock clock) =>
@@ -94,7 +95,8 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         LookLater();
     }
 
-    // Any healthy peer may get the messages, but no more at once than leaves room for its own.
+    // Dispatches held messages to a healthy peer. The batch is limited, so that the peer's queue keeps room for its own
+    // messages.
     private void GiveAll(Ranking ranking, bool carried)
     {
         if (_held.IsEmpty || ranking.Best() is not { } healthiest)
@@ -121,7 +123,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         held.Message with { Traits = held.Message.Traits! with { Substitutable = false }, Receipt = isReceiptWanted },
         held.Sender);
 
-    // Prefers the message's own peer if it is healthy again, otherwise takes the healthiest other one.
+    // Prefers the addressee if it is healthy again, otherwise the healthiest other peer.
     private static void Give(HeldMessage held, Ranking ranking, CircuitGate healthiest, bool isAnswered)
     {
         var (message, own) = (held.Message, held.Message.Peer);
@@ -135,7 +137,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         // A message is given to another peer only once, so it is not substitutable from now on.
         var traits = message.Traits! with { Substitutable = false };
         // The name of the addressee is part of the key. So a newer version replaces only messages for the same
-        // addressee, and none of the carrier's own.
+        // addressee, and none of the relaying peer's own.
         if (held.Carried is not null && traits.SupersedeKey is { } key)
             traits = traits with { SupersedeKey = $"{own.Value}\n{key}" };
         Context.Parent.Tell(
@@ -147,7 +149,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
 
     private sealed record AskEnded(Pending<HeldMessage> Question) : ILocalMessage, Akka.Event.IDeadLetterSuppression;
 
-    /// <summary>A peer may be healthy again.</summary>
+    /// <summary>Retry the held messages: a peer may be healthy again.</summary>
     internal sealed class Look : ILocalMessage
     {
         public static readonly Look Instance = new();

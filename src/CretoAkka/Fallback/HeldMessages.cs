@@ -16,10 +16,11 @@ internal sealed class HeldMessages
 {
     private readonly LinkNode _node;
 
-    // Two queues, because not every peer that can answer a message can also carry one.
+    // Two queues, because not every peer that can answer a message can also relay one.
     private readonly OutboundQueue<HeldMessage> _forAnswers;
     private readonly OutboundQueue<HeldMessage> _forCarriers;
-    // The message that is being added. Its sender gets its end as the reply, and no separate message about it.
+    // The message that is being added. If it ends at once, its sender learns that from the reply, not from a separate
+    // notice.
     private HeldMessage? _entering;
     private PendingOutcome? _enteringEnded;
     private long _counted;
@@ -72,7 +73,7 @@ internal sealed class HeldMessages
     }
 
     /// <summary>
-    /// Removes the next message that another peer can answer, or carry: the oldest of the highest class.
+    /// Removes the next message that another peer can answer, or relay: the oldest of the highest class.
     /// </summary>
     public bool TryTake(bool carried, TimeSpan now, [NotNullWhen(true)] out HeldMessage? held)
     {
@@ -82,7 +83,7 @@ internal sealed class HeldMessages
             return false;
         queue.End(message, PendingOutcome.Forwarded);
         Show(now);
-        // The message keeps only the rest of its time.
+        // The time that the message has waited here counts toward its expiry.
         var longest = _node.Settings.Fallback.MaxQueueTime - (now - message.EnqueuedAt);
         var left = message.ExpiresAt - now;
         held = message.Item with
@@ -143,7 +144,7 @@ internal sealed class HeldMessages
     private void Ended(Pending<HeldMessage> ended, PendingOutcome outcome)
     {
         if (outcome == PendingOutcome.Forwarded)
-            return; // Whoever was given it says what becomes of it.
+            return; // The circuit that got the message reports its outcome.
         var held = ended.Item;
         var message = held.Message;
         if (ReferenceEquals(held, _entering))
@@ -183,10 +184,10 @@ internal sealed class HeldMessages
     }
 }
 
-/// <summary>A message that any peer may answer, or carry, while the circuit of its own peer is open.</summary>
-/// <param name="Gate">The circuit of its own peer.</param>
+/// <summary>A message that any peer may answer or relay while the circuit of its addressee is open.</summary>
+/// <param name="Gate">The circuit of the addressee.</param>
 /// <param name="Message">The message, with its traits.</param>
-/// <param name="Carried">The form in which another peer carries it; null: another peer may answer it.</param>
+/// <param name="Carried">The message wrapped for relaying; null: another peer may answer it.</param>
 /// <param name="Sender">Gets the replies about the message, if it asked for a receipt.</param>
 internal sealed record HeldMessage(CircuitGate Gate, Send Message, RelayedMessage? Carried, IActorRef Sender)
     : ILocalMessage;

@@ -4,8 +4,8 @@ namespace CretoAkka.Fallback;
 
 /// <summary>Finds the healthiest eligible peer, at a cost that hardly grows with the peers. Not thread-safe.</summary>
 /// <remarks>
-/// To rank them reads all peers. So a node with many peers uses one order for several messages, and for a short time.
-/// Only the order may be out of date: whether a peer is eligible is checked each time.
+/// Ranking reads all peers, so a node with many peers reuses one order for several messages, for a short time. Only the
+/// order may be out of date: eligibility is checked each time.
 /// </remarks>
 /// <param name="gates">All peers.</param>
 /// <param name="clock">The clock of this node.</param>
@@ -15,7 +15,7 @@ internal sealed class Ranking(IEnumerable<CircuitGate> gates, NodeClock clock, F
     /// <summary>How long an order is used at most.</summary>
     public static readonly TimeSpan MaxAge = TimeSpan.FromMilliseconds(100);
 
-    // An order is used once more for each so many peers. A node with fewer ranks them for every message.
+    // An order is reused once for every this many peers. A node with fewer peers ranks them for every message.
     private const int PeersPerUse = 16;
 
     private Queue<CircuitGate> _order = [];
@@ -36,7 +36,7 @@ internal sealed class Ranking(IEnumerable<CircuitGate> gates, NodeClock clock, F
         {
             var all = gates.ToList();
             _order = new(PeerHealth.Rank(all.FindAll(IsEligible), clock.Now));
-            // The age counts from here, or an order that took long would be too old before its first use.
+            // Read the clock after ranking. Otherwise a slow ranking would expire before its first use.
             (_rankedAt, _usesLeft) = (clock.Now, all.Count / PeersPerUse);
         }
         while (_order.TryPeek(out var first) && !isEligible(first))

@@ -14,7 +14,7 @@ internal sealed class CallKinds
     /// <summary>The recorders of all kinds.</summary>
     public ReadOnlySpan<LatencyRecorder> All => Volatile.Read(ref _recorders);
 
-    /// <summary>Returns the recorder of a kind; null if no call has named it.</summary>
+    /// <summary>Returns the recorder of a kind; null if no call has used that kind.</summary>
     public LatencyRecorder? Find(string kind) => Find(All, kind);
 
     /// <summary>Returns the recorder of a kind, and adds it if it is new; null if there is no room.</summary>

@@ -17,8 +17,9 @@ internal sealed class CallProbes(TimeSpan interval)
 
     /// <summary>Whether a call may ask a half-open circuit for a permit.</summary>
     /// <remarks>
-    /// If health checks opened the circuit, a call would only wait for its long timeout where a check fails fast. A
-    /// last resort overrides that: without a quorum, a refusal saves the protocol nothing.
+    /// If health checks opened the circuit, only checks probe it: a check fails fast, where a call would wait for its
+    /// long timeout. A last-resort call is allowed anyway, because without a quorum a refusal does not help the
+    /// protocol.
     /// </remarks>
     public bool Allows(Circuit circuit, bool isChecked, TimeSpan now) => circuit.Cause == TransitionCause.LastResort
         ? circuit.ProbesSucceeded > 0 || !(now - _lastStart < interval)
@@ -28,7 +29,7 @@ internal sealed class CallProbes(TimeSpan interval)
     public void Add(TimeSpan now, TimeSpan timeout)
     {
         _lastStart = now;
-        _deadlines.Add(NodeClock.Later(now, timeout)); // As its slot has it.
+        _deadlines.Add(NodeClock.Later(now, timeout)); // The same deadline as in the call's slot.
     }
 
     /// <summary>Removes a probe that has ended.</summary>

@@ -10,9 +10,9 @@ using CretoAkka.Quorums;
 namespace CretoAkka.Gates;
 
 /// <summary>
-/// One peer's decisions. Every input is handled in the same way: lock, apply elapsed time, flush the successes
-/// counted since, step, publish, and tell the actor last, so that the order of its mailbox is that of the changes.
-/// Only admission and success of a closed circuit, and the refusal of an open one before its deadline, take no lock.
+/// Makes all decisions about one peer's circuit. Every input is handled in the same way: lock, apply elapsed time,
+/// flush the lock-free successes, step, publish, and notify the actor last, so that its mailbox has the changes in
+/// order. Three paths take no lock: admission and success while closed, and refusal while open before the deadline.
 /// Outlives its actor. Thread-safe.
 /// </summary>
 internal sealed class CircuitGate
@@ -25,7 +25,7 @@ internal sealed class CircuitGate
     private readonly IsolationLease _lease;
     private readonly TimeSpan _probeInterval;
 
-    // Null unless a call has come in this half-open generation.
+    // Null until a call arrives in this half-open generation.
     private CallProbes? _probes;
 
     private CircuitPolicy _policy;
@@ -42,10 +42,10 @@ internal sealed class CircuitGate
     /// <param name="clock">The clock of the node.</param>
     /// <param name="sessionRule">The failure rate at which a session opens the circuit; null: none.</param>
     /// <param name="notify">
-    /// Receives notices of each change. Called under the lock, so it must only enqueue. Null: nobody does.
+    /// Receives notices of each change. Called under the lock, so it must only enqueue. Null: no notices.
     /// </param>
     /// <param name="budget">Limits how many circuits of the node may open; null: no limit.</param>
-    /// <param name="probeInterval">How long an open period lasts at least; null: the default.</param>
+    /// <param name="probeInterval">The minimum length of an open period; null: the default.</param>
     public CircuitGate(
         PeerId peer,
         PeerSettings settings,
@@ -71,10 +71,10 @@ internal sealed class CircuitGate
     /// <summary>The peer that this gate decides about.</summary>
     public Peer Peer { get; }
 
-    /// <summary>The peer's latencies and the timeout that follows them.</summary>
+    /// <summary>The peer's latencies and its adaptive timeout.</summary>
     public LatencyRecorder Latency { get; }
 
-    /// <summary>The same for each kind of call.</summary>
+    /// <summary>The latencies and the adaptive timeout of each kind of call.</summary>
     public CallKinds Kinds { get; } = new();
 
     /// <summary>Whether this node reaches the peer.</summary>
@@ -92,14 +92,16 @@ internal sealed class CircuitGate
     /// <summary>The node's time.</summary>
     public TimeSpan Now => _clock.Now;
 
-    /// <summary>What the circuit has seen, and where it is.</summary>
+    /// <summary>Returns the state and the counters of the circuit.</summary>
     public CircuitStats Stats()
     {
         lock (_lock)
             return StatsLocked(AdvanceTime());
     }
 
-    /// <summary>Applies a command that closes, an answer or the passage of time.</summary>
+    /// <summary>
+    /// Applies an input that needs no isolation budget: a closing command, an answer or elapsed time.
+    /// </summary>
     public CircuitReply Apply(in CircuitInput input)
     {
         lock (_lock)
@@ -109,7 +111,7 @@ internal sealed class CircuitGate
         }
     }
 
-    /// <summary>The peer answered a ping or a health check that left while the circuit was open.</summary>
+    /// <summary>Records an answer to a ping or a health check that was sent while the circuit was open.</summary>
     /// <param name="generation">The circuit's generation at that time.</param>
     public void Answer(long generation)
     {
@@ -122,8 +124,8 @@ internal sealed class CircuitGate
     }
 
     /// <summary>
-    /// A peer that is not pinged may be back. This ends the open period, but not before one probe interval has passed:
-    /// otherwise a peer that fails again and again would never be left alone.
+    /// Applies a hint that a peer without pings may be back. It ends the open period, but not before one probe interval
+    /// has passed: otherwise a peer that keeps failing would be probed without pause.
     /// </summary>
     public void MayBeBack()
     {
@@ -131,7 +133,7 @@ internal sealed class CircuitGate
             Apply(CircuitInput.Answer(open.Generation, _probeInterval));
     }
 
-    /// <summary>An operator starts the circuit anew.</summary>
+    /// <summary>Resets the circuit, on an operator's command.</summary>
     public CircuitReply Reset()
     {
         lock (_lock)
@@ -147,7 +149,7 @@ internal sealed class CircuitGate
         }
     }
 
-    /// <summary>How the peer has done of late, since the last reset.</summary>
+    /// <summary>The moving average of the peer's outcomes since the last reset.</summary>
     public OutcomeAverage Average
     {
         get
@@ -160,7 +162,7 @@ internal sealed class CircuitGate
         }
     }
 
-    /// <summary>The membership's epoch or the peer's incarnation changed: permits given so far are stale.</summary>
+    /// <summary>Makes all earlier permits stale, because the epoch or the peer's incarnation changed.</summary>
     public void Renew()
     {
         lock (_lock)
@@ -195,7 +197,8 @@ internal sealed class CircuitGate
         return hash;
     }
 
-    // One for each generation. State and mode do not change within it, so readers may see any of its circuits.
+    // The lock-free view of one generation. State and mode are constant within a generation, so a reader may see any of
+    // its circuit values.
     private sealed class Published(Circuit circuit)
     {
         private volatile Circuit _circuit = circuit;
@@ -207,15 +210,15 @@ internal sealed class CircuitGate
 
     // Admission and refusal. Without the lock for a closed circuit, and for an open one until its deadline.
 
-    /// <summary>Asks to use the peer.</summary>
+    /// <summary>Asks for a permit to use the peer.</summary>
     /// <param name="now">The time.</param>
     /// <param name="timeout">How long this use may take.</param>
-    /// <param name="admission">What its outcome is bound to.</param>
+    /// <param name="admission">The generation that the outcome belongs to.</param>
     public bool TryAdmit(TimeSpan now, TimeSpan timeout, out Admission admission) =>
         Admit(now, timeout, out admission) is null;
 
-    /// <summary>Asks to use the peer without the time. Succeeds only while its circuit is closed.</summary>
-    /// <param name="admission">What its outcome is bound to.</param>
+    /// <summary>Asks for a permit without reading the clock. Succeeds only while the circuit is closed.</summary>
+    /// <param name="admission">The generation that the outcome belongs to.</param>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryAdmitFreely(out Admission admission)
     {
@@ -225,7 +228,7 @@ internal sealed class CircuitGate
         return circuit.State == CircuitState.Closed;
     }
 
-    /// <summary>Asks to use the peer.</summary>
+    /// <summary>Asks for a permit to use the peer.</summary>
     /// <returns>Null: admitted. Otherwise the circuit that refuses, for <see cref="Rejection"/>.</returns>
     public Circuit? Admit(TimeSpan now, TimeSpan timeout, out Admission admission)
     {
@@ -241,8 +244,8 @@ internal sealed class CircuitGate
         return Probe(now, timeout, out admission);
     }
 
-    /// <summary>Why a use was refused.</summary>
-    /// <param name="refusing">The circuit that did.</param>
+    /// <summary>Returns the details of a refusal.</summary>
+    /// <param name="refusing">The circuit that refused.</param>
     /// <param name="now">The time.</param>
     public CircuitRejection Rejection(Circuit refusing, TimeSpan now) => new(
         Peer.Id, refusing.State, refusing.Mode, refusing.TripCause,
@@ -285,12 +288,12 @@ internal sealed class CircuitGate
 
     // Outcomes.
 
-    /// <summary>An admitted use ended.</summary>
-    /// <param name="admission">What it was bound to.</param>
-    /// <param name="outcome">How it ended.</param>
-    /// <param name="cause">What the failure was, if it was one.</param>
-    /// <param name="deadline">The use's deadline.</param>
-    /// <param name="place">Where it is counted; null: where it runs.</param>
+    /// <summary>Records the outcome of a permit.</summary>
+    /// <param name="admission">The generation that the permit belongs to.</param>
+    /// <param name="outcome">The outcome.</param>
+    /// <param name="cause">The kind of failure, if the outcome is a failure.</param>
+    /// <param name="deadline">The deadline of the permit.</param>
+    /// <param name="place">The counter stripe for a success; null: that of the current processor.</param>
     public CompletionReply Complete(
         in Admission admission,
         Outcome outcome,
@@ -320,14 +323,14 @@ internal sealed class CircuitGate
         }
     }
 
-    /// <summary>Whether somebody reads how long each call takes.</summary>
+    /// <summary>Whether the duration of every call is needed, for the slow-call rule or for metrics.</summary>
     public bool IsTimed => Peer.Settings.SlowCalls is not null || Latency.IsObserved;
 
-    /// <summary>Whether a call that took so long is a slow one.</summary>
+    /// <summary>Whether a call of this duration counts as slow.</summary>
     public bool IsSlow(TimeSpan took) => Peer.Settings.SlowCalls is { } rule && took >= rule.Duration;
 
-    /// <summary>An admitted use succeeded, but it took too long.</summary>
-    /// <param name="admission">What it was bound to.</param>
+    /// <summary>Records a call that succeeded but was slow.</summary>
+    /// <param name="admission">The generation that the permit belongs to.</param>
     public CompletionReply CompleteSlow(in Admission admission)
     {
         lock (_lock)
@@ -347,9 +350,9 @@ internal sealed class CircuitGate
         }
     }
 
-    /// <summary>The application saw the peer succeed.</summary>
+    /// <summary>Records a success that the application reported without a permit.</summary>
     /// <param name="latency">
-    /// How long that took. Null: not measured; then the work may have begun as long ago as the timeout in force.
+    /// How long the work took. Null: not measured; the work is then assumed to have begun one timeout ago.
     /// </param>
     public CompletionReply ReportSuccess(TimeSpan? latency = null)
     {
@@ -374,15 +377,15 @@ internal sealed class CircuitGate
                 _average = _average.Succeed(1);
             }
             if (_circuit.State == CircuitState.Open && Peer is { TakesMessages: true, HasSession: false })
-                Tell(new SuccessWhileOpen(Peer.Id)); // There are no pings that could show it.
+                Tell(new SuccessWhileOpen(Peer.Id)); // Without a session, no ping shows the recovery.
             var success = CircuitInput.ReportSuccess(now - (latency ?? Latency.Timeout));
             return Settle(_circuit.Step(success, now, _policy), Outcome.Success, default, now);
         }
     }
 
-    /// <summary>The application saw the peer fail.</summary>
-    /// <param name="startedAt">When what failed was started, on the node's clock; null: now.</param>
-    /// <param name="cause">What the failure was.</param>
+    /// <summary>Records a failure that the application reported without a permit.</summary>
+    /// <param name="startedAt">When the failed work began, on the node's clock; null: now.</param>
+    /// <param name="cause">The kind of failure.</param>
     public CompletionReply ReportFailure(TimeSpan? startedAt, FailureCause cause = FailureCause.Reported)
     {
         lock (_lock)
@@ -455,7 +458,7 @@ internal sealed class CircuitGate
 
     private void Slide(OutcomeWindow? window, in CircuitStep step, TimeSpan now)
     {
-        if (!ReferenceEquals(step.Next, _circuit)) // Otherwise the failure does not count: off, or it would be open.
+        if (!ReferenceEquals(step.Next, _circuit)) // Unchanged: mode Off, or already tripped.
             window?.Fail(now);
         if (step.Observed != TransitionCause.None)
             window?.Clear(); // Otherwise each further failure would announce the same trip again.
@@ -473,10 +476,10 @@ internal sealed class CircuitGate
 
     // Outcomes of pings, markers and health checks. Their failures are counted apart from those of calls.
 
-    /// <summary>How far apart markers leave: the session's rule looks back far enough to judge by them.</summary>
+    /// <summary>Sets the interval between markers, so that the session's failure window holds enough of them.</summary>
     public void MarkersEvery(TimeSpan interval) => _windows.MarkersEvery(interval);
 
-    /// <summary>Asks for a permit for a ping or a marker. A refusal is nobody's rejection.</summary>
+    /// <summary>Asks for a permit for a ping or a marker. A refusal does not count as a rejected call.</summary>
     public bool TryAdmitProbe(TimeSpan now, TimeSpan timeout, out Admission admission)
     {
         var circuit = _published.Circuit;
@@ -507,7 +510,7 @@ internal sealed class CircuitGate
         }
     }
 
-    /// <summary>A ping or a marker ended.</summary>
+    /// <summary>Records the outcome of a ping or a marker.</summary>
     public CompletionReply CompleteProbe(in Admission admission, Outcome outcome, FailureCause cause)
     {
         lock (_lock)
@@ -529,7 +532,7 @@ internal sealed class CircuitGate
         }
     }
 
-    /// <summary>Asks to run a health check. One that runs while the circuit is open needs no permit.</summary>
+    /// <summary>Asks to run a health check. While the circuit is open, a check needs no permit.</summary>
     public bool TryAdmitCheck(TimeSpan now, TimeSpan timeout, out Admission admission)
     {
         if (TryAdmitProbe(now, timeout, out admission))
@@ -539,7 +542,7 @@ internal sealed class CircuitGate
         return circuit is { State: CircuitState.Open, Mode: CircuitMode.Automatic };
     }
 
-    /// <summary>A health check ended.</summary>
+    /// <summary>Records the outcome of a health check.</summary>
     public CompletionReply CompleteCheck(in Admission admission, Outcome outcome, FailureCause cause)
     {
         if (admission.HasPermit)
@@ -552,23 +555,25 @@ internal sealed class CircuitGate
     // Before the circuit leaves Closed, the node's isolation budget must have room for it. All of this runs under the
     // lock.
 
-    /// <summary>An operator forces the circuit open.</summary>
+    /// <summary>Forces the circuit open, on an operator's command.</summary>
     /// <param name="duration">For how long; null: until it is reset.</param>
-    /// <param name="isOverride">Whether it is cut off whatever the budget says.</param>
+    /// <param name="isOverride">Whether to open it even if the isolation budget has no room.</param>
     public CircuitReply ForceOpen(TimeSpan? duration, bool isOverride)
     {
         lock (_lock)
             return Isolate(CircuitInput.ForceOpen(duration), IsolationRank.ForcedOpen, isOverride);
     }
 
-    /// <summary>The peer is proven faulty. Where it may not be cut off it is suspected.</summary>
+    /// <summary>
+    /// Quarantines a peer that is proven faulty. If the budget has no room, the peer is only suspected.
+    /// </summary>
     public CircuitReply Quarantine()
     {
         lock (_lock)
             return Isolate(CircuitInput.Quarantine(), IsolationRank.Quarantined, isOverride: false);
     }
 
-    /// <summary>An operator ends the quarantine, or forgives evidence that found no place for one.</summary>
+    /// <summary>Ends the quarantine and withdraws the evidence, also if the peer was only suspected.</summary>
     public CircuitReply ReleaseQuarantine()
     {
         lock (_lock)
@@ -580,7 +585,7 @@ internal sealed class CircuitGate
     }
 
     /// <summary>
-    /// Closes the circuit in favour of a worse peer, if it still holds the place that the budget wants to free.
+    /// Closes the circuit in favour of a worse peer, if it still holds the slot that the budget wants to free.
     /// </summary>
     public bool TryEvict(in IsolationHolder holder)
     {
@@ -606,8 +611,8 @@ internal sealed class CircuitGate
         return reply;
     }
 
-    // Returns the step for an input. A step that leaves Closed takes its place from the budget here. Without a free
-    // place, the circuit stays closed.
+    // Returns the step for an input. A step that leaves Closed acquires a budget slot here. Without a free slot, the
+    // circuit stays closed.
     private CircuitStep Judge(
         in CircuitInput input,
         IsolationRank rank,
@@ -638,7 +643,7 @@ internal sealed class CircuitGate
         _lastRefusal = refusal;
     }
 
-    // A peer that does well again is trusted again, unless it was proven faulty.
+    // Clears the suspicion once the peer's average has recovered, unless the peer is proven faulty.
     private void Trust(TimeSpan now)
     {
         if (_circuit.IsSuspected && _average.Value < IsolationPolicy.TrustBelow && !_lease.IsCharged)
@@ -648,8 +653,7 @@ internal sealed class CircuitGate
     // Settings that change while the circuit is in use.
 
     /// <summary>
-    /// Obeys other settings from now on. Deadlines that run and counts stay; only where the rule of the window changes
-    /// it begins empty.
+    /// Applies new settings. Running deadlines and counters stay. A failure window is emptied only if its rule changes.
     /// </summary>
     /// <param name="settings">The settings.</param>
     /// <param name="isOneOfMany">Whether the settings of the whole node change, which is logged once.</param>
@@ -670,7 +674,7 @@ internal sealed class CircuitGate
         }
     }
 
-    // Peers that leave and come back.
+    // Peers that are removed and added again.
 
     /// <summary>Whether the peer was removed.</summary>
     public bool IsRetired => _lease.IsRetired;
@@ -716,7 +720,7 @@ internal sealed class CircuitGate
         }
     }
 
-    /// <summary>All that is counted of the peer, and where it stands.</summary>
+    /// <summary>Returns a snapshot of the peer's state and counters, for metrics.</summary>
     public PeerFacts Facts()
     {
         lock (_lock)
@@ -730,7 +734,7 @@ internal sealed class CircuitGate
             _counters.Increment(kind);
     }
 
-    // How every input begins, and how its result is published. All of it under the lock.
+    // The first and last steps of every input: apply elapsed time, and publish the result. Both run under the lock.
 
     private TimeSpan AdvanceTime()
     {
@@ -821,14 +825,14 @@ internal sealed class CircuitGate
     }
 }
 
-/// <summary>What the outcome of an admitted use is bound to.</summary>
+/// <summary>Ties the outcome of a permit to the generation that admitted it.</summary>
 /// <param name="Generation">The circuit's generation at admission.</param>
 /// <param name="Counter">Where a success is counted without a lock; null for a probe.</param>
 /// <param name="HasPermit">False for a health check of an open circuit, whose outcome does not count.</param>
 internal readonly record struct Admission(long Generation, GenerationCounter? Counter, bool HasPermit = true);
 
-/// <summary>What is remembered of a peer that was removed.</summary>
-/// <param name="Circuit">Its circuit as it was.</param>
-/// <param name="Average">How badly it had done.</param>
-/// <param name="Outage">The outage that it was in.</param>
+/// <summary>The state that is kept of a removed peer.</summary>
+/// <param name="Circuit">Its circuit at the time of removal.</param>
+/// <param name="Average">The moving average of its outcomes.</param>
+/// <param name="Outage">Its outage at the time of removal.</param>
 internal sealed record CircuitRecord(Circuit Circuit, OutcomeAverage Average, OutageRecord Outage);

@@ -33,7 +33,7 @@ internal sealed class FailureWindows(PeerSettings settings, FailureRateRule? ses
         }
     }
 
-    /// <summary>Says how far apart markers leave, so that their window looks back far enough. Needs no lock.</summary>
+    /// <summary>Sets the interval between markers, so that their window holds enough of them. Needs no lock.</summary>
     public void MarkersEvery(TimeSpan interval) => Volatile.Write(ref _markerInterval, interval.Ticks);
 
     /// <summary>Adds successes of calls that were counted without the lock.</summary>
@@ -59,7 +59,7 @@ internal sealed class FailureWindows(PeerSettings settings, FailureRateRule? ses
         return false;
     }
 
-    /// <summary>A new generation begins.</summary>
+    /// <summary>Starts a new generation.</summary>
     /// <param name="keepOutcomes">Whether only the peer's process or the epoch changed.</param>
     public void StartGeneration(bool keepOutcomes)
     {

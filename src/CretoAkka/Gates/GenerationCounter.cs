@@ -6,21 +6,23 @@ namespace CretoAkka.Gates;
 /// Counts the successes of one closed generation without a lock, until it is sealed. Thread-safe.
 /// </summary>
 /// <remarks>
-/// A seal at an exact count lets a trip rest on that count: no success can slip in behind its verdict. Who seals,
-/// spreads or reads holds the gate's lock.
+/// Sealing at an exact count lets the gate base a trip on that count: no success can be added after the decision.
+/// Sealing, striping and reading require the gate's lock.
 /// </remarks>
 internal sealed class GenerationCounter
 {
-    /// <summary>The number of successes from which each processor gets a counter of its own.</summary>
+    /// <summary>
+    /// The number of successes after which the counter is striped, with one stripe for each processor.
+    /// </summary>
     public const long Many = 1 << 14;
 
     private Cell _cell;
     private bool _isSealed;
 
-    // Where many come: a count for each processor.
+    // One counter for each processor. Null until the counter is striped.
     private volatile Padded[]? _spread;
 
-    /// <summary>Successes so far; once sealed, those before the seal.</summary>
+    /// <summary>The successes so far. After the seal, only those before it.</summary>
     public long Count
     {
         get
@@ -33,13 +35,10 @@ internal sealed class GenerationCounter
     }
 
     /// <summary>Counts one success. Returns false if the counter is sealed.</summary>
-    /// <remarks>
-    /// Without the gate's lock, the seal may be one that is removed again. A caller that got false asks again under the
-    /// lock.
-    /// </remarks>
+    /// <remarks>A seal may be temporary, so a caller that gets false must retry under the gate's lock.</remarks>
     /// <param name="isBusy">Whether it is time to call <see cref="Spread"/>.</param>
     /// <param name="place">
-    /// The index of the processor's counter, see <see cref="Processors"/>; null: that of the current processor.
+    /// The stripe to increment, see <see cref="Processors"/>; null: that of the current processor.
     /// </param>
     public bool TryCount(out bool isBusy, int? place = null)
     {
@@ -51,7 +50,7 @@ internal sealed class GenerationCounter
         return count > 0;
     }
 
-    /// <summary>From now on each processor counts for itself.</summary>
+    /// <summary>Gives each processor its own stripe from now on.</summary>
     public void Spread()
     {
         if (!_isSealed && Processors.Places > 1)
@@ -68,7 +67,7 @@ internal sealed class GenerationCounter
         return false;
     }
 
-    /// <summary>Seals the counter whatever it holds; once.</summary>
+    /// <summary>Seals the counter at any count. Does nothing if it is sealed already.</summary>
     public void Seal()
     {
         if (_isSealed)
@@ -79,7 +78,7 @@ internal sealed class GenerationCounter
         _isSealed = true;
     }
 
-    // A caller that found the seal waits for the lock, and counts after this.
+    // No success is lost: a caller that saw the seal waits for the lock and then counts again.
     private void Unseal()
     {
         _cell.Unseal();
@@ -116,20 +115,20 @@ internal sealed class GenerationCounter
 }
 
 /// <summary>
-/// The indexes of counters that each processor has for itself. One counter that all processors write at every call
-/// would slow all of them.
+/// Assigns counter stripes to processors. A single counter that all processors write at every call would slow all of
+/// them.
 /// </summary>
 internal static class Processors
 {
-    // Every reading adds up all counters, so there are no more of them than are useful.
+    // Every read adds up all stripes, so their number is limited.
     private const int Most = 16;
 
-    /// <summary>How many places there are.</summary>
+    /// <summary>The number of stripes.</summary>
     public static int Places { get; } = Math.Min(Environment.ProcessorCount, Most);
 
     /// <summary>
-    /// The index for the current processor. The thread may continue on another one, so an index gives no exclusive
-    /// access.
+    /// The stripe of the current processor. The thread may move to another processor, so access to a stripe is not
+    /// exclusive.
     /// </summary>
     public static int Mine => Thread.GetCurrentProcessorId() % Places;
 }

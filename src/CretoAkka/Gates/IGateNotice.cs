@@ -12,7 +12,7 @@ internal interface IGateNotice : ILocalMessage
     PeerId Peer { get; }
 }
 
-/// <summary>One change of state or mode, as the gate saw it.</summary>
+/// <summary>A change of state or mode.</summary>
 internal sealed record CircuitTransition(
     PeerId Peer,
     CircuitState From,
@@ -24,10 +24,10 @@ internal sealed record CircuitTransition(
 /// <summary>The circuit would have opened, but its mode is ObserveOnly.</summary>
 internal sealed record TripNotTaken(PeerId Peer, TransitionCause Cause, CircuitStats Stats) : IGateNotice;
 
-/// <summary>No more of the membership may be cut off: the circuit stays closed.</summary>
+/// <summary>The isolation budget refused a trip, so the circuit stays closed.</summary>
 /// <param name="Peer">The peer of the gate.</param>
 /// <param name="Cause">Why it would have opened; None: an operator command or evidence.</param>
-/// <param name="Refusal">Why it may not.</param>
+/// <param name="Refusal">Why the budget refused.</param>
 /// <param name="Stats">The counters of the circuit.</param>
 internal sealed record TripRefused(PeerId Peer, TransitionCause Cause, IsolationRefusal Refusal, CircuitStats Stats)
     : IGateNotice
@@ -49,21 +49,21 @@ internal sealed record SettingsFollowed(
     public PeerId Peer => Gate.Peer.Id;
 }
 
-/// <summary>The peer is proven faulty and closed again by itself: it may be cut off at once.</summary>
+/// <summary>The circuit of a peer that is proven faulty has closed. The peer may be quarantined at once.</summary>
 internal sealed record EvidenceStands(PeerId Peer) : IGateNotice;
 
-/// <summary>An operator has reset the circuit: earlier trips no longer lengthen anything.</summary>
+/// <summary>An operator has reset the circuit, so earlier trips no longer cause back-off.</summary>
 internal sealed record TripsForgotten(PeerId Peer) : IGateNotice;
 
 /// <summary>The application reported a success of a peer without a session, while its circuit was open.</summary>
 internal sealed record SuccessWhileOpen(PeerId Peer) : IGateNotice;
 
-/// <summary>The moment at which time alone changes the circuit has moved.</summary>
+/// <summary>The circuit's next deadline has changed.</summary>
 internal sealed record DeadlineMoved(PeerId Peer) : IGateNotice;
 
 /// <summary>Tells the actor of a health check that the circuit is half-open.</summary>
 internal sealed record ProbeWanted(CircuitGate Gate) : ILocalMessage;
 
-/// <summary>The first message to an actor: the gate refers to it now.</summary>
+/// <summary>The first message to a circuit actor. The gate sends its notices to this actor from now on.</summary>
 /// <param name="Missed">The transition that the previous actor did not announce; null: there is none.</param>
 internal sealed record ActorAttached(CircuitTransition? Missed) : ILocalMessage;

@@ -20,13 +20,15 @@ internal sealed class IsolationLease(PeerId peer, SharedBudget? budget)
     /// <summary>Whether the peer is proven faulty.</summary>
     public bool IsCharged => budget?.Charges.Contains(peer.Value) is true;
 
-    /// <summary>Whether the peer is a member, and those that this node reaches are no quorum. Needs no lock.</summary>
+    /// <summary>
+    /// Whether the peer is a member, and the members that this node reaches are not a quorum. Needs no lock.
+    /// </summary>
     public bool IsNeededForQuorum =>
         budget?.Now.Membership is { } members
         && members.WeightOf(peer.Value) > 0
         && budget.Reached(members) < members.Rule.Quorum;
 
-    /// <summary>Takes the slot.</summary>
+    /// <summary>Acquires the slot.</summary>
     /// <returns>Why the circuit may not open; None if it may.</returns>
     public IsolationRefusal TryTake(IsolationRank rank, OutcomeAverage average, TimeSpan now, bool isOverride = false)
     {
@@ -50,8 +52,8 @@ internal sealed class IsolationLease(PeerId peer, SharedBudget? budget)
     public void Release(in IsolationHolder holder) => budget?.GiveBack(holder);
 
     /// <summary>
-    /// Follows a change of the circuit. Call it after the change is published: a peer that the budget counts as closed
-    /// must be closed.
+    /// Updates the slot after a change of the circuit. Call it after the change is published: a peer that the budget
+    /// counts as closed must be closed.
     /// </summary>
     public void Update(Circuit before, Circuit after, TimeSpan now)
     {

@@ -13,8 +13,8 @@ namespace CretoAkka.Gates;
 /// </summary>
 /// <remarks>
 /// Samples wait in a ring until <see cref="Drain"/> reads them, once a tick. If a tick has more calls than the ring
-/// holds, <see cref="Chooses"/> chooses about as many of them, spread over the tick. It does so before they start:
-/// otherwise it could prefer fast or slow calls.
+/// holds, <see cref="Chooses"/> samples about one ring of them, evenly over the tick. It decides before a call starts,
+/// so that the samples are not biased toward fast or slow calls.
 /// </remarks>
 internal sealed class LatencyRecorder
 {
@@ -24,8 +24,7 @@ internal sealed class LatencyRecorder
 
     private readonly SampleRing _ring;
 
-    // The share of all calls whose latency is a sample, as a part of 2^32, and how many were chosen since the last
-    // Drain.
+    // The sampling rate as a fraction of 2^32, and the number of calls sampled since the last Drain.
     private uint _share = uint.MaxValue;
     private int _chosen;
 
@@ -46,10 +45,10 @@ internal sealed class LatencyRecorder
     /// <summary>The kind of the calls that it records; empty: pings, reports and calls that name no kind.</summary>
     public string Kind { get; }
 
-    /// <summary>The timeout that follows the latencies.</summary>
+    /// <summary>The current timeout, adapted to the latencies.</summary>
     public TimeSpan Timeout
     {
-        get => new(Volatile.Read(ref _timeout)); // Of all 64 bits, and no locked instruction as Interlocked's is.
+        get => new(Volatile.Read(ref _timeout)); // Atomic, and cheaper than Interlocked.
         set => Volatile.Write(ref _timeout, value.Ticks);
     }
 
@@ -62,7 +61,7 @@ internal sealed class LatencyRecorder
     /// <summary>The .NET meter that also gets each latency; null: none.</summary>
     public PeerMeter? Meter { get; set; }
 
-    /// <summary>Is notified of new samples; null: nobody reads them.</summary>
+    /// <summary>The reader to notify of new samples; null: none.</summary>
     public ISampleReader? Reader { get; set; }
 
     /// <summary>Whether a metrics system or a listener of the meter receives latencies.</summary>
@@ -78,7 +77,9 @@ internal sealed class LatencyRecorder
     /// </summary>
     public bool IsChoosing => Volatile.Read(ref _share) < uint.MaxValue;
 
-    /// <summary>An outage has ended. The recovery lasts until so many calls are answered.</summary>
+    /// <summary>
+    /// Starts the recovery after an outage. It lasts until <paramref name="answers"/> calls are answered.
+    /// </summary>
     public void BeginRecovery(int answers) => Volatile.Write(ref _answersToRecover, answers);
 
     /// <summary>Counts an answered call toward the end of the recovery.</summary>
@@ -89,13 +90,13 @@ internal sealed class LatencyRecorder
     }
 
     /// <summary>Whether the latency of a call that starts now is a sample.</summary>
-    /// <param name="turn">A number of the call. The numbers of many calls are spread evenly.</param>
+    /// <param name="turn">A number for this call. The numbers of successive calls must be evenly distributed.</param>
     public bool Chooses(uint turn)
     {
         if (turn > Volatile.Read(ref _share))
             return false;
         if (Interlocked.Increment(ref _chosen) % _ring.Size == 0)
-            Volatile.Write(ref _share, _share / 2); // More come than in the last tick.
+            Volatile.Write(ref _share, _share / 2); // The call rate has risen since the last tick.
         return true;
     }
 
@@ -143,7 +144,8 @@ internal sealed class LatencyRecorder
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            // The same holds for a listener of the meter. One must not stop the other either.
+            // A failing meter listener must not fail the call either. It has its own try block, so that neither
+            // exporter blocks the other.
         }
     }
 
@@ -174,7 +176,7 @@ internal sealed class LatencyRecorder
     /// <returns>The number of samples.</returns>
     public int Drain(PeerTimeout into)
     {
-        // Somewhat less than the ring holds, so that it rarely overflows.
+        // Aim for three quarters of the ring, so that it rarely overflows.
         var next = (1.0 + _share) * (_ring.Size * 0.75) / Math.Max(1, Interlocked.Exchange(ref _chosen, 0));
         Volatile.Write(ref _share, (uint)Math.Min(next, uint.MaxValue));
         return _ring.Drain(into);
@@ -188,7 +190,7 @@ internal sealed class SampleRing(int atLeast)
 {
     private const int TicksPerUnit = 100; // 10 microseconds: an int reaches five hours.
 
-    // A power of two: to find an index by division is a large part of what a sample costs.
+    // The size is a power of two, because a division would be a large part of the cost of a sample.
     private readonly int[] _samples = new int[BitOperations.RoundUpToPowerOf2((uint)atLeast)];
     private long _written;
     private long _read;

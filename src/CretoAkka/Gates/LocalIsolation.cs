@@ -3,10 +3,12 @@ using CretoAkka.Core.Quorums;
 
 namespace CretoAkka.Gates;
 
-/// <summary>Watches whether it is this node that is cut off. Thread-safe; takes no gate's lock.</summary>
+/// <summary>Detects whether this node itself is cut off. Thread-safe; takes no gate's lock.</summary>
 /// <param name="gates">All peers.</param>
 /// <param name="window">How long silence must last.</param>
-/// <param name="changed">Told that suspicion began or ended; may be called under a gate's lock: only enqueues.</param>
+/// <param name="changed">
+/// Called when the suspicion begins or ends. It may run under a gate's lock, so it must only enqueue.
+/// </param>
 internal sealed class LocalIsolation(Func<IEnumerable<CircuitGate>> gates, TimeSpan window, Action<bool> changed)
 {
     private readonly Lock _lock = new();
@@ -16,7 +18,7 @@ internal sealed class LocalIsolation(Func<IEnumerable<CircuitGate>> gates, TimeS
     // begin before Reconsider is called, and must not hide the circuits that opened in the first.
     private TimeSpan? _pending;
 
-    /// <summary>Looks at all members again.</summary>
+    /// <summary>Checks the liveness of all members again.</summary>
     /// <returns>Whether this node seems to be cut off.</returns>
     public bool Look(Membership membership, TimeSpan now)
     {
@@ -35,7 +37,8 @@ internal sealed class LocalIsolation(Func<IEnumerable<CircuitGate>> gates, TimeS
     }
 
     /// <summary>
-    /// Lets circuits probe their peers at once that opened while this node was cut off. Called after a suspicion ended.
+    /// Lets the circuits that opened while this node was cut off probe their peers at once. Called after a suspicion
+    /// has ended.
     /// </summary>
     public void Reconsider()
     {
@@ -56,7 +59,9 @@ internal sealed class LocalIsolation(Func<IEnumerable<CircuitGate>> gates, TimeS
             weight, gate.Circuit.State == CircuitState.Closed, signs.TrippedAt, signs.SilentSince, signs.HeardAt);
 }
 
-/// <summary>When a peer was last asked for a sign of life, and when it last gave one. Thread-safe.</summary>
+/// <summary>
+/// The liveness of one peer: when it was last asked for an acknowledgement, and when it last sent one. Thread-safe.
+/// </summary>
 internal sealed class PeerSigns
 {
     private const long Never = -1;
@@ -65,29 +70,29 @@ internal sealed class PeerSigns
     private long _heardAt = Never;
     private long _trippedAt = Never;
 
-    /// <summary>Since when it has left what it was asked unanswered; null: it owes no answer.</summary>
+    /// <summary>When the oldest unanswered request was sent; null: no answer is outstanding.</summary>
     public TimeSpan? SilentSince => Read(ref _silentSince);
 
-    /// <summary>When it last acknowledged anything; null: never.</summary>
+    /// <summary>When the peer last acknowledged anything; null: never.</summary>
     public TimeSpan? HeardAt => Read(ref _heardAt);
 
-    /// <summary>When its circuit last opened by itself; null: never.</summary>
+    /// <summary>When the peer's circuit last opened automatically; null: never.</summary>
     public TimeSpan? TrippedAt => Read(ref _trippedAt);
 
-    /// <summary>Something was sent that it must acknowledge.</summary>
+    /// <summary>Records that a message was sent that the peer must acknowledge.</summary>
     public void Asked(TimeSpan now) => Interlocked.CompareExchange(ref _silentSince, now.Ticks, Never);
 
-    /// <summary>It acknowledged something.</summary>
+    /// <summary>Records an acknowledgement.</summary>
     public void Heard(TimeSpan now)
     {
         Volatile.Write(ref _heardAt, now.Ticks);
         Forget();
     }
 
-    /// <summary>What it was asked is void: this process stood still.</summary>
+    /// <summary>Forgets the unanswered requests, for example because this process was paused.</summary>
     public void Forget() => Volatile.Write(ref _silentSince, Never);
 
-    /// <summary>Its circuit opened by itself.</summary>
+    /// <summary>Records that the peer's circuit opened automatically.</summary>
     public void Tripped(TimeSpan now) => Volatile.Write(ref _trippedAt, now.Ticks);
 
     private static TimeSpan? Read(ref long ticks) =>

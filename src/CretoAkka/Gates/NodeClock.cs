@@ -4,14 +4,14 @@ namespace CretoAkka.Gates;
 /// <remarks>It starts at zero, so that rounding does not move deadlines.</remarks>
 internal sealed class NodeClock(TimeProvider time)
 {
-    /// <summary>How many ticks of a timer fit into the shortest timeout that it watches.</summary>
+    /// <summary>A timer ticks this many times within the shortest timeout that it watches.</summary>
     public const int TicksPerTimeout = 10;
 
     private const long NanosecondsPerSecond = 1_000_000_000;
 
     private readonly long _origin = time.GetTimestamp();
 
-    // Computed once: a division at each reading is a large part of what the reading costs, unless it is by a constant.
+    // Computed once: a division by a variable would be a large part of the cost of reading the clock.
     private readonly double _ticksPerUnit = (double)TimeSpan.TicksPerSecond / time.TimestampFrequency;
     private readonly bool _isInNanoseconds = time.TimestampFrequency == NanosecondsPerSecond;
 
@@ -28,10 +28,7 @@ internal sealed class NodeClock(TimeProvider time)
     /// <summary>The source of the time, for timers outside of actors.</summary>
     public TimeProvider Provider => time;
 
-    /// <summary>
-    /// Returns the time that is <paramref name="by"/> later, or the largest time if the sum is larger. Neither may be
-    /// negative.
-    /// </summary>
+    /// <summary>Adds a duration to a time, and returns the largest time on overflow. Neither may be negative.</summary>
     public static TimeSpan Later(TimeSpan at, TimeSpan by) =>
         new(at.Ticks > long.MaxValue - by.Ticks ? long.MaxValue : at.Ticks + by.Ticks);
 

@@ -7,8 +7,8 @@ using CretoAkka.Wire;
 namespace CretoAkka.Gates;
 
 /// <summary>
-/// What this node knows of a peer apart from its circuit: its name, settings and address, and the actor that speaks for
-/// it. Outlives that actor. Any thread may read it.
+/// The data of a peer apart from its circuit: its name, settings, address and circuit actor. Outlives that actor. Any
+/// thread may read it.
 /// </summary>
 internal sealed class Peer(PeerId id, PeerSettings settings)
 {
@@ -27,7 +27,7 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// <summary>The settings of the peer. Only its gate changes them.</summary>
     public PeerSettings Settings { get => _settings; set => _settings = value; }
 
-    /// <summary>Where the peer is; null: it takes calls only, or is an actor of this node.</summary>
+    /// <summary>The peer's address; null: it takes calls only, or is an actor of this node.</summary>
     public string? Address { get => _address; set => _address = value; }
 
     /// <summary>
@@ -45,7 +45,7 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// <summary>Whether the library pings the peer: it takes messages, and has a session for them.</summary>
     public bool IsPinged => TakesMessages && HasSession;
 
-    /// <summary>The application's health check; null: there is none, or pings do its work.</summary>
+    /// <summary>The application's health check; null: there is none, or pings replace it.</summary>
     public HealthCheck? HealthCheck { get => IsPinged ? null : _healthCheck; set => _healthCheck = value; }
 
     /// <summary>
@@ -54,10 +54,10 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// </summary>
     public bool NeedsRestart { get => _needsRestart; set => _needsRestart = value; }
 
-    /// <summary>When the peer was last asked for a sign of life, and gave one.</summary>
+    /// <summary>When the peer was last asked for an acknowledgement, and when it last sent one.</summary>
     public PeerSigns Signs { get; } = new();
 
-    /// <summary>What became of the peer's calls and messages.</summary>
+    /// <summary>The counters of the peer's calls and messages.</summary>
     public PeerCounters Counters { get; } = new();
 
     /// <summary>The room in the queue that senders may use at once; null until one has waited for room.</summary>
@@ -69,10 +69,10 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// <summary>The reference that the application has for the peer; null before it is first needed.</summary>
     public IActorRef? Reference => Volatile.Read(ref _reference);
 
-    /// <summary>The state that the actor has announced: the gate may be further already. Only for the actor.</summary>
+    /// <summary>The last state that the actor has announced. The gate may be ahead of it. Only for the actor.</summary>
     public CircuitState Announced { get; set; }
 
-    /// <summary>Who subscribed to the actor's transitions. Only for the actor.</summary>
+    /// <summary>The subscribers to the actor's transitions. Only for the actor.</summary>
     public ImmutableHashSet<IActorRef> Subscribers { get; set; } = [];
 
     /// <summary>Sets <see cref="Reference"/>, unless another thread was first, and returns it.</summary>
@@ -83,7 +83,7 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     public SendCredit EnsureCredit() => LazyInitializer.EnsureInitialized(ref _credit, static () => new());
 }
 
-/// <summary>A function of the application that asks a peer whether it is there.</summary>
+/// <summary>A function of the application that checks whether a peer is alive.</summary>
 /// <param name="Ask">The function.</param>
 /// <param name="Actor">The actor that calls it. It is told when the circuit becomes half-open.</param>
 internal sealed record HealthCheck(Func<CancellationToken, Task<bool>> Ask, IActorRef Actor);

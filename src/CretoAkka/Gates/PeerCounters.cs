@@ -7,8 +7,8 @@ using CretoAkka.Quorums;
 
 namespace CretoAkka.Gates;
 
-/// <summary>What became of a peer's calls and messages, in numbers that only grow. No decision reads them.</summary>
-/// <remarks>Members that do not name their thread are used under the gate's lock.</remarks>
+/// <summary>Monotonic counters of a peer's calls and messages. No decision depends on them.</summary>
+/// <remarks>Members are used under the gate's lock, unless their comment says otherwise.</remarks>
 internal sealed class PeerCounters
 {
     private static readonly FallbackKind[] FallbackKinds = Enum.GetValues<FallbackKind>();
@@ -30,8 +30,8 @@ internal sealed class PeerCounters
     private long[]? _fallbacks;
 
     /// <summary>
-    /// What waits for the peer and what became of every message, as its actor last published it, plus the messages that
-    /// passed straight through. Any thread may read it.
+    /// The message statistics as the actor last published them, plus the messages that bypassed the queue. Any thread
+    /// may read them.
     /// </summary>
     public MessageStats MessageStats
     {
@@ -42,13 +42,15 @@ internal sealed class PeerCounters
     /// <summary>Counts a message that went straight to its target. Only for the circuit's actor.</summary>
     public void Passed(MessageClass of)
     {
-        // The field is written only once: each write would take it from the caches of its readers.
+        // Write the field only once: each write would invalidate the cache line for its readers.
         if (_passed is not { } passed)
             Volatile.Write(ref _passed, passed = new long[MessageStats.Classes]);
         Volatile.Write(ref passed[of - MessageClass.Critical], passed[of - MessageClass.Critical] + 1);
     }
 
-    /// <summary>Counts a use that took another path because the circuit was not closed. For any thread.</summary>
+    /// <summary>
+    /// Counts a call or message that took a fallback because the circuit was not closed. Thread-safe.
+    /// </summary>
     public void Increment(FallbackKind kind)
     {
         var counts = Volatile.Read(ref _fallbacks)
@@ -57,7 +59,7 @@ internal sealed class PeerCounters
         Interlocked.Increment(ref counts[(int)kind]);
     }
 
-    /// <summary>Counts a use that the circuit refused. For any thread.</summary>
+    /// <summary>Counts a call that the circuit refused. Thread-safe.</summary>
     public void IncrementRejected() => Interlocked.Increment(ref _rejected);
 
     /// <summary>Counts an outcome that came too late.</summary>
@@ -95,7 +97,7 @@ internal sealed class PeerCounters
             _trips++;
     }
 
-    /// <summary>Returns these numbers together with the position of a circuit.</summary>
+    /// <summary>Returns these counters together with the state of a circuit.</summary>
     /// <param name="circuit">The circuit.</param>
     /// <param name="unflushed">Successes that are not added yet.</param>
     /// <param name="outage">The outage that the peer is in.</param>
@@ -123,7 +125,7 @@ internal sealed class PeerCounters
         Outage = outage,
     };
 
-    /// <summary>Returns everything that the metrics show of the peer.</summary>
+    /// <summary>Returns a snapshot of the peer for metrics.</summary>
     public PeerFacts Facts(in CircuitStats circuit, TimeSpan timeout)
     {
         var messages = MessageStats;

@@ -5,18 +5,18 @@ using CretoAkka.Quorums;
 namespace CretoAkka.Gates;
 
 /// <summary>
-/// The one budget of a node, which all its gates take from. Replaced by compare-and-swap, so that no two circuits ever
-/// both believe to hold the last place. Thread-safe; its readers take no lock.
+/// The isolation budget that all gates of a node share. It is replaced by compare-and-swap, so two circuits can never
+/// both acquire the last slot. Thread-safe; readers take no lock.
 /// </summary>
 /// <remarks>
-/// A gate that asks holds its own lock, and takes that of whoever must give way. Nobody waits in a circle: a gate that
-/// asks is closed, so that nobody has planned to evict it since it took its lock, and whoever is evicted asks for
+/// A requesting gate holds its own lock and takes the lock of the gate that it evicts. This cannot deadlock: the
+/// requesting gate is closed, so no eviction of it was planned since it took its lock, and an evicted gate requests
 /// nothing.
 /// </remarks>
-/// <param name="policy">Its numbers.</param>
+/// <param name="policy">The limits of the budget.</param>
 /// <param name="find">Finds a peer's gate.</param>
-/// <param name="isolation">Says whether it is this node that is cut off; null: nobody does.</param>
-/// <param name="freed">Told that a peer is cut off no more; may be called under a gate's lock: only enqueues.</param>
+/// <param name="isolation">Detects whether this node itself is cut off; null: no detection.</param>
+/// <param name="freed">Called when a slot is released. It may run under a gate's lock, so it must only enqueue.</param>
 internal sealed class SharedBudget(
     IsolationPolicy policy,
     Func<string, CircuitGate?> find,
@@ -34,17 +34,17 @@ internal sealed class SharedBudget(
     /// <summary>The budget as it is now.</summary>
     public IsolationBudget Now => Volatile.Read(ref _budget);
 
-    /// <summary>Who has been proven faulty. They stay so when they leave.</summary>
+    /// <summary>The peers that are proven faulty. Removing a peer does not clear its entry.</summary>
     public Charges Charges => Volatile.Read(ref _charges);
 
-    /// <summary>Requests that were refused.</summary>
+    /// <summary>The number of refused requests.</summary>
     public long Refusals => Volatile.Read(ref _refusals);
 
-    /// <summary>Peers that gave way to a worse one, or to a smaller membership.</summary>
+    /// <summary>The number of peers that were evicted for a worse peer, or to fit a smaller membership.</summary>
     public long Evictions => Volatile.Read(ref _evictions);
 
-    /// <summary>Cuts off a peer, once those that give way to it are let back in.</summary>
-    /// <returns>Why it may not be cut off; None where it now counts as such.</returns>
+    /// <summary>Acquires a slot for a peer. First evicts other peers if that is necessary.</summary>
+    /// <returns>Why the peer may not be cut off; None if it now holds a slot.</returns>
     public IsolationRefusal TryTake(in IsolationRequest request, TimeSpan now)
     {
         if (request.Rank == IsolationRank.Open && IsCheckDue())
@@ -66,16 +66,17 @@ internal sealed class SharedBudget(
         }
     }
 
-    // The check reads all members. In a very large group only every few trips make it, or all trips together would take
-    // quadratic time. A circuit that opens between two checks is reconsidered like one that opened before the first.
+    // The check reads all members, so a very large group runs it only on every few trips: otherwise all trips together
+    // would take quadratic time. A circuit that opens between two checks is reconsidered like one that opened before
+    // the first.
     private bool IsCheckDue() =>
         Interlocked.Increment(ref _trips) % (1 + ((Now.Membership?.Weights.Count ?? 0) / MembersPerTrip)) == 0;
 
     /// <summary>Returns the weight of the members that this node reaches, itself included.</summary>
     public Int128 Reached(Membership members) => Reached(members, Now, without: null);
 
-    // Whether an operator would cut off a peer that is reached and leave less than a quorum. Peers that the budget has
-    // given a place meanwhile count as cut off, so that of two commands at once only one can succeed.
+    // Whether an operator's command would cut off a reachable peer and leave less than a quorum. Peers that already
+    // hold a slot count as cut off, so that only one of two concurrent commands can succeed.
     private bool TakesQuorum(in IsolationRequest request, IsolationBudget budget) =>
         request is { Rank: IsolationRank.ForcedOpen, IsOverride: false }
         && budget.Membership is { } members
@@ -83,7 +84,7 @@ internal sealed class SharedBudget(
         && find(request.Peer)?.Reach == PeerReach.Reached
         && Reached(members, budget, without: request.Peer) < members.Rule.Quorum;
 
-    // A member that was never added is like a peer without a session: nothing is known against it.
+    // A member that was never added counts as reached, like a peer without a session: no failure of it is known.
     private Int128 Reached(Membership members, IsolationBudget budget, string? without)
     {
         var sum = (Int128)members.WeightOf(members.Self);
@@ -96,18 +97,20 @@ internal sealed class SharedBudget(
         return sum;
     }
 
-    /// <summary>A peer is cut off more or less firmly than before.</summary>
+    /// <summary>Changes the rank of a peer's slot, for example from open to quarantined.</summary>
     public void Rerank(string peer, IsolationRank rank, TimeSpan now) => ImmutableInterlocked.Update(
         ref _budget, static (budget, to) => budget.Rerank(to.peer, to.rank, to.now), (peer, rank, now));
 
-    /// <summary>A peer is cut off no more.</summary>
+    /// <summary>Releases a peer's slot.</summary>
     public void GiveBack(string peer)
     {
         ImmutableInterlocked.Update(ref _budget, static (budget, peer) => budget.GiveBack(peer), peer);
         freed?.Invoke();
     }
 
-    /// <summary>A peer is cut off no more, if it still holds this; it may have come back and taken anew.</summary>
+    /// <summary>
+    /// Releases exactly this slot. Does nothing if the peer has since been added again and acquired a new slot.
+    /// </summary>
     public void GiveBack(in IsolationHolder holder)
     {
         var isFreed = ImmutableInterlocked.Update(
@@ -120,20 +123,22 @@ internal sealed class SharedBudget(
             freed?.Invoke();
     }
 
-    /// <summary>Goes by other numbers from now on.</summary>
+    /// <summary>Applies new limits.</summary>
     public void Follow(IsolationPolicy changed) =>
         ImmutableInterlocked.Update(ref _budget, static (budget, to) => budget.Under(to), changed);
 
-    /// <summary>A peer is proven faulty.</summary>
-    /// <returns>All that are; null: it was charged before, which no alarm need say again.</returns>
+    /// <summary>Records that a peer is proven faulty.</summary>
+    /// <returns>
+    /// All peers that are proven faulty; null if this peer was already among them, so no new alarm is due.
+    /// </returns>
     public Charges? Charge(string peer) =>
         ImmutableInterlocked.Update(ref _charges, static (charges, peer) => charges.Add(peer), peer) ? Charges : null;
 
-    /// <summary>What a peer was charged with is forgiven.</summary>
+    /// <summary>Withdraws the evidence against a peer.</summary>
     public void Forgive(string peer) =>
         ImmutableInterlocked.Update(ref _charges, static (charges, peer) => charges.Forgive(peer), peer);
 
-    /// <summary>Looks whether it is this node that is cut off: no circuit opens by itself as long as it is.</summary>
+    /// <summary>Checks whether this node itself is cut off. While it is, no circuit opens automatically.</summary>
     public void LookAtOurselves(TimeSpan now)
     {
         if (isolation is null || Now.Membership is not { } membership)
@@ -142,7 +147,7 @@ internal sealed class SharedBudget(
             ref _budget, static (budget, suspected) => budget.Suspecting(suspected), isolation.Look(membership, now));
     }
 
-    /// <summary>Another epoch begins; circuits that do not fit into it any more close before it does.</summary>
+    /// <summary>Starts a new epoch. First closes the circuits that no longer fit into the budget.</summary>
     /// <exception cref="ArgumentException">The epoch is not later than the last.</exception>
     public void Declare(Membership membership)
     {
@@ -161,7 +166,7 @@ internal sealed class SharedBudget(
         foreach (var holder in holders)
         {
             if (find(holder.Peer) is not { } gate)
-                GiveBack(holder); // Removed a moment ago.
+                GiveBack(holder); // The peer was just removed.
             else if (gate.TryEvict(holder))
                 Interlocked.Increment(ref _evictions);
         }

@@ -6,7 +6,9 @@ using CretoAkka.Payloads;
 namespace CretoAkka.Latency;
 
 /// <summary>Reads the new latencies of all peers at each tick, and updates their timeouts.</summary>
-/// <remarks>A tick without new latencies sends no message: to wake a thread for it costs an idle node most.</remarks>
+/// <remarks>
+/// A tick without new latencies sends no message: waking a thread would be the main cost of an idle node.
+/// </remarks>
 internal sealed class LatencyActor : ReceiveActor
 {
     private readonly PeerTimeouts _timeouts = new();
@@ -26,7 +28,7 @@ internal sealed class LatencyActor : ReceiveActor
         Schedule(tick);
     }
 
-    /// <summary>Returns the interval at which the shortest timeout of these settings needs attention.</summary>
+    /// <summary>Returns the tick interval that the shortest timeout of these settings needs.</summary>
     public static TimeSpan TickOf(PeerSettings settings) =>
         (settings.AdaptiveTimeout?.MinTimeout ?? settings.RequestTimeout) / NodeClock.TicksPerTimeout;
 

@@ -6,7 +6,7 @@ namespace CretoAkka.Latency;
 
 /// <summary>
 /// The adaptive timeouts of all peers, one for each kind of call. <see cref="Recompute"/> reads the latencies that the
-/// gates have recorded, and puts each timeout in force. Not thread-safe, except <see cref="IsDue"/>.
+/// gates have recorded, and updates each timeout. Not thread-safe, except <see cref="IsDue"/>.
 /// </summary>
 /// <remarks>Peers without new samples cost nothing, because most peers are idle most of the time.</remarks>
 internal sealed class PeerTimeouts
@@ -65,20 +65,19 @@ internal sealed class PeerTimeouts
     {
         foreach (var kind in _peers.GetValueOrDefault(peer, []))
         {
-            kind.Recorder.Drain(kind.Timeout); // These samples belong to the time before.
+            kind.Recorder.Drain(kind.Timeout); // These samples predate the restart or outage.
             kind.Timeout.BeginIncarnation();
             kind.HasNews();
         }
     }
 
-    /// <summary>Puts in force what the latencies recorded so far ask for.</summary>
+    /// <summary>Updates the timeouts from the latencies recorded so far.</summary>
     public void Recompute()
     {
         if (!IsDue)
             return;
         Read();
-        // One new sample may change the median, and with it every timeout that it limits. So does a timeout that has
-        // moved.
+        // A new sample or a changed timeout may change the median, and with it every timeout that the median limits.
         _medians.Clear();
         foreach (var peer in _limited)
         {
@@ -98,7 +97,7 @@ internal sealed class PeerTimeouts
             tracked.Timeout.Follow(policy);
         else
             recorder.Reader = tracked = new(gate, recorder, new PeerTimeout(policy), _news);
-        tracked.HasNews(); // Samples may have come before.
+        tracked.HasNews(); // Samples may have arrived before tracking began.
         return tracked;
     }
 
@@ -139,11 +138,11 @@ internal sealed class PeerTimeouts
     }
 }
 
-/// <summary>One adaptive timeout of a peer. It enters a queue when it has something to read.</summary>
+/// <summary>One adaptive timeout of a peer. It enqueues itself when it has new samples.</summary>
 /// <param name="gate">The gate of the peer.</param>
 /// <param name="recorder">The latencies of one kind of its calls.</param>
 /// <param name="timeout">Its timeout.</param>
-/// <param name="news">The queue.</param>
+/// <param name="news">The queue of timeouts with new samples.</param>
 internal sealed class TrackedPeer(
     CircuitGate gate, LatencyRecorder recorder, PeerTimeout timeout, ConcurrentQueue<TrackedPeer> news) : ISampleReader
 {
@@ -165,6 +164,6 @@ internal sealed class TrackedPeer(
             news.Enqueue(this);
     }
 
-    /// <summary>What comes from now on is news again. Only for the one reader.</summary>
+    /// <summary>Lets the next sample enqueue this timeout again. Only for the one reader.</summary>
     public void BeginReading() => Interlocked.Exchange(ref _isQueued, 0);
 }

@@ -12,7 +12,7 @@ public enum FallbackKind
     /// <summary>The message was given to another peer, which answers it.</summary>
     Forwarded,
 
-    /// <summary>The message was given to another peer, which carries it to this one.</summary>
+    /// <summary>The message was given to another peer, which relays it to this one.</summary>
     Relayed,
 
     /// <summary>The message was refused.</summary>

@@ -29,8 +29,8 @@ public static class PeerCatalogue
             .Select(metric => metric with { IsDetail = !IsBasic(metric) }),
     ];
 
-    // What alerts and a first look at a peer need. With thousands of peers, a scrape of everything would take longer
-    // than Prometheus waits.
+    // Selects the metrics that alerts and overviews need. With thousands of peers, a scrape of all metrics would exceed
+    // the timeout of Prometheus.
     private static bool IsBasic(PeerMetric metric) => metric.Name[Prefix.Length..] switch
     {
         "state" or "suspected" or "adaptive_timeout_seconds" => true,

@@ -11,7 +11,7 @@ public enum TransitionKind
     /// <summary>The open period, a forced state or a quarantine ended, or the peer answered a ping.</summary>
     OpenToHalfOpen,
 
-    /// <summary>An operator or a change of mode closed the circuit, or its place was needed for a worse peer.</summary>
+    /// <summary>An operator or a change of mode closed the circuit, or it was evicted for a worse peer.</summary>
     OpenToClosed,
 
     /// <summary>
@@ -20,8 +20,7 @@ public enum TransitionKind
     HalfOpenToOpen,
 
     /// <summary>
-    /// Enough probes succeeded, an operator or a change of mode closed the circuit, or its place was needed for a worse
-    /// peer.
+    /// Enough probes succeeded, an operator or a change of mode closed the circuit, or it was evicted for a worse peer.
     /// </summary>
     HalfOpenToClosed,
 }

@@ -33,8 +33,8 @@ internal sealed class AdmittedSerializers(ExtendedActorSystem system)
     private static readonly Type[] ProtobufTypes = [typeof(IMessage)];
     private static readonly string? AkkaCompany = CompanyOf(typeof(Serializer).Assembly);
 
-    // Only the configuration of Akka.Remote has the last two. Binding them for the whole actor system would change how
-    // the application stores its data.
+    // Only the configuration of Akka.Remote binds the serializers for primitives and Protobuf. Binding them for the
+    // whole actor system would change how the application stores its data.
     private readonly ByteArraySerializer _bytes = new(system);
     private readonly PrimitiveSerializers _primitives = new(system, Config.Empty);
     private readonly ProtobufSerializer _protobuf = new(system);
@@ -128,7 +128,8 @@ internal sealed class AdmittedSerializers(ExtendedActorSystem system)
         return type;
     }
 
-    // Of two serializers with one number, Akka reads with one only. The other must not vouch for it.
+    // If two serializers have the same number, Akka reads with only one of them. The bindings of the other must not
+    // admit that number.
     private Bindings Refresh()
     {
         var serialization = system.Serialization;

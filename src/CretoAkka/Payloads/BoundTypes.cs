@@ -7,7 +7,7 @@ namespace CretoAkka.Payloads;
 
 /// <summary>
 /// Finds the type that a manifest names, among those that a serializer is bound to. The name comes from a peer, so it
-/// is looked up only in the assemblies of this program, and nothing of the type runs.
+/// is looked up only in the assemblies of this program, and no code of the type runs.
 /// </summary>
 internal static class BoundTypes
 {

@@ -59,7 +59,8 @@ internal static class MemberCheck
         return type.IsValueType || type.IsSealed || type.IsAbstract ? null : found => MustBe(type, found);
     }
 
-    // A tuple has one field for each type argument. Only the member that has the tuple says which may be null.
+    // A tuple has one field for each type argument. The nullability of those fields is declared on the member that
+    // holds the tuple.
     private static Action<object> EachItem(Type tuple, NullabilityInfo? said)
     {
         var items = StateFields.AllOf(tuple).OrderBy(field => field.MetadataToken).Select((field, i) =>

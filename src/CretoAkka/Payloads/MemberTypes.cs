@@ -6,7 +6,9 @@ using System.Runtime.CompilerServices;
 
 namespace CretoAkka.Payloads;
 
-/// <summary>Sorts the types that members of a message may have: simple values, collections, tuples and others.</summary>
+/// <summary>
+/// Classifies the types that members of a message may have: simple values, collections, tuples and others.
+/// </summary>
 internal static class MemberTypes
 {
     private static readonly FrozenSet<Type> Simple = ((Type[])

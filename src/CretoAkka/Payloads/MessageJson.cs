@@ -49,7 +49,7 @@ internal sealed class MessageJson(MessageTable table)
     {
         var written = JsonSerializer.SerializeToUtf8Bytes(message, shape.Json!);
         CheckEntries(written);
-        // This escape is written in place of half a surrogate pair.
+        // The JSON writer emits this escape for an unpaired surrogate.
         var mayHaveBrokenText = written.AsSpan().IndexOf("\\uFFFD"u8) >= 0;
         if (shape.NeedsReadBack || mayHaveBrokenText)
             ReadBack(message, JsonSerializer.Deserialize(written, shape.Json!)!, mayHaveBrokenText);
@@ -82,7 +82,7 @@ internal sealed class MessageJson(MessageTable table)
         {
             TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { MemberContract.Apply } },
             Converters = { new PeerIdConverter(), new BigIntegerConverter(), new SubtypeConverters(this) },
-            Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, // No page shows it.
+            Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, // This JSON is never embedded in HTML.
             NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
             IncludeFields = true,
             MaxDepth = MaxDepth,

@@ -30,7 +30,7 @@ internal sealed class MessageRules
     private string? FlawOf(Type type)
     {
         if (!_seen.Add(type))
-            return null; // It is being looked at, or nothing was wrong with it.
+            return null; // The type is being checked, or has passed.
         if (type.IsAbstract || type.ContainsGenericParameters)
             return $"{type.Name} is abstract, an interface or an open generic type";
         try

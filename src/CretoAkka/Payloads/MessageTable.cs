@@ -66,7 +66,7 @@ internal sealed class MessageTable
         }
         catch (ReflectionTypeLoadException e)
         {
-            return e.Types.OfType<Type>(); // Others need an assembly that is not there, and so cannot be used here.
+            return e.Types.OfType<Type>(); // The other types need a missing assembly, so they are unusable.
         }
     }
 

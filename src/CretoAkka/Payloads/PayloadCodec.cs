@@ -114,7 +114,7 @@ internal sealed class PayloadCodec(
         return WriteForTrusted(payload, ref refusal);
     }
 
-    // JSON comes first, so that the key can be turned on at one node after the other.
+    // Try JSON first, so that trusted-peers can be turned on one node at a time.
     private Outgoing? WriteForTrusted(object payload, ref string? refusal)
     {
         if (!MessageTable.Travels(payload.GetType()))

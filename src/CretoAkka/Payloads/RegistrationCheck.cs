@@ -39,7 +39,7 @@ internal sealed class RegistrationCheck(PayloadCodec codec, IScheduler scheduler
         }
     }
 
-    // Returns whether the types are the first that wait for a check.
+    // Returns whether no other types were waiting for a check.
     private bool Add(IEnumerable<Type> types)
     {
         lock (_lock)

@@ -59,7 +59,7 @@ internal sealed class StateComparer
             return false;
         if (!_open.Add(sent))
             return true;
-        // The private fields of a StringBuilder, for example, are no caches.
+        // Private fields of a runtime type, such as StringBuilder, hold state and must not be skipped as caches.
         var type = sent.GetType();
         var different = (IsOfRuntime(type) ? StateFields.AllOf(type) : StateFields.Of(type))
             .FirstOrDefault(field => !AreEqual(field.GetValue(sent), field.GetValue(read)));

@@ -42,7 +42,7 @@ internal sealed class StructConstructor
         return null;
     }
 
-    // Of the constructors whose parameters are all members, the one with the most.
+    // Returns the constructor with the most parameters, among those whose parameters all match members.
     private static ConstructorInfo? PrimaryConstructorOf(JsonTypeInfo type, StringComparison names) =>
         type.Type.GetConstructors()
             .Where(constructor => constructor.GetParameters() is { Length: > 0 } parameters

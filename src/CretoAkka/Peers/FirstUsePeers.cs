@@ -4,12 +4,12 @@ using CretoAkka.Gates;
 namespace CretoAkka.Peers;
 
 /// <summary>
-/// The peers that were added on first use, and not by the application or its settings. One that is idle gives way to a
-/// new peer. Not thread-safe.
+/// The peers that were added on first use, not by the application or its settings. An idle one can be evicted for a new
+/// peer. Not thread-safe.
 /// </summary>
 internal sealed class FirstUsePeers
 {
-    // To look at all would take long where there are many.
+    // Limits one search, because scanning many peers would take too long.
     private const int MostLookedAt = 100;
 
     private readonly LinkedList<CircuitGate> _gates = [];
@@ -18,13 +18,13 @@ internal sealed class FirstUsePeers
     /// <summary>The names of the peers.</summary>
     public IEnumerable<PeerId> Names => _places.Keys;
 
-    /// <summary>Whether a peer is one of them.</summary>
+    /// <summary>Whether a peer was added on first use.</summary>
     public bool Contains(PeerId peer) => _places.ContainsKey(peer);
 
     /// <summary>Adds a peer.</summary>
     public void Add(CircuitGate gate) => _places[gate.Peer.Id] = _gates.AddLast(gate);
 
-    /// <summary>Removes a peer, because it has left or the application has named it.</summary>
+    /// <summary>Removes a peer, because it has left or the application has added it explicitly.</summary>
     public void Remove(PeerId peer)
     {
         if (_places.Remove(peer, out var place))
@@ -32,10 +32,10 @@ internal sealed class FirstUsePeers
     }
 
     /// <summary>
-    /// Returns the peer that may give way and was not used for longest; null: there is none. A peer with a running call
-    /// never gives way, because nobody would count how that call ends.
+    /// Returns the least recently used peer that may be evicted; null: there is none. A peer with a running call is
+    /// never evicted, because the outcome of that call would be lost.
     /// </summary>
-    /// <param name="isMember">Tells the members of the quorum, which never give way.</param>
+    /// <param name="isMember">Whether a peer is a member of the quorum. Members are never evicted.</param>
     /// <param name="called">The gates of all running calls.</param>
     public CircuitGate? FindIdle(Func<PeerId, bool> isMember, HashSet<CircuitGate> called)
     {

@@ -6,8 +6,8 @@ using CretoAkka.Gates;
 namespace CretoAkka.Peers;
 
 /// <summary>
-/// What a node knows of its peers and must not forget when its process ends: proven faults, and circuits that opened by
-/// themselves. The package CretoAkka.Persistence stores it. Thread-safe.
+/// The state of a node's peers that must survive a restart: proven faults, and circuits that opened automatically. The
+/// package CretoAkka.Persistence stores it. Thread-safe.
 /// </summary>
 internal sealed class NodeMemory(PeerTable peers, SharedBudget budget)
 {
@@ -16,12 +16,12 @@ internal sealed class NodeMemory(PeerTable peers, SharedBudget budget)
     /// <summary>The peers that are proven faulty.</summary>
     public IReadOnlyCollection<string> Charged => budget.Charges.Peers;
 
-    /// <summary>The circuits that opened by themselves and are not closed yet.</summary>
+    /// <summary>The circuits that opened automatically and are not closed yet.</summary>
     public IReadOnlyDictionary<PeerId, RememberedCircuit> Open => peers.Remember();
 
     /// <summary>
-    /// Restores what another process knew. It is in force when this method returns. Peers that are added later get
-    /// their part then.
+    /// Restores the state of an earlier process. It applies when this method returns. Peers that are added later get
+    /// their state when they are added.
     /// </summary>
     public void Restore(IReadOnlyDictionary<PeerId, RememberedCircuit> open, IReadOnlyCollection<string> charged)
     {
@@ -32,7 +32,7 @@ internal sealed class NodeMemory(PeerTable peers, SharedBudget budget)
             peers.Recall(peer, circuit);
     }
 
-    /// <summary>Starts the package that stores it, if the settings ask for that.</summary>
+    /// <summary>Starts the persistence package, if the settings ask for it.</summary>
     /// <exception cref="CretoConfigurationException">The package is missing, or refuses the settings.</exception>
     public static void Keep(IExtension circuits, MemorySettings settings)
     {

@@ -12,13 +12,13 @@ using static CretoAkka.Sessions.SessionProtocol.PrimaryReport;
 namespace CretoAkka.Quorums;
 
 /// <summary>
-/// Tells the other members which peers this node cannot reach, and takes their reports. If enough of them report a
-/// peer, its circuit asks it earlier: <see cref="PeerReports"/> decides. If they report the primary that the
-/// application has named, this publishes the advice that it has failed: <see cref="PrimaryAdvice"/> decides.
+/// Exchanges reports about unreachable peers with the other members. If enough members report a peer, its circuit pings
+/// it earlier: <see cref="PeerReports"/> decides. If they report the primary that the application has named, this actor
+/// publishes the advice that the primary has failed: <see cref="PrimaryAdvice"/> decides.
 /// </summary>
 internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
 {
-    /// <summary>How often a report is repeated as long as it holds.</summary>
+    /// <summary>The interval at which a report is repeated while it is still true.</summary>
     public static readonly TimeSpan RepeatInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>How long a report counts after it was received. Two in a row may be lost.</summary>
@@ -30,7 +30,7 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
     private readonly NodeClock _clock;
     private readonly LinkNode _node;
 
-    // Until when a member may still count what this node reported to it.
+    // For each member, when this node's last report expires there.
     private readonly Dictionary<string, TimeSpan> _informedUntil = [];
     private PeerReports _reports = PeerReports.None;
     private ImmutableArray<string> _failing = [];
@@ -93,8 +93,8 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
         Announce();
     }
 
-    // Reports that came before the application named a primary are kept: they may be about the view that begins next.
-    // An author that is in the next view already does not withdraw what it reported in the last one. That lapses.
+    // Keep reports that arrive before the application has named a primary: they may be about the next view. An author
+    // that is already in the next view does not withdraw its report about the previous view. That report expires.
     private void TakeAdvice(Reported m, TimeSpan until)
     {
         var advice = Current();
@@ -110,7 +110,7 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
             Look();
     }
 
-    // Returns whether something has changed, which was then reported.
+    // Checks the circuits, and reports any change to the members. Returns whether there was a change.
     private bool Look()
     {
         var failing = Failing();
@@ -124,7 +124,7 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
         return hasChanged;
     }
 
-    // If there are more than a report may name, all nodes choose the same ones, so that enough report each of them.
+    // If more peers fail than a report may name, all nodes choose the same ones, so that each gets enough reports.
     private ImmutableArray<string> Failing() => _budget.Now.Membership is not { } members
         ? []
         : [.. members.Weights.Keys.Where(IsFailing).Order(StringComparer.Ordinal).Take(MostFailing)];
@@ -149,12 +149,12 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
 
     private PrimaryAdvice Current() => _budget.Now.Membership is { } members ? _advice.Under(members) : _advice;
 
-    // An operator who holds a circuit open says nothing about the peer's health.
+    // A circuit that an operator forced open says nothing about the peer's health.
     private bool IsFailing(string peer) => _find(peer)?.Circuit is { } circuit
         && (circuit.IsSuspected || circuit is { State: not CircuitState.Closed, Mode: not CircuitMode.ForcedOpen });
 
-    // A member is told nothing about itself, so a peer that is back does not get a report from everybody. Who was told
-    // of a failure is told that it has ended, until the last report has lapsed there: a message may be lost.
+    // A member gets no report about itself, so a recovered peer is not flooded with reports. The withdrawal of a report
+    // may be lost, so it is repeated until that report has expired at the member.
     private void Report()
     {
         if (_node.Authentication.By is null || _advice.Membership is not { } members)
@@ -162,7 +162,8 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
         if (_failing.Length > 0)
             BeginRepeating();
         var now = _clock.Now;
-        // Earlier versions refuse a report without a primary. That this node does not suspect itself changes nothing.
+        // Earlier versions refuse a report without a primary. This node then names itself, unsuspected, which has no
+        // effect.
         var report = new SendReport(
             _advice.Primary ?? members.Self, _advice.View, IsWithdrawn: !_advice.IsSuspectedHere, _failing);
         foreach (var member in members.Weights.Keys)
@@ -205,7 +206,7 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
     /// <summary>The application names the primary of a new view.</summary>
     internal sealed record Begin(PeerId Primary, long View) : ILocalMessage;
 
-    /// <summary>The circuit of a peer opened, closed, or may not open.</summary>
+    /// <summary>The circuit of a peer opened, closed, or was refused by the isolation budget.</summary>
     internal sealed record CircuitChanged(PeerId Peer) : ILocalMessage;
 
     private sealed class Tick : ILocalMessage

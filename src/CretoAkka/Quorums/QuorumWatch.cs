@@ -3,13 +3,12 @@ using CretoAkka.Gates;
 
 namespace CretoAkka.Quorums;
 
-/// <summary>Checks the circuits again when the budget or this node's own reach changes. Thread-safe.</summary>
+/// <summary>Checks the circuits again when the budget or this node's own connectivity changes. Thread-safe.</summary>
 internal sealed class QuorumWatch(
     SharedBudget budget, LocalIsolation isolation, Func<PeerId, CircuitGate?> find, NodeClock clock)
 {
     /// <summary>
-    /// Quarantines the peers that are proven faulty and found no place in the budget; those that find none again stay
-    /// suspected.
+    /// Quarantines the proven faulty peers that got no budget slot earlier. Those that still get none stay suspected.
     /// </summary>
     public void QuarantineCharged()
     {
@@ -23,6 +22,6 @@ internal sealed class QuorumWatch(
     /// <summary>Checks whether this node itself is cut off.</summary>
     public void LookAtOurselves() => budget.LookAtOurselves(clock.Now);
 
-    /// <summary>This node was cut off: circuits that opened meanwhile may probe their peers at once.</summary>
+    /// <summary>Lets the circuits that opened while this node was cut off probe their peers at once.</summary>
     public void Reconsider() => isolation.Reconsider();
 }

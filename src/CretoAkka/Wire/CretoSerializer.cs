@@ -84,7 +84,9 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
         }
     }
 
-    /// <summary>Reads a message from a buffer that the caller uses again. Of a frame it copies only payloads.</summary>
+    /// <summary>
+    /// Reads a message from a buffer that the caller will reuse. For a frame, only the payloads are copied.
+    /// </summary>
     public object ReadBorrowed(ReadOnlySpan<byte> bytes, string manifest) => manifest == FrameManifest
         ? FrameCodec.ReadBorrowed(bytes) ?? throw InvalidFrame()
         : FromBinary(bytes.ToArray(), manifest);

@@ -10,8 +10,8 @@ namespace CretoAkka.Wire;
 /// </summary>
 /// <remarks>
 /// Akka.Remote copies a frame eight times. From 85,000 bytes on, each copy lies in the large object heap, which only a
-/// full garbage collection frees. Fragments stay below that size. They leave together and share the number of their
-/// message, so a message with a missing fragment is sent again like any lost one.
+/// full garbage collection frees. Fragments stay below that size. They are sent together and share the sequence number
+/// of their message, so a message with a missing fragment is sent again like any lost one.
 /// </remarks>
 internal sealed class Fragments
 {
@@ -66,7 +66,7 @@ internal sealed class Fragments
             _message = message;
         }
         if (message != _message || fragment.Offset / Size != _received.Count)
-            return null; // It came twice, or an earlier one was lost.
+            return null; // A duplicate, or an earlier fragment was lost.
         // A peer could pad its frames, so that each fragment keeps a much larger array alive.
         var isPadded = MemoryMarshal.TryGetArray(payload.Data, out var frame) && frame.Array!.Length > LargestWhole;
         _received.Add(isPadded ? payload.Data.ToArray() : payload.Data);

@@ -28,14 +28,15 @@ internal static class NextVersion
     public static Proto.Header HeaderOf(SessionProtocol.Unknown message) =>
         new() { Version = Number, From = message.From };
 
-    // Akka creates serializers by their name and gives them only the actor system, so the mark is an extension of it.
+    // Marks an actor system that rehearses. It is an extension, because Akka creates serializers by name and passes
+    // them only the actor system.
     private sealed class Rehearsal : ExtensionIdProvider<Rehearsal>, IExtension
     {
         public override Rehearsal CreateExtension(ExtendedActorSystem system) => this;
     }
 }
 
-/// <summary>Sends, after each greeting, a message of a kind that the current version does not know.</summary>
+/// <summary>Sends, after each hello, a message of a kind that the current version does not know.</summary>
 /// <param name="transport">Sends the messages.</param>
 /// <param name="node">The name of this node.</param>
 internal sealed class NextVersionTransport(IPeerTransport transport, string node) : IPeerTransport

@@ -4,7 +4,7 @@ using CretoAkka.Payloads;
 namespace CretoAkka.Sessions;
 
 /// <summary>
-/// A message that another peer forwards to its addressee. The fields prove nothing: the application must sign the
+/// A message that another peer relays to its addressee. The fields prove nothing: the application must sign the
 /// payload, so that the addressee can verify the author.
 /// </summary>
 /// <param name="Author">The node that asked for the message to be forwarded.</param>

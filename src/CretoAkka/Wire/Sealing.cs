@@ -51,7 +51,9 @@ internal static class Sealing
         FrameCodec.Read(message.Bytes[..^Trailer]);
 
     /// <summary>Decodes a report about a primary whose code is valid.</summary>
-    /// <returns>The report; null if the bytes are none, although the sender wrote a valid code for them.</returns>
+    /// <returns>
+    /// The report; null if the bytes are not a report, although the sender wrote a valid code for them.
+    /// </returns>
     public static SessionProtocol.PrimaryReport? PrimaryReport(SessionProtocol.SealedPrimaryReport message)
     {
         try
@@ -66,7 +68,8 @@ internal static class Sealing
 
     /// <summary>Decodes an acknowledgement whose code is valid.</summary>
     /// <returns>
-    /// The acknowledgement; null if the bytes are none, although the sender wrote a valid code for them.
+    /// The acknowledgement; null if the bytes are not an acknowledgement, although the sender wrote a valid code for
+    /// them.
     /// </returns>
     public static SessionProtocol.Acknowledged? Acknowledged(SessionProtocol.SealedAcknowledged message)
     {

@@ -58,7 +58,7 @@ internal static class SessionProtocol
     /// <summary>The answer to a <see cref="Hello"/>.</summary>
     public sealed record Welcome(string From, ulong Nonce, long Incarnation, long Ping, int Version) : IAnswer
     {
-        /// <summary>How many bytes of messages the receiver can take in one frame; 0: it does not say.</summary>
+        /// <summary>The maximum bytes of messages that the receiver accepts in one frame; 0: not stated.</summary>
         public int MaxBytes { get; init; }
 
         /// <summary>The receiver's signature; null: the message is not authenticated.</summary>
@@ -84,7 +84,9 @@ internal static class SessionProtocol
         /// <summary>The part of a bulk message that the frame carries; null: it carries whole messages.</summary>
         public MessagePart? Part { get; init; }
 
-        /// <summary>The first number of a bulk message whose remaining parts will not follow; 0: none.</summary>
+        /// <summary>
+        /// The first sequence number of a bulk message whose remaining parts will not follow; 0: none.
+        /// </summary>
         public long Abandoned { get; init; }
 
         /// <summary>Whether another frame follows at once, so that one acknowledgement may cover both.</summary>
@@ -124,7 +126,7 @@ internal static class SessionProtocol
         /// <summary>How many peers a report may name. A receiver refuses one with more.</summary>
         public const int MostFailing = 64;
 
-        /// <summary>The peers to which the sender's circuits have opened.</summary>
+        /// <summary>The peers whose circuits are open at the sender.</summary>
         public ImmutableArray<string> Failing { get; init; } = [];
 
         /// <summary>The key for the authentication code. Only the sender sets it.</summary>

@@ -12,9 +12,7 @@ internal sealed record TextExpression(string Text, ConfigurationOrigin Origin) :
     public bool IsNull { get; init; }
 }
 
-/// <summary>
-/// <c>null</c>: the value is as if nobody had set it. Only the value of <c>reference.conf</c> stays.
-/// </summary>
+/// <summary><c>null</c>: unsets a value. Only the default from <c>reference.conf</c> remains.</summary>
 internal sealed record NullExpression(ConfigurationOrigin Origin) : HoconExpression(Origin);
 
 /// <summary>A list.</summary>
@@ -40,8 +38,8 @@ internal sealed record ConcatenationExpression(
     ImmutableArray<(string Blanks, HoconExpression Value)> Parts, ConfigurationOrigin Origin) : HoconExpression(Origin);
 
 /// <summary>
-/// One <c>+=</c> or several in a row. <c>a += x</c> means <c>a = ${?a} [x]</c>. Those in a row are one expression,
-/// because each substitution would depend on the one before it, and such chains are limited.
+/// One or more consecutive <c>+=</c>. <c>a += x</c> means <c>a = ${?a} [x]</c>. Consecutive appends form one
+/// expression: otherwise each substitution would depend on the previous one, and the length of such chains is limited.
 /// </summary>
 internal sealed record AppendExpression(
     SubstitutionExpression Before, ImmutableList<HoconExpression> Items, ConfigurationOrigin Origin)
@@ -76,7 +74,7 @@ internal sealed record ObjectExpression(ConfigurationOrigin Origin) : HoconExpre
     /// <summary>Problems that do not prevent reading, such as an included file that is missing.</summary>
     public List<ConfigurationProblem> Warnings { get; } = [];
 
-    /// <summary>The files that were read for it, and those that were missing.</summary>
+    /// <summary>The files that were read for this section, and those that were missing.</summary>
     public List<SourceFile> Files { get; } = [];
 
     /// <summary>The warnings of this section and of all sections in it.</summary>
@@ -177,7 +175,9 @@ internal sealed record ObjectNode(ImmutableDictionary<string, ConfigurationNode>
     public static readonly ObjectNode Empty =
         new(ImmutableDictionary<string, ConfigurationNode>.Empty, ConfigurationOrigin.Unknown);
 
-    /// <summary>Whether it was assigned after a value that is no section, and so hides all older values.</summary>
+    /// <summary>
+    /// Whether this section was assigned after a value that is not a section, and so hides all older values.
+    /// </summary>
     public bool ReplacesOlder { get; private init; }
 
     /// <summary>Returns an older value, overridden by a newer one.</summary>

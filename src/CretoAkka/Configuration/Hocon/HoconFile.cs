@@ -64,7 +64,7 @@ internal sealed class HoconFile
         {
             var beside = Path.Combine(Path.GetDirectoryName(path) ?? "", file);
             var found = Find(beside);
-            // A folder may be named as a profile, such as tls.
+            // A folder may have the name of a profile, such as tls. It must not hide the profile.
             if (!File.Exists(found) && Profiles.Find(file, below) is { } profile)
             {
                 Count(place);
@@ -96,7 +96,7 @@ internal sealed class HoconFile
     private static IEnumerable<SourceFile> Missing(string path, ConfigurationOrigin at) =>
         NamesOf(FullPath(path, at)).Select(name => new SourceFile(name, ""));
 
-    // A folder, a pipe or a device is no missing file: reading it says what is wrong.
+    // A folder, a pipe or a device does not count as a missing file. Reading it gives the more precise error.
     private static bool IsSpecial(string path) => Path.Exists(path);
 
     private static ObjectExpression Skip(string path, ConfigurationOrigin at)
@@ -143,7 +143,7 @@ internal sealed class HoconFile
         }
     }
 
-    // Windows PowerShell saves UTF-16. Old files of the Mac end their lines in a carriage return alone.
+    // Windows PowerShell saves UTF-16. Classic Mac files end their lines with a carriage return alone.
     private static string Decode(ReadOnlySpan<byte> bytes)
     {
         Encoding encoding = bytes switch

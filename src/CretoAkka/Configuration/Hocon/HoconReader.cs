@@ -421,7 +421,7 @@ internal sealed class TextCursor(string text, string source)
     public bool LooksAt(string expected) =>
         string.CompareOrdinal(text, _index, expected, 0, expected.Length) == 0;
 
-    /// <summary>The last character that was taken and is not a blank.</summary>
+    /// <summary>The last consumed character that is not a blank.</summary>
     public char Last
     {
         get
@@ -445,7 +445,7 @@ internal sealed class TextCursor(string text, string source)
         return taken;
     }
 
-    /// <summary>Takes the given number of characters, or fewer at the end of the text.</summary>
+    /// <summary>Consumes the given number of characters, or fewer at the end of the text.</summary>
     public string Take(int count)
     {
         var start = _index;
@@ -462,7 +462,7 @@ internal sealed class TextCursor(string text, string source)
         return text[start.._index];
     }
 
-    /// <summary>Takes the blanks on this line.</summary>
+    /// <summary>Consumes the blanks on this line.</summary>
     public string TakeBlanks() => TakeWhile(IsBlank);
 
     /// <summary>Skips blanks, line ends and comments, but no commas.</summary>

@@ -36,8 +36,8 @@ internal sealed class HoconResolver(ObjectExpression root, Func<string, string?>
         return WithDefaults(found, DefaultAt(path));
     }
 
-    // Collects the assignments that may give a path its value, and evaluates none. Returns false at the assignment that
-    // asks for the path itself: it sees neither itself nor later ones.
+    // Collects the assignments that may give a path its value, without evaluating them. Returns false when it reaches
+    // the assignment that refers to the path: that assignment sees neither itself nor later ones.
     private bool Collect(HoconExpression value, ImmutableArray<string> path, List<Assignment> oldestFirst)
     {
         Spend(1, value.Origin);
@@ -92,11 +92,12 @@ internal sealed class HoconResolver(ObjectExpression root, Func<string, string?>
         return folded;
     }
 
-    // Only null can remove a value of reference.conf, so that is evaluated on its own only after one.
+    // Only null can remove a value of reference.conf, so the defaults are evaluated separately only after a null was
+    // found.
     private ConfigurationNode? DefaultAt(ImmutableArray<string> path) =>
         _hasMetNull ? (_defaults ??= EvaluateSection(root.OfReference())).Find(path.AsSpan()) : null;
 
-    // Puts back what null has removed of reference.conf. The result merges with other sections like any section.
+    // Restores the values of reference.conf that null has removed. The result merges with other sections as usual.
     private static ConfigurationNode? WithDefaults(ConfigurationNode? node, ConfigurationNode? defaults)
     {
         if (node is not ObjectNode section)
@@ -211,7 +212,7 @@ internal sealed class HoconResolver(ObjectExpression root, Func<string, string?>
         ConfigurationNode? joined = null;
         foreach (var (blanks, part, node) in parts)
         {
-            // A null adds nothing to a list or a section, so that += can follow it. In a text it is the word.
+            // A null adds nothing to a list or a section, so that += can follow it. In a text it stays the word "null".
             var next = node is not NullNode ? node
                 : isText && part is SubstitutionExpression { Optional: false } ? new TextNode("null", part.Origin)
                 : null;

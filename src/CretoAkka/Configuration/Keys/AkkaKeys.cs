@@ -96,12 +96,12 @@ internal sealed class AkkaKeys
             key => NearestKey.Distance(name.ToLowerInvariant(), key) <= most && !IsNumbered(name, key));
     }
 
-    // A dispatcher, mailbox or transport of the application's own names its class.
+    // A custom dispatcher, mailbox or transport names its class.
     private static bool NamesItsClass(string key) =>
         key is "type" or "executor" or "class"
         || key.EndsWith("-type", StringComparison.Ordinal) || key.EndsWith("-class", StringComparison.Ordinal);
 
-    // Such as default-dispatcher-2, beside default-dispatcher.
+    // Matches a known key plus a number, such as default-dispatcher-2.
     private static bool IsNumbered(string name, string key) =>
         name.StartsWith(key, StringComparison.Ordinal) && name[key.Length..].All(c => char.IsAsciiDigit(c) || c == '-');
 

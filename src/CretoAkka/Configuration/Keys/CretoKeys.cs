@@ -319,6 +319,6 @@ internal static class Ranges
 
     public static readonly WholeNumber<int> Count = new(1, 1_000_000);
 
-    /// <summary>For values that are stored for every peer, a few bytes each.</summary>
+    /// <summary>The range for a number of samples. Each sample takes a few bytes for every peer.</summary>
     public static readonly WholeNumber<int> Samples = new(1, 10_000);
 }

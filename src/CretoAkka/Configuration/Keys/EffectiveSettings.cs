@@ -18,7 +18,7 @@ internal static class EffectiveSettings
     };
 
     private static string Shown(string key, string value) =>
-        value.Length > 0 && key.EndsWith($".{DashboardKeys.Token.Path}", StringComparison.Ordinal) // An instance's too.
+        value.Length > 0 && key.EndsWith($".{DashboardKeys.Token.Path}", StringComparison.Ordinal) // Of instances too.
             ? Secret.Mask
             : value;
 }

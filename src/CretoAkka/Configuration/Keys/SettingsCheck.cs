@@ -116,7 +116,7 @@ internal sealed class OrderCheck(
                     Report(rule, all, draft, peer);
     }
 
-    // Reports the value that somebody set, not the default that it conflicts with.
+    // Blames the value that the user set, not the default that it conflicts with.
     private void Report(SettingOrder rule, CretoDraft all, PeerDraft draft, PeerId? peer)
     {
         var (lowKey, lowOrigin) = place(rule.Low, peer);
@@ -157,12 +157,12 @@ internal sealed record SettingOrder(SettingKey Low, SettingKey High, Func<CretoD
     [
         // The interval between pings to a peer whose circuit is open doubles up to this timeout.
         new(CretoKeys.ProbeInterval, PeerKeys.Timeout, (_, peer) => peer.Settings.Session),
-        // The time to wait for an acknowledgement lies between the two.
+        // The acknowledgement timeout lies between these two values.
         new(CretoKeys.SessionMinTimeout, PeerKeys.MaxTimeout, (_, peer) => peer.Settings.Session && peer.AdaptiveOn),
         new(CretoKeys.MaxQueueBytes, CretoKeys.MaxTotalBytes,
             (all, _) => all.Fallback.MaxQueueBytes != FallbackSettings.DefaultMaxQueueBytes),
         new(CretoKeys.WindowBytes, CretoKeys.WindowMaxBytes, (all, _) => all.Session.WindowMaxBytes != 0),
-        // An idle member sends a sign of life only once in this time.
+        // An idle member sends only one keep-alive in this interval.
         new(CretoKeys.KeepAlive, QuorumKeys.LocalIsolationWindow, (all, _) => !all.Quorum.Members.IsEmpty),
     ];
 
@@ -234,7 +234,7 @@ internal static class MembersCheck
     }
 }
 
-/// <summary>Collects errors up to a limit. Nobody reads more.</summary>
+/// <summary>Collects errors up to a limit, so that the report stays readable.</summary>
 internal sealed class ProblemList
 {
     private const int Most = 100;

@@ -20,7 +20,7 @@ internal static class SettingsDifference
     private const string None = "none";
     private const string PeersKey = $"{CretoKeys.Root}.{CretoKeys.Circuits}.{CretoKeys.Peers}";
 
-    // The sections and keys that a running node can follow. It builds the rest into its queues and sessions.
+    // The sections and keys that can change while the node runs. The others are built into its queues and sessions.
     private static readonly ImmutableArray<string> Followed =
     [
         $"{CretoKeys.Circuits}.", $"{DashboardKeys.Section}.", "quorum.epoch", "quorum.margin", "quorum.max-open",
@@ -52,7 +52,7 @@ internal static class SettingsDifference
             return [new(path, None, Shown(after.Peers[peer]), IsReadAtStart: false)];
         if (!after.Peers.TryGetValue(peer, out var now))
             return [new(path, Shown(old), None, IsReadAtStart: false)];
-        // What changed for all peers alike is reported once, without their names.
+        // A change that is the same for all peers is reported once, without their names.
         var own = PeerKeys.Own.Where(key =>
             !IsSame(key, PeerDraft.Of(old), PeerDraft.Of(before.Default))
             || !IsSame(key, PeerDraft.Of(now), PeerDraft.Of(after.Default)));
@@ -80,7 +80,7 @@ internal static class SettingsDifference
     private static string Shown<TDraft>(SettingKey<TDraft> key, TDraft draft) =>
         HoconText.Value(key.Write(draft));
 
-    // A secret is written as a mask, and a list is another object each time that it is read.
+    // Not a plain comparison: a secret is written as a mask, and a list is a new object each time it is read.
     private static bool IsSame<TDraft>(SettingKey<TDraft> key, TDraft before, TDraft after) => key.IsSecret
         ? Equals(key.ValueOf(before), key.ValueOf(after))
         : key.Write(before) == key.Write(after);

@@ -15,7 +15,7 @@ internal static class StraySections
             .OrderBy(leaf => leaf.Value.Origin.Line)
             .ThenBy(leaf => leaf.Value.Origin.Column)
             .FirstOrDefault()
-        // Configuration that Akka has read belongs to the application: session or metrics may be of another library.
+        // Skip configuration that Akka has parsed: its sections session or metrics may belong to another library.
         where first.Value is not null
             && (first.Value.Origin != ConfigurationOrigin.Unknown || section.Within is "" or $"{CretoKeys.Circuits}.")
         select Problem(section.Path, section.Within, first.Path[1..], first.Value);

@@ -3,14 +3,14 @@ using CretoAkka.Configuration.Hocon;
 namespace CretoAkka.Configuration.Keys;
 
 /// <summary>
-/// Finds each <c>request-timeout</c> without effect, because the adaptive timeout is on. If <c>base-timeout</c> has the
-/// same value, whoever wrote it has set both, as the profiles do, and there is nothing to say.
+/// Finds each <c>request-timeout</c> that has no effect, because the adaptive timeout is on. There is no warning if
+/// <c>base-timeout</c> has the same value: then both were set on purpose, as in the profiles.
 /// </summary>
 internal static class UnusedTimeouts
 {
     private const string Expected = "adaptive-timeout.enabled = off with it, because the adaptive timeout replaces it";
 
-    /// <summary>Returns one problem for each; none if the section <c>creto</c> has errors.</summary>
+    /// <summary>Returns one problem for each unused timeout; none if the section <c>creto</c> has errors.</summary>
     public static IEnumerable<ConfigurationProblem> Find(ObjectNode root)
     {
         if (root.Find([CretoKeys.Root]) is not ObjectNode section)

@@ -57,7 +57,7 @@ internal static class Choices
         new(("on", true), ("off", false), ("true", true), ("false", false), ("yes", true), ("no", false));
 }
 
-/// <summary>A value, or the word for none.</summary>
+/// <summary>An optional value. A given word stands for no value.</summary>
 internal sealed class Optional<T>(string none, ValueKind<T> kind) : ValueKind<T?> where T : struct
 {
     public override string Expected => $"{none} or {kind.Expected}";
