@@ -6,12 +6,12 @@ using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Attacks;
 
-/// <summary>Answers that say what is not so, and messages in another's name.</summary>
+/// <summary>False answers, and messages sent in another peer's name.</summary>
 [Trait("Decision", "D18")]
 public sealed class FalseAnswerTests : VirtualNetworkTest
 {
     [Fact]
-    public void Who_acknowledges_what_was_never_sent_fails_and_gets_another_session_but_is_not_charged()
+    public void Acknowledging_an_unsent_message_fails_the_peer_and_starts_a_new_session_but_is_not_evidence()
     {
         // Each new session begins with an answered ping: no three fail in a row, but every other one does.
         var rule = new FailureRateRule(0.5, 20, 0, TimeSpan.FromSeconds(30));
@@ -31,7 +31,7 @@ public sealed class FalseAnswerTests : VirtualNetworkTest
 
     [Fact]
     [Trait("Decision", "D2")]
-    public void Who_is_another_process_each_time_does_not_escape_the_calls_it_leaves_unanswered()
+    public void A_peer_that_keeps_changing_its_incarnation_still_fails_its_unanswered_calls()
     {
         var (a, _) = Joined();
         var incarnation = 1L;
@@ -57,7 +57,7 @@ public sealed class FalseAnswerTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void Answers_that_do_not_know_the_nonce_leave_the_statistics_of_their_victim_as_they_are()
+    public void Answers_with_a_wrong_nonce_do_not_change_the_statistics_of_the_named_peer()
     {
         var (a, _) = Joined();
         Network.Pass(Ms(1500));

@@ -7,7 +7,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Attacks;
 
-/// <summary>A peer that answers pings, and keeps nothing of what it is sent. No share of failures trips here.</summary>
+/// <summary>A peer that answers pings but forgets every message. The failure-rate rule is not what trips here.</summary>
 [Trait("Decision", "D18")]
 public sealed class ForgetfulPeerTests : VirtualNetworkTest
 {
@@ -20,7 +20,7 @@ public sealed class ForgetfulPeerTests : VirtualNetworkTest
     [InlineData(5)]
     [InlineData(100)]
     [InlineData(1000)]
-    public void Who_acknowledges_what_was_never_sent_is_cut_off_however_late_it_answers(int delay) =>
+    public void A_peer_that_acknowledges_unsent_messages_is_cut_off_however_late_it_answers(int delay) =>
         AssertCutOff(delay, static m => m is Acknowledged k
             ? [k with { Acknowledgement = k.Acknowledgement with { Highest = 1_000_000 } }]
             : [m]);
@@ -29,7 +29,7 @@ public sealed class ForgetfulPeerTests : VirtualNetworkTest
     [InlineData(5)]
     [InlineData(100)]
     [InlineData(1000)]
-    public void Who_does_not_know_any_session_that_it_has_just_opened_is_cut_off(int delay)
+    public void A_peer_that_forgets_every_session_it_has_just_opened_is_cut_off(int delay)
     {
         var incarnation = 0L;
         AssertCutOff(delay, m =>
@@ -44,7 +44,7 @@ public sealed class ForgetfulPeerTests : VirtualNetworkTest
     [InlineData(5)]
     [InlineData(100)]
     [InlineData(1000)]
-    public void Who_is_another_process_whenever_it_should_acknowledge_is_cut_off(int delay)
+    public void A_peer_that_claims_a_restart_instead_of_acknowledging_is_cut_off(int delay)
     {
         var incarnation = 1L;
         AssertCutOff(delay, m => m switch
@@ -57,7 +57,7 @@ public sealed class ForgetfulPeerTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void Who_takes_this_node_out_and_in_again_does_not_fail_by_it_and_gets_what_it_had_not()
+    public void A_peer_that_removes_and_adds_this_node_does_not_fail_and_gets_the_missing_messages()
     {
         var (a, b) = Joined();
         b.Circuits.AddPeer(A, VirtualNode.AddressOf("a"));

@@ -7,12 +7,12 @@ using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Attacks;
 
-/// <summary>Peers that seem to be there whenever they are looked at, and take in nothing.</summary>
+/// <summary>Peers that pass every liveness check but accept no messages.</summary>
 public sealed class HalfDeadTests : VirtualNetworkTest
 {
     [Fact]
     [Trait("Decision", "D18")]
-    public void Who_answers_every_ping_and_drops_the_traffic_is_cut_off()
+    public void A_peer_that_answers_every_ping_and_drops_the_traffic_is_cut_off()
     {
         var (a, b) = Joined();
         Network.Pass(Ms(500));
@@ -23,7 +23,7 @@ public sealed class HalfDeadTests : VirtualNetworkTest
 
     [Fact]
     [Trait("Decision", "D18")]
-    public void Who_drops_a_fifth_of_the_traffic_and_acknowledges_every_marker_is_cut_off()
+    public void A_peer_that_drops_a_fifth_of_the_traffic_and_acknowledges_every_marker_is_cut_off()
     {
         var (a, _) = Joined();
         var frames = 0;
@@ -36,7 +36,7 @@ public sealed class HalfDeadTests : VirtualNetworkTest
     [Trait("Decision", "D11")]
     [InlineData(true)]
     [InlineData(false)]
-    public void Who_sends_votes_and_acknowledges_nothing_is_cut_off_and_its_votes_count(bool isSilent)
+    public void A_peer_that_sends_votes_and_acknowledges_nothing_is_cut_off_and_its_votes_count(bool isSilent)
     {
         var (a, b) = Joined();
         b.Circuits.AddPeer(A, VirtualNode.AddressOf("a"));
@@ -58,7 +58,7 @@ public sealed class HalfDeadTests : VirtualNetworkTest
 
     [Fact]
     [Trait("Decision", "D4")]
-    public void Who_fails_right_after_every_recovery_is_cut_off_ever_longer()
+    public void A_peer_that_fails_right_after_every_recovery_is_cut_off_ever_longer()
     {
         var backoff = new BackoffPolicy(2, 8 * OpenTimeout, 0);
         var peer = Peer with { Circuit = Peer.Circuit with { Backoff = backoff } };
@@ -87,7 +87,7 @@ public sealed class HalfDeadTests : VirtualNetworkTest
 
     [Fact]
     [Trait("Decision", "D4")]
-    public void Who_takes_in_probes_and_then_nothing_is_cut_off_most_of_the_time_though_it_answers_pings()
+    public void A_peer_that_accepts_only_probes_and_pings_is_cut_off_most_of_the_time()
     {
         var rule = new FailureRateRule(0.5, 20, 0, TimeSpan.FromSeconds(30));
         var (a, _) = Joined(settings: With(s => s with { FailureRate = rule }));

@@ -6,7 +6,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Attacks;
 
-/// <summary>A peer that fails as often as it may without failing often enough in a row.</summary>
+/// <summary>A peer that fails often, but stays below the threshold of consecutive failures.</summary>
 [Trait("Decision", "D7")]
 public sealed class NearMissTests : VirtualNetworkTest
 {
@@ -39,7 +39,7 @@ public sealed class NearMissTests : VirtualNetworkTest
     [Theory]
     [InlineData(10)] // the base timeout
     [InlineData(30)] // the longest
-    public void A_long_timeout_leaves_the_rate_of_failures_enough_to_judge_by(int seconds)
+    public void A_long_timeout_leaves_enough_outcomes_for_the_failure_rate(int seconds)
     {
         var rule = new FailureRateRule(0.5, 20, 0, TimeSpan.FromSeconds(30));
         var peer = TestSettings.Peer with
@@ -59,7 +59,7 @@ public sealed class NearMissTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void A_peer_that_takes_in_what_one_marker_of_three_speaks_of_trips_again_and_again()
+    public void A_peer_that_accepts_the_messages_of_only_one_marker_in_three_trips_repeatedly()
     {
         var rule = new FailureRateRule(0.5, 20, 0, TimeSpan.FromSeconds(30));
         var (a, _) = Joined(settings: With(s => s with { FailureRate = rule }));

@@ -16,7 +16,7 @@ public sealed class StretchedTimeoutTests : VirtualNetworkTest
     [Theory]
     [InlineData(50, 2000)] // four times what the others have is less than the base timeout
     [InlineData(400, 3200)]
-    public void Who_answers_just_in_time_for_ever_has_at_most_four_times_what_the_others_have(int others, int most)
+    public void A_peer_that_always_answers_just_in_time_gets_at_most_four_times_the_timeout_of_the_others(int others, int most)
     {
         var a = Network.Start("a", TestSettings.Of(Peer with { AdaptiveTimeout = Adaptive }));
         foreach (var peer in Others)
@@ -31,7 +31,7 @@ public sealed class StretchedTimeoutTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void Names_that_never_answered_do_not_let_a_peer_stretch_its_timeout_further()
+    public void Peers_that_never_answered_do_not_let_another_peer_stretch_its_timeout_further()
     {
         var a = Network.Start("a", TestSettings.Of(Peer with { AdaptiveTimeout = Adaptive }));
         foreach (var peer in Others)
@@ -44,7 +44,7 @@ public sealed class StretchedTimeoutTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void One_answer_counts_for_twice_the_timeout_in_force_however_late_it_is()
+    public void A_late_answer_counts_as_at_most_twice_the_current_timeout()
     {
         var a = Network.Start("a", TestSettings.Of(Peer with { AdaptiveTimeout = Adaptive }));
         Answer(a, B, 100, Ms(100));
@@ -66,7 +66,7 @@ public sealed class StretchedTimeoutTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void A_peer_that_becomes_ten_times_slower_trips_once_at_most_and_is_followed()
+    public void A_peer_that_becomes_ten_times_slower_trips_at_most_once_and_its_timeout_adapts()
     {
         var (a, _) = Joined(Peer with { AdaptiveTimeout = Adaptive });
         Network.Wire("b", "a").Delay = static _ => Ms(100);

@@ -10,7 +10,7 @@ namespace CretoAkka.Tests.Authentication;
 public sealed class AuthenticSessionTests : AuthenticNetworkTest
 {
     [Fact]
-    public void Everything_that_is_said_over_a_session_is_signed_or_has_a_code()
+    public void Every_session_message_has_a_signature_or_an_authentication_code()
     {
         var (a, b) = Acquainted();
         for (var i = 1; i <= 200; i++)
@@ -27,7 +27,7 @@ public sealed class AuthenticSessionTests : AuthenticNetworkTest
     }
 
     [Fact]
-    public void A_peer_that_restarts_says_so_by_its_signature_and_gets_what_was_not_acknowledged()
+    public void A_restarted_peer_signs_its_restart_and_gets_the_unacknowledged_messages()
     {
         var (a, _) = Joined();
         Network.Pass(Ms(500));
@@ -46,7 +46,7 @@ public sealed class AuthenticSessionTests : AuthenticNetworkTest
     }
 
     [Fact]
-    public void Who_asks_for_sessions_that_are_not_known_is_not_told_so_each_time()
+    public void Answers_to_frames_of_unknown_sessions_are_rate_limited()
     {
         var (a, _) = Acquainted();
         for (var i = 0; i < 100; i++)
@@ -58,7 +58,7 @@ public sealed class AuthenticSessionTests : AuthenticNetworkTest
     }
 
     [Fact]
-    public void Who_signs_by_another_peers_key_gets_no_session()
+    public void A_peer_that_signs_with_another_peers_key_gets_no_session()
     {
         Network.Authenticators = static name => Of(name == "b" ? "c" : name);
         var (a, b) = Network.Pair(Peer);
@@ -88,7 +88,7 @@ public sealed class AuthenticSessionTests : AuthenticNetworkTest
     }
 
     [Fact]
-    public void A_name_without_a_key_is_no_line_of_its_own_in_the_log()
+    public void A_name_without_a_key_cannot_inject_a_log_line()
     {
         var (_, b) = Acquainted();
         Network.Tell("b", Last<Hello>("a") with { From = "d\nWARN forged" });

@@ -6,7 +6,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Authentication;
 
-/// <summary>What a peer says that cannot be true: evidence where it has proven who it is, else a failure.</summary>
+/// <summary>A peer's contradictions: evidence if the peer is authenticated, otherwise a failure.</summary>
 [Trait("Decision", "D17")]
 public sealed class ContradictionTests : AuthenticNetworkTest
 {
@@ -14,7 +14,7 @@ public sealed class ContradictionTests : AuthenticNetworkTest
     [InlineData(1, 0, 0)]
     [InlineData(0, 1, 0)]
     [InlineData(0, 0, 1)]
-    public void Who_acknowledges_what_was_never_sent_is_quarantined(int number, int marker, int incarnation)
+    public void A_peer_that_acknowledges_an_unsent_message_is_quarantined(int number, int marker, int incarnation)
     {
         var (a, reports) = Lied(number, marker, incarnation);
 
@@ -28,7 +28,7 @@ public sealed class ContradictionTests : AuthenticNetworkTest
     [Theory]
     [InlineData(1, 0)]
     [InlineData(0, 1)]
-    public void Without_an_authenticator_the_same_is_a_failure_and_no_evidence(int number, int marker)
+    public void Without_an_authenticator_a_false_acknowledgement_is_a_failure_but_not_evidence(int number, int marker)
     {
         Network.Authenticators = static _ => null;
         var (a, reports) = Lied(number, marker, 0);
@@ -39,7 +39,7 @@ public sealed class ContradictionTests : AuthenticNetworkTest
     }
 
     [Fact]
-    public void Who_seals_a_frame_for_another_process_is_quarantined_and_charged_once()
+    public void A_peer_that_seals_a_frame_for_another_process_is_quarantined_and_charged_once()
     {
         var (a, _) = Acquainted();
         var reports = Reports(a);

@@ -5,7 +5,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Authentication;
 
-/// <summary>What somebody says in the name of b, who has sessions with a in both directions.</summary>
+/// <summary>Messages forged in the name of b, which has sessions with a in both directions.</summary>
 [Trait("Decision", "D18")]
 public sealed class ForgeryTests : AuthenticNetworkTest
 {
@@ -23,7 +23,7 @@ public sealed class ForgeryTests : AuthenticNetworkTest
 
     [Theory]
     [MemberData(nameof(Forgeries))]
-    public void A_forged_message_is_dropped_and_changes_nothing_for_whom_it_names(string forgery)
+    public void A_forged_message_is_dropped_and_does_not_affect_the_peer_it_names(string forgery)
     {
         var (a, b) = Acquainted();
         var nonces = (Last<Hello>("a").Nonce, Last<Hello>("b").Nonce);

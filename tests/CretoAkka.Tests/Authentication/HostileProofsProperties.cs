@@ -5,12 +5,12 @@ using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Authentication;
 
-/// <summary>True messages of b with a byte changed, bytes missing, or bytes more.</summary>
+/// <summary>Authentic messages of b with a byte changed, removed or added.</summary>
 [Trait("Decision", "D18")]
 public sealed class HostileProofsProperties : AuthenticNetworkTest
 {
     [Fact]
-    public void A_message_that_somebody_has_changed_changes_nothing()
+    public void A_tampered_message_changes_nothing()
     {
         var (a, b) = Acquainted();
         b.Circuits.Send(A, 1);

@@ -6,14 +6,14 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Tests.Authentication;
 
-/// <summary>Who answers for a message, whomever it names.</summary>
+/// <summary>Which peer is the proven sender of a message, whatever name the message carries.</summary>
 [Trait("Decision", "D17")]
 public sealed class ProvenSenderTests : AuthenticNetworkTest
 {
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void What_comes_in_a_session_of_keys_is_its_peers_doing(bool isProcessed)
+    public void A_message_in_an_authenticated_session_has_its_peer_as_proven_sender(bool isProcessed)
     {
         var (a, b) = Joined(settings: With(s => s with { AcknowledgeProcessed = isProcessed }));
         a.Circuits.Send(B, "a vote in the name of c");
@@ -23,7 +23,7 @@ public sealed class ProvenSenderTests : AuthenticNetworkTest
     }
 
     [Fact]
-    public void Who_carries_a_message_does_not_answer_for_it()
+    public void A_relaying_peer_is_not_the_proven_sender_of_the_message()
     {
         var settings = TestSettings.Of(Peer);
         VirtualNode[] nodes =
@@ -43,7 +43,7 @@ public sealed class ProvenSenderTests : AuthenticNetworkTest
     }
 
     [Fact]
-    public void Whoever_knows_the_path_of_a_circuit_proves_nothing_by_it()
+    public void Knowing_the_path_of_a_circuit_does_not_make_a_proven_sender()
     {
         var (a, b) = Acquainted();
         var proven = b.Received.Senders[^1];

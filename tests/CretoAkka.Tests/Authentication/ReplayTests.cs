@@ -7,14 +7,14 @@ using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Authentication;
 
-/// <summary>What a peer truly said, and somebody says again.</summary>
+/// <summary>Authentic messages that are replayed.</summary>
 [Trait("Decision", "D18")]
 public sealed class ReplayTests : AuthenticNetworkTest
 {
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_hello_said_again_does_not_end_the_session_of_today(bool openedThen)
+    public void A_replayed_hello_does_not_end_the_current_session(bool openedThen)
     {
         var (a, b, hello) = AcquaintedAgain(openedThen);
         var (nonce, before) = (Last<Hello>("b").Nonce, a.Circuits.GetStats(B));
@@ -46,7 +46,7 @@ public sealed class ReplayTests : AuthenticNetworkTest
     }
 
     [Fact]
-    public void A_hello_said_again_does_not_keep_the_peer_from_opening_another_session()
+    public void A_replayed_hello_does_not_keep_the_peer_from_opening_another_session()
     {
         var (a, _, hello) = AcquaintedAgain(openedThen: false);
         var after = Network.Start("b", TestSettings.Of(Peer));
@@ -64,7 +64,7 @@ public sealed class ReplayTests : AuthenticNetworkTest
     }
 
     [Fact]
-    public void An_answer_that_is_owed_does_not_follow_who_says_a_frame_again()
+    public void A_replayed_frame_does_not_redirect_a_pending_answer()
     {
         var (a, b) = Joined(settings: With(s => s with { AcknowledgeProcessed = true }));
         b.Circuits.AddPeer(A, VirtualNode.AddressOf("a"));
@@ -83,7 +83,7 @@ public sealed class ReplayTests : AuthenticNetworkTest
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_frame_said_again_or_before_is_taken_once_and_does_not_lead_the_answers_away(bool before)
+    public void A_replayed_frame_is_delivered_once_and_does_not_redirect_the_answers(bool before)
     {
         var (a, b) = Acquainted();
         var sent = 0;
@@ -103,7 +103,7 @@ public sealed class ReplayTests : AuthenticNetworkTest
     }
 
     [Fact]
-    public void An_acknowledgement_said_again_is_no_sign_of_life()
+    public void A_replayed_acknowledgement_does_not_count_as_liveness()
     {
         var (a, _) = Acquainted();
         var ack = Read(Last<Acknowledged>("b"));

@@ -9,7 +9,7 @@ using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Calls;
 
-/// <summary>What a use costs in memory once it is warm: nothing but the source of the token of a call.</summary>
+/// <summary>The allocations of a call after warm-up: only its token source.</summary>
 /// <remarks>
 /// Bytes are counted on the thread that allocates them, so other tests do not disturb. A single thread runs all turns
 /// of an asynchronous operation, and the least of several runs counts: what the runtime itself allocates now and then,
@@ -41,7 +41,7 @@ public class AllocationSpec : CircuitTestKit
     }));
 
     [Fact]
-    public void A_call_allocates_only_its_token_though_somebody_listens_to_its_latency()
+    public void A_call_allocates_only_its_token_even_with_a_latency_listener()
     {
         var heard = 0;
         using var listener = new MeterListener
@@ -94,7 +94,7 @@ public class AllocationSpec : CircuitTestKit
     }));
 
     [Fact]
-    public void A_refusal_as_an_answer_allocates_nothing()
+    public void A_refusal_returned_as_a_value_allocates_nothing()
     {
         Fail(Node2, 3);
         Assert.Equal(0, Least(() =>
@@ -110,7 +110,7 @@ public class AllocationSpec : CircuitTestKit
     }
 
     [Fact]
-    public void A_failure_costs_the_circuits_next_value_and_is_not_even_looked_at()
+    public void A_failure_allocates_the_next_circuit_value_and_its_exception_is_not_inspected()
     {
         var failed = Task.FromException<int>(new TimeoutException());
         Circuits.AddPeer(Node2);
@@ -132,9 +132,9 @@ public class AllocationSpec : CircuitTestKit
     }));
 
     [Fact]
-    public void An_operation_that_goes_on_costs_only_its_token_more_than_without_the_circuit()
+    public void An_asynchronous_operation_allocates_only_its_token_more_than_without_the_circuit()
     {
-        // Under a context of the test's own, turns would go on elsewhere.
+        // Under the test's synchronization context, continuations would run on other threads.
         var before = SynchronizationContext.Current;
         SynchronizationContext.SetSynchronizationContext(null);
         try
@@ -156,7 +156,7 @@ public class AllocationSpec : CircuitTestKit
         return settings with { Circuit = settings.Circuit with { FailureThreshold = Times * (Runs + 1) } };
     }
 
-    // Without what the loop around the operations costs once.
+    // Excludes the one-time cost of the loop around the operations.
     private static long Many(Action<int> act) => Least(() => act(Times + 1)) - Least(() => act(1));
 
     private static async Task Bare(Turns turns, int times)

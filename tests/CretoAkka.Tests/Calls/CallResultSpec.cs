@@ -38,7 +38,7 @@ public class CallResultSpec : CircuitTestKit
     }
 
     [Fact]
-    public async Task A_handle_is_the_same_circuit()
+    public async Task A_handle_uses_the_same_circuit_as_its_peer()
     {
         var circuit = Circuits.For(Node2);
         Assert.Equal(3, await circuit.ExecuteAsync(_ => ValueTask.FromResult(3)));

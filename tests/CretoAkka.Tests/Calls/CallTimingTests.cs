@@ -8,7 +8,7 @@ using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Calls;
 
-/// <summary>Which calls read the clock, and what holds for those that do not.</summary>
+/// <summary>Which calls read the clock, and the guarantees for those that do not.</summary>
 [SuppressMessage("Reliability", "CA2012", Justification = "Whether a call has ended is looked at without awaiting it.")]
 public sealed class CallTimingTests
 {
@@ -152,7 +152,7 @@ public sealed class CallTimingTests
 
     [Fact]
     [Trait("Decision", "D5")]
-    public void An_operation_that_never_returns_fails_at_its_deadline_though_nobody_timed_it()
+    public void An_untimed_operation_that_never_returns_fails_at_its_deadline()
     {
         var gate = Gate(TestSettings.Peer);
         ReadingsOf(gate, Many);

@@ -6,7 +6,7 @@ namespace CretoAkka.Tests.Calls;
 public class CircuitOpenExceptionSpec : CircuitTestKit
 {
     [Fact]
-    public async Task It_says_which_peer_in_which_state_why_and_for_how_long()
+    public async Task The_exception_names_peer_state_cause_and_retry_time()
     {
         Fail("node-2", 3);
 

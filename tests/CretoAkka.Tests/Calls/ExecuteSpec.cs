@@ -104,7 +104,7 @@ public class ExecuteSpec : CircuitTestKit
 
     [Fact]
     [Trait("Decision", "D3")]
-    public async Task What_counts_can_be_decided_in_code()
+    public async Task Classifiers_decide_which_outcomes_count()
     {
         var options = new CallOptions
         {
@@ -137,7 +137,7 @@ public class ExecuteSpec : CircuitTestKit
 
     [Fact]
     [Trait("Decision", "D2")]
-    public void A_permit_counts_once_and_the_default_one_never()
+    public void A_permit_counts_once_and_a_default_permit_never_counts()
     {
         Assert.True(Circuits.TryAcquire(Node2, out var permit));
         Assert.Equal(CompletionReply.Recorded, Circuits.Complete(permit, Outcome.Failure));
@@ -164,7 +164,7 @@ public class ExecuteSpec : CircuitTestKit
     }
 
     [Fact]
-    public async Task A_classifier_that_throws_ends_the_call_with_that_and_says_nothing_of_the_peer()
+    public async Task A_classifier_that_throws_ends_the_call_with_its_exception_and_counts_as_neutral()
     {
         var options = new CallOptions
         {

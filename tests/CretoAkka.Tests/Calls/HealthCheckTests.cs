@@ -41,7 +41,7 @@ public sealed class HealthCheckTests : CallingNodeTest
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_check_that_throws_or_says_no_is_a_failure(bool throws)
+    public void A_check_that_throws_or_returns_false_is_a_failure(bool throws)
     {
         _answer = _ => throws ? throw new IOException() : Task.FromResult(false);
         Pass(5 * 0.25);

@@ -63,7 +63,7 @@ public sealed class LastResortTests() : CallingNodeTest(ThreeMembers + "\ncreto.
     }
 
     [Fact]
-    public void A_peer_that_recovers_frees_its_place_for_the_one_that_is_down()
+    public void A_peer_that_recovers_frees_its_budget_slot_for_a_peer_that_is_down()
     {
         Trip("b");
         Trip("c");
@@ -88,7 +88,7 @@ public sealed class LastResortTests() : CallingNodeTest(ThreeMembers + "\ncreto.
     }
 
     [Fact]
-    public void A_peer_that_is_no_member_is_no_last_resort()
+    public void A_non_member_is_never_a_last_resort()
     {
         Trip("client");
         Trip("b");

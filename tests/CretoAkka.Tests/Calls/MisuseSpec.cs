@@ -5,7 +5,7 @@ using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Calls;
 
-/// <summary>What a caller does wrong is that caller's trouble only.</summary>
+/// <summary>A caller's mistake affects only that caller.</summary>
 [SuppressMessage("Reliability", "CA2012", Justification = "What the rule forbids is what is shown to be harmless.")]
 [SuppressMessage("Usage", "xUnit1030", Justification = "The continuation has to run where the operation ends.")]
 [SuppressMessage("Usage", "xUnit1031", Justification = "The same as for CA2012.")]
@@ -27,7 +27,7 @@ public class MisuseSpec : CircuitTestKit
     }
 
     [Fact]
-    public async Task A_result_that_is_read_twice_is_refused_and_is_not_another_calls()
+    public async Task A_result_that_is_read_twice_is_refused_and_never_belongs_to_another_call()
     {
         var (first, second) = (new Source(), new TaskCompletionSource<int>());
         var call = Circuits.ExecuteAsync(Node2, _ => new ValueTask<int>(first, 0));
@@ -61,7 +61,7 @@ public class MisuseSpec : CircuitTestKit
     [InlineData(ValueTaskSourceStatus.Succeeded)]
     [InlineData(null)]
     [Trait("Decision", "D6")]
-    public async Task A_value_task_that_is_broken_fails_the_call_in_its_task_and_gives_the_permit_back(
+    public async Task A_broken_value_task_fails_the_call_in_its_task_and_releases_the_permit(
         ValueTaskSourceStatus? status)
     {
         Fail(Node2, 3);
@@ -86,7 +86,7 @@ public class MisuseSpec : CircuitTestKit
     }
 
     [Fact]
-    public void A_timeout_that_is_not_longer_than_zero_is_refused_where_it_is_written()
+    public void A_timeout_that_is_not_positive_is_refused_when_it_is_set()
     {
         Assert.Throws<ArgumentOutOfRangeException>(() => new CallOptions { Timeout = TimeSpan.Zero });
         Assert.Throws<ArgumentOutOfRangeException>(() => new CallOptions { Timeout = Timeout.InfiniteTimeSpan });

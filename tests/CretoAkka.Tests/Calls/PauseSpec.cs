@@ -11,7 +11,7 @@ public class PauseSpec : CircuitTestKit
     private static readonly PeerId Node2 = "node-2";
 
     [Fact]
-    public void A_tick_that_comes_250_ms_late_is_no_pause()
+    public void A_tick_that_comes_250_ms_late_is_not_a_pause()
     {
         Assert.True(Circuits.TryAcquire(Node2, out _));
         Pass(TimeSpan.FromMilliseconds(800));
@@ -20,7 +20,7 @@ public class PauseSpec : CircuitTestKit
     }
 
     [Fact]
-    public void A_longer_gap_gives_each_permit_back_as_neutral()
+    public void A_longer_gap_releases_each_permit_as_neutral()
     {
         Assert.True(Circuits.TryAcquire(Node2, out _));
         Pass(TimeSpan.FromMilliseconds(800));
@@ -29,7 +29,7 @@ public class PauseSpec : CircuitTestKit
     }
 
     [Fact]
-    public void What_becomes_of_a_use_after_a_pause_says_nothing_of_the_peer()
+    public void An_outcome_after_a_pause_does_not_count_for_the_peer()
     {
         Assert.True(Circuits.TryAcquire(Node2, out var permit));
         Assert.True(Circuits.TryAcquire(Node2, out _));
@@ -43,7 +43,7 @@ public class PauseSpec : CircuitTestKit
     }
 
     [Fact]
-    public async Task After_a_pause_a_call_has_its_whole_time_again_and_no_more()
+    public async Task After_a_pause_a_call_gets_exactly_one_more_full_timeout()
     {
         var call = Circuits.ExecuteAsync(Node2, _ => new TaskCompletionSource<int>().Task).AsTask();
         Pass(TimeSpan.FromMilliseconds(800));
@@ -69,7 +69,7 @@ public class PauseSpec : CircuitTestKit
     }
 }
 
-/// <summary>Ticks come every 500 ms: a gap of one is none.</summary>
+/// <summary>Ticks come every 500 ms, so a gap of one tick is not a pause.</summary>
 [Trait("Decision", "D20")]
 public class SlowTicksSpec() : CircuitTestKit(
     TestSettings.Peer with { RequestTimeout = TimeSpan.FromSeconds(5) })
@@ -77,7 +77,7 @@ public class SlowTicksSpec() : CircuitTestKit(
     private static readonly PeerId Node2 = "node-2";
 
     [Fact]
-    public void Ticks_that_are_far_apart_are_no_pause()
+    public void A_long_tick_interval_is_not_a_pause()
     {
         Assert.True(Circuits.TryAcquire(Node2, out _));
         Pass(TimeSpan.FromSeconds(5.5));

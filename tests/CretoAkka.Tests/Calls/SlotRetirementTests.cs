@@ -5,13 +5,13 @@ using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Calls;
 
-/// <summary>Uses that start without a fence, beside who must not miss them.</summary>
+/// <summary>Calls start without a fence. Concurrent sweeps, closes and cancellations must not miss them.</summary>
 [SuppressMessage("Reliability", "CA2012", Justification = "Whether a call has ended is looked at without awaiting it.")]
 public class SlotRetirementTests
 {
     private const int Rounds = 300;
 
-    // So many that to look at them takes as long as to start a use.
+    // So many slots that scanning them takes as long as starting a call.
     private const int Slots = 100;
 
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(10);
@@ -30,11 +30,11 @@ public class SlotRetirementTests
 
     [Fact]
     [Trait("Decision", "D5")]
-    public void A_use_that_starts_while_its_slot_is_let_go_is_cut_off_all_the_same()
+    public void A_call_that_starts_while_its_slot_is_retired_still_times_out()
     {
         Beside(table =>
         {
-            // The last that is given back is the first of the table, and the next to be used.
+            // The slot that is released last is the first in the table, and is used next.
             foreach (var slot in Enumerable.Range(0, Slots).Select(_ => Begin(table)).Reverse().ToList())
                 Assert.True(slot.Complete(1).IsCompletedSuccessfully);
             RestAlmostForAMinute(table);
@@ -55,13 +55,13 @@ public class SlotRetirementTests
     }
 
     [Fact]
-    public void A_use_that_starts_while_its_table_is_closed_is_ended_all_the_same() => Beside(
+    public void A_call_that_starts_while_its_table_is_closed_still_ends() => Beside(
         _ => { },
         table => table.Close(),
         (_, call) => Assert.True(call.IsCompleted, "it runs, and nobody ends it"));
 
     [Fact]
-    public void A_use_that_starts_while_its_caller_cancels_is_ended_all_the_same()
+    public void A_call_that_starts_while_its_caller_cancels_still_ends()
     {
         CancellationTokenSource caller = new();
         Beside(
@@ -103,7 +103,7 @@ public class SlotRetirementTests
         other.Join();
     }
 
-    // After the next two sweeps, a step apart, it may go.
+    // The slot may be retired after two more sweeps, one step apart.
     private void RestAlmostForAMinute(SlotTable table)
     {
         table.Sweep();

@@ -38,7 +38,7 @@ public class SlotTableTests
     }
 
     [Fact]
-    public void A_call_that_was_cut_off_leaves_nothing_with_a_token_that_lives_on()
+    public void A_timed_out_call_leaves_no_registration_on_a_long_lived_token()
     {
         using var caller = new CancellationTokenSource();
         var slot = CutOff(caller.Token);
@@ -82,7 +82,7 @@ public class SlotTableTests
     }
 
     [Fact]
-    public void A_use_without_a_bound_on_its_time_never_passes_its_deadline()
+    public void A_call_with_an_unlimited_timeout_never_times_out()
     {
         _time.Advance(TimeSpan.FromDays(1));
         _table.Sweep();
@@ -95,7 +95,7 @@ public class SlotTableTests
     }
 
     [Fact]
-    public void Slots_of_calls_that_nobody_awaited_and_of_a_burst_that_is_over_are_let_go()
+    public void Slots_of_unawaited_calls_and_of_a_finished_burst_are_retired()
     {
         var burst = Enumerable.Range(0, 1000).Select(_ => Begin(_table, default)).ToList();
         foreach (var slot in burst.Take(500))

@@ -35,7 +35,7 @@ public class TerminationTests
 
     [Fact]
     [Trait("Decision", "D10")]
-    public async Task A_mode_that_is_forced_for_ages_is_held_without_an_error()
+    public async Task A_very_long_forced_mode_is_held_without_an_error()
     {
         using var system = ActorSystem.Create("ages");
         var errors = new List<string>();

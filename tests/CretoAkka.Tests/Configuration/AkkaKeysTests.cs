@@ -79,7 +79,7 @@ public sealed class AkkaKeysTests
     [InlineData($"{Tcp} {{ hostname = \"::\", maximum-frame-size = 4MiB, tcp-reuse-addr = off-for-windows }}")]
     [InlineData($"{Tcp} {{ maximum-frame-size = 256000b, send-buffer-size = 1m, ssl.certificate.flags = [] }}")]
     [InlineData("akka.cluster { down-removal-margin = 10s, allow-weakly-up-members = off, seed-nodes = [] }")]
-    public void What_akka_its_plugins_and_the_application_use_is_neither(string text)
+    public void Keys_of_akka_its_plugins_and_the_application_cause_no_warning_or_problem(string text)
     {
         Assert.Empty(Texts.Over(text).Warnings().Select(warning => warning.Sentence));
         Assert.Empty(Texts.Over(text).Check().Select(problem => problem.Sentence));
@@ -90,7 +90,7 @@ public sealed class AkkaKeysTests
     [InlineData(typeof(RemoteSettings))]
     [InlineData(typeof(TestProbe))]
     [InlineData(typeof(Akka.TestKit.Xunit2.TestKit))]
-    public void What_akka_ships_has_no_mistakes(Type of)
+    public void The_reference_configuration_of_akka_has_no_problems(Type of)
     {
         foreach (var name in of.Assembly.GetManifestResourceNames().Where(name => name.EndsWith(".conf", Ordinal)))
         {

@@ -70,7 +70,7 @@ public sealed class CodeBuiltSettingsTests
     }
 
     [Fact]
-    public void The_sentence_is_the_same_as_for_a_file_but_for_the_place() => Assert.Equal(
+    public void The_error_is_the_same_as_for_a_file_except_for_its_origin() => Assert.Equal(
         "the settings: creto.circuit-breaker.failure-threshold is 0; expected a whole number from 1 to 1000000.",
         Assert.Throws<CretoConfigurationException>(
             () => WithCircuit(Reference, c => c with { FailureThreshold = 0 }).Validate()).Message);
@@ -94,7 +94,7 @@ public sealed class CodeBuiltSettingsTests
         WithCircuit(Reference, _ => CircuitPolicy.Default).Validate();
 
     [Fact]
-    public void What_is_wrong_for_all_is_said_once_with_any_number_of_peers()
+    public void An_error_in_the_common_settings_is_reported_once_for_any_number_of_peers()
     {
         var wrong = WithDefault(Reference, p => p with { RequestTimeout = TimeSpan.Zero });
         PeerId[] names = ["node-2", "node-3", "node-4"];

@@ -10,7 +10,7 @@ public sealed class DashboardSectionTests
         "expected nothing, or a text of 16 to 256 visible ASCII characters without blanks.";
 
     [Fact]
-    public void Nobody_may_do_anything_where_nothing_is_said() =>
+    public void Control_is_off_by_default() =>
         Assert.Equal(DashboardSettings.ReadOnly, CretoSettings.Reference.Dashboard);
 
     [Fact]
@@ -29,7 +29,7 @@ public sealed class DashboardSectionTests
     }
 
     [Fact]
-    public void Nodes_may_be_one_text_too_as_on_a_command_line() => Assert.Equal(
+    public void Nodes_may_be_given_as_one_text_as_on_a_command_line() => Assert.Equal(
         ["http://a:1", "http://b:2"],
         Texts.Over("").WithValue("creto.dashboard.nodes", "http://a:1, http://b:2").ToSettings().Dashboard.Nodes.ToArray());
 
@@ -43,7 +43,7 @@ public sealed class DashboardSectionTests
     [InlineData("[\"http://a:80\"]")]
     [InlineData("[[\"http://a:5080\"]]")]
     [InlineData("{ a = 1 }")]
-    public void What_is_no_list_of_origins_is_refused(string nodes) => Assert.EndsWith(
+    public void A_value_that_is_not_a_list_of_origins_is_refused(string nodes) => Assert.EndsWith(
         "expected a list of at most 64 addresses like http://host:5080, without a path.",
         Texts.Sentence($"creto.dashboard.nodes = {nodes}"), StringComparison.Ordinal);
 
@@ -58,7 +58,7 @@ public sealed class DashboardSectionTests
     [InlineData("\"sixteen letters and blanks\"")]
     [InlineData("\"sechzehn-Zeichen-ä\"")]
     [InlineData("[a]")]
-    public void A_token_that_is_none_is_refused_and_not_shown(string token) => Assert.Equal(
+    public void An_invalid_token_is_refused_and_not_shown(string token) => Assert.Equal(
         $"node.conf:1:25: creto.dashboard.token is \"***\"; {ExpectedToken}",
         Texts.Sentence($"creto.dashboard.token = {token}"));
 
@@ -77,7 +77,7 @@ public sealed class DashboardSectionTests
     }
 
     [Fact]
-    public void What_is_shown_reads_back_with_its_nodes()
+    public void The_shown_settings_read_back_with_the_same_nodes()
     {
         var configuration = Texts.Over("creto.dashboard.nodes = [\"http://a:1\", \"http://b:2\"]");
 

@@ -90,7 +90,7 @@ public sealed class FileTests : IDisposable
         "mine", CretoSettings.Load(_folder.Write("node.conf", "# our node\rcreto.node = mine\r")).Node);
 
     [Fact]
-    public void What_comes_after_an_include_wins_over_it()
+    public void A_value_after_an_include_overrides_the_included_value()
     {
         _folder.Write("other.conf", "creto.node = other");
 
@@ -160,19 +160,19 @@ public sealed class FileTests : IDisposable
     }
 
     [Fact]
-    public void A_folder_is_no_file() =>
+    public void A_folder_is_refused_as_a_file() =>
         Assert.Contains("cannot be read", Refusal(_folder.Path), StringComparison.Ordinal);
 
     [Theory]
     [InlineData("")]
     [InlineData("a\0b")]
-    public void What_cannot_be_a_files_name_is_refused(string name) =>
+    public void An_invalid_file_name_is_refused(string name) =>
         Assert.Contains("is not the name of a file", Refusal(name), StringComparison.Ordinal);
 
     [Theory]
     [InlineData(new byte[] { 0x61, 0x3d, 0xff, 0xfe })]
     [InlineData(new byte[] { 0xff, 0xfe, 0x61 })]
-    public void Bytes_that_are_no_text_are_refused(byte[] bytes) =>
+    public void Bytes_that_are_not_text_are_refused(byte[] bytes) =>
         Assert.Contains("is neither UTF-8 text", Refusal(_folder.Write("node.conf", bytes)), StringComparison.Ordinal);
 
     [Fact]
@@ -186,7 +186,7 @@ public sealed class FileTests : IDisposable
     }
 
     [Fact]
-    public void Files_are_laid_over_each_other_in_the_order_in_which_they_are_given()
+    public void Later_files_override_earlier_files()
     {
         var low = _folder.Write("low.conf", "creto { node = low, circuit-breaker.timeout = 7s }");
         var high = _folder.Write("high.conf", "creto.node = high");
@@ -197,7 +197,7 @@ public sealed class FileTests : IDisposable
     }
 
     [Fact]
-    public void No_file_at_all_is_the_reference() => Assert.Equal(CretoSettings.Reference, CretoSettings.Load());
+    public void Without_files_the_settings_are_the_reference() => Assert.Equal(CretoSettings.Reference, CretoSettings.Load());
 
     private static string Refusal(string file) =>
         Assert.Throws<CretoConfigurationException>(() => CretoSettings.Load(file)).Message;

@@ -63,7 +63,7 @@ public sealed class HoconReaderTests
     [InlineData("foo { a = x }\nfoo = ${foo.a}y", "foo", "xy")]
     [InlineData("x { b = ${a.c} }\na = ${x}\na.c = 1", "a.b", "1")]
     [InlineData("x { b { c = 1 } }\na = ${x}\na.b = 5\na.b { d = 2 }", "a.b.c", null)]
-    public void Sections_are_laid_over_each_other(string text, string key, string? expected) =>
+    public void Sections_are_merged(string text, string key, string? expected) =>
         Assert.Equal(expected, CretoConfiguration.Reference.WithText(text, "t").ToConfig().GetString(key));
 
     [Theory]
@@ -128,7 +128,7 @@ public sealed class HoconReaderTests
     [InlineData("x = null\nx { b = 1 }\na { c = 2 }\na = ${x}", "a.c", "2")]
     [InlineData("x = null\na = 1\na = ${x}", "a", null)]
     [InlineData("creto.session.keep-alive = null\na = ${creto.session}", "a.keep-alive", "1s")]
-    public void What_follows_null_begins_anew(string text, string key, string? expected) =>
+    public void A_value_after_null_does_not_merge_with_earlier_values(string text, string key, string? expected) =>
         Assert.Equal(expected, CretoConfiguration.Reference.WithText(text, "t").ToConfig().GetString(key));
 
     private const string NoKey = "expected a key, in double quotes where it is not plain, found ";
@@ -180,11 +180,11 @@ public sealed class HoconReaderTests
 
     [Theory]
     [MemberData(nameof(Malformed))]
-    public void A_malformed_text_is_refused_with_its_place(string text, string sentence) =>
+    public void A_malformed_text_is_refused_with_its_location(string text, string sentence) =>
         Assert.Equal(sentence, Texts.Sentence(text));
 
     [Fact]
-    public void What_is_read_here_is_what_Akka_reads()
+    public void The_reader_agrees_with_Akkas_parser()
     {
         foreach (var file in Directory.GetFiles(Path.GetDirectoryName(Texts.Shipped("reference.conf"))!))
         {

@@ -44,7 +44,7 @@ public sealed class HostileTextTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public async Task A_hostile_text_is_refused_at_once_and_with_its_place(string name)
+    public async Task A_hostile_text_is_refused_at_once_with_its_location(string name)
     {
         var sentence = await Task.Run(() => Texts.Sentence(Hostile[name])).WaitAsync(Bound);
 

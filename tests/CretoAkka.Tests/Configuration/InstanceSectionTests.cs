@@ -24,7 +24,7 @@ public sealed class InstanceSectionTests
     private static readonly CretoConfiguration Configuration = CretoConfiguration.Reference.WithText(Text, "node.conf");
 
     [Fact]
-    public void An_instance_has_what_it_says_over_all_of_the_rest()
+    public void An_instance_overrides_the_common_settings()
     {
         var bulk = Configuration.ToSettings("bulk");
 
@@ -35,7 +35,7 @@ public sealed class InstanceSectionTests
     }
 
     [Fact]
-    public void The_circuits_without_a_name_have_nothing_of_an_instance()
+    public void The_unnamed_instance_ignores_the_settings_of_named_instances()
     {
         var settings = Configuration.ToSettings();
 
@@ -46,7 +46,7 @@ public sealed class InstanceSectionTests
     }
 
     [Fact]
-    public void An_instance_that_nobody_named_is_refused_with_those_that_there_are() => Assert.StartsWith(
+    public void An_unknown_instance_is_refused_with_the_list_of_known_instances() => Assert.StartsWith(
         "There is no instance \"bluk\"; expected one of those that creto.instances names: bulk, quick.",
         Assert.Throws<ArgumentException>(() => Configuration.ToSettings("bluk")).Message,
         StringComparison.Ordinal);
@@ -61,11 +61,11 @@ public sealed class InstanceSectionTests
     [InlineData("bulk = 1", "creto.instances.bulk is 1; expected a section")]
     [InlineData("\"a.b\" { }", "creto.instances.\"a.b\" is a section; expected a name of 1 to 64 ASCII letters")]
     [InlineData("bulk { instances { x { } } }", "creto.instances.bulk.instances is a section; expected no instances in an instance")]
-    public void What_is_wrong_with_an_instance_is_found_before_it_starts(string instances, string sentence) =>
+    public void Errors_of_an_instance_are_found_before_it_starts(string instances, string sentence) =>
         Assert.Contains(sentence, Texts.Sentence($"creto.instances {{ {instances} }}"), StringComparison.Ordinal);
 
     [Fact]
-    public void What_is_wrong_with_the_rest_is_said_once() => Assert.Equal(
+    public void Errors_of_the_common_settings_are_reported_once() => Assert.Equal(
         "node.conf:1:33: creto.circuit-breaker.timeout is 30; expected a duration with its unit (ms, s, m, h or d) from 1ms to 1d (did you mean 30s or 30ms?).",
         Texts.Sentence("creto.circuit-breaker.timeout = 30\ncreto.instances { bulk { } }"));
 

@@ -5,7 +5,7 @@ using CretoAkka.Configuration;
 
 namespace CretoAkka.Tests.Configuration;
 
-/// <summary>Who a node is, is known only once its actor system is.</summary>
+/// <summary>A node's name is known only once its actor system exists.</summary>
 [Trait("Decision", "D21")]
 public sealed class MembersWithoutThisNodeTests
 {
@@ -26,7 +26,7 @@ public sealed class MembersWithoutThisNodeTests
     }
 
     [Fact]
-    public void Settings_built_in_code_are_asked_the_same()
+    public void Settings_built_in_code_get_the_same_membership_check()
     {
         var setup = new PeerCircuitsSetup { Settings = Texts.Read(Members) with { Node = "nobody" } };
         using var system = ActorSystem.Create("node-1", ActorSystemSetup.Create(setup));
@@ -40,7 +40,7 @@ public sealed class MembersWithoutThisNodeTests
     }
 
     [Fact]
-    public void The_actor_systems_name_is_the_nodes()
+    public void The_node_name_defaults_to_the_name_of_the_actor_system()
     {
         using var system = ActorSystem.Create("node-1", ConfigurationFactory.ParseString(Members));
 

@@ -37,7 +37,7 @@ public sealed class OrderTests
     }
 
     [Fact]
-    public void The_blame_is_on_what_was_written_and_not_on_the_default() => Assert.StartsWith(
+    public void The_error_blames_the_written_value_and_not_the_default() => Assert.StartsWith(
         "node.conf:1:54: creto.circuit-breaker.adaptive-timeout.max-samples is 9; "
         + "expected at least 10, which is creto.circuit-breaker.adaptive-timeout.min-samples (reference.conf:",
         Texts.Sentence("creto.circuit-breaker.adaptive-timeout.max-samples = 9"),
@@ -59,11 +59,11 @@ public sealed class OrderTests
     [InlineData("quorum.members { a = 1 }")]
     [InlineData("quorum { members { a = 1, b = 1 }, max-open = 3 }")]
     [InlineData("circuit-breaker { max-peers = 2, peers { a {}, b {} } }")]
-    public void What_does_not_contradict_is_accepted(string assignment) =>
+    public void Consistent_values_are_accepted(string assignment) =>
         Assert.Empty(Texts.Sentences($"creto {{ {assignment} }}"));
 
     [Fact]
-    public void Too_short_a_window_is_said_once_with_any_number_of_peers() =>
+    public void A_window_that_is_too_short_is_reported_once_for_any_number_of_peers() =>
         Assert.Single(Texts.Sentences("""
             creto {
               session { enabled = off, keep-alive = 3s }
@@ -73,7 +73,7 @@ public sealed class OrderTests
             """));
 
     [Fact]
-    public void What_is_wrong_for_all_is_not_said_again_for_each_peer() =>
+    public void A_common_error_is_not_repeated_for_each_peer() =>
         Assert.Single(Texts.Sentences(
             "creto.circuit-breaker { adaptive-timeout.min-samples = 101, peers { a {}, b { timeout = 9s } } }"));
 }

@@ -15,7 +15,7 @@ public sealed class PeerSectionTests
     [Theory]
     [MemberData(nameof(HostileNames))]
     [Trait("Decision", "D22")]
-    public void Any_name_may_be_a_peers(string name)
+    public void A_peer_may_have_any_name(string name)
     {
         var settings = Texts.Read($$"""creto.circuit-breaker.peers { {{Printable.Quote(name)}} { timeout = 7s } }""");
 
@@ -53,7 +53,7 @@ public sealed class PeerSectionTests
 
     [Fact]
     [Trait("Decision", "D21")]
-    public void A_peer_overrides_some_keys_and_has_the_others_from_all()
+    public void A_peer_overrides_some_keys_and_inherits_the_others()
     {
         var settings = Texts.Read("""
             creto.circuit-breaker {

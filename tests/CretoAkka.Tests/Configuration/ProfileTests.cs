@@ -33,7 +33,7 @@ public sealed class ProfileTests
 
     [Theory]
     [MemberData(nameof(Profiles))]
-    public void A_profile_says_what_it_is_known_for(
+    public void Each_profile_has_its_characteristic_values(
         string file, int failureThreshold, double timeout, int successThreshold, double requestTimeout)
     {
         var settings = CretoSettings.Load(Texts.Shipped(file)).Default;
@@ -64,7 +64,7 @@ public sealed class ProfileTests
     [InlineData("wan.conf")]
     [InlineData("demo.conf")]
     [InlineData("raft.conf")]
-    public void A_profile_takes_members_as_it_is(string file) =>
+    public void Each_profile_is_valid_with_declared_members(string file) =>
         Assert.Empty(CretoConfiguration.Reference.WithFile(Texts.Shipped(file))
             .WithValue("creto.node", "node-1").WithValue("creto.quorum.members.node-1", "1").Check());
 
@@ -99,7 +99,7 @@ public sealed class ProfileTests
     }
 
     [Fact]
-    public void A_file_beside_the_one_that_includes_it_goes_before_the_profile_of_that_name()
+    public void A_file_beside_the_including_file_takes_precedence_over_a_profile_of_that_name()
     {
         using var folder = new TemporaryFolder();
         folder.Write("wan.conf", "creto.circuit-breaker.timeout = 42s");
@@ -120,7 +120,7 @@ public sealed class ProfileTests
     [InlineData("wna")]
     [InlineData("wan.conf")]
     [InlineData("")]
-    public void A_name_that_no_profile_has_is_refused_with_those_that_there_are(string name) => Assert.Equal(
+    public void An_unknown_profile_is_refused_with_the_list_of_known_profiles(string name) => Assert.Equal(
         $"the configuration: there is no profile \"{name}\"; expected one of critical, high-performance, lan, raft,"
             + " tls, unreliable, wan.",
         Assert.Throws<CretoConfigurationException>(() => CretoConfiguration.Reference.WithProfile(name)).Message);
@@ -137,7 +137,7 @@ public sealed class ProfileTests
     }
 
     [Fact]
-    public void Tls_says_nothing_of_circuits() =>
+    public void The_tls_profile_sets_no_circuit_keys() =>
         Assert.Equal(CretoSettings.Reference, CretoSettings.Load(Texts.Shipped("tls.conf")));
 
     [Fact]

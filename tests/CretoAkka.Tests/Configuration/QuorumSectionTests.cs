@@ -11,7 +11,7 @@ public sealed class QuorumSectionTests
     private const string NameRange = "expected a peer's name of 1 to 256 characters.";
 
     [Fact]
-    public void Nothing_is_declared_where_nothing_is_said()
+    public void No_membership_is_declared_by_default()
     {
         var quorum = CretoSettings.Reference.Quorum;
 
@@ -56,7 +56,7 @@ public sealed class QuorumSectionTests
     [InlineData("0", 0L)]
     [InlineData("\"3\"", 3L)]
     [InlineData("9223372036854775807", long.MaxValue)]
-    public void What_may_be_cut_off_is_a_weight_or_left_to_the_protocol(string written, long? weight) =>
+    public void Max_open_is_a_weight_or_auto(string written, long? weight) =>
         Assert.Equal(weight, Texts.Read($"creto.quorum.max-open = {written}").Quorum.MaxOpen);
 
     [Fact]
@@ -91,7 +91,7 @@ public sealed class QuorumSectionTests
     [Theory]
     [MemberData(nameof(PeerSectionTests.HostileNames), MemberType = typeof(PeerSectionTests))]
     [Trait("Decision", "D22")]
-    public void Any_name_may_be_a_members_and_is_shown_with_its_place_as_it_reads_back(string name)
+    public void A_member_may_have_any_name_and_is_shown_with_its_origin_in_a_form_that_reads_back(string name)
     {
         var configuration = Texts.Over($$"""creto.quorum.members { {{Printable.Quote(name)}} = 7 }""");
         var settings = configuration.ToSettings();

@@ -11,7 +11,7 @@ public sealed class ReferenceTests
 {
     private static readonly string[] Lines = File.ReadAllLines(Texts.Shipped("reference.conf"));
 
-    // For every key another value than the reference's that is valid beside the others of the reference.
+    // For every key, a value that differs from the default and is valid with the other defaults.
     public static readonly TheoryData<string, string> OtherValues = new()
     {
         { "node", "other" },
@@ -121,7 +121,7 @@ public sealed class ReferenceTests
     [MemberData(nameof(OtherValues))]
     public void No_key_is_dead(string key, string value)
     {
-        // A switch that is off hides the section's other keys, so both are on here; and who may control has a token.
+        // A switch that is off hides the section's other keys, so both are on here. Control needs a token.
         const string On = "creto.circuit-breaker { failure-rate.enabled = on, slow-calls.enabled = on }\n"
             + "creto.circuit-breaker.backoff.factor = 2\n"
             + "creto.dashboard.token = sixteen-characters\n";

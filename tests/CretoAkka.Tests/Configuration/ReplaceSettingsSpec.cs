@@ -18,7 +18,7 @@ public sealed class ReplaceSettingsSpec() : CircuitTestKit(Texts.Read(Before))
         """;
 
     [Fact]
-    public void What_changed_takes_effect_and_one_entry_in_the_log_names_it_all()
+    public void Changes_take_effect_and_one_log_entry_names_them_all()
     {
         Sys.EventStream.Subscribe(TestActor, typeof(Warning));
         Sys.EventStream.Unsubscribe(TestActor, typeof(CircuitProtocol.IEvent));
@@ -53,7 +53,7 @@ public sealed class ReplaceSettingsSpec() : CircuitTestKit(Texts.Read(Before))
     [InlineData("creto.circuit-breaker.peers.c.session = off", "peers.c.session is off; expected on until this")]
     [InlineData("creto.quorum.members.d = 1", "epoch is 1; expected more than 1, because the members changed")]
     [InlineData("creto.quorum { epoch = 2, members = null }", "creto.quorum.members is none; expected members")]
-    public void Where_one_setting_cannot_change_none_does(string text, string sentence)
+    public void If_one_setting_cannot_change_none_does(string text, string sentence)
     {
         var thrown = Assert.Throws<CretoConfigurationException>(
             () => Update($"{text}\ncreto.circuit-breaker.timeout = 7s"));

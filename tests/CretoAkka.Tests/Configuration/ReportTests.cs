@@ -25,7 +25,7 @@ public sealed class ReportTests
     }
 
     [Fact]
-    public void What_is_shown_is_sorted_and_reads_back_the_same()
+    public void The_shown_settings_are_sorted_and_read_back_the_same()
     {
         var configuration = CretoConfiguration.Reference.WithFile(Texts.Shipped("wan.conf"));
         var effective = configuration.Effective();
@@ -77,7 +77,7 @@ public sealed class ReportTests
     [InlineData("a = b")]
     [InlineData("a = 1")]
     [InlineData("a.")]
-    public void A_key_for_the_command_line_that_is_none_is_refused(string key) =>
+    public void An_invalid_command_line_key_is_refused(string key) =>
         Assert.StartsWith(
             "command line:1:",
             Assert.Throws<CretoConfigurationException>(() => CretoConfiguration.Reference.WithValue(key, "1")).Message,
@@ -112,7 +112,7 @@ public sealed class ReportTests
         Assert.Equal(CretoSettings.Reference, CretoSettings.From(Config.Empty));
 
     [Fact]
-    public void An_actor_system_starts_with_what_is_exported()
+    public void An_actor_system_starts_with_the_exported_configuration()
     {
         var config = CretoConfiguration.Reference
             .WithText("akka.loglevel = OFF\nakka.stdout-loglevel = OFF", "t").ToConfig();

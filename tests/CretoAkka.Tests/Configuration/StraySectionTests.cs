@@ -3,7 +3,7 @@ using CretoAkka.Configuration;
 
 namespace CretoAkka.Tests.Configuration;
 
-/// <summary>What is written outside the section that it belongs to is refused by nobody, and changes nothing.</summary>
+/// <summary>Keys outside their section are not refused, and have no effect.</summary>
 [Trait("Decision", "D21")]
 public sealed class StraySectionTests
 {
@@ -40,7 +40,7 @@ public sealed class StraySectionTests
     [InlineData("app { circuit-breaker.timeout = 3s }")]
     [InlineData("session = mine")]
     [InlineData("akka.loglevel = INFO")]
-    public void Anything_else_is_none(string text) => Assert.Empty(Texts.Over(text).Warnings());
+    public void Other_sections_cause_no_warning(string text) => Assert.Empty(Texts.Over(text).Warnings());
 
     [Theory]
     [InlineData("CRETO { circuit-breaker.timeout = 9s }", "CRETO.circuit-breaker.timeout")]
@@ -84,6 +84,6 @@ public sealed class StraySectionTests
     }
 
     [Fact]
-    public void What_akka_has_read_is_the_applications() => Assert.Empty(
+    public void Sections_that_akka_has_parsed_belong_to_the_application() => Assert.Empty(
         CretoConfiguration.Reference.WithConfig(ConfigurationFactory.ParseString("session.enabled = off")).Warnings());
 }

@@ -66,11 +66,11 @@ public sealed class SubstitutionTests
     [InlineData("a = ${a}", "node.conf:1:5: ${a} refers to itself.")]
     [InlineData("creto.node = ${a}\na = ${b}\nb = ${a}", "node.conf:3:5: ${a} refers to itself.")]
     [InlineData("creto { node = ${creto} }", "node.conf:1:16: ${creto} refers to itself.")]
-    public void What_refers_to_itself_is_refused(string text, string sentence) =>
+    public void A_substitution_that_refers_to_itself_is_refused(string text, string sentence) =>
         Assert.Equal(sentence, Texts.Sentence(text));
 
     [Fact]
-    public void Akka_reads_neither_a_set_nor_an_unset_variable_and_its_readings_are_mended()
+    public void Optional_substitutions_that_Akka_misreads_are_repaired_whether_or_not_the_variable_is_set()
     {
         var config = ConfigurationFactory.ParseString(
                 "creto.node = ${?CRETO_NODE}\ncreto.circuit-breaker.timeout = ${?NOT_SET}")

@@ -2,7 +2,7 @@ using CretoAkka.Configuration;
 
 namespace CretoAkka.Tests.Configuration;
 
-/// <summary>What these tests write over and over.</summary>
+/// <summary>Helpers that the configuration tests share.</summary>
 internal static class Texts
 {
     public const string Name = "node.conf";
@@ -15,7 +15,7 @@ internal static class Texts
     public static CretoSettings Read(string hocon, params (string Name, string Value)[] environment) =>
         Over(hocon, environment).ToSettings();
 
-    /// <summary>The sentences about a text, be it no HOCON or wrong settings.</summary>
+    /// <summary>The error messages for a text, whether it is invalid HOCON or has invalid settings.</summary>
     public static IReadOnlyList<string> Sentences(string hocon)
     {
         try

@@ -50,7 +50,7 @@ public sealed class UnknownKeyTests
     [InlineData("circuit-breaker.peers.node-2.fallback.max-retries = 1")]
     [InlineData("circuit-breaker.peers.node-2.max-peers = 1")]
     [InlineData("circuit-breaker.peers.node-2.peers {}")]
-    public void A_peer_may_not_say_what_is_the_same_for_all(string assignment) =>
+    public void A_peer_cannot_override_a_node_wide_key(string assignment) =>
         Assert.Contains("expected a known key", Texts.Sentence($"creto.{assignment}"), StringComparison.Ordinal);
 
     [Fact]

@@ -27,7 +27,7 @@ public sealed class UnusedTimeoutTests
     [InlineData("request-timeout = 3s, adaptive-timeout.enabled = off")]
     [InlineData("request-timeout = 3s, adaptive-timeout.base-timeout = 3s")]
     [InlineData("adaptive-timeout.base-timeout = 3s")]
-    public void One_that_has_an_effect_or_equals_the_one_that_has_is_none(string circuits)
+    public void A_request_timeout_that_has_an_effect_or_equals_the_base_timeout_causes_no_warning(string circuits)
     {
         var configuration = Texts.Over($"creto.circuit-breaker {{ {circuits} }}");
 

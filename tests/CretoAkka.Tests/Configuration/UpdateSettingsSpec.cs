@@ -18,7 +18,7 @@ public sealed class UpdateSettingsSpec() : CircuitTestKit(TestSettings.Peer with
     private static readonly PeerId Node2 = "node-2";
 
     [Fact]
-    public void A_threshold_that_is_lowered_counts_the_failures_there_were()
+    public void A_lowered_threshold_counts_the_earlier_failures()
     {
         Fail(Node2, 2);
         Assert.True(Update(Node2, c => c with { FailureThreshold = 2 }));
@@ -28,7 +28,7 @@ public sealed class UpdateSettingsSpec() : CircuitTestKit(TestSettings.Peer with
     }
 
     [Fact]
-    public void A_deadline_that_runs_stays_and_the_next_is_the_new_one()
+    public void A_running_deadline_stays_and_the_next_uses_the_new_setting()
     {
         Fail(Node2, 3);
         Update(Node2, c => c with { OpenTimeout = TestSettings.OpenTimeout * 2 });
@@ -61,7 +61,7 @@ public sealed class UpdateSettingsSpec() : CircuitTestKit(TestSettings.Peer with
     }
 
     [Fact]
-    public void Where_something_is_wrong_nothing_changes_and_the_key_is_named()
+    public void Invalid_settings_change_nothing_and_the_error_names_the_key()
     {
         Circuits.AddPeer(Node2);
         var wrong = Assert.Throws<CretoConfigurationException>(
@@ -75,7 +75,7 @@ public sealed class UpdateSettingsSpec() : CircuitTestKit(TestSettings.Peer with
     }
 
     [Fact]
-    public void The_mode_follows_and_what_holds_a_circuit_stays()
+    public void A_new_mode_applies_but_a_forced_state_stays()
     {
         Circuits.AddPeer(Node2);
         Update(Node2, c => c with { Mode = CircuitMode.ObserveOnly });
@@ -93,7 +93,7 @@ public sealed class UpdateSettingsSpec() : CircuitTestKit(TestSettings.Peer with
 
     [Fact]
     [Trait("Decision", "D9")]
-    public void A_timeout_goes_by_the_new_numbers_and_keeps_its_samples()
+    public void An_adaptive_timeout_uses_the_new_settings_and_keeps_its_samples()
     {
         for (var i = 0; i < 10; i++)
             Circuits.RecordSuccess(Node2, TimeSpan.FromMilliseconds(300));
@@ -118,7 +118,7 @@ public sealed class UpdateSettingsSpec() : CircuitTestKit(TestSettings.Peer with
 
     [Fact]
     [Trait("Decision", "D9")]
-    public void A_timeout_that_begins_to_follow_later_loses_no_sample()
+    public void A_timeout_that_becomes_adaptive_later_loses_no_sample()
     {
         var all = Circuits.Settings.Default;
         Circuits.UpdateSettings(all with { AdaptiveTimeout = null });
@@ -134,7 +134,7 @@ public sealed class UpdateSettingsSpec() : CircuitTestKit(TestSettings.Peer with
 
     [Fact]
     [Trait("Decision", "D9")]
-    public void Where_another_number_of_samples_counts_the_timeout_stays_until_there_are_enough_again()
+    public void After_the_sample_count_changes_the_timeout_stays_until_there_are_enough_samples_again()
     {
         for (var i = 0; i < 10; i++)
             Circuits.RecordSuccess(Node2, TimeSpan.FromMilliseconds(300));
@@ -148,7 +148,7 @@ public sealed class UpdateSettingsSpec() : CircuitTestKit(TestSettings.Peer with
     }
 
     [Fact]
-    public void A_base_timeout_that_is_in_force_for_want_of_samples_gives_way_to_the_new_one()
+    public void A_new_base_timeout_applies_while_there_are_too_few_samples()
     {
         Circuits.AddPeer(Node2);
         var settings = Circuits.GetSettings(Node2);
@@ -161,7 +161,7 @@ public sealed class UpdateSettingsSpec() : CircuitTestKit(TestSettings.Peer with
     }
 
     [Fact]
-    public void What_changes_for_all_reaches_those_that_come_later_and_none_with_settings_of_its_own()
+    public void New_common_settings_apply_to_later_peers_but_not_to_peers_with_their_own()
     {
         Circuits.AddPeer(Node2);
         Circuits.AddPeer("own");
@@ -180,7 +180,7 @@ public sealed class UpdateSettingsSpec() : CircuitTestKit(TestSettings.Peer with
     }
 
     [Fact]
-    public void Who_left_and_comes_back_has_what_holds_for_all()
+    public void A_peer_that_is_removed_and_added_again_gets_the_common_settings()
     {
         Circuits.AddPeer(Node2);
         Update(Node2, c => c with { FailureThreshold = 9 });
@@ -204,7 +204,7 @@ public sealed class UpdateSettingsSpec() : CircuitTestKit(TestSettings.Peer with
     }
 
     [Fact]
-    public void Settings_that_are_told_are_answered()
+    public void A_settings_command_gets_a_reply()
     {
         Circuits.AddPeer(Node2);
         var settings = Circuits.GetSettings(Node2);

@@ -2,7 +2,7 @@ using CretoAkka.Configuration;
 
 namespace CretoAkka.Tests.Configuration;
 
-/// <summary>One row a rule: what is written, and what the sentence says beside file, key and value.</summary>
+/// <summary>One row for each rule: the text, and what the error says besides file, key and value.</summary>
 [Trait("Decision", "D21")]
 public sealed class ValueRefusalTests
 {
@@ -145,13 +145,13 @@ public sealed class ValueRefusalTests
     }
 
     [Fact]
-    public void The_sentence_is_this_one() => Assert.Equal(
+    public void The_error_has_this_exact_wording() => Assert.Equal(
         "node.conf:2:13: creto.circuit-breaker.timeout is 30; "
         + "expected a duration with its unit (ms, s, m, h or d) from 1ms to 1d (did you mean 30s or 30ms?).",
         Texts.Sentence("creto.circuit-breaker {\n  timeout = 30\n}"));
 
     [Fact]
-    public void What_a_terminal_would_act_on_is_escaped_and_a_long_value_shortened()
+    public void Terminal_control_characters_are_escaped_and_a_long_value_is_shortened()
     {
         var sentence = Texts.Sentence($"creto.session.ack = \"\"\"\u001b[31m\u202e\n{new string('x', 5000)}\"\"\"");
 

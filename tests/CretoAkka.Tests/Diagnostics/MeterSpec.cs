@@ -6,7 +6,7 @@ using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Diagnostics;
 
-/// <summary>What a listener to the meter is told.</summary>
+/// <summary>The measurements that a meter listener receives.</summary>
 [Trait("Decision", "D22")]
 public sealed class MeterSpec : CircuitTestKit
 {
@@ -37,7 +37,7 @@ public sealed class MeterSpec : CircuitTestKit
     }
 
     [Fact]
-    public void It_has_every_line_of_the_catalogues_with_what_the_peer_has_seen()
+    public void The_meter_has_every_series_of_the_catalogues_with_the_values_of_the_peer()
     {
         Circuits.AddPeer("a");
         Circuits.SetMembership(1, [Node, "a", "b", "c"]);
@@ -58,7 +58,7 @@ public sealed class MeterSpec : CircuitTestKit
     }
 
     [Fact]
-    public void Peers_beyond_the_bound_are_one_whose_counters_never_go_down()
+    public void Peers_beyond_the_limit_share_one_series_whose_counters_never_decrease()
     {
         foreach (var peer in (string[])["a", "b", "c", "d"])
             Circuits.RecordFailure(peer);
@@ -75,7 +75,7 @@ public sealed class MeterSpec : CircuitTestKit
     }
 
     [Fact]
-    public async Task A_latency_is_told_with_its_peer_and_its_end()
+    public async Task A_latency_is_recorded_with_its_peer_and_status()
     {
         await Circuits.ExecuteAsync("a", static _ => new ValueTask<int>(1));
 

@@ -16,7 +16,7 @@ public sealed class MeteredPeersTests
     private readonly MeteredPeers _peers = new(new() { Enabled = true, MaxPeers = 2, DetailedPeers = 1 });
 
     [Fact]
-    public void Beyond_those_with_details_a_peer_shares_them_and_beyond_the_most_it_shares_everything()
+    public void Peers_share_detail_series_beyond_the_detail_limit_and_all_series_beyond_the_peer_limit()
     {
         Assert.Equal(["a", "other", "other"], Add("a", "b", "c"));
 
@@ -25,7 +25,7 @@ public sealed class MeteredPeersTests
     }
 
     [Fact]
-    public void Shared_counters_never_go_down_and_those_of_one_peer_go_with_it()
+    public void Shared_counters_never_decrease_and_a_peers_own_counters_are_removed_with_it()
     {
         Add("a", "b", "c");
 
@@ -37,7 +37,7 @@ public sealed class MeteredPeersTests
     }
 
     [Fact]
-    public void Nobody_is_named_other_while_nobody_shares()
+    public void The_tag_other_is_absent_while_no_peer_shares_it()
     {
         Add("a", "b");
         Assert.Equal([("a", 2), ("b", 2)], Measure(Trips));

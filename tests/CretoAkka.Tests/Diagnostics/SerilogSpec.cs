@@ -25,7 +25,7 @@ public sealed class SerilogSpec() : TestKit("""
     // Serilog's logger is static, and no other test here uses it.
     private static readonly WrittenLines Listening = WrittenLines.Listen();
 
-    // An instance's field is set before the base class starts the actor system, whose first lines would be lost else.
+    // A field initializer runs before the base class starts the actor system, so its first log lines are captured.
     private readonly WrittenLines _lines = Listening;
 
     [Theory]
@@ -44,7 +44,7 @@ public sealed class SerilogSpec() : TestKit("""
     }
 
     [Fact]
-    public async Task An_instance_whose_source_is_a_name_and_no_type_is_logged_too()
+    public async Task An_instance_whose_log_source_is_a_name_and_not_a_type_is_logged_too()
     {
         var bulk = PeerCircuits.Get(Sys, "bulk");
 

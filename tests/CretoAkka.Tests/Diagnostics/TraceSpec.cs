@@ -6,7 +6,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Tests.Diagnostics;
 
-/// <summary>What a listener to activities is told, and in which trace latencies are observed.</summary>
+/// <summary>The activities that a listener receives, and the trace in which latencies are observed.</summary>
 [Collection("alone")]
 public sealed class TraceSpec : CircuitTestKit
 {
@@ -123,7 +123,7 @@ public sealed class TraceSpec : CircuitTestKit
     }
 
     [Fact]
-    public async Task Where_nobody_listens_there_is_no_activity()
+    public async Task Without_a_listener_there_is_no_activity()
     {
         var within = await Circuits.ExecuteAsync(Peer, static _ => new ValueTask<Activity?>(Activity.Current));
         Assert.Null(within);

@@ -13,7 +13,7 @@ public class ForwardingSpec : CircuitTestKit
     private static readonly MessageTraits Substitutable = new() { Substitutable = true };
 
     [Fact]
-    public void What_another_can_answer_goes_to_one_that_is_closed_and_its_sender_is_told_to_whom()
+    public void A_substitutable_message_goes_to_a_closed_peer_and_its_sender_learns_which()
     {
         var (failed, open, closed) = (Peer("failed"), Peer("open"), Peer("closed"));
         for (var i = 0; i < 20; i++)
@@ -50,7 +50,7 @@ public class ForwardingSpec : CircuitTestKit
     }
 
     [Fact]
-    public void What_nobody_else_can_take_waits_for_its_own_peer()
+    public void A_message_that_no_other_peer_can_take_waits_for_its_own_peer()
     {
         var failed = Peer("failed");
         Circuits.AddPeer("without-address");
@@ -85,7 +85,7 @@ public class ForwardingSpec : CircuitTestKit
     }
 
     [Fact]
-    public void What_nobody_can_take_waits_for_whichever_peer_is_healthy_first()
+    public void A_message_that_no_peer_can_take_waits_for_the_first_healthy_peer()
     {
         var (own, other) = (Peer("own"), Peer("other"));
         Circuits.ForceOpen("own");
@@ -107,7 +107,7 @@ public class ForwardingSpec : CircuitTestKit
     }
 
     [Fact]
-    public void What_waits_for_any_peer_goes_also_to_one_that_is_added()
+    public void A_held_message_also_goes_to_a_peer_that_is_added_later()
     {
         _ = Peer("own");
         Circuits.ForceOpen("own");
@@ -119,7 +119,7 @@ public class ForwardingSpec : CircuitTestKit
     }
 
     [Fact]
-    public void What_waits_for_any_peer_is_bounded_in_number()
+    public void Held_messages_are_limited_in_number()
     {
         _ = Peer("own");
         Circuits.ForceOpen("own");
@@ -134,7 +134,7 @@ public class ForwardingSpec : CircuitTestKit
     }
 
     [Fact]
-    public void What_waits_for_any_peer_is_bounded_in_bytes()
+    public void Held_messages_are_limited_in_bytes()
     {
         _ = Peer("own");
         Circuits.ForceOpen("own");
@@ -148,7 +148,7 @@ public class ForwardingSpec : CircuitTestKit
     }
 
     [Fact]
-    public void What_waits_for_any_peer_is_bounded_in_age_and_its_sender_is_told()
+    public void Held_messages_are_limited_in_age_and_their_sender_is_told()
     {
         var dropped = CreateTestProbe();
         Sys.EventStream.Subscribe(dropped, typeof(Dropped));
@@ -164,7 +164,7 @@ public class ForwardingSpec : CircuitTestKit
     }
 
     [Fact]
-    public void What_waited_for_any_peer_costs_a_peer_that_is_back_none_of_its_own()
+    public void Held_messages_do_not_displace_the_messages_of_a_recovered_peer()
     {
         var own = Peer("own");
         Circuits.ForceOpen("own");

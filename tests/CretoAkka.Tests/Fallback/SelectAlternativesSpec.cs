@@ -8,7 +8,7 @@ public class SelectAlternativesSpec : CircuitTestKit
     private static readonly PeerId[] All = ["failed", "good", "bad", "open", "new", "unknown"];
 
     [Fact]
-    public void The_healthiest_comes_first_and_who_is_open_failed_or_unknown_is_no_candidate()
+    public void The_healthiest_peer_comes_first_and_open_failed_or_unknown_peers_are_left_out()
     {
         Circuits.AddPeer("failed");
         Circuits.AddPeer("new");
@@ -27,7 +27,7 @@ public class SelectAlternativesSpec : CircuitTestKit
     }
 
     [Fact]
-    public void What_happened_lately_counts_and_not_the_successes_of_long_ago()
+    public void Recent_outcomes_count_and_old_successes_do_not()
     {
         for (var i = 0; i < 10_000; i++)
             Circuits.RecordSuccess("once-good");
@@ -56,7 +56,7 @@ public class SelectAlternativesSpec : CircuitTestKit
     }
 
     [Fact]
-    public void Reset_forgets_how_a_peer_has_done()
+    public void Reset_forgets_the_outcome_average()
     {
         Circuits.RecordSuccess("other");
         Fail("other", 2);
@@ -78,6 +78,6 @@ public class SelectAlternativesSpec : CircuitTestKit
     }
 
     [Fact]
-    public void No_peer_left_is_an_empty_answer() =>
+    public void Without_candidates_the_result_is_empty() =>
         Assert.Empty(Circuits.SelectAlternatives("failed", [new PeerId("failed"), "unknown"]));
 }

@@ -7,7 +7,7 @@ using CsCheck;
 
 namespace CretoAkka.Tests.Gates;
 
-/// <summary>The gate under many threads, against what can be said of any order of the same events.</summary>
+/// <summary>The gate under many threads, checked against invariants that hold for any order of the events.</summary>
 public class GateConcurrencyTests
 {
     private const int Successes = 20;
@@ -90,7 +90,7 @@ public class GateConcurrencyTests
     [Trait("Decision", "D7")]
     public void A_success_is_stale_only_where_its_generation_has_passed()
     {
-        // Each failure would trip, unless a success comes between: a seal that is tried often does not hold.
+        // Each failure would trip unless a success comes between, so many attempts to seal fail.
         var gate = Gate(TestSettings.Peer with { Circuit = TestSettings.Peer.Circuit with { FailureThreshold = 2 } }, _ => { });
         var isOver = false;
         Run(
@@ -119,7 +119,7 @@ public class GateConcurrencyTests
 
     [Fact]
     [Trait("Decision", "D7")]
-    public void Without_a_lock_the_gate_equals_telling_every_outcome_with_the_windowed_rule_on() =>
+    public void The_lock_free_gate_equals_its_model_with_the_failure_rate_rule_on() =>
         Gen.Int[0, 9].Array[1, 120].Sample(history =>
         {
             var peer = TestSettings.Peer with { CallFailureRate = Rule };

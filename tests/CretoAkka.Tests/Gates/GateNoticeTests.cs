@@ -8,14 +8,14 @@ using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Gates;
 
-/// <summary>What a gate counts and tells, each with one thread and a clock that stands still.</summary>
+/// <summary>The counters and notices of a gate, with one thread and a stopped clock.</summary>
 public class GateNoticeTests
 {
     private static readonly TimeSpan Timeout = TestSettings.RequestTimeout;
 
     [Fact]
     [Trait("Decision", "D7")]
-    public void A_trip_and_a_recovery_are_told_in_their_order()
+    public void A_trip_and_a_recovery_are_notified_in_order()
     {
         var world = new GateWorld();
         world.Fail("n1", cause: FailureCause.Timeout);
@@ -32,7 +32,7 @@ public class GateNoticeTests
 
     [Fact]
     [Trait("Decision", "D3")]
-    public void Each_outcome_is_counted_once_and_as_what_it_is()
+    public void Each_outcome_is_counted_once_under_its_own_kind()
     {
         var world = new GateWorld();
         world.Call("n1", Outcome.Success);
@@ -50,7 +50,7 @@ public class GateNoticeTests
 
     [Fact]
     [Trait("Decision", "D2")]
-    public void What_ends_after_the_trip_is_stale_whatever_it_is()
+    public void Any_outcome_after_the_trip_is_stale()
     {
         var world = new GateWorld();
         var gate = world["n1"];
@@ -86,7 +86,7 @@ public class GateNoticeTests
 
     [Fact]
     [Trait("Decision", "D10")]
-    public void In_ObserveOnly_the_trip_is_told_once_and_not_taken()
+    public void In_ObserveOnly_the_trip_is_notified_once_and_the_circuit_stays_closed()
     {
         var settings = TestSettings.Peer;
         var world = new GateWorld(settings with { Circuit = settings.Circuit with { Mode = CircuitMode.ObserveOnly } });
@@ -114,7 +114,7 @@ public class GateNoticeTests
 
     [Fact]
     [Trait("Decision", "D21")]
-    public void Other_settings_are_told_and_hold_at_once()
+    public void New_settings_are_notified_and_apply_at_once()
     {
         var world = new GateWorld();
         var gate = world["n1"];
@@ -165,7 +165,7 @@ public class GateNoticeTests
 
     [Fact]
     [Trait("Decision", "D18")]
-    public void Pings_and_markers_open_the_circuit_by_their_own_run_and_rule_and_are_no_rejections()
+    public void Pings_and_markers_open_the_circuit_by_their_own_rules_and_do_not_count_as_rejections()
     {
         var world = new GateWorld(sessionRule: new FailureRateRule(0.5, 4, 20, null));
         var gate = world["n1"];
@@ -198,7 +198,7 @@ public class GateNoticeTests
 
     [Fact]
     [Trait("Decision", "D13")]
-    public void Who_finds_no_place_stays_closed_and_suspected_until_it_does_well_again()
+    public void A_peer_without_a_budget_slot_stays_closed_and_suspected_until_it_recovers()
     {
         var world = new GateWorld(hasBudget: true);
         world.Fail("n1");
@@ -216,7 +216,7 @@ public class GateNoticeTests
 
     [Fact]
     [Trait("Decision", "D13")]
-    public void A_place_is_held_from_open_to_closed_and_then_free()
+    public void A_budget_slot_is_held_from_opening_until_closing()
     {
         var world = new GateWorld(hasBudget: true);
         world.Fail("n1");
@@ -241,7 +241,7 @@ public class GateNoticeTests
 
     [Fact]
     [Trait("Decision", "D13")]
-    public void One_that_is_worse_takes_the_place_of_one_that_has_held_it_for_long()
+    public void A_worse_peer_evicts_a_peer_that_has_held_its_slot_for_long()
     {
         var world = new GateWorld(hasBudget: true);
         world.Call("n1", Outcome.Success);
@@ -291,7 +291,7 @@ public class GateNoticeTests
 
     [Fact]
     [Trait("Decision", "D19")]
-    public void A_peer_that_leaves_frees_its_place_tells_nothing_more_and_comes_back_as_it_was()
+    public void A_removed_peer_frees_its_slot_sends_no_more_notices_and_returns_in_the_same_state()
     {
         var world = new GateWorld(hasBudget: true);
         world.Fail("n1");
@@ -312,7 +312,7 @@ public class GateNoticeTests
 
     [Fact]
     [Trait("Decision", "D10")]
-    public void Reset_forgets_how_the_peer_has_done_and_a_refused_one_does_not()
+    public void Reset_forgets_the_outcome_average_unless_it_is_refused()
     {
         var world = new GateWorld();
         world.Fail("n1", 2);
@@ -328,7 +328,7 @@ public class GateNoticeTests
 
     [Fact]
     [Trait("Decision", "D22")]
-    public void The_facts_hold_transitions_evidence_refusals_and_other_ways()
+    public void The_metrics_snapshot_holds_transitions_evidence_refusals_and_fallbacks()
     {
         var world = new GateWorld(hasBudget: true);
         world.Fail("n1");
@@ -383,7 +383,7 @@ public class GateNoticeTests
 
     [Fact]
     [Trait("Decision", "D13")]
-    public void Reported_successes_improve_how_the_peer_has_done()
+    public void Reported_successes_improve_the_outcome_average()
     {
         var world = new GateWorld();
         world.Fail("n1", 1);
@@ -396,7 +396,7 @@ public class GateNoticeTests
 
     [Fact]
     [Trait("Decision", "D13")]
-    public void When_a_circuit_opened_by_itself_is_remembered_and_when_an_operator_opened_it_is_not()
+    public void The_time_of_an_automatic_trip_is_recorded_but_not_that_of_a_forced_opening()
     {
         var world = new GateWorld();
         world.Time.Advance(Timeout);

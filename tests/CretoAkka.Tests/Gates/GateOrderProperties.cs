@@ -33,7 +33,7 @@ public class GateOrderProperties
         (act, permit) => new Told(act, permit));
 
     [Fact]
-    public void Without_a_lock_the_gate_equals_telling_every_outcome_through_modes_windows_and_time() =>
+    public void The_lock_free_gate_equals_its_model_across_modes_windows_and_time() =>
         Gen.Select(AnyAct, Gen.Frequency((5, Gen.Const(0)), (1, Gen.Int[1, 3]))).Array[1, 80].Sample(history =>
         {
             var run = new Side();
@@ -46,7 +46,7 @@ public class GateOrderProperties
         }, iter: 20_000);
 
     [Fact]
-    public void With_many_threads_the_gate_equals_telling_every_outcome_in_some_order()
+    public void With_many_threads_the_gate_equals_its_model_in_some_order()
     {
         using var threads = new Rounds(3);
         Gen.Select(AnyAct.Array[0, 20], AnyAct.Array[1, 3].Array[3]).Sample((before, parallel) =>
@@ -65,7 +65,7 @@ public class GateOrderProperties
     }
 
     [Fact]
-    public void A_success_beside_a_trip_a_reset_or_a_renewal_is_before_it_or_stale_and_is_counted_once()
+    public void A_success_that_races_a_trip_reset_or_renewal_is_counted_once_as_earlier_or_as_stale()
     {
         // Many rounds: what is looked for happens within a few dozen nanoseconds, between the look and the seal.
         using var threads = new Rounds(2);

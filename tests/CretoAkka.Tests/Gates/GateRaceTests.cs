@@ -10,7 +10,7 @@ namespace CretoAkka.Tests.Gates;
 public sealed class GateRaceTests
 {
     [Fact]
-    public void A_success_while_a_trip_takes_its_place_prevents_the_trip_and_frees_the_place()
+    public void A_success_while_a_trip_acquires_its_slot_prevents_the_trip_and_frees_the_slot()
     {
         Action? meanwhile = null;
         var isolation = new LocalIsolation(
@@ -45,7 +45,7 @@ public sealed class GateRaceTests
     }
 
     [Fact]
-    public void A_peer_that_was_quarantined_after_its_eviction_was_planned_keeps_its_place()
+    public void A_peer_that_was_quarantined_after_its_eviction_was_planned_keeps_its_slot()
     {
         var world = new GateWorld(hasBudget: true);
         world.Fail("n1");

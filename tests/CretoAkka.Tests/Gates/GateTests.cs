@@ -12,7 +12,7 @@ public class GateTests
 
     [Fact]
     [Trait("Decision", "D6")]
-    public void A_probe_that_came_back_no_longer_decides_retry_after_though_the_clock_moved_while_it_was_admitted()
+    public void A_completed_probe_no_longer_decides_retry_after_though_the_clock_moved_during_its_admission()
     {
         var time = new ManualTime(perReading: TimeSpan.FromMicroseconds(1));
         var gate = HalfOpen(time);
@@ -29,7 +29,7 @@ public class GateTests
 
     [Fact]
     [Trait("Decision", "D5")]
-    public void A_probe_without_a_bound_on_its_time_is_admitted_and_comes_back()
+    public void A_probe_with_an_unlimited_timeout_is_admitted_and_completes()
     {
         var time = new ManualTime();
         var gate = HalfOpen(time);

@@ -7,15 +7,15 @@ using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Gates;
 
-/// <summary>Gates of n1, n2 and n3 on a clock that the test moves, and what they tell their actors.</summary>
+/// <summary>Gates of n1, n2 and n3 on a manual clock, and their notices.</summary>
 internal sealed class GateWorld
 {
     private readonly Dictionary<string, CircuitGate> _gates = [];
     private readonly List<string> _notices = [];
 
     /// <summary>Makes the gates.</summary>
-    /// <param name="settings">What they obey; null: the usual test settings.</param>
-    /// <param name="hasBudget">Whether this node, n0, and they are members of which one may be cut off.</param>
+    /// <param name="settings">Their settings; null: the usual test settings.</param>
+    /// <param name="hasBudget">Whether they and this node, n0, are members, of which one may be cut off.</param>
     /// <param name="sessionRule">The second trip rule of their sessions.</param>
     public GateWorld(PeerSettings? settings = null, bool hasBudget = false, FailureRateRule? sessionRule = null)
     {
@@ -41,14 +41,14 @@ internal sealed class GateWorld
 
     public SharedBudget? Budget { get; }
 
-    /// <summary>How often the budget told that somebody was let back in.</summary>
+    /// <summary>How often the budget reported a released slot.</summary>
     public int Freed { get; private set; }
 
     public CircuitGate this[string name] => _gates[name];
 
     public IEnumerable<CircuitGate> Gates => _gates.Values;
 
-    /// <summary>What was told since this was last asked.</summary>
+    /// <summary>The notices since the last call.</summary>
     public string[] Notices()
     {
         string[] notices = [.. _notices];

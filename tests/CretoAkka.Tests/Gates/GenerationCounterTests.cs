@@ -8,7 +8,7 @@ public class GenerationCounterTests
     [InlineData(false)]
     [InlineData(true)]
     [Trait("Decision", "D2")]
-    public void What_comes_after_the_seal_is_not_in_the_count(bool isSpread)
+    public void Successes_after_the_seal_are_not_counted(bool isSpread)
     {
         var counter = Counter(isSpread);
         Assert.True(counter.TryCount(out _));
@@ -24,7 +24,7 @@ public class GenerationCounterTests
     [InlineData(false)]
     [InlineData(true)]
     [Trait("Decision", "D2")]
-    public void A_seal_at_a_count_holds_at_that_count_and_no_other(bool isSpread)
+    public void A_seal_succeeds_only_at_the_expected_count(bool isSpread)
     {
         var counter = Counter(isSpread);
         Assert.True(counter.TryCount(out _));
@@ -36,7 +36,7 @@ public class GenerationCounterTests
     }
 
     [Fact]
-    public void What_was_counted_before_it_was_spread_is_in_the_count_and_under_the_seal()
+    public void Successes_from_before_striping_are_counted_and_sealed()
     {
         var counter = new GenerationCounter();
         Assert.True(counter.TryCount(out _));
@@ -50,7 +50,7 @@ public class GenerationCounterTests
     }
 
     [Fact]
-    public void It_says_once_that_it_is_busy()
+    public void The_counter_reports_once_that_it_is_busy()
     {
         var counter = new GenerationCounter();
         var busy = new List<long>();

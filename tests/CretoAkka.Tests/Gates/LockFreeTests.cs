@@ -5,14 +5,14 @@ using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Gates;
 
-/// <summary>A use of a closed circuit that succeeds waits for nobody and tells nobody.</summary>
+/// <summary>A success on a closed circuit takes no lock and sends no notice.</summary>
 public class LockFreeTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan Timeout = TestSettings.RequestTimeout;
 
     [Fact]
-    public void A_use_that_succeeds_does_not_wait_for_who_holds_the_gate()
+    public void A_success_does_not_wait_for_the_lock_of_the_gate()
     {
         var gate = Held(CircuitInput.ForceClose(), out var free);
         Assert.True(gate.TryAdmit(gate.Now, Timeout, out var admission));
@@ -22,7 +22,7 @@ public class LockFreeTests
     }
 
     [Fact]
-    public void A_refusal_does_not_wait_for_who_holds_the_gate()
+    public void A_refusal_does_not_wait_for_the_lock_of_the_gate()
     {
         var gate = Held(CircuitInput.ForceOpen(), out var free);
         var refusing = gate.Admit(gate.Now, Timeout, out _);
@@ -33,7 +33,7 @@ public class LockFreeTests
     }
 
     [Fact]
-    public void A_use_that_succeeds_tells_its_actor_nothing()
+    public void A_success_sends_no_notice_to_the_actor()
     {
         var told = 0;
         var gate = new CircuitGate("node-2", TestSettings.Peer, new NodeClock(new ManualTime()), (_, _) => told++);
@@ -47,7 +47,7 @@ public class LockFreeTests
         Assert.NotEqual(0, told);
     }
 
-    // What a gate tells, it tells under its lock: here it is held until the test lets it go.
+    // A gate sends notices under its lock. This one blocks there until the test releases it.
     private static CircuitGate Held(CircuitInput by, out Action free)
     {
         var held = new ManualResetEventSlim();

@@ -36,7 +36,7 @@ public sealed class OutageTests : CircuitTestKit
     }
 
     [Fact]
-    public void It_ends_when_the_circuit_closes_and_the_next_one_has_another_number()
+    public void An_outage_ends_when_the_circuit_closes_and_the_next_has_another_number()
     {
         Fail(Peer, 3);
         Pass(TestSettings.OpenTimeout);
@@ -69,7 +69,7 @@ public sealed class OutageTests : CircuitTestKit
 
     [Fact]
     [Trait("Decision", "D19")]
-    public void It_goes_on_where_the_peer_leaves_and_comes_back()
+    public void An_outage_continues_when_the_peer_is_removed_and_added_again()
     {
         Fail(Peer, 3);
         Pass(Second);

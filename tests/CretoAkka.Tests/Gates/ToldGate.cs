@@ -5,7 +5,7 @@ using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Gates;
 
-/// <summary>What can be asked of a gate or told to it.</summary>
+/// <summary>The operations of a gate.</summary>
 internal enum Act
 {
     Admit, Succeed, Fail, Ignore, ReportSuccess, ReportFailure, Reset, ForceOpen, ForceClose, Observe, Off, Automatic,
@@ -16,7 +16,7 @@ internal enum Act
 internal readonly record struct Told(Act Act, int Permit);
 
 /// <summary>
-/// A gate's dumb twin, as a value: every outcome is told to the circuit by itself, in one order, and counted by hand.
+/// A simple model of a gate, as a value: it passes every outcome to the circuit singly, in order, and counts it.
 /// </summary>
 internal sealed record ToldGate(
     Circuit Circuit,
@@ -30,7 +30,7 @@ internal sealed record ToldGate(
 
     private TimeSpan OutageBegan { get; init; }
 
-    /// <summary>What the twin shows at that time.</summary>
+    /// <summary>The state of the model at that time.</summary>
     public CircuitStats Stats(TimeSpan now) => Counted with
     {
         State = Circuit.State,

@@ -25,12 +25,12 @@ public sealed class AutoloadTests
     }
 
     [Fact]
-    public void What_is_wrong_with_them_stops_the_start_of_the_system() =>
+    public void Invalid_settings_stop_the_start_of_the_system() =>
         Assert.Throws<CretoConfigurationException>(() => ActorSystem.Create(
             "autoload", ConfigurationFactory.ParseString(Autoload + "creto.circuit-breaker.timeout = 30")));
 
     [Fact]
-    public void Circuits_that_could_not_be_made_are_not_found_and_are_said_to_be_wrong_again()
+    public void Circuits_that_failed_to_start_are_not_found_and_report_their_error_again()
     {
         using var system = ActorSystem.Create(
             "wrong", ConfigurationFactory.ParseString("creto.instances.bulk.circuit-breaker.timeout = 30"));

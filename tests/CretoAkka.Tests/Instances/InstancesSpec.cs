@@ -22,7 +22,7 @@ public sealed class InstancesSpec() : TestKit("""
     """)
 {
     [Fact]
-    public void An_instance_is_made_once_and_is_nobody_elses()
+    public void An_instance_is_created_once_and_is_distinct_from_the_others()
     {
         Assert.Null(PeerCircuits.Find(Sys));
         Assert.Null(PeerCircuits.Find(Sys, "bulk"));
@@ -38,7 +38,7 @@ public sealed class InstancesSpec() : TestKit("""
     }
 
     [Fact]
-    public async Task Threads_that_ask_at_once_get_the_same()
+    public async Task Concurrent_threads_get_the_same_instance()
     {
         var asked = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => Task.Run(() => PeerCircuits.Get(Sys, "bulk"))));
 
@@ -46,7 +46,7 @@ public sealed class InstancesSpec() : TestKit("""
     }
 
     [Fact]
-    public void What_opens_in_one_stays_closed_in_the_others()
+    public void A_circuit_that_opens_in_one_instance_stays_closed_in_the_others()
     {
         var (all, bulk) = (PeerCircuits.Get(Sys), PeerCircuits.Get(Sys, "bulk"));
         all.RecordFailure("node-2");
@@ -57,7 +57,7 @@ public sealed class InstancesSpec() : TestKit("""
     }
 
     [Fact]
-    public void Each_has_a_supervisor_of_its_own()
+    public void Each_instance_has_its_own_supervisor()
     {
         Assert.Equal("/user/creto", Path(PeerCircuits.Get(Sys).Supervisor));
         Assert.Equal("/user/creto.bulk", Path(PeerCircuits.Get(Sys, "bulk").Supervisor));
@@ -86,7 +86,7 @@ public sealed class InstancesSpec() : TestKit("""
         StringComparison.Ordinal);
 
     [Fact]
-    public void Nobody_sends_messages_to_a_supervisor_by_way_of_a_session()
+    public void A_session_cannot_target_a_supervisor()
     {
         PeerCircuits.Get(Sys, "bulk");
         Sys.ActorOf(Akka.TestKit.TestActors.BlackHoleActor.Props, "creto-not");
@@ -97,7 +97,7 @@ public sealed class InstancesSpec() : TestKit("""
     }
 
     [Fact]
-    public void Each_has_a_meter_of_its_own_and_those_with_a_name_have_it_as_a_tag()
+    public void Each_instance_has_its_own_meter_tagged_with_its_name()
     {
         var tags = new List<string>();
         using var listener = new MeterListener

@@ -47,7 +47,7 @@ public class AdaptiveTimeoutSpec() : CircuitTestKit(TestSettings.Peer with
 
     [Fact]
     [Trait("Decision", "D6")]
-    public void A_refusal_is_no_sample()
+    public void A_refusal_is_not_sampled()
     {
         Circuits.ForceOpen(Node2);
         Circuits.TryAcquire(Node2, out _);
@@ -57,7 +57,7 @@ public class AdaptiveTimeoutSpec() : CircuitTestKit(TestSettings.Peer with
 
     [Fact]
     [Trait("Decision", "D3")]
-    public void A_neutral_end_is_no_sample()
+    public void A_neutral_outcome_is_not_sampled()
     {
         foreach (var (outcome, samples) in new[] { (Outcome.Neutral, 0), (Outcome.Success, 1) })
         {
@@ -83,7 +83,7 @@ public class AdaptiveTimeoutSpec() : CircuitTestKit(TestSettings.Peer with
 
     [Fact]
     [Trait("Decision", "D9")]
-    public void An_answer_that_is_no_outcome_any_more_is_a_sample_all_the_same()
+    public void A_stale_answer_is_still_a_latency_sample()
     {
         Assert.True(Circuits.TryAcquire(Node2, out var permit));
         Fail(Node2, 3);
@@ -114,7 +114,7 @@ public class AdaptiveTimeoutSpec() : CircuitTestKit(TestSettings.Peer with
     [InlineData(true)]
     [InlineData(false)]
     [Trait("Decision", "D9")]
-    public void A_latency_that_is_told_moves_the_timeout_as_one_that_is_recorded(bool told)
+    public void A_latency_command_moves_the_timeout_like_a_recorded_latency(bool told)
     {
         for (var i = 0; i < 10; i++)
             if (told)

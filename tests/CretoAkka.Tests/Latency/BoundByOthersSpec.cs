@@ -12,7 +12,7 @@ public class BoundByOthersSpec() : CircuitTestKit(TestSettings.Peer with
 
     [Fact]
     [Trait("Decision", "D9")]
-    public void A_peer_that_answers_ever_later_is_held_to_what_the_others_have()
+    public void The_timeout_of_a_peer_that_answers_ever_later_is_limited_by_those_of_the_others()
     {
         Answer("fast", 10, TimeSpan.FromMilliseconds(100));
         Answer("faster", 10, TimeSpan.FromMilliseconds(50));

@@ -4,7 +4,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Tests.Latency;
 
-/// <summary>A latency below zero is its caller's mistake, and is refused where it is written.</summary>
+/// <summary>A negative latency is the caller's mistake, and is refused at once.</summary>
 [Trait("Decision", "D9")]
 public class NegativeLatencySpec : CircuitTestKit
 {
@@ -12,7 +12,7 @@ public class NegativeLatencySpec : CircuitTestKit
     private static readonly TimeSpan Negative = TimeSpan.FromTicks(-1);
 
     [Fact]
-    public void A_call_refuses_it_and_records_nothing()
+    public void A_method_refuses_a_negative_latency_and_records_nothing()
     {
         Assert.Throws<ArgumentOutOfRangeException>("latency", () => Circuits.RecordSuccess(Node2, Negative));
         Assert.Throws<ArgumentOutOfRangeException>("latency", () => Circuits.RecordLatency(Node2, Negative));
@@ -21,7 +21,7 @@ public class NegativeLatencySpec : CircuitTestKit
     }
 
     [Fact]
-    public void A_command_cannot_hold_it()
+    public void A_command_cannot_hold_a_negative_latency()
     {
         Assert.Throws<ArgumentOutOfRangeException>("latency", () => new RecordSuccess(Node2, Negative));
         Assert.Throws<ArgumentOutOfRangeException>("latency", () => new RecordLatency(Node2, Negative));
@@ -30,7 +30,7 @@ public class NegativeLatencySpec : CircuitTestKit
     }
 
     [Fact]
-    public void Zero_and_none_are_latencies()
+    public void Zero_and_null_are_valid_latencies()
     {
         Assert.Equal(CompletionReply.Recorded, Circuits.RecordSuccess(Node2, TimeSpan.Zero));
         Assert.Null(new RecordSuccess(Node2).Latency);

@@ -6,7 +6,7 @@ using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Latency;
 
-/// <summary>Once a tick the new samples of every peer are read: what that costs counts for each of them.</summary>
+/// <summary>The new samples of every peer are read once a tick, so the cost of a read is paid for each peer.</summary>
 public sealed class ReadingCostSpec
 {
     [Theory]

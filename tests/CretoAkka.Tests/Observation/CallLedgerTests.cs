@@ -5,7 +5,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Tests.Observation;
 
-/// <summary>Whoever uses a peer writes down what came of it; in the end each counter says the same.</summary>
+/// <summary>The test records the outcome of every call in a ledger. At the end, each counter must equal the ledger.</summary>
 [Trait("Decision", "D22")]
 public class CallLedgerTests : CircuitTestKit
 {

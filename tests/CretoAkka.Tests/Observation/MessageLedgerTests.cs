@@ -83,7 +83,7 @@ public sealed class MessageLedgerTests : VirtualNetworkTest
     }
 
     [Fact]
-    public async Task What_waits_and_what_is_lost_shows_by_class_and_reason()
+    public async Task Queued_and_lost_messages_are_counted_by_class_and_reason()
     {
         var (a, _) = Joined(settings: Settings);
         using var scrape = new Scrape(a.Circuits);
@@ -104,7 +104,7 @@ public sealed class MessageLedgerTests : VirtualNetworkTest
     }
 
     [Fact]
-    public async Task What_a_session_does_not_expect_is_counted_by_kind()
+    public async Task Session_anomalies_are_counted_by_kind()
     {
         var (a, _) = Joined();
         using var scrape = new Scrape(a.Circuits);

@@ -6,14 +6,14 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Tests.Observation;
 
-/// <summary>What is said of the quorum, beside what the test did and was told.</summary>
+/// <summary>The quorum metrics, compared with the test's actions and the events that it received.</summary>
 [Trait("Decision", "D22")]
 public class QuorumLedgerTests : CircuitTestKit
 {
     private static readonly PeerId[] Members = ["test", "b", "c", "d"];
 
     [Fact]
-    public async Task What_is_cut_off_suspected_and_proven_is_what_was_done()
+    public async Task The_metrics_of_isolated_suspected_and_faulty_peers_match_the_run()
     {
         foreach (var peer in Members.Skip(1))
             Circuits.AddPeer(peer);
@@ -47,7 +47,7 @@ public class QuorumLedgerTests : CircuitTestKit
     }
 
     [Fact]
-    public async Task More_proven_faulty_than_is_tolerated_shows_for_as_long_as_it_holds()
+    public async Task The_metric_shows_too_many_proven_faults_for_as_long_as_they_last()
     {
         using var scrape = new Scrape(Circuits);
         Circuits.SetMembership(1, Members);

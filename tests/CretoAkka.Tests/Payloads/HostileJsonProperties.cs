@@ -15,7 +15,7 @@ public sealed class HostileJsonProperties : IDisposable
 
     private static readonly Type[] Known = [typeof(Vote), typeof(Proposal), typeof(Header)];
 
-    // What JSON is made of, what System.Text.Json and others take for more than data, and rubbish.
+    // JSON tokens, tokens that System.Text.Json and other libraries treat specially, and garbage.
     private static readonly Gen<string> Pieces = Gen.OneOf(
         Gen.OneOf(
             "{", "}", "[", "]", ",", ":", "null", "true", "0", "-1", "1e999", "\"\"", "\"a\"", "\"\\ud800\"", "99999999999999999999",
@@ -78,7 +78,7 @@ public sealed class HostileJsonProperties : IDisposable
 
     [Theory]
     [MemberData(nameof(Amplifying))]
-    public void A_frame_full_of_lies_costs_no_more_than_some_frames(string what, string json)
+    public void A_malicious_frame_costs_no_more_than_a_few_frames(string what, string json)
     {
         var bytes = Encoding.UTF8.GetBytes(json);
         Assert.True(bytes.Length <= FrameLimit, what);

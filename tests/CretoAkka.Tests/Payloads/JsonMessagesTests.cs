@@ -90,7 +90,7 @@ public sealed class JsonMessagesTests : IDisposable
         Assert.Equal(new Vote(1, 2), Pass(codec, new Vote(1, 2)));
     }
 
-    // What docs/security.md says of what comes past the sessions.
+    // Checks the claim of docs/security.md about messages that bypass sessions.
     [Theory]
     [InlineData("on")]
     [InlineData("off")]
@@ -128,14 +128,14 @@ public sealed class JsonMessagesTests : IDisposable
     [InlineData(typeof(Vote), """{"View":1,"Number":2}}""")]
     [InlineData(typeof(Vote), "null")]
     [InlineData(typeof(Vote), "")]
-    public void What_is_not_a_message_of_the_type_is_not_read(Type type, string json)
+    public void Json_that_is_not_a_message_of_the_type_is_not_read(Type type, string json)
     {
         Assert.Null(Read(Codec(), type, json, out var refusal));
         Assert.NotEmpty(refusal!);
     }
 
     [Fact]
-    public void What_a_peer_says_of_a_type_chooses_none()
+    public void A_type_name_from_a_peer_does_not_select_a_type()
     {
         var codec = Codec();
         foreach (var name in (string[])["$type", "$id", "$ref", "kind"])

@@ -5,12 +5,12 @@ using CretoAkka.Tests.Configuration;
 
 namespace CretoAkka.Tests.Payloads;
 
-/// <summary>What a node's table of messages begins with.</summary>
+/// <summary>The initial contents of a node's message table.</summary>
 [Trait("Decision", "D21")]
 public sealed class MessageNamesTests
 {
     [Fact]
-    public void The_application_code_and_settings_say_what_peers_may_send()
+    public void The_application_assembly_code_and_settings_define_the_accepted_messages()
     {
         var setup = new PeerCircuitsSetup { Application = typeof(MessageNamesTests).Assembly }.RegisterMessage<List<int>>();
         var table = Table(setup, "CretoAkka.Core.Sessions.SessionPolicy");
@@ -31,7 +31,7 @@ public sealed class MessageNamesTests
     [InlineData("Nowhere")]
     [InlineData("CretoAkka.Core.Sessions.Nothing")]
     [InlineData("Nowhere.At.All")]
-    public void A_name_that_is_nowhere_stops_the_start(string name) => Assert.StartsWith(
+    public void A_name_that_matches_no_assembly_or_type_stops_the_start(string name) => Assert.StartsWith(
         $"the configuration: creto.session.messages is {name}; expected the name of an assembly of this program,",
         Assert.Throws<CretoConfigurationException>(() => Table(new PeerCircuitsSetup(), name)).Problems.Single().Sentence,
         StringComparison.Ordinal);
@@ -40,7 +40,7 @@ public sealed class MessageNamesTests
     [InlineData("[\"a b\"]")]
     [InlineData("[\"MyApp.Vote, MyApp\"]")]
     [InlineData("[{ a = 1 }]")]
-    public void What_cannot_be_a_name_is_refused_with_the_settings(string names) => Assert.Contains(
+    public void An_invalid_name_is_refused_with_the_settings(string names) => Assert.Contains(
         "expected a list of at most 64 names of assemblies or types, like MyApp.Messages.",
         Texts.Sentence($"creto.session.messages = {names}"), StringComparison.Ordinal);
 

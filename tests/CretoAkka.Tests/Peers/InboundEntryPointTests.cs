@@ -8,13 +8,13 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Tests.Peers;
 
-/// <summary>Where other nodes send what belongs to sessions.</summary>
+/// <summary>The entry point at which session messages of other nodes arrive.</summary>
 public sealed class InboundEntryPointTests : CircuitTestKit
 {
     private static readonly PeerId Node2 = "node-2";
 
     [Fact]
-    public void What_a_known_peer_sends_its_circuit_answers()
+    public void A_frame_from_a_known_peer_is_answered_by_its_circuit()
     {
         Circuits.AddPeer(Node2);
 
@@ -24,7 +24,7 @@ public sealed class InboundEntryPointTests : CircuitTestKit
     }
 
     [Fact]
-    public void Who_is_not_known_is_made_known()
+    public void An_unknown_sender_is_added_as_a_peer()
     {
         Door.Tell(FrameFrom("node-7"), TestActor);
 
@@ -35,7 +35,7 @@ public sealed class InboundEntryPointTests : CircuitTestKit
     [Theory]
     [InlineData(0)]
     [InlineData(PeerId.MaxLength + 1)]
-    public void A_name_that_is_none_is_a_dead_letter(int length)
+    public void A_message_with_an_invalid_name_is_a_dead_letter(int length)
     {
         Sys.EventStream.Subscribe(TestActor, typeof(Akka.Event.AllDeadLetters));
 

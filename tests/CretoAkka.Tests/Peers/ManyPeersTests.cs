@@ -66,7 +66,7 @@ public sealed class ManyPeersTests
     }
 
     [Fact]
-    public void A_ranking_that_takes_long_is_used_again_all_the_same_until_it_is_too_old()
+    public void A_slow_ranking_is_still_reused_until_it_is_too_old()
     {
         var (time, checks) = (new ManualTime(), 0);
         var clock = new NodeClock(time);

@@ -8,7 +8,7 @@ public sealed class NodeMemoryTests
     [Theory]
     [InlineData("directory", "/var/lib/node")]
     [InlineData("snapshot-store", "akka.persistence.snapshot-store.local")]
-    public void Without_the_package_that_keeps_them_circuits_that_should_outlive_the_process_are_refused(
+    public void Memory_settings_are_refused_without_the_persistence_package(
         string key, string value)
     {
         using var system = ActorSystem.Create("node", CretoConfiguration.Reference

@@ -22,7 +22,7 @@ public sealed class NullArgumentTests : CircuitTestKit
     }
 
     [Theory, MemberData(nameof(Parameters))]
-    public async Task Null_for_what_is_needed_is_refused_by_name_and_changes_nothing(string signature, int position)
+    public async Task A_null_argument_is_refused_by_name_and_changes_nothing(string signature, int position)
     {
         var method = Methods().Single(m => m.ToString() == signature);
         var needed = method.GetParameters()[position];

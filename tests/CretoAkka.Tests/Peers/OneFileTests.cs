@@ -60,7 +60,7 @@ public sealed class OneFileTests() : TestKit("akka.loglevel = INFO", "node-2")
     [InlineData("a = 1\na = 1")]
     [InlineData("a = 1\na = ${?X}")]
     [InlineData("a { b = 1 }\na { c = 2 }")]
-    public void A_value_that_another_line_completes_or_repeats_is_none(string text) =>
+    public void A_value_that_another_line_completes_or_repeats_causes_no_warning(string text) =>
         Assert.Empty(CretoConfiguration.Reference.WithText(text, "all.conf").Warnings());
 
     [Fact]

@@ -7,7 +7,7 @@ using CretoAkka.Quorums;
 
 namespace CretoAkka.Tests.Peers;
 
-/// <summary>What actors of the library tell each other, and what their node tells them.</summary>
+/// <summary>The internal messages of the library's actors.</summary>
 [Trait("Decision", "D18")]
 public sealed class OwnMessagesTests
 {
@@ -20,7 +20,7 @@ public sealed class OwnMessagesTests
 
     [Theory]
     [MemberData(nameof(Types))]
-    public void A_message_of_this_nodes_own_does_not_get_in_from_a_node_that_is_not_trusted(Type type) =>
+    public void An_internal_message_from_an_untrusted_node_is_rejected(Type type) =>
         Assert.True(typeof(IPossiblyHarmful).IsAssignableFrom(type), $"{type} could be told from anywhere.");
 
     [Theory]
@@ -38,7 +38,7 @@ public sealed class OwnMessagesTests
         || type == typeof(CircuitProtocol.Broadcast)
         || type == typeof(CircuitProtocol.AdvanceWatermark);
 
-    // Who told it to their subscribers, or as a message of a peer, would be believed.
+    // A subscriber or an actor would trust such a message if another node could send it.
     private static bool IsEvent(Type type) =>
         typeof(CircuitProtocol.IEvent).IsAssignableFrom(type)
         || typeof(QuorumProtocol.IEvent).IsAssignableFrom(type)

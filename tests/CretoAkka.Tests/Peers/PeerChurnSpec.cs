@@ -13,7 +13,7 @@ public class PeerChurnSpec : CircuitTestKit
 
     [Fact]
     [Trait("Decision", "D19")]
-    public void What_ends_after_its_peer_was_removed_does_not_move_the_circuit_of_the_same_name_that_came_after()
+    public void An_outcome_of_a_removed_peer_does_not_affect_a_new_peer_of_the_same_name()
     {
         var permits = Enumerable.Range(0, 3).Select(_ =>
         {
@@ -46,7 +46,7 @@ public class PeerChurnSpec : CircuitTestKit
 
     [Fact]
     [Trait("Decision", "D22")]
-    public void A_command_for_nobody_is_answered_and_harms_no_circuit()
+    public void A_command_without_a_peer_is_answered_and_harms_no_circuit()
     {
         Fail(Node2, 3);
         ExpectMsg<CircuitOpened>();

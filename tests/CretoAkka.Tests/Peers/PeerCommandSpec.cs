@@ -13,7 +13,7 @@ public class PeerCommandSpec() : CircuitTestKit(maxPeers: 2)
     private static readonly PeerId Node2 = "node-2";
 
     [Fact]
-    public void A_peer_is_added_moved_and_removed_by_what_is_told()
+    public void A_peer_is_added_moved_and_removed_by_commands()
     {
         Assert.Equal(new PeerAdded(Node2), Answer(new AddPeer(Node2, Here)));
         Assert.Equal(Here, Circuits.Find(Node2)!.Peer.Address);
@@ -31,7 +31,7 @@ public class PeerCommandSpec() : CircuitTestKit(maxPeers: 2)
     }
 
     [Fact]
-    public void What_cannot_be_done_is_said_in_a_sentence_and_changes_nothing()
+    public void An_impossible_command_is_refused_in_a_sentence_and_changes_nothing()
     {
         Assert.Equal(new PeerRefused(Node2, "There is no peer 'node-2'."), Answer(new UpdatePeer(Node2, Here)));
         Assert.Equal(new PeerRefused(Node2, "There is no peer 'node-2'."), Answer(new RemovePeer(Node2)));

@@ -26,7 +26,7 @@ public class PeerIdTests
     }
 
     [Fact]
-    public void What_depends_on_the_process_goes_into_no_message() =>
+    public void The_process_specific_hash_code_is_never_serialized() =>
         Assert.Equal([typeof(string)], FieldsThatAreSerialized.Select(f => f.FieldType));
 
     [Theory]
@@ -54,7 +54,7 @@ public class PeerIdTests
     public void A_sentence_has_every_other_name_as_it_is(string name) => Assert.Equal(name, $"{(PeerId)name}");
 
     [Fact]
-    public void Nobodys_name_is_no_other()
+    public void The_default_name_equals_no_other_name()
     {
         Assert.Equal(default, new PeerId?[] { default(PeerId) }[0]!.Value);
         Assert.NotEqual(default, (PeerId)"node-2");

@@ -12,7 +12,7 @@ public class PeerRecordsTests
         new(Circuit.Create(new CircuitPolicy()), default, OutageRecord.Empty);
 
     [Fact]
-    public void A_record_is_given_back_once_and_only_in_time()
+    public void A_record_is_restored_once_and_only_before_it_expires()
     {
         var records = new PeerRecords(Retain, most: 10);
         records.Keep("a", Record, TimeSpan.Zero);
@@ -24,7 +24,7 @@ public class PeerRecordsTests
     }
 
     [Fact]
-    public void A_hundred_thousand_that_come_and_go_leave_no_more_than_the_bound()
+    public void Records_of_a_hundred_thousand_removed_peers_stay_within_the_limit()
     {
         var records = new PeerRecords(Retain, most: 10);
         for (var i = 0; i < 100_000; i++)

@@ -17,7 +17,7 @@ public sealed class PeerReportTests : CircuitTestKit
     }
 
     [Fact]
-    public void All_peers_are_reported_by_name_with_what_they_obey()
+    public void All_peers_are_reported_by_name_with_their_settings()
     {
         Circuits.AddPeer(Peer);
         Circuits.AddPeer("a");
@@ -29,7 +29,7 @@ public sealed class PeerReportTests : CircuitTestKit
 
     [Fact]
     [Trait("Decision", "D10")]
-    public void What_time_alone_will_change_counts_down_also_where_it_was_forced()
+    public void The_time_to_the_next_deadline_counts_down_in_a_forced_state_too()
     {
         Circuits.AddPeer(Peer);
         Assert.Null(Circuits.FindPeer(Peer)!.Stats.ChangesIn);

@@ -12,7 +12,7 @@ public class PeersSpec() : CircuitTestKit(maxPeers: 2)
     private const string Address = "akka.tcp://other@127.0.0.1:1/user/target";
 
     [Fact]
-    public async Task At_the_bound_an_idle_peer_that_was_made_on_first_use_gives_way()
+    public async Task At_the_limit_an_idle_peer_that_was_added_on_first_use_is_evicted()
     {
         for (var name = 0; name < 100; name++)
             Assert.Equal(name, await Circuits.ExecuteAsync($"once-{name}", _ => ValueTask.FromResult(name)));
@@ -22,7 +22,7 @@ public class PeersSpec() : CircuitTestKit(maxPeers: 2)
     }
 
     [Fact]
-    public void The_peer_gives_way_that_was_not_used_for_longest()
+    public void The_least_recently_used_peer_is_evicted()
     {
         Circuits.RecordSuccess("1", TimeSpan.Zero);
         Circuits.RecordSuccess("2", TimeSpan.Zero);
@@ -44,7 +44,7 @@ public class PeersSpec() : CircuitTestKit(maxPeers: 2)
     }
 
     [Fact]
-    public async Task A_peer_with_a_running_call_does_not_give_way()
+    public async Task A_peer_with_a_running_call_is_not_evicted()
     {
         var hangs = Circuits.ExecuteAsync("1", static _ => new ValueTask<int>(new TaskCompletionSource<int>().Task))
             .AsTask();
@@ -59,7 +59,7 @@ public class PeersSpec() : CircuitTestKit(maxPeers: 2)
     }
 
     [Fact]
-    public async Task Peers_that_are_cut_off_or_named_do_not_give_way()
+    public async Task Peers_that_are_cut_off_or_added_explicitly_are_not_evicted()
     {
         Fail("1", 3);
         Assert.Equal("1", ExpectMsg<CircuitOpened>().Peer.Value);
@@ -74,7 +74,7 @@ public class PeersSpec() : CircuitTestKit(maxPeers: 2)
     }
 
     [Fact]
-    public void Who_leaves_makes_room()
+    public void Removing_a_peer_makes_room()
     {
         Circuits.AddPeer("1");
         Circuits.AddPeer("2");
@@ -137,7 +137,7 @@ public class PeersSpec() : CircuitTestKit(maxPeers: 2)
     }
 
     [Fact]
-    public void A_broadcast_reaches_who_is_there_and_has_an_address()
+    public void A_broadcast_reaches_the_current_peers_that_have_an_address()
     {
         var (left, there) = (CreateTestProbe(), CreateTestProbe());
         Circuits.AddPeer("1", left.Ref);
@@ -152,7 +152,7 @@ public class PeersSpec() : CircuitTestKit(maxPeers: 2)
     }
 
     [Fact]
-    public void An_update_of_somebody_unknown_is_refused_and_makes_no_peer()
+    public void An_update_of_an_unknown_peer_is_refused_and_adds_no_peer()
     {
         Assert.Throws<ArgumentException>(() => Circuits.UpdatePeer("1", Address));
         Assert.Empty(Circuits.GetStats());
@@ -171,7 +171,7 @@ public class PeersSpec() : CircuitTestKit(maxPeers: 2)
 public class IdlePeersSpec() : CircuitTestKit(maxPeers: 50)
 {
     [Fact]
-    public void Peers_that_are_in_use_do_not_give_way_while_another_is_idle()
+    public void Peers_that_are_in_use_are_not_evicted_while_another_is_idle()
     {
         for (var peer = 0; peer < 50; peer++)
             Circuits.RecordSuccess($"{peer}", TimeSpan.Zero);

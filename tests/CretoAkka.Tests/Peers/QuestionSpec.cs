@@ -6,7 +6,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Tests.Peers;
 
-/// <summary>A peer that is not known is not made to be asked about: a name that is misspelt costs nothing.</summary>
+/// <summary>A query does not add an unknown peer, so a misspelt name costs nothing.</summary>
 [Trait("Decision", "D19")]
 public class QuestionSpec() : CircuitTestKit(maxPeers: 2)
 {
@@ -29,7 +29,7 @@ public class QuestionSpec() : CircuitTestKit(maxPeers: 2)
     }
 
     [Fact]
-    public void Told_questions_about_misspelt_names_are_answered_and_make_no_peers()
+    public void Query_commands_about_misspelt_names_are_answered_and_add_no_peers()
     {
         Circuits.AddPeer("node-2");
 
@@ -45,7 +45,7 @@ public class QuestionSpec() : CircuitTestKit(maxPeers: 2)
     }
 
     [Fact]
-    public void A_question_right_behind_what_makes_the_peer_sees_what_it_did()
+    public void A_query_right_after_the_command_that_adds_the_peer_sees_its_effect()
     {
         Circuits.Supervisor.Tell(new RecordFailure("node-2"), ActorRefs.NoSender);
 

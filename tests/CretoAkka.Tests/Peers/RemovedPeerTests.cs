@@ -19,7 +19,7 @@ public sealed class RemovedPeerTests : IDisposable
     public void Dispose() => _network.Dispose();
 
     [Fact]
-    public void It_gets_no_broadcast_after_its_own_messages_a_late_report_or_other_settings()
+    public void A_removed_peer_gets_no_broadcast_after_its_own_messages_a_late_report_or_new_settings()
     {
         _circuits.UpdateSettings(_circuits.Settings with { MaxPeers = 500 });
         Assert.Null(_circuits.FindPeer("b"));
@@ -32,7 +32,7 @@ public sealed class RemovedPeerTests : IDisposable
     [Theory]
     [InlineData(0)]
     [InlineData(3)] // Its own messages have brought it back without an address.
-    public void It_has_its_address_again_when_it_is_added(int seconds)
+    public void A_removed_peer_has_its_address_again_when_it_is_added(int seconds)
     {
         _network.Pass(TimeSpan.FromSeconds(seconds));
 
@@ -42,7 +42,7 @@ public sealed class RemovedPeerTests : IDisposable
     }
 
     [Fact]
-    public void It_returns_when_the_settings_give_it_another_address()
+    public void A_removed_peer_returns_when_the_settings_give_it_another_address()
     {
         var moved = _network.Start("moved", hocon: "creto.node = b");
         var peer = _circuits.Settings.For("b") with { Address = VirtualNode.AddressOf("moved") };

@@ -19,7 +19,7 @@ public class ReturnSpec() : CircuitTestKit(Settings)
     private static readonly PeerId Node2 = "node-2";
 
     [Fact]
-    public void Who_leaves_while_it_is_cut_off_comes_back_cut_off_for_the_rest_of_the_time()
+    public void A_peer_that_leaves_while_cut_off_returns_cut_off_for_the_remaining_time()
     {
         Fail(Node2, 3);
         ExpectMsg<CircuitOpened>();
@@ -66,7 +66,7 @@ public class ReturnSpec() : CircuitTestKit(Settings)
     }
 
     [Fact]
-    public void What_an_operator_forced_ends_when_the_peer_leaves()
+    public void A_forced_state_ends_when_the_peer_leaves()
     {
         Circuits.ForceOpen(Node2);
         Leave(TimeSpan.FromSeconds(1));
@@ -77,7 +77,7 @@ public class ReturnSpec() : CircuitTestKit(Settings)
 
     [Fact]
     [Trait("Decision", "D13")]
-    public void Who_comes_back_when_no_more_may_be_cut_off_is_suspected()
+    public void A_peer_that_returns_when_the_budget_is_spent_is_suspected()
     {
         Circuits.SetMembership(1, ["test", Node2, "node-3", "node-4"]);
         Circuits.AddPeer("node-3");
@@ -92,7 +92,7 @@ public class ReturnSpec() : CircuitTestKit(Settings)
 
     [Fact]
     [Trait("Decision", "D13")]
-    public void Who_was_cut_off_by_hand_comes_back_closed_and_takes_nobodys_place()
+    public void A_peer_that_was_forced_open_returns_closed_and_takes_no_budget_slot()
     {
         Circuits.SetMembership(1, ["test", Node2, "node-3", "node-4"]);
         Circuits.ForceOpen(Node2);

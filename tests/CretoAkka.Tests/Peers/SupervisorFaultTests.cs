@@ -3,7 +3,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Tests.Peers;
 
-/// <summary>What a message makes the supervisor throw.</summary>
+/// <summary>Exceptions that a message causes in the supervisor.</summary>
 [Trait("Decision", "D19")]
 public sealed class SupervisorFaultTests : VirtualNetworkTest
 {

@@ -34,7 +34,7 @@ public class BudgetConcurrencyTests
     }
 
     [Fact]
-    public void Whatever_happens_at_once_a_quorum_is_closed_and_nobody_waits_for_ever()
+    public void Under_concurrent_changes_a_quorum_stays_closed_and_nothing_deadlocks()
     {
         const int operations = 20_000;
 
@@ -74,7 +74,7 @@ public class BudgetConcurrencyTests
         }
     }
 
-    // Told under the gate's lock: whoever is not closed holds a place just then.
+    // Called under the gate's lock, where a circuit that is not closed must hold a slot.
     private void Check(IGateNotice notice)
     {
         if (notice is not CircuitTransition { To: not CircuitState.Closed } change)
@@ -91,7 +91,7 @@ public class BudgetConcurrencyTests
             Interlocked.CompareExchange(ref most, seen, before);
     }
 
-    // Who holds a place is not closed, and who is not closed holds one.
+    // A circuit holds a slot exactly if it is not closed.
     private void AssertBooks() => Assert.Equal(
         _gates.Where(g => g.Value.Circuit.State != CircuitState.Closed).Select(g => g.Key).Order(),
         _budget.Now.Holders.Select(h => h.Peer).Order());

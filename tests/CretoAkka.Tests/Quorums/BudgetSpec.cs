@@ -41,7 +41,7 @@ public class BudgetSpec : CircuitTestKit
 
     [Fact]
     [Trait("Decision", "D16")]
-    public void Who_is_suspected_stands_in_for_nobody_and_neither_does_this_node()
+    public void Neither_a_suspected_peer_nor_this_node_is_an_alternative()
     {
         Circuits.AddPeer("test");
         Fail(Node2, 3);
@@ -51,7 +51,7 @@ public class BudgetSpec : CircuitTestKit
     }
 
     [Fact]
-    public void A_refused_circuit_counts_anew_and_takes_the_place_once_it_is_free()
+    public void A_refused_circuit_counts_anew_and_takes_the_slot_once_it_is_free()
     {
         Fail(Node2, 3);
         Fail(Node3, 5);
@@ -76,7 +76,7 @@ public class BudgetSpec : CircuitTestKit
     }
 
     [Fact]
-    public void A_peer_that_is_much_worse_takes_the_place_of_one_that_has_held_it_and_no_recovery_is_announced()
+    public void A_much_worse_peer_evicts_the_holder_of_a_slot_and_no_recovery_is_announced()
     {
         Fail(Node2, 3); // an average of 0.49
         ExpectMsg<CircuitOpened>();
@@ -94,7 +94,7 @@ public class BudgetSpec : CircuitTestKit
     }
 
     [Fact]
-    public void A_half_open_peer_without_traffic_gives_way_once_it_has_been_so_for_long()
+    public void A_peer_that_stays_half_open_without_traffic_can_be_evicted()
     {
         Fail(Node2, 3);
         Pass(2 * TestSettings.OpenTimeout);
@@ -105,7 +105,7 @@ public class BudgetSpec : CircuitTestKit
     }
 
     [Fact]
-    public void An_operator_is_refused_beyond_the_budget_and_told_why_unless_he_insists()
+    public void A_forced_opening_beyond_the_budget_is_refused_with_the_reason_unless_it_is_overridden()
     {
         Assert.Equal(CommandReply.Done, Circuits.ForceOpen(Node2));
         Assert.Equal(CommandReply.BudgetSpent, Circuits.ForceOpen(Node3));
@@ -121,7 +121,7 @@ public class BudgetSpec : CircuitTestKit
     }
 
     [Fact]
-    public void Observers_and_strangers_take_no_place()
+    public void Observers_and_non_members_take_no_budget_slot()
     {
         Circuits.AddPeer("stranger");
         Fail(Node2, 3);
@@ -132,7 +132,7 @@ public class BudgetSpec : CircuitTestKit
     }
 
     [Fact]
-    public void A_peer_that_is_removed_gives_its_place_back_and_what_it_still_does_takes_none()
+    public void A_removed_peer_releases_its_slot_and_its_late_outcomes_take_none()
     {
         Fail(Node2, 3);
         Assert.True(Circuits.RemovePeer(Node2));
@@ -143,7 +143,7 @@ public class BudgetSpec : CircuitTestKit
     }
 
     [Fact]
-    public void A_new_epoch_makes_old_permits_stale_and_lets_in_who_does_not_fit_any_more()
+    public void A_new_epoch_makes_old_permits_stale_and_readmits_peers_that_no_longer_fit()
     {
         Sys.EventStream.Subscribe(TestActor, typeof(MembershipChanged));
         Fail(Node2, 3);
@@ -160,7 +160,7 @@ public class BudgetSpec : CircuitTestKit
     }
 
     [Fact]
-    public void What_was_forced_stays_beyond_a_smaller_membership_with_an_alarm()
+    public void Forced_circuits_stay_open_beyond_a_smaller_membership_with_an_alarm()
     {
         Sys.EventStream.Subscribe(TestActor, typeof(BudgetExceeded));
         Circuits.ForceOpen(Node2);

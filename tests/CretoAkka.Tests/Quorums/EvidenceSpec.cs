@@ -39,7 +39,7 @@ public class EvidenceSpec : CircuitTestKit
     }
 
     [Fact]
-    public void Evidence_takes_the_place_of_a_circuit_that_opened_by_itself()
+    public void Evidence_evicts_a_circuit_that_opened_automatically()
     {
         Fail(Node3, 3);
 
@@ -50,7 +50,7 @@ public class EvidenceSpec : CircuitTestKit
     }
 
     [Fact]
-    public void Beyond_the_budget_evidence_is_suspicion_that_successes_do_not_end_until_there_is_a_place()
+    public void Beyond_the_budget_evidence_causes_a_suspicion_that_lasts_until_a_slot_is_free()
     {
         Circuits.ForceOpen(Node3);
 
@@ -68,7 +68,7 @@ public class EvidenceSpec : CircuitTestKit
     [InlineData("mode")]
     [InlineData("reset")]
     [InlineData("force")]
-    public void Evidence_without_a_place_is_laundered_by_nothing_that_closes_the_circuit(string by)
+    public void Evidence_without_a_slot_survives_everything_that_closes_the_circuit(string by)
     {
         Circuits.ForceOpen(Node3);
         Circuits.ReportEvidence(Node2, EvidenceKind.Equivocation);
@@ -139,7 +139,7 @@ public class EvidenceSpec : CircuitTestKit
     }
 
     [Fact]
-    public void A_release_that_is_told_forgives_as_one_that_is_called()
+    public void A_release_command_forgives_like_the_method()
     {
         Circuits.Supervisor.Tell(new ReportEvidence(Node2, EvidenceKind.Equivocation, "two votes"), TestActor);
         FishForMessage<CommandTaken>(m => m == new CommandTaken(Node2, CommandReply.Done));

@@ -5,7 +5,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Tests.Quorums;
 
-/// <summary>Four nodes that are each other's members; a looks.</summary>
+/// <summary>Four nodes that are each other's members. The tests observe node a.</summary>
 [Trait("Decision", "D13")]
 public sealed class LocalIsolationTests : VirtualNetworkTest
 {
@@ -45,7 +45,7 @@ public sealed class LocalIsolationTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void It_ends_when_a_quorum_answers_and_what_opened_meanwhile_proves_itself_at_once()
+    public void Local_isolation_ends_when_a_quorum_answers_and_circuits_that_opened_meanwhile_probe_at_once()
     {
         Isolate(true);
         Network.Pass(Ms(6000), Talk);

@@ -52,7 +52,7 @@ public sealed class ReachTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void An_operator_may_not_cut_off_a_peer_whom_the_quorum_needs_unless_he_insists()
+    public void An_operator_cannot_cut_off_a_peer_that_the_quorum_needs_without_an_override()
     {
         var circuits = Started("b", "c");
         Network.Pass(TimeSpan.FromSeconds(10));

@@ -18,7 +18,7 @@ public class SilentMembersTests
     public SilentMembersTests() => _isolation = new(() => _world.Gates, Window, _changes.Add);
 
     [Fact]
-    public void A_node_suspects_itself_once_more_are_silent_than_may_be_faulty_and_until_a_quorum_is_heard()
+    public void A_node_suspects_itself_from_when_more_members_are_silent_than_may_be_faulty_until_a_quorum_answers()
     {
         Ask("n1");
         _world.Time.Advance(Window);
@@ -37,7 +37,7 @@ public class SilentMembersTests
     }
 
     [Fact]
-    public void Circuits_that_opened_while_this_node_was_cut_off_may_prove_themselves_at_once()
+    public void Circuits_that_opened_while_this_node_was_cut_off_may_probe_at_once()
     {
         _world.Fail("n3");
         _world.Time.Advance(Window);
@@ -58,7 +58,7 @@ public class SilentMembersTests
     }
 
     [Fact]
-    public void Silence_begins_with_the_first_question_and_ends_with_an_answer_or_when_it_is_void()
+    public void Silence_begins_with_the_first_request_and_ends_with_an_answer_or_when_it_is_forgotten()
     {
         var signs = new PeerSigns();
         Assert.Equal((null, null, null), (signs.SilentSince, signs.HeardAt, signs.TrippedAt));
@@ -89,7 +89,7 @@ public class SilentMembersTests
     }
 
     [Fact]
-    public void An_epoch_with_fewer_members_lets_in_those_that_do_not_fit_and_forgets_those_that_are_gone()
+    public void An_epoch_with_fewer_members_readmits_peers_that_do_not_fit_and_forgets_those_that_left()
     {
         var world = new GateWorld(hasBudget: true);
         world.Fail("n1");

@@ -42,7 +42,7 @@ public class UnknownPeerSpec : CircuitTestKit
     }
 
     [Fact]
-    public void A_strangers_name_is_no_line_of_its_own_in_the_log()
+    public void An_unknown_peers_name_cannot_inject_a_log_line()
     {
         Sys.EventStream.Subscribe(TestActor, typeof(Warning));
         Circuits.Supervisor.Tell(new Unknown("a\nWARN forged"), ActorRefs.NoSender);
@@ -53,7 +53,7 @@ public class UnknownPeerSpec : CircuitTestKit
     }
 
     [Fact]
-    public void Of_a_thousand_strangers_names_the_log_is_full()
+    public void At_most_a_thousand_unknown_names_are_logged()
     {
         for (var i = 0; i < 1000; i++)
             Circuits.Supervisor.Tell(new Unknown($"stranger-{i}"), TestActor);

@@ -6,7 +6,7 @@ using static CretoAkka.Quorums.QuorumProtocol;
 
 namespace CretoAkka.Tests.Quorums;
 
-/// <summary>What a circuit thinks of a peer is nobody's membership, and nobody's vote.</summary>
+/// <summary>The state of a circuit changes neither the membership nor the votes.</summary>
 [Trait("Decision", "D12")]
 public sealed class VerdictSpec : VirtualNetworkTest
 {
@@ -34,7 +34,7 @@ public sealed class VerdictSpec : VirtualNetworkTest
     [Theory]
     [InlineData(CircuitMode.ForcedOpen)]
     [InlineData(CircuitMode.Quarantined)]
-    public void What_a_peer_says_reaches_its_target_whatever_its_circuit_thinks_of_it(CircuitMode mode)
+    public void A_peers_messages_reach_their_target_whatever_the_state_of_its_circuit(CircuitMode mode)
     {
         var (a, b) = Joined();
         b.Circuits.AddPeer(A, VirtualNode.AddressOf("a"));
@@ -51,7 +51,7 @@ public sealed class VerdictSpec : VirtualNetworkTest
     }
 
     [Fact]
-    public void This_node_is_not_its_own_to_cut_off()
+    public void A_node_cannot_cut_itself_off()
     {
         var a = Network.Start("a");
         a.Circuits.SetMembership(1, Members);
@@ -61,7 +61,7 @@ public sealed class VerdictSpec : VirtualNetworkTest
     }
 
     [Fact]
-    public void Epochs_that_are_declared_at_once_are_told_in_their_order()
+    public void Epochs_that_are_declared_concurrently_are_published_in_order()
     {
         var a = Network.Start("a");
         var seen = new List<long>();
@@ -77,7 +77,7 @@ public sealed class VerdictSpec : VirtualNetworkTest
             }
             catch (ArgumentException)
             {
-                // Another was faster, with a later one.
+                // Another thread declared a later epoch first.
             }
         });
 

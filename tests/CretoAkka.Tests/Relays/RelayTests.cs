@@ -13,7 +13,7 @@ public sealed class RelayTests : VirtualNetworkTest
     private static readonly PeerId C = "c";
 
     [Fact]
-    public void Where_nobody_can_carry_it_a_suspected_peer_that_can_be_reached_gets_it_straight()
+    public void Without_a_relaying_peer_a_message_goes_directly_to_a_reachable_suspected_peer()
     {
         var (a, b) = Joined();
         a.Circuits.SetMembership(1, [A, B]);
@@ -40,7 +40,7 @@ public sealed class RelayTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void To_a_healthy_peer_it_goes_straight()
+    public void A_message_to_a_healthy_peer_is_sent_directly()
     {
         var (a, b, _) = Mesh();
         Assert.Equal(new Sent(B), Receipt(a, new Relay(B, "vote", null, Receipt: true)));
@@ -50,7 +50,7 @@ public sealed class RelayTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void Where_nobody_can_carry_it_it_waits_for_its_addressee()
+    public void Without_a_relaying_peer_a_message_waits_for_its_addressee()
     {
         var (a, b) = Joined();
         Cut(true);
@@ -65,7 +65,7 @@ public sealed class RelayTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void What_is_carried_twice_is_handed_over_once()
+    public void A_message_that_is_relayed_twice_is_delivered_once()
     {
         var (a, b, c) = Mesh();
         var relayed = Written(a, "vote");
@@ -77,7 +77,7 @@ public sealed class RelayTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void Nobody_carries_what_somebody_else_wrote_nor_what_was_carried_to_it()
+    public void A_peer_relays_only_messages_that_come_directly_from_their_author()
     {
         var (a, b, c) = Mesh();
         var foreign = Written(c, "vote");
@@ -105,7 +105,7 @@ public sealed class RelayTests : VirtualNetworkTest
     [InlineData("", "b")]
     [InlineData("a", null)]
     [InlineData(null, "b")]
-    public void A_relay_with_a_name_that_is_none_is_not_taken_and_harms_nobody(string? author, string? addressee)
+    public void A_relay_with_an_invalid_name_is_dropped_without_harm(string? author, string? addressee)
     {
         var (a, b, c) = Mesh();
         var tooLong = new string('x', PeerId.MaxLength + 1);
@@ -120,7 +120,7 @@ public sealed class RelayTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void A_flood_of_relays_pushes_out_no_bulk_of_the_carrier_either()
+    public void A_flood_of_relays_displaces_no_bulk_message_of_the_relaying_peer()
     {
         var (a, _, c) = Mesh();
         Network.Wire("c", "b").Loses = IsData;
@@ -137,7 +137,7 @@ public sealed class RelayTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void A_flood_of_relays_pushes_out_nothing_that_the_carrier_itself_has_for_the_addressee()
+    public void A_flood_of_relays_displaces_none_of_the_relaying_peers_own_messages_for_the_addressee()
     {
         var (a, b, c) = Mesh();
         Network.Wire("c", "b").Loses = IsData;
@@ -154,7 +154,7 @@ public sealed class RelayTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void A_newer_version_replaces_what_waits_to_be_carried_and_not_the_carriers_own()
+    public void A_newer_version_replaces_the_waiting_relay_and_not_the_relaying_peers_own_message()
     {
         var (a, b, c) = Mesh();
         CutAlready(a);
@@ -173,7 +173,7 @@ public sealed class RelayTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void For_a_peer_that_may_not_be_added_it_is_refused_like_any_message()
+    public void A_relay_for_a_peer_that_may_not_be_added_is_refused_like_any_message()
     {
         var a = Network.Start("a", TestSettings.Of(Peer, maxPeers: 1));
         a.Circuits.AddPeer(B, VirtualNode.AddressOf("b"));
@@ -183,7 +183,7 @@ public sealed class RelayTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void What_is_too_large_to_be_carried_waits()
+    public void A_message_that_is_too_large_to_be_relayed_waits()
     {
         var (a, _, _) = Mesh();
         CutAlready(a);
@@ -191,7 +191,7 @@ public sealed class RelayTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void A_log_remembers_so_many_and_no_more()
+    public void The_relay_log_remembers_a_limited_number_of_messages()
     {
         var log = new RelayLog();
         var message = new RelayedMessage("a", 0, "b", default);

@@ -19,7 +19,7 @@ internal sealed class Late(int steps)
         return answer.Task;
     }
 
-    /// <summary>Lets so much time pass. By one thread.</summary>
+    /// <summary>Advances the time. Only one thread may call it.</summary>
     public void Pass()
     {
         var step = Interlocked.Increment(ref _step);

@@ -5,7 +5,7 @@ using CretoAkka.Metrics;
 namespace CretoAkka.Tests.Stress;
 
 /// <summary>
-/// What the users of one peer saw, written down by themselves: nothing of it comes from the circuit's own statistics.
+/// The outcomes that the users of one peer recorded, independently of the circuit's own statistics.
 /// </summary>
 internal sealed class Ledger
 {

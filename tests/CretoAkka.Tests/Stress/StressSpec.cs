@@ -44,7 +44,7 @@ public class StressSpec() : CircuitTestKit(Settings)
     [Trait("Decision", "D3")]
     [Trait("Decision", "D5")]
     [Trait("Decision", "D20")]
-    public async Task What_the_circuits_say_is_what_their_users_wrote_down(bool pauses)
+    public async Task The_counters_of_the_circuits_match_the_ledgers_of_their_users(bool pauses)
     {
         Sys.EventStream.Subscribe(TestActor, typeof(Error));
         Circuits.ExportTo(_ledgers);

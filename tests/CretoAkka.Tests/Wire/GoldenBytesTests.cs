@@ -7,7 +7,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Wire;
 
-/// <summary>What nodes of any version must go on understanding, byte for byte.</summary>
+/// <summary>The golden bytes that nodes of every version must keep understanding.</summary>
 [Trait("Decision", "D18")]
 public class GoldenBytesTests
 {
@@ -97,7 +97,7 @@ public class GoldenBytesTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void A_message_is_written_as_ever(string name)
+    public void A_message_is_written_as_its_golden_bytes(string name)
     {
         var (message, manifest, bytes) = Golden[name];
         Assert.Equal(manifest, Serializer.Manifest(message));
@@ -106,7 +106,7 @@ public class GoldenBytesTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void A_message_is_read_as_ever_and_what_a_newer_node_adds_is_ignored(string name)
+    public void Golden_bytes_are_read_and_the_fields_of_a_newer_node_are_ignored(string name)
     {
         var (message, manifest, bytes) = Golden[name];
         // Fields 200 and 201: a number and a text.
@@ -137,7 +137,7 @@ public class GoldenBytesTests
     [InlineData("X")]
     [InlineData("h")]
     [InlineData("HH")]
-    public void A_message_of_a_kind_to_come_is_known_by_its_sender_alone(string manifest)
+    public void Only_the_sender_is_read_from_a_message_of_a_future_kind(string manifest)
     {
         // Version 2, from "b", and fields 3 and 4 of other types than those of today.
         var bytes = Convert.FromHexString("0802" + "120162" + "1805" + "2203414243");
@@ -155,7 +155,7 @@ public class GoldenBytesTests
     }
 
     [Fact]
-    public void A_relayed_message_is_written_and_read_as_ever()
+    public void A_relayed_message_matches_its_golden_bytes()
     {
         var message = new RelayedMessage("a", 5, "b", new(0, 17, "M", new byte[] { 0xAB }));
         const string Bytes = "0801" + "120161" + "190500000000000000" + "220162" + "2A08" + "1011" + "1A014D" + "2201AB";

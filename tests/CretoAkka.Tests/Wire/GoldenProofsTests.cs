@@ -7,7 +7,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Wire;
 
-/// <summary>What proves who says something, byte for byte; computed by other means than here.</summary>
+/// <summary>The golden bytes of signatures and authentication codes, computed independently of this code.</summary>
 [Trait("Decision", "D18")]
 public class GoldenProofsTests
 {
@@ -79,14 +79,14 @@ public class GoldenProofsTests
     [InlineData(Frame)]
     [InlineData(Frame + "7A0F000102030405060708090A0B0C0D0E")]
     [InlineData(Frame + "7210000102030405060708090A0B0C0D0E0F")]
-    public void What_ends_without_a_code_is_refused(string bytes)
+    public void A_sealed_message_without_a_code_is_refused(string bytes)
     {
         Assert.Throws<SerializationException>(() => Serializer.FromBinary(Convert.FromHexString(bytes), "FC"));
         Assert.Throws<SerializationException>(() => Serializer.FromBinary(Convert.FromHexString(bytes), "AC"));
     }
 
     [Fact]
-    public void A_proof_follows_what_it_is_about()
+    public void A_proof_follows_the_fields_that_it_signs()
     {
         var proof = new Proof(new byte[] { 1, 2 }, new byte[] { 3 });
         var (hello, welcome) = (new Hello("a", 5, -2, 7, 1, 1), new Welcome("b", 5, 3, 7, 1));
@@ -100,7 +100,7 @@ public class GoldenProofsTests
     }
 
     [Fact]
-    public void A_proof_longer_than_any_is_none()
+    public void A_proof_that_is_too_long_is_ignored()
     {
         var hello = new Hello("a", 5, -2, 7, 1, 1);
         foreach (var proof in (Proof[])[new(new byte[257], new byte[3]), new(new byte[3], new byte[257])])
@@ -108,7 +108,7 @@ public class GoldenProofsTests
     }
 
     [Fact]
-    public void What_is_signed_has_a_label_and_each_part_behind_its_length()
+    public void Signed_bytes_have_a_label_and_a_length_before_each_part()
     {
         Assert.Equal(
             Label + "00000005" + Hex("hello") + Opened + "000000080000000000000007",
@@ -124,7 +124,7 @@ public class GoldenProofsTests
     }
 
     [Fact]
-    public void The_keys_of_a_session_are_derived_as_ever_and_differ()
+    public void The_keys_of_a_session_match_their_golden_values_and_differ()
     {
         var keys = Opening.Keys([.. Enumerable.Range(32, 32).Select(i => (byte)i)], 3, 1, [4, 5]);
         Assert.Equal("BEA3DA0A913CFC86887D3D245BFC4C24", Code(keys.Frames));

@@ -10,7 +10,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Wire;
 
-/// <summary>Bytes and messages that no node writes which keeps to the rules.</summary>
+/// <summary>Bytes and messages that no correct node writes.</summary>
 [Trait("Decision", "D18")]
 public sealed class HostileBytesProperties : VirtualNetworkTest
 {
@@ -68,7 +68,7 @@ public sealed class HostileBytesProperties : VirtualNetworkTest
     [InlineData("F", "3A0622FFFFFFFF07")]
     [InlineData("A", "3AFFFFFFFFFFFFFFFFFF7F")] // a length of more than ten bytes
     [InlineData("F", "FFFFFFFFFFFFFFFFFFFFFF")]
-    public void A_length_that_is_a_lie_is_refused_without_memory_for_it(string manifest, string bytes)
+    public void A_false_length_is_refused_without_allocating_for_it(string manifest, string bytes)
     {
         var before = GC.GetAllocatedBytesForCurrentThread();
         Assert.Throws<SerializationException>(() => Serializer.FromBinary(Convert.FromHexString(bytes), manifest));
@@ -89,7 +89,7 @@ public sealed class HostileBytesProperties : VirtualNetworkTest
     }
 
     [Fact]
-    public void A_message_of_a_kind_to_come_is_counted_and_nothing_else()
+    public void A_message_of_a_future_kind_is_only_counted()
     {
         var (a, b) = Joined();
         Network.Pass(Ms(500));
@@ -166,7 +166,7 @@ public sealed class HostileBytesProperties : VirtualNetworkTest
         }
         catch (SerializationException)
         {
-            // The refusal that remoting knows how to take.
+            // The exception that Akka.Remote knows how to handle.
         }
     }
 }

@@ -16,7 +16,7 @@ public abstract class AuthenticNetworkTest : VirtualNetworkTest
 
     protected AuthenticNetworkTest() => Network.Authenticators = static name => Of(name);
 
-    /// <summary>What a node signs by, and whom it knows.</summary>
+    /// <summary>The authenticator of a node: its own key, and the keys that it knows.</summary>
     internal static Ed25519PeerAuthenticator Of(string name, string known = "abc") => new(
         Keys[name].PrivateKey,
         known.ToDictionary(n => (PeerId)n.ToString(), n => Keys[n.ToString()].PublicKey));

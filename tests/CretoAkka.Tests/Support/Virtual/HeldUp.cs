@@ -1,6 +1,6 @@
 namespace CretoAkka.Tests.Support.Virtual;
 
-/// <summary>A message that is not written before it is let go: until then whoever sends it takes nothing else.</summary>
+/// <summary>A message whose serialization blocks until it is released. Its sending actor handles nothing else meanwhile.</summary>
 public sealed class HeldUp(ManualResetEventSlim letGo) : IWritten
 {
     public bool Value => letGo.Wait(TimeSpan.FromSeconds(20));

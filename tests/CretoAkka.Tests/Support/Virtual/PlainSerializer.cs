@@ -7,7 +7,7 @@ namespace CretoAkka.Tests.Support.Virtual;
 /// <summary>A message of a test that goes from node to node.</summary>
 public interface IWritten;
 
-/// <summary>Messages as JSON text, named by their types: between tests nobody lies.</summary>
+/// <summary>Serializes messages as JSON named by their types. Only for tests, where all peers are trusted.</summary>
 public sealed class PlainSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     public const string Hocon = """

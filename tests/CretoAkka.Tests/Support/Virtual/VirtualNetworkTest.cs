@@ -52,14 +52,14 @@ public abstract class VirtualNetworkTest : IDisposable
         Network.PassUntil(() => a.Circuits.GetState(B) == CircuitState.Open, Ms(4000));
     }
 
-    /// <summary>Cuts a peer off so that nothing trickles to it.</summary>
+    /// <summary>Cuts a peer off, without rate-limited sending to it.</summary>
     private protected void Quarantine(VirtualNode a, PeerId peer)
     {
         a.Circuits.ReportEvidence(peer, EvidenceKind.Equivocation);
         Network.Settle();
     }
 
-    /// <summary>Loses everything between a and b, or nothing any more.</summary>
+    /// <summary>Drops all traffic between a and b, or restores it.</summary>
     private protected void Cut(bool cut)
     {
         Network.Wire("a", "b").Loses = _ => cut;
