@@ -246,7 +246,7 @@ public sealed partial class PeerCircuits
     public LatencyStats GetLatencyStats(PeerId peer, string kind)
     {
         ArgumentNullException.ThrowIfNull(kind);
-        var gate = Look(peer);
+        var gate = GateForQuery(peer);
         var isShared = kind.Length == 0 || gate.Kinds.All.Length == CallKinds.Max;
         return (gate.Kinds.Find(kind) ?? (isShared ? gate.Latency : new(gate.Peer.Settings))).Stats;
     }

@@ -141,12 +141,12 @@ public sealed partial class PeerCircuits
     /// </remarks>
     /// <param name="peer">The name of the peer.</param>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
-    public CircuitStats GetStats(PeerId peer) => Look(peer).Stats();
+    public CircuitStats GetStats(PeerId peer) => GateForQuery(peer).Stats();
 
     /// <summary>Returns the state of one circuit. For an unknown peer, see <see cref="GetStats(PeerId)"/>.</summary>
     /// <param name="peer">The name of the peer.</param>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
-    public CircuitState GetState(PeerId peer) => Look(peer).Stats().State;
+    public CircuitState GetState(PeerId peer) => GateForQuery(peer).Stats().State;
 
     /// <summary>
     /// Returns how long a call to a peer may take now. Probes and the first calls after an outage may get longer. For
@@ -154,7 +154,7 @@ public sealed partial class PeerCircuits
     /// </summary>
     /// <param name="peer">The name of the peer.</param>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
-    public TimeSpan GetTimeout(PeerId peer) => Look(peer).Latency.Timeout;
+    public TimeSpan GetTimeout(PeerId peer) => GateForQuery(peer).Latency.Timeout;
 
     /// <summary>
     /// Returns a peer's latest latencies and the timeout that applies now. The latencies are updated at intervals, not
@@ -162,7 +162,7 @@ public sealed partial class PeerCircuits
     /// </summary>
     /// <param name="peer">The name of the peer.</param>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
-    public LatencyStats GetLatencyStats(PeerId peer) => Look(peer).Latency.Stats;
+    public LatencyStats GetLatencyStats(PeerId peer) => GateForQuery(peer).Latency.Stats;
 
     /// <summary>Selects the peers that can replace a failed one, healthiest first.</summary>
     /// <param name="failed">The peer to replace. It is never selected.</param>
@@ -183,7 +183,7 @@ public sealed partial class PeerCircuits
 
     internal CircuitGate? Find(PeerId peer) => _peers.Find(peer);
 
-    private CircuitGate Look(PeerId peer) => _peers.Peek(peer) ?? throw _peers.Full(peer);
+    private CircuitGate GateForQuery(PeerId peer) => _peers.Peek(peer) ?? throw _peers.Full(peer);
 
     private PeerReport Report(CircuitGate gate) =>
         new(gate.Peer.Id, gate.Peer.Settings, gate.Stats(), gate.Latency.Stats, gate.Peer.Counters.MessageStats)

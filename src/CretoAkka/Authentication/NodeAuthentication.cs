@@ -12,10 +12,10 @@ namespace CretoAkka.Authentication;
 internal sealed class NodeAuthentication(IPeerAuthenticator? by, ILoggingAdapter log, Action<PeerId, string> charge)
 {
     // Peer names come from the network, so the number of logged names needs a limit.
-    private const int MostSaid = 1000;
+    private const int MaxLogged = 1000;
 
-    private readonly HashSet<(PeerId, AuthenticationFailure)> _said = [];
-    private readonly Lock _saying = new();
+    private readonly HashSet<(PeerId, AuthenticationFailure)> _logged = [];
+    private readonly Lock _logLock = new();
     private long _dropped;
 
     /// <summary>The authenticator; null: peers are not authenticated.</summary>
@@ -33,9 +33,9 @@ internal sealed class NodeAuthentication(IPeerAuthenticator? by, ILoggingAdapter
         if (!Knows(peer))
             failure = AuthenticationFailure.NoKey;
         Interlocked.Increment(ref _dropped);
-        lock (_saying)
+        lock (_logLock)
         {
-            if (_said.Count >= MostSaid || !_said.Add((peer, failure)))
+            if (_logged.Count >= MaxLogged || !_logged.Add((peer, failure)))
                 return;
         }
         log.Warning("Messages in the name of {Peer} are dropped: {Reason}", peer, Sentence(failure));

@@ -116,8 +116,8 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
 
     // After an outage a peer has to catch up, so its calls take longer than those that trained its timeout.
     private static TimeSpan TimeoutAfterOutage(CircuitGate gate, LatencyRecorder samples) =>
-        gate.Peer.Settings.AdaptiveTimeout is { BaseTimeout: var least } && least > samples.Timeout
-            ? least
+        gate.Peer.Settings.AdaptiveTimeout is { BaseTimeout: var minimum } && minimum > samples.Timeout
+            ? minimum
             : samples.Timeout;
 
     private LatencyRecorder RecorderOf(CircuitGate gate, string kind)
@@ -156,7 +156,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
             var running = operation(state, slot.Token);
             trace.Leave();
             if (!running.IsCompletedSuccessfully)
-                return running.IsFaulted ? slot.Fail(running) : slot.Follow(running);
+                return running.IsFaulted ? slot.Fail(running) : slot.AwaitOperation(running);
             result = running.Result; // Inside the try block: the source may be the caller's own, and may throw.
         }
         catch (Exception e)

@@ -56,7 +56,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
 
     [MethodImpl(MethodImplOptions.NoInlining)] // Keeps the common path short.
     private static CallSlot<T> FromPool(SlotTable table) =>
-        table.TryTake<CallSlot<T>>(out var pooled) ? pooled : new CallSlot<T>(table);
+        table.TryRent<CallSlot<T>>(out var pooled) ? pooled : new CallSlot<T>(table);
 
     /// <summary>Starts a call.</summary>
     public void Begin(
@@ -127,10 +127,10 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     }
 
     /// <summary>Waits for an operation that is still running.</summary>
-    public ValueTask<T> Follow(ValueTask<T> operation)
+    public ValueTask<T> AwaitOperation(ValueTask<T> operation)
     {
         var task = Pending();
-        GoesOn();
+        StartDeadline();
         try
         {
             _running = operation;
@@ -215,7 +215,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         var won = TryEnd(_version);
         // Read the outcome even if the deadline or the caller has ended the call already: otherwise an exception would
         // stay unobserved.
-        var fault = Take(out var result);
+        var fault = ConsumeResult(out var result);
         if (!won)
             return;
         if (fault is not null)
@@ -227,7 +227,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     }
 
     // Consumes the operation's task. Returns its exception, or null if it has a result.
-    private Exception? Take(out T result)
+    private Exception? ConsumeResult(out T result)
     {
         result = default!;
         try
@@ -258,13 +258,13 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     private Exception? Report(T result)
     {
         if (_options is not null)
-            return ReportAsked(result);
+            return ReportClassified(result);
         Report(Outcome.Success, FailureCause.Result, Now);
         return null;
     }
 
     // Catches and returns the exception of a user's classifier, because the permit must be released in any case.
-    private Exception? ReportAsked(T result)
+    private Exception? ReportClassified(T result)
     {
         var (outcome, thrown) = (Outcome.Neutral, (Exception?)null);
         var now = Now;
@@ -375,7 +375,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         if (displaced is { _isLent: true })
             displaced._isLent = false; // An outer call still uses that slot, and returns it later.
         else
-            displaced?.Table.GiveBack(displaced); // A thread may serve two nodes in turn.
+            displaced?.Table.Release(displaced); // A thread may serve two nodes in turn.
     }
 }
 
@@ -396,7 +396,7 @@ internal sealed class PlainSlot : PermitSlot
             _cached = null;
             return cached;
         }
-        return table.TryTake<PlainSlot>(out var pooled) ? pooled : new PlainSlot(table);
+        return table.TryRent<PlainSlot>(out var pooled) ? pooled : new PlainSlot(table);
     }
 
     /// <summary>Whether the slot belongs to the node of that table.</summary>
@@ -410,7 +410,7 @@ internal sealed class PlainSlot : PermitSlot
         var reply = Report(outcome, FailureCause.Reported, Now);
         var displaced = _cached;
         _cached = this;
-        displaced?.Table.GiveBack(displaced);
+        displaced?.Table.Release(displaced);
         return reply;
     }
 
@@ -418,6 +418,6 @@ internal sealed class PlainSlot : PermitSlot
     protected override void Expire()
     {
         base.Expire();
-        Table.GiveBack(this);
+        Table.Release(this);
     }
 }

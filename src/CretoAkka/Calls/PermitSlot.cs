@@ -14,7 +14,7 @@ internal abstract class PermitSlot(SlotTable table)
     private const long Running = 1;
     private const long Voiding = 2;
     private const int VersionShift = 2;
-    private const int UsesOfAPlace = 16;
+    private const int UsesPerStripe = 16;
 
     // The fractional part of the golden ratio, scaled to 2^32. Its multiples are evenly distributed and have no short
     // period.
@@ -22,7 +22,7 @@ internal abstract class PermitSlot(SlotTable table)
 
     private static int _slots;
 
-    private static readonly TimeSpan LongestRest = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MaxIdleTime = TimeSpan.FromMinutes(1);
 
     private long _word;
     private long _deadline;
@@ -35,7 +35,7 @@ internal abstract class PermitSlot(SlotTable table)
 
     // The counter stripe for this slot's outcomes: that of a processor that used the slot recently. Cached, because
     // looking up the current processor costs as much as the increment.
-    private int _place;
+    private int _stripe;
 
     // Decides whether the latency of the next permit is a sample. Calls that start together use different slots, so
     // slots begin at different numbers.
@@ -74,7 +74,7 @@ internal abstract class PermitSlot(SlotTable table)
     public bool IsRetired { get => _retired; set => _retired = value; }
 
     /// <summary>
-    /// Whether the slot was not used since the last <see cref="IsLeftAlone"/>. Only the sweeper may call it.
+    /// Whether the slot was not used since the last <see cref="IsIdle"/>. Only the sweeper may call it.
     /// </summary>
     public bool IsUntouched => Volatile.Read(ref _word) == _seen;
 
@@ -124,8 +124,8 @@ internal abstract class PermitSlot(SlotTable table)
             Volatile.Write(ref _deadline, long.MaxValue);
         }
         var version = Version(Volatile.Read(ref _word)) + 1; // No other thread writes an idle slot.
-        if ((version & (UsesOfAPlace - 1)) == 1)
-            _place = Processors.Mine;
+        if ((version & (UsesPerStripe - 1)) == 1)
+            _stripe = Stripes.Current;
         Volatile.Write(ref _word, Word(version));
         if (_retired)
             table.Add(this); // The sweeper has retired this slot meanwhile.
@@ -171,14 +171,14 @@ internal abstract class PermitSlot(SlotTable table)
             Measure(samples, outcome, cause, now);
         if (outcome == Outcome.Success && _timing != CallTiming.Untimed && Gate.IsSlow(now - _startedAt))
             return Gate.CompleteSlow(_admission);
-        return Gate.Complete(_admission, outcome, cause, new TimeSpan(_deadline), _place);
+        return Gate.Complete(_admission, outcome, cause, new TimeSpan(_deadline), _stripe);
     }
 
     /// <summary>Ends the permit if its deadline has passed.</summary>
     public void Sweep(TimeSpan now)
     {
         var word = Volatile.Read(ref _word);
-        if ((word & Running) == 0 || (now.Ticks < Volatile.Read(ref _deadline) && !HasHeldItsThread(word, now)))
+        if ((word & Running) == 0 || (now.Ticks < Volatile.Read(ref _deadline) && !IsBlockedPastTimeout(word, now)))
             return;
         if (Interlocked.CompareExchange(ref _word, word & ~Running, word) == word)
             Expire();
@@ -217,19 +217,19 @@ internal abstract class PermitSlot(SlotTable table)
     }
 
     /// <summary>Whether the slot was unused for so long that it can be removed. Only the sweeper may call it.</summary>
-    public bool IsLeftAlone(TimeSpan now)
+    public bool IsIdle(TimeSpan now)
     {
         var word = Volatile.Read(ref _word);
         if ((word & Running) != 0)
             return false;
         if (word == _seen)
-            return now - _seenSince > LongestRest;
+            return now - _seenSince > MaxIdleTime;
         (_seen, _seenSince) = (word, now);
         return false;
     }
 
     /// <summary>Sets the deadline of an untimed call whose operation has returned a task that still runs.</summary>
-    protected void GoesOn()
+    protected void StartDeadline()
     {
         if (_timing == CallTiming.Untimed)
             Volatile.Write(ref _deadline, NodeClock.Later(Gate.Now, _timeout).Ticks);
@@ -264,7 +264,7 @@ internal abstract class PermitSlot(SlotTable table)
 
     // An untimed call has no deadline until its operation returns a task. Count its timeout from the first sweep that
     // sees it: the call started before that sweep, so this deadline is never early.
-    private bool HasHeldItsThread(long word, TimeSpan now)
+    private bool IsBlockedPastTimeout(long word, TimeSpan now)
     {
         if (_timing != CallTiming.Untimed)
             return false;

@@ -15,14 +15,14 @@ namespace CretoAkka.Calls;
 internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
 {
     // A longer gap between two sweeps means that this process was paused, and not that its peers were silent.
-    private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan MaxSweepGap = TimeSpan.FromMilliseconds(250);
 
     private const long MinTick = TimeSpan.TicksPerMillisecond;
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<PermitSlot, int> _places = [];
+    private readonly Dictionary<PermitSlot, int> _indexes = [];
     private readonly Stack<int> _free = [];
-    private readonly List<PermitSlot> _leaving = []; // Used only by the sweeper.
+    private readonly List<PermitSlot> _retiring = []; // Used only by the sweeper.
 
     // Queues, not stacks: the slots that were unused for longest are at the front, and steady use allocates nothing.
     private readonly ConcurrentDictionary<Type, ConcurrentQueue<PermitSlot>> _pools = new();
@@ -50,7 +50,7 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
         get
         {
             lock (_lock)
-                return _places.Count;
+                return _indexes.Count;
         }
     }
 
@@ -69,7 +69,7 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
     }
 
     /// <summary>Returns a slot of that type that is not in use, if there is one.</summary>
-    public bool TryTake<TSlot>([MaybeNullWhen(false)] out TSlot slot) where TSlot : PermitSlot
+    public bool TryRent<TSlot>([MaybeNullWhen(false)] out TSlot slot) where TSlot : PermitSlot
     {
         var pool = Pool(typeof(TSlot));
         while (pool.TryDequeue(out var pooled))
@@ -84,7 +84,7 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
     }
 
     /// <summary>Returns an unused slot to its pool.</summary>
-    public void GiveBack(PermitSlot slot) => Pool(slot.GetType()).Enqueue(slot);
+    public void Release(PermitSlot slot) => Pool(slot.GetType()).Enqueue(slot);
 
     /// <summary>Adds a slot that is new, or that was removed before.</summary>
     /// <remarks>
@@ -96,14 +96,14 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
         lock (_lock)
         {
             slot.IsRetired = false;
-            if (_places.ContainsKey(slot))
+            if (_indexes.ContainsKey(slot))
                 return;
-            if (!_free.TryPop(out var place))
-                place = _places.Count;
-            if (place == _slots.Length)
-                Array.Resize(ref _slots, 2 * place);
-            _slots[place] = slot;
-            _places[slot] = place;
+            if (!_free.TryPop(out var index))
+                index = _indexes.Count;
+            if (index == _slots.Length)
+                Array.Resize(ref _slots, 2 * index);
+            _slots[index] = slot;
+            _indexes[slot] = index;
         }
     }
 
@@ -112,10 +112,10 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
     {
         lock (_lock)
         {
-            if (!_places.Remove(slot, out var place))
+            if (!_indexes.Remove(slot, out var index))
                 return;
-            _slots[place] = null;
-            _free.Push(place);
+            _slots[index] = null;
+            _free.Push(index);
         }
     }
 
@@ -129,23 +129,23 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
     public void Sweep()
     {
         var now = clock.Now;
-        var longest = Longer(LongestPause, 2 * Tick); // Read first: see Shorten.
-        var paused = _hasSwept && now - SweptAt > longest;
+        var maxGap = Max(MaxSweepGap, 2 * Tick); // Read first: see Shorten.
+        var paused = _hasSwept && now - SweptAt > maxGap;
         _hasSwept = true;
         Volatile.Write(ref _sweptAt, now.Ticks);
-        _leaving.Clear(); // An earlier sweep that threw may have left entries.
+        _retiring.Clear(); // An earlier sweep that threw may have left entries.
         foreach (var slot in Volatile.Read(ref _slots))
         {
             if (slot is null)
                 continue;
             if (paused)
                 slot.Void(now);
-            else if (slot.IsLeftAlone(now))
-                _leaving.Add(slot);
+            else if (slot.IsIdle(now))
+                _retiring.Add(slot);
             else
                 slot.Sweep(now);
         }
-        if (_leaving.Count > 0)
+        if (_retiring.Count > 0)
             Retire();
     }
 
@@ -180,9 +180,9 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
     {
         lock (_lock)
         {
-            _leaving.ForEach(static slot => slot.IsRetired = true);
+            _retiring.ForEach(static slot => slot.IsRetired = true);
             Interlocked.MemoryBarrierProcessWide();
-            foreach (var slot in _leaving)
+            foreach (var slot in _retiring)
             {
                 if (slot.IsUntouched)
                     Remove(slot);
@@ -203,5 +203,5 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
     private ConcurrentQueue<PermitSlot> Pool(Type type) =>
         _pools.GetOrAdd(type, static _ => new ConcurrentQueue<PermitSlot>());
 
-    private static TimeSpan Longer(TimeSpan a, TimeSpan b) => a > b ? a : b;
+    private static TimeSpan Max(TimeSpan a, TimeSpan b) => a > b ? a : b;
 }

@@ -9,7 +9,7 @@ namespace CretoAkka.Configuration;
 /// <summary>One error in a configuration: its location, the value and the expected value. Immutable.</summary>
 public sealed record ConfigurationProblem
 {
-    private const int LongestValue = 60;
+    private const int MaxValueLength = 60;
 
     private ConfigurationProblem(
         ConfigurationOrigin origin, string? key, string? value, string expected, string sentence) =>
@@ -36,7 +36,7 @@ public sealed record ConfigurationProblem
     internal static ConfigurationProblem OfValue(
         ConfigurationOrigin origin, string key, string value, string expected, string? suggestion = null)
     {
-        var shown = HoconText.Value(value.Length > LongestValue ? value[..LongestValue] + "..." : value);
+        var shown = HoconText.Value(value.Length > MaxValueLength ? value[..MaxValueLength] + "..." : value);
         return Of(origin, key, shown, expected, suggestion);
     }
 

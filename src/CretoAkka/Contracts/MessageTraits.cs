@@ -88,6 +88,6 @@ public sealed record MessageTraits
         };
 
     /// <summary>Returns how long such a message waits at most.</summary>
-    /// <param name="longest">The limit of the queue.</param>
-    internal TimeSpan Patience(TimeSpan longest) => Expiry < longest ? Expiry.Value : longest;
+    /// <param name="maxWait">The limit of the queue.</param>
+    internal TimeSpan Patience(TimeSpan maxWait) => Expiry < maxWait ? Expiry.Value : maxWait;
 }

@@ -103,7 +103,7 @@ internal sealed class MeteredPeers(MetricsSettings settings)
     private readonly Dictionary<PeerId, MeteredPeer> _peers = [];
     private readonly double[] _departed = new double[Catalogue.Count];
     private readonly int[] _members = new int[Enum.GetValues<Share>().Length];
-    private Share _mostShared = Share.Nothing;
+    private Share _maxShare = Share.Nothing;
 
     /// <summary>Which series a peer shares with other peers.</summary>
     private enum Share
@@ -122,7 +122,7 @@ internal sealed class MeteredPeers(MetricsSettings settings)
             var share = ShareOfNext(peer);
             _peers[peer] = new(peer.Value, facts, share);
             _members[(int)share]++;
-            _mostShared = (Share)Math.Max((int)_mostShared, (int)share);
+            _maxShare = (Share)Math.Max((int)_maxShare, (int)share);
             return share == Share.Nothing ? peer.Value : Others;
         }
     }
@@ -151,9 +151,9 @@ internal sealed class MeteredPeers(MetricsSettings settings)
     {
         MeteredPeer[] peers;
         double[] departed;
-        Share mostShared;
+        Share maxShare;
         lock (_lock)
-            (peers, departed, mostShared) = ([.. _peers.Values], [.. _departed], _mostShared);
+            (peers, departed, maxShare) = ([.. _peers.Values], [.. _departed], _maxShare);
         var shared = new double?[lines.Length];
         foreach (var peer in peers)
         {
@@ -170,7 +170,7 @@ internal sealed class MeteredPeers(MetricsSettings settings)
         }
         foreach (var (i, line) in lines.Index())
         {
-            if (mostShared == Share.Everything || (mostShared == Share.Details && Catalogue[line].IsDetail))
+            if (maxShare == Share.Everything || (maxShare == Share.Details && Catalogue[line].IsDetail))
                 yield return Of(line, Others, (shared[i] ?? 0) + departed[line]);
         }
     }

@@ -27,7 +27,7 @@ internal sealed class Alternatives(
     public Ranking ForAnswers() => new(gates, clock, MayAnswer);
 
     /// <summary>Returns a ranking of the healthy peers that can relay a message, and have room for more.</summary>
-    public Ranking ForCarrying() => new(gates, clock, gate => gate.Peer.HasSession && MayAnswer(gate));
+    public Ranking ForRelays() => new(gates, clock, gate => gate.Peer.HasSession && MayAnswer(gate));
 
     /// <summary>Returns whether any healthy peer takes messages and has room for more.</summary>
     public bool CanAnswer() => gates.Any(MayAnswer);

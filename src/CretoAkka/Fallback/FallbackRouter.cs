@@ -24,7 +24,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
     private readonly HeldMessages _held;
     private readonly NodeClock _clock;
     private readonly Ranking _forAnswers;
-    private readonly Ranking _forCarrying;
+    private readonly Ranking _forRelays;
 
     /// <summary>Creates the actor.</summary>
     /// <param name="peers">Finds the peers that can answer or relay a message.</param>
@@ -37,10 +37,10 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
     public FallbackRouter(Alternatives peers, HeldMessages held, NodeClock clock)
     {
         (_peers, _held, _clock) = (peers, held, clock);
-        (_forAnswers, _forCarrying) = (peers.ForAnswers(), peers.ForCarrying());
+        (_forAnswers, _forRelays) = (peers.ForAnswers(), peers.ForRelays());
         Receive<HeldMessage>(Route);
         Receive<AskEnded>(m => _held.Withdraw(m.Question, clock.Now));
-        Receive<Look>(_ => GiveAll());
+        Receive<Look>(_ => DispatchHeld());
         Receive<AdvanceWatermark>(mark => _held.AdvanceWatermark(mark, clock.Now));
         Receive<ShutdownFlush.Begin>(_ =>
         {
@@ -61,24 +61,24 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
 
     private void Route(HeldMessage message)
     {
-        var ranking = message.Carried is null ? _forAnswers : _forCarrying;
+        var ranking = message.Relayed is null ? _forAnswers : _forRelays;
         if (ranking.Best() is { } healthiest)
         {
-            Give(message, ranking, healthiest, isAnswered: false);
+            Dispatch(message, ranking, healthiest, isAnswered: false);
             return;
         }
         // A suspected peer is still reachable. If a message cannot be held, the peer's own circuit reports the reason.
-        if ((message.Carried is not null && message.Gate.Circuit.AdmitsFreely)
+        if ((message.Relayed is not null && message.Gate.Circuit.AdmitsFreely)
             || _held.Hold(message, _clock.Now, Watch) is not { } reply)
         {
-            GiveBack(message, message.Message.Receipt);
+            ReturnToCircuit(message, message.Message.Receipt);
             return;
         }
         message.Gate.Peer.Counters.Increment(FallbackKind.Queued);
         if (message.Message.Receipt)
             message.Sender.Tell(reply, message.Gate.Peer.Actor);
         if (!Timers.IsTimerActive(Look.Instance))
-            LookLater();
+            ScheduleRetry();
     }
 
     private void Watch(IActorRef ask, Pending<HeldMessage> question)
@@ -87,44 +87,44 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         new LocalWatcher(self.Path / "asks", _ => self.Tell(new AskEnded(question), ActorRefs.NoSender)).TryWatch(ask);
     }
 
-    private void GiveAll()
+    private void DispatchHeld()
     {
         _held.Expire(_clock.Now);
-        GiveAll(_forAnswers, carried: false);
-        GiveAll(_forCarrying, carried: true);
-        LookLater();
+        DispatchHeld(_forAnswers, isRelay: false);
+        DispatchHeld(_forRelays, isRelay: true);
+        ScheduleRetry();
     }
 
     // Dispatches held messages to a healthy peer. The batch is limited, so that the peer's queue keeps room for its own
     // messages.
-    private void GiveAll(Ranking ranking, bool carried)
+    private void DispatchHeld(Ranking ranking, bool isRelay)
     {
         if (_held.IsEmpty || ranking.Best() is not { } healthiest)
             return;
-        var least = _held.Stats.QueuedBytes - _peers.RoomInBytes;
-        for (var i = 0; i < _peers.Room && _held.Stats.QueuedBytes > least; i++)
+        var minQueuedBytes = _held.Stats.QueuedBytes - _peers.RoomInBytes;
+        for (var i = 0; i < _peers.Room && _held.Stats.QueuedBytes > minQueuedBytes; i++)
         {
-            if (!_held.TryTake(carried, _clock.Now, out var message))
+            if (!_held.TryDequeue(isRelay, _clock.Now, out var message))
                 return;
-            Give(message, ranking, healthiest, isAnswered: true);
+            Dispatch(message, ranking, healthiest, isAnswered: true);
         }
     }
 
-    private void LookLater()
+    private void ScheduleRetry()
     {
-        var delay = _forAnswers.WasReused || _forCarrying.WasReused ? Ranking.MaxAge : Interval;
+        var delay = _forAnswers.WasReused || _forRelays.WasReused ? Ranking.MaxAge : Interval;
         if (_held.IsEmpty)
             Timers.Cancel(Look.Instance);
         else
             Timers.StartSingleTimer(Look.Instance, Look.Instance, delay);
     }
 
-    private static void GiveBack(HeldMessage held, bool isReceiptWanted) => Context.Parent.Tell(
+    private static void ReturnToCircuit(HeldMessage held, bool isReceiptWanted) => Context.Parent.Tell(
         held.Message with { Traits = held.Message.Traits! with { Substitutable = false }, Receipt = isReceiptWanted },
         held.Sender);
 
     // Prefers the addressee if it is healthy again, otherwise the healthiest other peer.
-    private static void Give(HeldMessage held, Ranking ranking, CircuitGate healthiest, bool isAnswered)
+    private static void Dispatch(HeldMessage held, Ranking ranking, CircuitGate healthiest, bool isAnswered)
     {
         var (message, own) = (held.Message, held.Message.Peer);
         var best = ranking.IsEligible(held.Gate) ? own : healthiest.Peer.Id;
@@ -138,11 +138,11 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         var traits = message.Traits! with { Substitutable = false };
         // The name of the addressee is part of the key. So a newer version replaces only messages for the same
         // addressee, and none of the relaying peer's own.
-        if (held.Carried is not null && traits.SupersedeKey is { } key)
+        if (held.Relayed is not null && traits.SupersedeKey is { } key)
             traits = traits with { SupersedeKey = $"{own.Value}\n{key}" };
         Context.Parent.Tell(
-            new Send(best, held.Carried ?? message.Payload, traits) { Route = message.Route }, held.Sender);
-        held.Gate.Peer.Counters.Increment(held.Carried is null ? FallbackKind.Forwarded : FallbackKind.Relayed);
+            new Send(best, held.Relayed ?? message.Payload, traits) { Route = message.Route }, held.Sender);
+        held.Gate.Peer.Counters.Increment(held.Relayed is null ? FallbackKind.Forwarded : FallbackKind.Relayed);
         if (tellsMore)
             held.Sender.Tell(new Forwarded(own, best), held.Gate.Peer.Actor);
     }

@@ -18,7 +18,7 @@ internal sealed class HeldMessages
 
     // Two queues, because not every peer that can answer a message can also relay one.
     private readonly OutboundQueue<HeldMessage> _forAnswers;
-    private readonly OutboundQueue<HeldMessage> _forCarriers;
+    private readonly OutboundQueue<HeldMessage> _forRelays;
     // The message that is being added. If it ends at once, its sender learns that from the reply, not from a separate
     // notice.
     private HeldMessage? _entering;
@@ -31,7 +31,7 @@ internal sealed class HeldMessages
     {
         _node = node;
         _forAnswers = new(node.Settings.Fallback.Bounds, Ended);
-        _forCarriers = new(node.Settings.Fallback.Bounds, Ended);
+        _forRelays = new(node.Settings.Fallback.Bounds, Ended);
     }
 
     /// <summary>
@@ -40,7 +40,7 @@ internal sealed class HeldMessages
     public MessageStats Stats => _stats;
 
     /// <summary>Whether no message waits.</summary>
-    public bool IsEmpty => _forAnswers.Count + _forCarriers.Count == 0;
+    public bool IsEmpty => _forAnswers.Count + _forRelays.Count == 0;
 
     /// <summary>Adds a message.</summary>
     /// <param name="held">The message.</param>
@@ -50,7 +50,7 @@ internal sealed class HeldMessages
     public IReply? Hold(HeldMessage held, TimeSpan now, Action<IActorRef, Pending<HeldMessage>> asked)
     {
         var (message, traits) = (held.Message, held.Message.Traits!);
-        var queue = held.Carried is null ? _forAnswers : _forCarriers;
+        var queue = held.Relayed is null ? _forAnswers : _forRelays;
         if (!TryMeasure(held, out var bytes))
             return null;
         // Versions replace each other only among messages for the same peer.
@@ -58,7 +58,7 @@ internal sealed class HeldMessages
         label = label with { Key = label.Key is { } key ? $"{message.Peer.Value}\n{key}" : null };
         (_entering, _enteringEnded) = (held, null);
         var result = queue.Enqueue(held, bytes, label, now);
-        Show(now);
+        PublishStats(now);
         _entering = null;
         if (result.Message is null)
             return null;
@@ -75,22 +75,22 @@ internal sealed class HeldMessages
     /// <summary>
     /// Removes the next message that another peer can answer, or relay: the oldest of the highest class.
     /// </summary>
-    public bool TryTake(bool carried, TimeSpan now, [NotNullWhen(true)] out HeldMessage? held)
+    public bool TryDequeue(bool isRelay, TimeSpan now, [NotNullWhen(true)] out HeldMessage? held)
     {
-        var queue = carried ? _forCarriers : _forAnswers;
+        var queue = isRelay ? _forRelays : _forAnswers;
         held = null;
         if (!queue.TryDequeue(out var message))
             return false;
         queue.End(message, PendingOutcome.Forwarded);
-        Show(now);
+        PublishStats(now);
         // The time that the message has waited here counts toward its expiry.
-        var longest = _node.Settings.Fallback.MaxQueueTime - (now - message.EnqueuedAt);
+        var maxWait = _node.Settings.Fallback.MaxQueueTime - (now - message.EnqueuedAt);
         var left = message.ExpiresAt - now;
         held = message.Item with
         {
             Message = message.Item.Message with
             {
-                Traits = message.Item.Message.Traits! with { Expiry = left < longest ? left : longest },
+                Traits = message.Item.Message.Traits! with { Expiry = left < maxWait ? left : maxWait },
             },
         };
         return true;
@@ -100,38 +100,38 @@ internal sealed class HeldMessages
     public void Withdraw(Pending<HeldMessage> question, TimeSpan now)
     {
         _forAnswers.End(question, PendingOutcome.Expired);
-        Show(now);
+        PublishStats(now);
     }
 
     /// <summary>Ends the messages that are too old.</summary>
     public void Expire(TimeSpan now)
     {
         _forAnswers.Expire(now);
-        _forCarriers.Expire(now);
-        Show(now);
+        _forRelays.Expire(now);
+        PublishStats(now);
     }
 
     /// <summary>Ends the messages that the protocol no longer needs.</summary>
     public void AdvanceWatermark(AdvanceWatermark mark, TimeSpan now)
     {
         _forAnswers.AdvanceWatermark(mark.Lane, mark.Instance);
-        _forCarriers.AdvanceWatermark(mark.Lane, mark.Instance);
-        Show(now);
+        _forRelays.AdvanceWatermark(mark.Lane, mark.Instance);
+        PublishStats(now);
     }
 
     /// <summary>Ends all messages, because the node stops.</summary>
     public void End(TimeSpan now)
     {
-        var ended = _forAnswers.EndAll(PendingOutcome.ShutDown).Concat(_forCarriers.EndAll(PendingOutcome.ShutDown));
+        var ended = _forAnswers.EndAll(PendingOutcome.ShutDown).Concat(_forRelays.EndAll(PendingOutcome.ShutDown));
         foreach (var ofPeer in ended.GroupBy(message => message.Message.Item.Message.Peer))
             _node.MessageLog.Ended(ofPeer.Key, ofPeer.Count(), WhyLost(PendingOutcome.ShutDown), isExpected: true);
-        Show(now);
+        PublishStats(now);
     }
 
     private bool TryMeasure(HeldMessage held, out int bytes)
     {
-        bytes = held.Carried?.Payload.Bytes ?? 0;
-        if (held.Carried is not null)
+        bytes = held.Relayed?.Payload.Bytes ?? 0;
+        if (held.Relayed is not null)
             return true;
         // A peer without a session accepts more types than one with a session.
         if (!_node.Codec.TryWrite(held.Message.Payload, isPlain: false, out var written, out _)
@@ -166,19 +166,19 @@ internal sealed class HeldMessages
         _ => "This node stopped before a healthy peer could take it.",
     };
 
-    private void Show(TimeSpan now)
+    private void PublishStats(TimeSpan now)
     {
         Count();
         while (_node.Queues.IsExceededBy(_counted)
-            && (_forAnswers.DropOldest(now) ?? _forCarriers.DropOldest(now)) is not null)
+            && (_forAnswers.DropOldest(now) ?? _forRelays.DropOldest(now)) is not null)
             Count();
-        var ledger = _forAnswers.Ledger + _forCarriers.Ledger;
-        _stats = new(_forAnswers.Count + _forCarriers.Count, _counted, 0, false, 0, ledger);
+        var ledger = _forAnswers.Ledger + _forRelays.Ledger;
+        _stats = new(_forAnswers.Count + _forRelays.Count, _counted, 0, false, 0, ledger);
     }
 
     private void Count()
     {
-        var bytes = _forAnswers.Bytes + _forCarriers.Bytes;
+        var bytes = _forAnswers.Bytes + _forRelays.Bytes;
         _node.Queues.Change(_counted, bytes);
         _counted = bytes;
     }
@@ -187,7 +187,7 @@ internal sealed class HeldMessages
 /// <summary>A message that any peer may answer or relay while the circuit of its addressee is open.</summary>
 /// <param name="Gate">The circuit of the addressee.</param>
 /// <param name="Message">The message, with its traits.</param>
-/// <param name="Carried">The message wrapped for relaying; null: another peer may answer it.</param>
+/// <param name="Relayed">The message wrapped for relaying; null: another peer may answer it.</param>
 /// <param name="Sender">Gets the replies about the message, if it asked for a receipt.</param>
-internal sealed record HeldMessage(CircuitGate Gate, Send Message, RelayedMessage? Carried, IActorRef Sender)
+internal sealed record HeldMessage(CircuitGate Gate, Send Message, RelayedMessage? Relayed, IActorRef Sender)
     : ILocalMessage;

@@ -293,15 +293,15 @@ internal sealed class CircuitGate
     /// <param name="outcome">The outcome.</param>
     /// <param name="cause">The kind of failure, if the outcome is a failure.</param>
     /// <param name="deadline">The deadline of the permit.</param>
-    /// <param name="place">The counter stripe for a success; null: that of the current processor.</param>
+    /// <param name="stripe">The counter stripe for a success; null: that of the current processor.</param>
     public CompletionReply Complete(
         in Admission admission,
         Outcome outcome,
         FailureCause cause,
         TimeSpan deadline,
-        int? place = null) =>
+        int? stripe = null) =>
         outcome == Outcome.Success && admission.Counter is { } counter
-            ? CountSuccess(counter, place)
+            ? CountSuccess(counter, stripe)
             : CompleteLocked(admission, outcome, cause, deadline);
 
     // Not inlined: the caller would have to clear the stack space of this method at every success.
@@ -344,7 +344,7 @@ internal sealed class CircuitGate
                     return FailClosed(failure, _windows.Slow, FailureCause.Slow, now);
                 if (_circuit.Mode != CircuitMode.Off)
                     _windows.ExpectSlowSuccess();
-                return CountSuccess(counter, place: null);
+                return CountSuccess(counter, stripe: null);
             }
             return Settle(_circuit.Step(failure, now, _policy), Outcome.Failure, FailureCause.Slow, now);
         }
@@ -399,17 +399,17 @@ internal sealed class CircuitGate
         }
     }
 
-    private CompletionReply CountSuccess(GenerationCounter counter, int? place)
+    private CompletionReply CountSuccess(GenerationCounter counter, int? stripe)
     {
         var published = _published;
         if (published.Circuit.Mode == CircuitMode.Off && ReferenceEquals(published.Counter, counter))
             return CompletionReply.Recorded;
-        return counter.TryCount(out var isBusy, place) && !isBusy
+        return counter.TryCount(out var isBusy, stripe) && !isBusy
             ? CompletionReply.Recorded
-            : CountRarely(counter, isBusy);
+            : CountSuccessLocked(counter, isBusy);
     }
 
-    private CompletionReply CountRarely(GenerationCounter counter, bool isCounted)
+    private CompletionReply CountSuccessLocked(GenerationCounter counter, bool isCounted)
     {
         lock (_lock)
         {
@@ -442,21 +442,21 @@ internal sealed class CircuitGate
             var seen = FlushSuccesses(now);
             var failure = window?.WouldTrip(now) is true ? input.WithRateExceeded() : input;
             var average = _circuit.Mode == CircuitMode.Off ? _average : _average.Fail();
-            var step = Judge(failure, IsolationRank.Open, average, now, out var refusal);
-            if (Leaves(step) && !_published.Counter.TrySeal(seen))
+            var step = StepWithinBudget(failure, IsolationRank.Open, average, now, out var refusal);
+            if (LeavesClosed(step) && !_published.Counter.TrySeal(seen))
             {
                 _lease.Release();
                 continue;
             }
             _average = average;
-            Slide(window, step, now);
+            RecordInWindow(window, step, now);
             var reply = Settle(step, Outcome.Failure, cause, now);
-            Announce(refusal, step.Observed, now);
+            NotifyRefusal(refusal, step.Observed, now);
             return reply;
         }
     }
 
-    private void Slide(OutcomeWindow? window, in CircuitStep step, TimeSpan now)
+    private void RecordInWindow(OutcomeWindow? window, in CircuitStep step, TimeSpan now)
     {
         if (!ReferenceEquals(step.Next, _circuit)) // Unchanged: mode Off, or already tripped.
             window?.Fail(now);
@@ -605,15 +605,15 @@ internal sealed class CircuitGate
     private CircuitReply Isolate(in CircuitInput input, IsolationRank rank, bool isOverride)
     {
         var now = AdvanceTime();
-        var step = Judge(input, rank, _average, now, out var refusal, isOverride);
+        var step = StepWithinBudget(input, rank, _average, now, out var refusal, isOverride);
         var reply = Commit(step, now);
-        Announce(refusal, TransitionCause.None, now);
+        NotifyRefusal(refusal, TransitionCause.None, now);
         return reply;
     }
 
     // Returns the step for an input. A step that leaves Closed acquires a budget slot here. Without a free slot, the
     // circuit stays closed.
-    private CircuitStep Judge(
+    private CircuitStep StepWithinBudget(
         in CircuitInput input,
         IsolationRank rank,
         OutcomeAverage average,
@@ -623,18 +623,18 @@ internal sealed class CircuitGate
     {
         refusal = IsolationRefusal.None;
         var step = _circuit.Step(input, now, _policy);
-        if (!Leaves(step))
+        if (!LeavesClosed(step))
             return step;
         if (!_circuit.IsSuspected)
             _lastRefusal = IsolationRefusal.None;
-        refusal = _lease.TryTake(rank, average, now, isOverride);
+        refusal = _lease.TryAcquire(rank, average, now, isOverride);
         return refusal == IsolationRefusal.None ? step : _circuit.Step(input.Declined(), now, _policy);
     }
 
-    private bool Leaves(in CircuitStep step) =>
+    private bool LeavesClosed(in CircuitStep step) =>
         _circuit.State == CircuitState.Closed && step.Next.State != CircuitState.Closed;
 
-    private void Announce(IsolationRefusal refusal, TransitionCause cause, TimeSpan now)
+    private void NotifyRefusal(IsolationRefusal refusal, TransitionCause cause, TimeSpan now)
     {
         if (refusal == IsolationRefusal.None)
             return;
@@ -700,7 +700,7 @@ internal sealed class CircuitGate
             (_average, _outage) = (record.Average, record.Outage);
             var opens = record.Circuit is { Mode: CircuitMode.Automatic, State: not CircuitState.Closed }
                 && _circuit is { Mode: CircuitMode.Automatic, State: CircuitState.Closed };
-            var mayOpen = opens && _lease.TryTake(IsolationRank.Open, _average, now) == IsolationRefusal.None;
+            var mayOpen = opens && _lease.TryAcquire(IsolationRank.Open, _average, now) == IsolationRefusal.None;
             Commit(new(_circuit.Recall(record.Circuit, now, _policy, mayOpen), CircuitReply.Recorded), now);
             _outage = _outage.After(_circuit, _circuit, TransitionCause.Recalled, now);
         }

@@ -14,13 +14,13 @@ internal sealed class GenerationCounter
     /// <summary>
     /// The number of successes after which the counter is striped, with one stripe for each processor.
     /// </summary>
-    public const long Many = 1 << 14;
+    public const long StripeThreshold = 1 << 14;
 
     private Cell _cell;
     private bool _isSealed;
 
     // One counter for each processor. Null until the counter is striped.
-    private volatile Padded[]? _spread;
+    private volatile Padded[]? _stripes;
 
     /// <summary>The successes so far. After the seal, only those before it.</summary>
     public long Count
@@ -28,7 +28,7 @@ internal sealed class GenerationCounter
         get
         {
             var count = _cell.Count(_isSealed);
-            foreach (ref var padded in _spread.AsSpan())
+            foreach (ref var padded in _stripes.AsSpan())
                 count += padded.Cell.Count(_isSealed);
             return count;
         }
@@ -37,24 +37,24 @@ internal sealed class GenerationCounter
     /// <summary>Counts one success. Returns false if the counter is sealed.</summary>
     /// <remarks>A seal may be temporary, so a caller that gets false must retry under the gate's lock.</remarks>
     /// <param name="isBusy">Whether it is time to call <see cref="Spread"/>.</param>
-    /// <param name="place">
-    /// The stripe to increment, see <see cref="Processors"/>; null: that of the current processor.
+    /// <param name="stripe">
+    /// The stripe to increment, see <see cref="Stripes"/>; null: that of the current processor.
     /// </param>
-    public bool TryCount(out bool isBusy, int? place = null)
+    public bool TryCount(out bool isBusy, int? stripe = null)
     {
         isBusy = false;
-        if (_spread is { } spread)
-            return spread[place ?? Processors.Mine].Cell.Increment() > 0;
+        if (_stripes is { } stripes)
+            return stripes[stripe ?? Stripes.Current].Cell.Increment() > 0;
         var count = _cell.Increment();
-        isBusy = count == Many;
+        isBusy = count == StripeThreshold;
         return count > 0;
     }
 
     /// <summary>Gives each processor its own stripe from now on.</summary>
     public void Spread()
     {
-        if (!_isSealed && Processors.Places > 1)
-            _spread ??= new Padded[Processors.Places];
+        if (!_isSealed && Stripes.Count > 1)
+            _stripes ??= new Padded[Stripes.Count];
     }
 
     /// <summary>Seals the counter if nothing was counted beyond <paramref name="seen"/>.</summary>
@@ -73,7 +73,7 @@ internal sealed class GenerationCounter
         if (_isSealed)
             return;
         _cell.Seal();
-        foreach (ref var padded in _spread.AsSpan())
+        foreach (ref var padded in _stripes.AsSpan())
             padded.Cell.Seal();
         _isSealed = true;
     }
@@ -82,7 +82,7 @@ internal sealed class GenerationCounter
     private void Unseal()
     {
         _cell.Unseal();
-        foreach (ref var padded in _spread.AsSpan())
+        foreach (ref var padded in _stripes.AsSpan())
             padded.Cell.Unseal();
         _isSealed = false;
     }
@@ -118,17 +118,17 @@ internal sealed class GenerationCounter
 /// Assigns counter stripes to processors. A single counter that all processors write at every call would slow all of
 /// them.
 /// </summary>
-internal static class Processors
+internal static class Stripes
 {
     // Every read adds up all stripes, so their number is limited.
-    private const int Most = 16;
+    private const int MaxCount = 16;
 
     /// <summary>The number of stripes.</summary>
-    public static int Places { get; } = Math.Min(Environment.ProcessorCount, Most);
+    public static int Count { get; } = Math.Min(Environment.ProcessorCount, MaxCount);
 
     /// <summary>
     /// The stripe of the current processor. The thread may move to another processor, so access to a stripe is not
     /// exclusive.
     /// </summary>
-    public static int Mine => Thread.GetCurrentProcessorId() % Places;
+    public static int Current => Thread.GetCurrentProcessorId() % Count;
 }

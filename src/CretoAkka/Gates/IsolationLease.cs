@@ -30,18 +30,19 @@ internal sealed class IsolationLease(PeerId peer, SharedBudget? budget)
 
     /// <summary>Acquires the slot.</summary>
     /// <returns>Why the circuit may not open; None if it may.</returns>
-    public IsolationRefusal TryTake(IsolationRank rank, OutcomeAverage average, TimeSpan now, bool isOverride = false)
+    public IsolationRefusal TryAcquire(
+        IsolationRank rank, OutcomeAverage average, TimeSpan now, bool isOverride = false)
     {
         if (IsRetired || budget is null)
             return IsolationRefusal.None;
-        return budget.TryTake(new(peer.Value, rank, average.Value, isOverride), now);
+        return budget.TryAcquire(new(peer.Value, rank, average.Value, isOverride), now);
     }
 
     /// <summary>Releases the slot.</summary>
     public void Release()
     {
         if (!IsRetired)
-            budget?.GiveBack(peer.Value);
+            budget?.Release(peer.Value);
     }
 
     /// <summary>Whether the circuit still holds the slot that the budget wants to free.</summary>
@@ -49,7 +50,7 @@ internal sealed class IsolationLease(PeerId peer, SharedBudget? budget)
         budget is not null && budget.Now.TryGet(peer.Value, out var held) && held == holder;
 
     /// <summary>Releases the slot that the budget wants to free, whatever its rank.</summary>
-    public void Release(in IsolationHolder holder) => budget?.GiveBack(holder);
+    public void Release(in IsolationHolder holder) => budget?.Release(holder);
 
     /// <summary>
     /// Updates the slot after a change of the circuit. Call it after the change is published: a peer that the budget

@@ -201,8 +201,8 @@ internal sealed class SampleRing(int atLeast)
     /// <summary>Adds a sample. It replaces the oldest if the ring is full.</summary>
     public void Keep(TimeSpan latency)
     {
-        var place = Interlocked.Increment(ref _written) - 1;
-        Volatile.Write(ref At(place), Units(latency));
+        var index = Interlocked.Increment(ref _written) - 1;
+        Volatile.Write(ref At(index), Units(latency));
     }
 
     /// <summary>Moves the samples since the last call to <paramref name="into"/>, oldest first.</summary>

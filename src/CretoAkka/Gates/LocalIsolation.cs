@@ -20,12 +20,12 @@ internal sealed class LocalIsolation(Func<IEnumerable<CircuitGate>> gates, TimeS
 
     /// <summary>Checks the liveness of all members again.</summary>
     /// <returns>Whether this node seems to be cut off.</returns>
-    public bool Look(Membership membership, TimeSpan now)
+    public bool Check(Membership membership, TimeSpan now)
     {
         lock (_lock)
         {
             var next = _suspicion.Look(
-                membership.Rule, membership.WeightOf(membership.Self), Signs(membership), now, window);
+                membership.Rule, membership.WeightOf(membership.Self), LivenessOf(membership), now, window);
             if (next == _suspicion)
                 return next.IsSuspected;
             if (!next.IsSuspected)
@@ -50,7 +50,7 @@ internal sealed class LocalIsolation(Func<IEnumerable<CircuitGate>> gates, TimeS
                 gate.Apply(CircuitInput.Reconsider());
     }
 
-    private IEnumerable<MemberSigns> Signs(Membership membership) =>
+    private IEnumerable<MemberSigns> LivenessOf(Membership membership) =>
         from gate in gates()
         let weight = membership.WeightOf(gate.Peer.Id.Value)
         where weight > 0

@@ -45,14 +45,14 @@ internal sealed class SharedBudget(
 
     /// <summary>Acquires a slot for a peer. First evicts other peers if that is necessary.</summary>
     /// <returns>Why the peer may not be cut off; None if it now holds a slot.</returns>
-    public IsolationRefusal TryTake(in IsolationRequest request, TimeSpan now)
+    public IsolationRefusal TryAcquire(in IsolationRequest request, TimeSpan now)
     {
         if (request.Rank == IsolationRank.Open && IsCheckDue())
             LookAtOurselves(now);
         while (true)
         {
             var budget = Now;
-            var plan = TakesQuorum(request, budget)
+            var plan = WouldLoseQuorum(request, budget)
                 ? new IsolationPlan(IsolationRefusal.BudgetSpent, [])
                 : budget.Plan(request, now);
             if (!plan.IsGranted)
@@ -77,7 +77,7 @@ internal sealed class SharedBudget(
 
     // Whether an operator's command would cut off a reachable peer and leave less than a quorum. Peers that already
     // hold a slot count as cut off, so that only one of two concurrent commands can succeed.
-    private bool TakesQuorum(in IsolationRequest request, IsolationBudget budget) =>
+    private bool WouldLoseQuorum(in IsolationRequest request, IsolationBudget budget) =>
         request is { Rank: IsolationRank.ForcedOpen, IsOverride: false }
         && budget.Membership is { } members
         && members.WeightOf(request.Peer) > 0
@@ -102,7 +102,7 @@ internal sealed class SharedBudget(
         ref _budget, static (budget, to) => budget.Rerank(to.peer, to.rank, to.now), (peer, rank, now));
 
     /// <summary>Releases a peer's slot.</summary>
-    public void GiveBack(string peer)
+    public void Release(string peer)
     {
         ImmutableInterlocked.Update(ref _budget, static (budget, peer) => budget.GiveBack(peer), peer);
         freed?.Invoke();
@@ -111,7 +111,7 @@ internal sealed class SharedBudget(
     /// <summary>
     /// Releases exactly this slot. Does nothing if the peer has since been added again and acquired a new slot.
     /// </summary>
-    public void GiveBack(in IsolationHolder holder)
+    public void Release(in IsolationHolder holder)
     {
         var isFreed = ImmutableInterlocked.Update(
             ref _budget,
@@ -144,7 +144,7 @@ internal sealed class SharedBudget(
         if (isolation is null || Now.Membership is not { } membership)
             return;
         ImmutableInterlocked.Update(
-            ref _budget, static (budget, suspected) => budget.Suspecting(suspected), isolation.Look(membership, now));
+            ref _budget, static (budget, suspected) => budget.Suspecting(suspected), isolation.Check(membership, now));
     }
 
     /// <summary>Starts a new epoch. First closes the circuits that no longer fit into the budget.</summary>
@@ -166,7 +166,7 @@ internal sealed class SharedBudget(
         foreach (var holder in holders)
         {
             if (find(holder.Peer) is not { } gate)
-                GiveBack(holder); // The peer was just removed.
+                Release(holder); // The peer was just removed.
             else if (gate.TryEvict(holder))
                 Interlocked.Increment(ref _evictions);
         }

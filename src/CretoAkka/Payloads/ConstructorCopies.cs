@@ -19,11 +19,11 @@ internal static class ConstructorCopies
     {
         var copies = new Dictionary<FieldInfo, int>();
         int[] arguments = [This, .. constructor.GetParameters().Select(parameter => parameter.Position)];
-        return TryFollow(constructor, arguments, copies) ? copies : null;
+        return TryInterpret(constructor, arguments, copies) ? copies : null;
     }
 
     // The stack holds the positions of the outermost constructor's parameters in place of their values.
-    private static bool TryFollow(MethodBase constructor, int[] arguments, Dictionary<FieldInfo, int> copies)
+    private static bool TryInterpret(MethodBase constructor, int[] arguments, Dictionary<FieldInfo, int> copies)
     {
         if (constructor.GetMethodBody()?.GetILAsByteArray() is not { } code)
             return false;
@@ -47,7 +47,7 @@ internal static class ConstructorCopies
                 case ILOpCode.Call
                     when module.ResolveMethod(Token(code, ref at), generics, null) is ConstructorInfo next
                     && Pop(stack, next.GetParameters().Length + 1) is [This, ..] passed
-                    && (next.DeclaringType == typeof(object) || TryFollow(next, passed, copies)):
+                    && (next.DeclaringType == typeof(object) || TryInterpret(next, passed, copies)):
                     break;
                 default:
                     return false;

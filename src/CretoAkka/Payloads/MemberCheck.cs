@@ -45,27 +45,28 @@ internal static class MemberCheck
             _ => null,
         };
 
-    private static Action<object>? Of(Type type, NullabilityInfo? said)
+    private static Action<object>? Of(Type type, NullabilityInfo? declared)
     {
         type = Nullable.GetUnderlyingType(type) ?? type;
         if (type.IsPrimitive || MemberTypes.IsSimple(type))
             return null;
         if (MemberTypes.ElementOf(type) is { } element)
-            return Make(EachOf, [element], element, said?.ElementType ?? said?.GenericTypeArguments.FirstOrDefault());
+            return Make(
+                EachOf, [element], element, declared?.ElementType ?? declared?.GenericTypeArguments.FirstOrDefault());
         if (MemberTypes.EntryOf(type) is var (key, value))
-            return Make(EachValueOf, [key, value], value, said?.GenericTypeArguments.LastOrDefault());
+            return Make(EachValueOf, [key, value], value, declared?.GenericTypeArguments.LastOrDefault());
         if (MemberTypes.IsTuple(type))
-            return EachItem(type, said);
+            return EachItem(type, declared);
         return type.IsValueType || type.IsSealed || type.IsAbstract ? null : found => MustBe(type, found);
     }
 
     // A tuple has one field for each type argument. The nullability of those fields is declared on the member that
     // holds the tuple.
-    private static Action<object> EachItem(Type tuple, NullabilityInfo? said)
+    private static Action<object> EachItem(Type tuple, NullabilityInfo? declared)
     {
         var items = StateFields.AllOf(tuple).OrderBy(field => field.MetadataToken).Select((field, i) =>
         {
-            var item = said?.GenericTypeArguments.ElementAtOrDefault(i);
+            var item = declared?.GenericTypeArguments.ElementAtOrDefault(i);
             return (Field: field, Check: Of(field.FieldType, item), MayBeNull: MayBeNull(field.FieldType, item));
         }).ToArray();
         return found =>
@@ -75,13 +76,13 @@ internal static class MemberCheck
         };
     }
 
-    private static bool MayBeNull(Type type, NullabilityInfo? said) =>
-        type.IsValueType || said?.ReadState != NullabilityState.NotNull;
+    private static bool MayBeNull(Type type, NullabilityInfo? declared) =>
+        type.IsValueType || declared?.ReadState != NullabilityState.NotNull;
 
-    private static Action<object>? Make(MethodInfo method, Type[] arguments, Type element, NullabilityInfo? said)
+    private static Action<object>? Make(MethodInfo method, Type[] arguments, Type element, NullabilityInfo? declared)
     {
-        var check = Of(element, said);
-        var mayBeNull = MayBeNull(element, said);
+        var check = Of(element, declared);
+        var mayBeNull = MayBeNull(element, declared);
         return check is null && mayBeNull
             ? null
             : (Action<object>)method.MakeGenericMethod(arguments).Invoke(null, [check, mayBeNull])!;

@@ -22,7 +22,7 @@ internal sealed class MessageJson(MessageTable table)
     public const int MaxEntries = 1024;
 
     // The shortest entry has six characters: "1":1 and a comma.
-    private const int LeastEntry = 6;
+    private const int MinEntryLength = 6;
 
     private readonly ConcurrentDictionary<Type, MessageShape?> _shapes = [];
 
@@ -96,7 +96,7 @@ internal sealed class MessageJson(MessageTable table)
 
     private static void CheckEntries(ReadOnlySpan<byte> json)
     {
-        if (json.Length < MaxEntries * LeastEntry)
+        if (json.Length < MaxEntries * MinEntryLength)
             return;
         Span<int> entries = stackalloc int[MaxDepth + 2];
         var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = MaxDepth });

@@ -10,25 +10,25 @@ namespace CretoAkka.Peers;
 internal sealed class FirstUsePeers
 {
     // Limits one search, because scanning many peers would take too long.
-    private const int MostLookedAt = 100;
+    private const int MaxScanned = 100;
 
     private readonly LinkedList<CircuitGate> _gates = [];
-    private readonly Dictionary<PeerId, LinkedListNode<CircuitGate>> _places = [];
+    private readonly Dictionary<PeerId, LinkedListNode<CircuitGate>> _nodes = [];
 
     /// <summary>The names of the peers.</summary>
-    public IEnumerable<PeerId> Names => _places.Keys;
+    public IEnumerable<PeerId> Names => _nodes.Keys;
 
     /// <summary>Whether a peer was added on first use.</summary>
-    public bool Contains(PeerId peer) => _places.ContainsKey(peer);
+    public bool Contains(PeerId peer) => _nodes.ContainsKey(peer);
 
     /// <summary>Adds a peer.</summary>
-    public void Add(CircuitGate gate) => _places[gate.Peer.Id] = _gates.AddLast(gate);
+    public void Add(CircuitGate gate) => _nodes[gate.Peer.Id] = _gates.AddLast(gate);
 
     /// <summary>Removes a peer, because it has left or the application has added it explicitly.</summary>
     public void Remove(PeerId peer)
     {
-        if (_places.Remove(peer, out var place))
-            _gates.Remove(place);
+        if (_nodes.Remove(peer, out var node))
+            _gates.Remove(node);
     }
 
     /// <summary>
@@ -40,19 +40,19 @@ internal sealed class FirstUsePeers
     public CircuitGate? FindIdle(Func<PeerId, bool> isMember, HashSet<CircuitGate> called)
     {
         CircuitGate? idle = null;
-        for (var looks = Math.Min(_gates.Count, MostLookedAt); looks > 0; looks--)
+        for (var remaining = Math.Min(_gates.Count, MaxScanned); remaining > 0; remaining--)
         {
-            var place = _gates.First!;
+            var node = _gates.First!;
             _gates.RemoveFirst();
-            _gates.AddLast(place); // The next search begins with others.
-            if (MayGiveWay(place.Value) && !called.Contains(place.Value) && !isMember(place.Value.Peer.Id)
-                && (idle is null || LastUse(place.Value) < LastUse(idle)))
-                idle = place.Value;
+            _gates.AddLast(node); // The next search begins with others.
+            if (IsEvictable(node.Value) && !called.Contains(node.Value) && !isMember(node.Value.Peer.Id)
+                && (idle is null || LastUse(node.Value) < LastUse(idle)))
+                idle = node.Value;
         }
         return idle;
     }
 
-    private static bool MayGiveWay(CircuitGate gate) => !gate.Peer.TakesMessages
+    private static bool IsEvictable(CircuitGate gate) => !gate.Peer.TakesMessages
         && gate.Peer.Subscribers.IsEmpty
         && gate.Circuit is
         {

@@ -36,7 +36,7 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
     private ImmutableArray<string> _failing = [];
     private PrimaryAdvice _advice = PrimaryAdvice.None;
     private bool _isAnnounced;
-    private bool _hasSaidWhatIsMissing;
+    private bool _hasLoggedMissingSetup;
 
     /// <summary>Creates the actor.</summary>
     /// <param name="find">Finds the circuit of a peer.</param>
@@ -52,8 +52,8 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
     {
         (_find, _budget, _clock, _node) = (find, budget, clock, node);
         Receive<Begin>(m => BeginView(m.Primary, m.View));
-        Receive<CircuitChanged>(Look);
-        Receive<Reported>(Take);
+        Receive<CircuitChanged>(CheckCircuits);
+        Receive<Reported>(OnReported);
         Receive<Tick>(_ => Repeat());
     }
 
@@ -68,7 +68,7 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
         EndAdvice();
         _advice = next;
         BeginRepeating();
-        Look();
+        CheckCircuits();
     }
 
     private void BeginRepeating()
@@ -77,7 +77,7 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
             Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, RepeatInterval);
     }
 
-    private void Take(Reported m)
+    private void OnReported(Reported m)
     {
         var (now, until) = (_clock.Now, NodeClock.Later(_clock.Now, ReportLifetime));
         if (_budget.Now.Membership is { } members)
@@ -89,13 +89,13 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
             foreach (var peer in step.Back)
                 _find(peer)?.Peer.Actor.Tell(MembersAgree.Back);
         }
-        TakeAdvice(m, until);
+        UpdateAdvice(m, until);
         Announce();
     }
 
     // Keep reports that arrive before the application has named a primary: they may be about the next view. An author
     // that is already in the next view does not withdraw its report about the previous view. That report expires.
-    private void TakeAdvice(Reported m, TimeSpan until)
+    private void UpdateAdvice(Reported m, TimeSpan until)
     {
         var advice = Current();
         if (!m.IsWithdrawn)
@@ -104,14 +104,14 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
             _advice = advice.Take(m.Author.Value, null);
     }
 
-    private void Look(CircuitChanged changed)
+    private void CheckCircuits(CircuitChanged changed)
     {
         if (_node.Authentication.By is not null || changed.Peer.Value == _advice.Primary)
-            Look();
+            CheckCircuits();
     }
 
     // Checks the circuits, and reports any change to the members. Returns whether there was a change.
-    private bool Look()
+    private bool CheckCircuits()
     {
         var failing = Failing();
         var isSuspected = _advice.Primary is { } primary && IsFailing(primary);
@@ -131,16 +131,16 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
 
     private void Repeat()
     {
-        if (!Look())
+        if (!CheckCircuits())
             Report();
-        if (_advice.Primary is not null && !_hasSaidWhatIsMissing && WhatIsMissing() is { } missing)
+        if (_advice.Primary is not null && !_hasLoggedMissingSetup && MissingSetup() is { } missing)
         {
-            _hasSaidWhatIsMissing = true;
+            _hasLoggedMissingSetup = true;
             _log.Warning("This node cannot report a failed primary: {Reason}", missing);
         }
     }
 
-    private string? WhatIsMissing() =>
+    private string? MissingSetup() =>
         _node.Authentication.By is null
             ? "reports of other nodes count only in sessions with keys, and this node has no keys"
             : _advice.Membership is null

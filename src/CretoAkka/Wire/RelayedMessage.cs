@@ -25,7 +25,7 @@ internal sealed record RelayedMessage(string Author, ulong Id, string Addressee,
 internal sealed class RelayLog
 {
     /// <summary>The number of messages to remember.</summary>
-    public const int Most = 1024;
+    public const int Capacity = 1024;
 
     private readonly HashSet<(string Author, ulong Id)> _seen = [];
     private readonly Queue<(string Author, ulong Id)> _oldest = [];
@@ -36,7 +36,7 @@ internal sealed class RelayLog
         var id = (message.Author, message.Id);
         if (!_seen.Add(id))
             return false;
-        if (_oldest.Count == Most)
+        if (_oldest.Count == Capacity)
             _seen.Remove(_oldest.Dequeue());
         _oldest.Enqueue(id);
         return true;

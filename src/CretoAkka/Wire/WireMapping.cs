@@ -13,7 +13,7 @@ internal static class WireMapping
 {
     // Later versions only add fields, which nodes of the first version ignore.
     private const uint Version = SessionProtocol.LowestVersion;
-    private const int MostProof = 256;
+    private const int MaxProofLength = 256;
 
     public static Proto.Hello ToWire(SessionProtocol.Hello m) => new()
     {
@@ -218,7 +218,7 @@ internal static class WireMapping
 
     // A key or signature that is longer than any valid one is not processed.
     private static SessionProtocol.Proof? ProofOf(ByteString key, ByteString signature) =>
-        signature.IsEmpty || signature.Length > MostProof || key.Length > MostProof
+        signature.IsEmpty || signature.Length > MaxProofLength || key.Length > MaxProofLength
             ? null
             : new(key.Memory, signature.Memory);
 

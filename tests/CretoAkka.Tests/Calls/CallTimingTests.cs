@@ -127,7 +127,7 @@ public sealed class CallTimingTests
             var timeout = Timeout + Part(random, Tick);
             _time.Advance(Part(random, Tick));
             var deadline = _clock.Now + timeout;
-            var call = Begin(gate, timeout).Follow(new(Never.Task));
+            var call = Begin(gate, timeout).AwaitOperation(new(Never.Task));
             Assert.InRange(EndOf(call) - deadline, TimeSpan.Zero, Tick);
         }
     }
@@ -146,7 +146,7 @@ public sealed class CallTimingTests
             var deadline = _clock.Now + timeout;
             var slot = Begin(gate, timeout);
             Pass(Part(random, Timeout));
-            Assert.InRange(EndOf(slot.Follow(new(Never.Task))) - deadline, TimeSpan.Zero, 2 * Tick);
+            Assert.InRange(EndOf(slot.AwaitOperation(new(Never.Task))) - deadline, TimeSpan.Zero, 2 * Tick);
         }
     }
 
@@ -185,7 +185,7 @@ public sealed class CallTimingTests
     {
         _table.Close();
 
-        Assert.True(Begin(Gate(TestSettings.Peer), Timeout).Follow(new(Never.Task)).IsCanceled);
+        Assert.True(Begin(Gate(TestSettings.Peer), Timeout).AwaitOperation(new(Never.Task)).IsCanceled);
     }
 
     // Its circuit stays closed whatever fails.

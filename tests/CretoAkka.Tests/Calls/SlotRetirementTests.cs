@@ -96,7 +96,7 @@ public class SlotRetirementTests
             line.SignalAndWait();
             var token = caller?.Invoke() ?? default;
             line.SignalAndWait();
-            var call = Begin(table, token).Follow(new(new TaskCompletionSource<int>().Task));
+            var call = Begin(table, token).AwaitOperation(new(new TaskCompletionSource<int>().Task));
             line.SignalAndWait();
             after(table, call);
         }

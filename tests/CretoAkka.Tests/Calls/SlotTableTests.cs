@@ -54,11 +54,11 @@ public class SlotTableTests
     public void A_caller_whose_context_takes_no_work_does_not_stop_the_sweep_for_the_others()
     {
         var before = SynchronizationContext.Current;
-        var refused = Begin(_table, default).Follow(new(new TaskCompletionSource<int>().Task));
+        var refused = Begin(_table, default).AwaitOperation(new(new TaskCompletionSource<int>().Task));
         SynchronizationContext.SetSynchronizationContext(new Closed());
         refused.GetAwaiter().OnCompleted(() => { });
         SynchronizationContext.SetSynchronizationContext(before);
-        var waiting = Begin(_table, default).Follow(new(new TaskCompletionSource<int>().Task));
+        var waiting = Begin(_table, default).AwaitOperation(new(new TaskCompletionSource<int>().Task));
 
         Pass(Timeout + Tick);
 
@@ -70,7 +70,7 @@ public class SlotTableTests
     [Trait("Decision", "D20")]
     public void A_caller_does_not_wait_for_ever_where_every_sweep_is_late()
     {
-        var call = Begin(_table, default).Follow(new(new TaskCompletionSource<int>().Task));
+        var call = Begin(_table, default).AwaitOperation(new(new TaskCompletionSource<int>().Task));
         for (var passed = TimeSpan.Zero; passed < 3 * Timeout; passed += TimeSpan.FromMilliseconds(300))
         {
             _time.Advance(TimeSpan.FromMilliseconds(300));
@@ -89,7 +89,7 @@ public class SlotTableTests
         var slot = CallSlot<int>.Rent(_table);
         _gate.TryAdmit(_clock.Now, TimeSpan.MaxValue, out var admission);
         slot.Begin(_gate, admission, _gate.Latency, _clock.Now, TimeSpan.MaxValue, null, default);
-        var call = slot.Follow(new(new TaskCompletionSource<int>().Task));
+        var call = slot.AwaitOperation(new(new TaskCompletionSource<int>().Task));
         Pass(Timeout);
         Assert.False(call.IsCompleted);
     }
@@ -101,7 +101,7 @@ public class SlotTableTests
         foreach (var slot in burst.Take(500))
             Assert.True(slot.Complete(1).IsCompletedSuccessfully);
         foreach (var slot in burst.Skip(500))
-            _ = slot.Follow(ValueTask.FromException<int>(new InvalidOperationException()));
+            _ = slot.AwaitOperation(ValueTask.FromException<int>(new InvalidOperationException()));
         Assert.Equal(1000, _table.Count);
 
         Pass(TimeSpan.FromMinutes(3));
@@ -114,7 +114,7 @@ public class SlotTableTests
     private WeakReference CutOff(CancellationToken caller)
     {
         var slot = Begin(_table, caller);
-        var call = slot.Follow(new(new TaskCompletionSource<int>().Task));
+        var call = slot.AwaitOperation(new(new TaskCompletionSource<int>().Task));
         Pass(Timeout + Tick);
         Assert.True(call.IsFaulted);
         return new WeakReference(slot);

@@ -49,7 +49,7 @@ public class GateConcurrencyTests
 
     [Theory]
     [InlineData(0)]
-    [InlineData(GenerationCounter.Many)]
+    [InlineData(GenerationCounter.StripeThreshold)]
     [Trait("Decision", "D7")]
     public void A_trip_never_rests_on_failures_with_successes_between_them(long successesBefore)
     {

@@ -53,12 +53,12 @@ public sealed class GateRaceTests
         world["n1"].Quarantine();
 
         Assert.False(world["n1"].TryEvict(planned));
-        world.Budget.GiveBack(planned);
+        world.Budget.Release(planned);
 
         Assert.True(world.Budget.Now.TryGet("n1", out var held));
         Assert.False(world["n1"].TryEvict(held));
         Assert.Equal((0, 1), (world.Freed, world["n1"].Stats().Trips));
-        world.Budget.GiveBack(held);
+        world.Budget.Release(held);
         Assert.Equal(1, world.Freed);
     }
 }

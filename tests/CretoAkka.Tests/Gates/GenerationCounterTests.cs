@@ -54,13 +54,13 @@ public class GenerationCounterTests
     {
         var counter = new GenerationCounter();
         var busy = new List<long>();
-        for (long i = 1; i <= 3 * GenerationCounter.Many; i++)
+        for (long i = 1; i <= 3 * GenerationCounter.StripeThreshold; i++)
         {
             Assert.True(counter.TryCount(out var isBusy));
             if (isBusy)
                 busy.Add(i);
         }
-        Assert.Equal([GenerationCounter.Many], busy);
+        Assert.Equal([GenerationCounter.StripeThreshold], busy);
     }
 
     private static GenerationCounter Counter(bool isSpread)

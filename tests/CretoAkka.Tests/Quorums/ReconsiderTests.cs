@@ -79,13 +79,13 @@ public sealed class ReconsiderTests
         foreach (var gate in _gates.Skip(1))
             gate.Peer.Signs.Asked(_clock.Now);
         _time.Advance(Window * 2);
-        Assert.True(_isolation.Look(_members, _clock.Now));
+        Assert.True(_isolation.Check(_members, _clock.Now));
     }
 
     private void End()
     {
         foreach (var gate in _gates.Skip(1))
             gate.Peer.Signs.Heard(_clock.Now);
-        Assert.False(_isolation.Look(_members, _clock.Now));
+        Assert.False(_isolation.Check(_members, _clock.Now));
     }
 }

@@ -23,15 +23,15 @@ public class SilentMembersTests
         Ask("n1");
         _world.Time.Advance(Window);
         Ask("n2");
-        Assert.False(Look());
+        Assert.False(Check());
         _world.Time.Advance(Window);
-        Assert.True(Look());
-        Assert.True(Look());
+        Assert.True(Check());
+        Assert.True(Check());
         _world.Time.Advance(Window);
         Hear("n1");
-        Assert.True(Look());
+        Assert.True(Check());
         Hear("n2");
-        Assert.False(Look());
+        Assert.False(Check());
 
         Assert.Equal([true, false], _changes);
     }
@@ -46,10 +46,10 @@ public class SilentMembersTests
         _world.Time.Advance(TimeSpan.FromSeconds(1));
         _world.Fail("n1");
         _world.Time.Advance(Window - TimeSpan.FromSeconds(1));
-        Assert.True(Look());
+        Assert.True(Check());
         Hear("n1");
         Hear("n2");
-        Assert.False(Look());
+        Assert.False(Check());
         _isolation.Reconsider();
 
         Assert.Equal(
@@ -83,8 +83,8 @@ public class SilentMembersTests
         _world.Time.Advance(Window);
 
         var now = _world["n1"].Now;
-        Assert.Equal(IsolationRefusal.LocalIsolation, budget.TryTake(new("n1", IsolationRank.Open), now));
-        Assert.Equal(IsolationRefusal.None, budget.TryTake(new("n1", IsolationRank.ForcedOpen), now));
+        Assert.Equal(IsolationRefusal.LocalIsolation, budget.TryAcquire(new("n1", IsolationRank.Open), now));
+        Assert.Equal(IsolationRefusal.None, budget.TryAcquire(new("n1", IsolationRank.ForcedOpen), now));
         Assert.Equal(1, budget.Refusals);
     }
 
@@ -93,7 +93,7 @@ public class SilentMembersTests
     {
         var world = new GateWorld(hasBudget: true);
         world.Fail("n1");
-        Assert.Equal(IsolationRefusal.None, world.Budget!.TryTake(new("gone", IsolationRank.Open), default));
+        Assert.Equal(IsolationRefusal.None, world.Budget!.TryAcquire(new("gone", IsolationRank.Open), default));
         var members = new Dictionary<string, long> { ["n0"] = 1, ["n1"] = 1, ["gone"] = 1 };
         world.Budget.Declare(new Membership(2, "n0", members, FaultModel.Byzantine));
 
@@ -101,7 +101,7 @@ public class SilentMembersTests
         Assert.Equal((CircuitState.Closed, 1L), (world["n1"].Circuit.State, world.Budget.Evictions));
     }
 
-    private bool Look() => _isolation.Look(GateWorld.Members, _world["n1"].Now);
+    private bool Check() => _isolation.Check(GateWorld.Members, _world["n1"].Now);
 
     private void Ask(string peer) => _world[peer].Peer.Signs.Asked(_world[peer].Now);
 

@@ -195,7 +195,7 @@ public sealed class RelayTests : VirtualNetworkTest
     {
         var log = new RelayLog();
         var message = new RelayedMessage("a", 0, "b", default);
-        for (var i = 0; i <= RelayLog.Most; i++)
+        for (var i = 0; i <= RelayLog.Capacity; i++)
             Assert.True(log.IsNew(message with { Id = (ulong)i }));
         Assert.False(log.IsNew(message with { Id = 1 }));
         Assert.True(log.IsNew(message with { Id = 0 }));

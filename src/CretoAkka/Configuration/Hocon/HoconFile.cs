@@ -9,9 +9,9 @@ namespace CretoAkka.Configuration.Hocon;
 /// </summary>
 internal sealed class HoconFile
 {
-    private const int MostBytes = 16 * 1024 * 1024;
-    private const int DeepestInclusion = 16;
-    private const int MostFiles = 1_000;
+    private const int MaxBytes = 16 * 1024 * 1024;
+    private const int MaxIncludeDepth = 16;
+    private const int MaxFiles = 1_000;
 
     // Invalid UTF-8 is an error. By default it would be replaced silently.
     private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
@@ -36,8 +36,8 @@ internal sealed class HoconFile
     /// <param name="under">The path of the section that includes it.</param>
     public static ObjectExpression ReadText(string text, string name, ImmutableArray<string> under)
     {
-        if (text.Length > MostBytes)
-            throw Refuse(new ConfigurationOrigin(name, 1, 1), $"a configuration has at most {MostBytes} characters");
+        if (text.Length > MaxBytes)
+            throw Refuse(new ConfigurationOrigin(name, 1, 1), $"a configuration has at most {MaxBytes} characters");
         return new HoconReader(text, name, under, IncludeProfile).ReadText();
     }
 
@@ -55,8 +55,8 @@ internal sealed class HoconFile
         var full = FullPath(path, at);
         if (including.Contains(full))
             throw Refuse(at, $"{Printable.Quote(path)} includes itself");
-        if (including.Count() >= DeepestInclusion)
-            throw Refuse(at, $"at most {DeepestInclusion} files may include each other in a row");
+        if (including.Count() >= MaxIncludeDepth)
+            throw Refuse(at, $"at most {MaxIncludeDepth} files may include each other in a row");
         Count(at);
         var inside = including.Push(full);
         ObjectExpression Include(
@@ -83,8 +83,8 @@ internal sealed class HoconFile
 
     private void Count(ConfigurationOrigin at)
     {
-        if (++_files > MostFiles)
-            throw Refuse(at, $"at most {MostFiles} files may be included in all");
+        if (++_files > MaxFiles)
+            throw Refuse(at, $"at most {MaxFiles} files may be included in all");
     }
 
     // A name without an extension may mean a .conf or .json file.
@@ -122,10 +122,10 @@ internal sealed class HoconFile
         {
             // A device or a pipe may be endless, so no more than the limit is read.
             using var stream = File.OpenRead(full);
-            var bytes = new byte[Math.Min(stream.CanSeek ? stream.Length : MostBytes, MostBytes) + 1];
+            var bytes = new byte[Math.Min(stream.CanSeek ? stream.Length : MaxBytes, MaxBytes) + 1];
             var length = stream.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
-            if (length > MostBytes)
-                throw Refuse(at, $"{Printable.Quote(path)} is longer than {MostBytes} bytes");
+            if (length > MaxBytes)
+                throw Refuse(at, $"{Printable.Quote(path)} is longer than {MaxBytes} bytes");
             return Decode(bytes.AsSpan(0, length));
         }
         catch (DecoderFallbackException)

@@ -17,10 +17,10 @@ internal sealed class HoconReader(
     string text, string source, ImmutableArray<string> under, HoconReader.IncludeReader include)
 {
     /// <summary>The maximum nesting depth of sections, lists and path segments.</summary>
-    public const int DeepestNesting = 64;
+    public const int MaxDepth = 64;
 
     /// <summary>The maximum number of values in a text.</summary>
-    public const int MostValues = 100_000;
+    public const int MaxValues = 100_000;
 
     private readonly TextCursor _cursor = new(text, source);
     private readonly List<string> _path = [.. under];
@@ -61,14 +61,14 @@ internal sealed class HoconReader(
     {
         var opening = _cursor.Here;
         Descend(1);
-        _cursor.Take();
+        _cursor.Consume();
         var read = new ObjectExpression(opening);
         ReadFields(read);
         if (_cursor.AtEnd)
             throw Refuse(opening, "the { here is never closed");
         if (_cursor.Current != '}')
             throw _cursor.Expected("a key or }");
-        _cursor.Take();
+        _cursor.Consume();
         _depth--;
         return read;
     }
@@ -92,19 +92,19 @@ internal sealed class HoconReader(
         var path = ReadPath();
         Descend(path.Length);
         _path.AddRange(path);
-        _cursor.TakeBlanks();
+        _cursor.ConsumeBlanks();
         var missing = (At: _cursor.Here, Found: _cursor.Found());
         _cursor.SkipToItem(); // The =, or the { of a section, may follow on a later line.
         var appending = _cursor.Here;
-        if (_cursor.LooksAt("+="))
+        if (_cursor.IsAt("+="))
         {
-            _cursor.Take(2);
+            _cursor.Consume(2);
             into.Assign(path.AsSpan(), Append(ReadValue(), appending));
         }
         else
         {
             if (_cursor.Current is '=' or ':')
-                _cursor.Take();
+                _cursor.Consume();
             else if (_cursor.Current != '{')
                 throw new CretoConfigurationException(ConfigurationProblem.OfText(
                     missing.At, $"= or {{ after the key {HoconText.Key(path)}", missing.Found));
@@ -123,11 +123,11 @@ internal sealed class HoconReader(
         while (true)
         {
             segments.Add(ReadSegment());
-            if (segments.Count > DeepestNesting)
+            if (segments.Count > MaxDepth)
                 throw TooDeep();
             if (_cursor.Current != '.')
                 return segments.ToImmutable();
-            _cursor.Take();
+            _cursor.Consume();
         }
     }
 
@@ -138,7 +138,7 @@ internal sealed class HoconReader(
         while (true)
         {
             segment.Append(_cursor.Current == '"' ? ReadQuoted() : ReadPlainSegment());
-            var blanks = _cursor.TakeBlanks();
+            var blanks = _cursor.ConsumeBlanks();
             if (_cursor.AtComment || !(_cursor.Current == '"' || IsKeyCharacter(_cursor.Current)))
                 return (_cursor.Current == '.' ? segment.Append(blanks) : segment).ToString();
             segment.Append(blanks);
@@ -147,14 +147,14 @@ internal sealed class HoconReader(
 
     private string ReadPlainSegment()
     {
-        var segment = _cursor.TakeWhile(IsKeyCharacter);
+        var segment = _cursor.ConsumeWhile(IsKeyCharacter);
         return segment.Length > 0 ? segment : throw _cursor.Expected("a key, in double quotes where it is not plain");
     }
 
     // After the } of a section, the next key may follow at once.
     private void SkipSeparator(string expected, bool afterSection = false)
     {
-        _cursor.TakeBlanks();
+        _cursor.ConsumeBlanks();
         var separated = afterSection || _cursor.AtEnd || _cursor.AtComment
             || _cursor.Current is '\n' or ',' or '}' or ']';
         if (!separated)
@@ -162,18 +162,18 @@ internal sealed class HoconReader(
         _cursor.SkipToItem();
         if (_cursor.Current != ',')
             return;
-        _cursor.Take();
+        _cursor.Consume();
         _cursor.SkipToItem();
     }
 
     private void Descend(int levels)
     {
         _depth += levels;
-        if (_depth > DeepestNesting)
+        if (_depth > MaxDepth)
             throw TooDeep();
     }
 
-    private CretoConfigurationException TooDeep() => _cursor.Expected($"at most {DeepestNesting} levels of nesting");
+    private CretoConfigurationException TooDeep() => _cursor.Expected($"at most {MaxDepth} levels of nesting");
 
     private static CretoConfigurationException Refuse(ConfigurationOrigin at, string why) =>
         new(ConfigurationProblem.OfText(at, why, found: null));
@@ -185,7 +185,7 @@ internal sealed class HoconReader(
     // A key may also be named include. The next character decides.
     private bool IsInclude()
     {
-        if (!_cursor.LooksAt(IncludeWord) || !TextCursor.IsBlank(_cursor.PeekAt(IncludeWord.Length)))
+        if (!_cursor.IsAt(IncludeWord) || !TextCursor.IsBlank(_cursor.PeekAt(IncludeWord.Length)))
             return false;
         var next = IncludeWord.Length;
         while (TextCursor.IsBlank(_cursor.PeekAt(next)))
@@ -196,12 +196,12 @@ internal sealed class HoconReader(
     private ObjectExpression ReadInclude()
     {
         var at = _cursor.Here;
-        _cursor.Take(IncludeWord.Length);
-        _cursor.TakeBlanks();
+        _cursor.Consume(IncludeWord.Length);
+        _cursor.ConsumeBlanks();
         var isRequired = Opens("required(");
         foreach (var remote in new[] { "url(", "classpath(" })
         {
-            if (_cursor.LooksAt(remote))
+            if (_cursor.IsAt(remote))
                 throw Refuse(at, $"include {remote}...) is not supported: only files can be included");
         }
         var open = (isRequired ? 1 : 0) + (Opens("file(") ? 1 : 0);
@@ -210,20 +210,20 @@ internal sealed class HoconReader(
         var file = ReadQuoted();
         for (; open > 0; open--)
         {
-            _cursor.TakeBlanks();
+            _cursor.ConsumeBlanks();
             if (_cursor.Current != ')')
                 throw _cursor.Expected(")");
-            _cursor.Take();
+            _cursor.Consume();
         }
         return include(file, isRequired, [.. _path], at);
     }
 
     private bool Opens(string wrapper)
     {
-        if (!_cursor.LooksAt(wrapper))
+        if (!_cursor.IsAt(wrapper))
             return false;
-        _cursor.Take(wrapper.Length);
-        _cursor.TakeBlanks();
+        _cursor.Consume(wrapper.Length);
+        _cursor.ConsumeBlanks();
         return true;
     }
 
@@ -232,17 +232,17 @@ internal sealed class HoconReader(
     private string ReadQuoted()
     {
         var opening = _cursor.Here;
-        if (_cursor.LooksAt(ThreeQuotes))
+        if (_cursor.IsAt(ThreeQuotes))
             return ReadRaw(opening);
-        _cursor.Take();
+        _cursor.Consume();
         var read = new StringBuilder();
         while (_cursor.Current != '"')
         {
             if (_cursor.AtEnd || _cursor.Current == '\n')
                 throw Refuse(opening, "the quote here is never closed");
-            read.Append(_cursor.Current == '\\' ? ReadEscape() : _cursor.Take());
+            read.Append(_cursor.Current == '\\' ? ReadEscape() : _cursor.Consume());
         }
-        _cursor.Take();
+        _cursor.Consume();
         return read.ToString();
     }
 
@@ -250,23 +250,23 @@ internal sealed class HoconReader(
     // it.
     private string ReadRaw(ConfigurationOrigin opening)
     {
-        _cursor.Take(ThreeQuotes.Length);
+        _cursor.Consume(ThreeQuotes.Length);
         var read = new StringBuilder();
-        while (!_cursor.LooksAt(ThreeQuotes) || _cursor.LooksAt(ThreeQuotes + "\""))
+        while (!_cursor.IsAt(ThreeQuotes) || _cursor.IsAt(ThreeQuotes + "\""))
         {
             if (_cursor.AtEnd)
                 throw Refuse(opening, "the three quotes here are never closed");
-            read.Append(_cursor.Take());
+            read.Append(_cursor.Consume());
         }
-        _cursor.Take(ThreeQuotes.Length);
+        _cursor.Consume(ThreeQuotes.Length);
         return read.ToString();
     }
 
     private char ReadEscape()
     {
         var at = _cursor.Here;
-        _cursor.Take();
-        switch (_cursor.AtEnd ? ' ' : _cursor.Take())
+        _cursor.Consume();
+        switch (_cursor.AtEnd ? ' ' : _cursor.Consume())
         {
             case '"': return '"';
             case '\\': return '\\';
@@ -277,7 +277,7 @@ internal sealed class HoconReader(
             case 'r': return '\r';
             case 't': return '\t';
             case 'u' when ushort.TryParse(
-                _cursor.Take(4), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var code):
+                _cursor.Consume(4), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var code):
                 return (char)code;
             default:
                 throw Refuse(at, """a \ in quotes needs one of " \ / b f n r t, or u and four hex digits, after it""");
@@ -293,7 +293,7 @@ internal sealed class HoconReader(
         var parts = ImmutableArray.CreateBuilder<(string Blanks, HoconExpression Value)>(1);
         while (true)
         {
-            var blanks = _cursor.TakeBlanks();
+            var blanks = _cursor.ConsumeBlanks();
             if (_cursor.AtEnd || _cursor.AtComment || _cursor.Current is '\n' or ',' or '}' or ']')
                 break;
             if (parts.Count > 0 && !Joins(parts[^1].Value, _cursor.Current))
@@ -323,8 +323,8 @@ internal sealed class HoconReader(
 
     private HoconExpression ReadPart()
     {
-        if (++_values > MostValues)
-            throw _cursor.Expected($"at most {MostValues} values in one text");
+        if (++_values > MaxValues)
+            throw _cursor.Expected($"at most {MaxValues} values in one text");
         var start = _cursor.Here;
         return _cursor.Current switch
         {
@@ -342,7 +342,7 @@ internal sealed class HoconReader(
     {
         var opening = _cursor.Here;
         Descend(1);
-        _cursor.Take();
+        _cursor.Consume();
         var items = ImmutableArray.CreateBuilder<HoconExpression>();
         _cursor.SkipToItem();
         while (!_cursor.AtEnd && _cursor.Current is not (']' or '}'))
@@ -354,7 +354,7 @@ internal sealed class HoconReader(
             throw Refuse(opening, "the [ here is never closed");
         if (_cursor.Current != ']')
             throw _cursor.Expected("a value or ]");
-        _cursor.Take();
+        _cursor.Consume();
         _depth--;
         return new ArrayExpression(items.ToImmutable(), opening);
     }
@@ -362,20 +362,20 @@ internal sealed class HoconReader(
     private SubstitutionExpression ReadSubstitution()
     {
         var opening = _cursor.Here;
-        if (!_cursor.LooksAt("${"))
+        if (!_cursor.IsAt("${"))
             throw _cursor.Expected("${path}, or the text in double quotes");
-        _cursor.Take(2);
+        _cursor.Consume(2);
         var optional = _cursor.Current == '?';
         if (optional)
-            _cursor.Take();
-        _cursor.TakeBlanks();
+            _cursor.Consume();
+        _cursor.ConsumeBlanks();
         var path = ReadPath();
-        _cursor.TakeBlanks();
+        _cursor.ConsumeBlanks();
         if (_cursor.AtEnd)
             throw Refuse(opening, "the ${ here is never closed");
         if (_cursor.Current != '}')
             throw _cursor.Expected("}");
-        _cursor.Take();
+        _cursor.Consume();
         return new SubstitutionExpression(under, path, optional, opening);
     }
 
@@ -385,13 +385,13 @@ internal sealed class HoconReader(
         // The only + that needs no quotes is that of an exponent, as in 1e+10.
         if (_cursor.Current == '+' && char.IsAsciiDigit(_cursor.PeekAt(1)) && word is [.. var digits, 'e' or 'E']
             && double.TryParse(digits, NumberStyles.Float, CultureInfo.InvariantCulture, out _))
-            word += _cursor.Take(1) + ReadUnquoted();
+            word += _cursor.Consume(1) + ReadUnquoted();
         return new(word, start) { IsNull = word == "null" };
     }
 
     private string ReadUnquoted()
     {
-        var read = _cursor.TakeWhile(IsTextCharacter);
+        var read = _cursor.ConsumeWhile(IsTextCharacter);
         return read.Length > 0 ? read : throw _cursor.Expected("a value, or the text in double quotes");
     }
 
@@ -416,9 +416,9 @@ internal sealed class TextCursor(string text, string source)
 
     public char Current => AtEnd ? End : text[_index];
 
-    public bool AtComment => Current == '#' || LooksAt("//");
+    public bool AtComment => Current == '#' || IsAt("//");
 
-    public bool LooksAt(string expected) =>
+    public bool IsAt(string expected) =>
         string.CompareOrdinal(text, _index, expected, 0, expected.Length) == 0;
 
     /// <summary>The last consumed character that is not a blank.</summary>
@@ -437,7 +437,7 @@ internal sealed class TextCursor(string text, string source)
 
     public static bool IsBlank(char c) => c != '\n' && char.IsWhiteSpace(c);
 
-    public char Take()
+    public char Consume()
     {
         var taken = text[_index++];
         if (taken == '\n')
@@ -446,24 +446,24 @@ internal sealed class TextCursor(string text, string source)
     }
 
     /// <summary>Consumes the given number of characters, or fewer at the end of the text.</summary>
-    public string Take(int count)
+    public string Consume(int count)
     {
         var start = _index;
         while (count-- > 0 && !AtEnd)
-            Take();
+            Consume();
         return text[start.._index];
     }
 
-    public string TakeWhile(Func<char, bool> wanted)
+    public string ConsumeWhile(Func<char, bool> wanted)
     {
         var start = _index;
         while (!AtEnd && wanted(text[_index]) && !AtComment)
-            Take();
+            Consume();
         return text[start.._index];
     }
 
     /// <summary>Consumes the blanks on this line.</summary>
-    public string TakeBlanks() => TakeWhile(IsBlank);
+    public string ConsumeBlanks() => ConsumeWhile(IsBlank);
 
     /// <summary>Skips blanks, line ends and comments, but no commas.</summary>
     public void SkipToItem()
@@ -471,7 +471,7 @@ internal sealed class TextCursor(string text, string source)
         while (!AtEnd)
         {
             if (char.IsWhiteSpace(Current))
-                Take();
+                Consume();
             else if (AtComment)
                 SkipLine();
             else
@@ -493,6 +493,6 @@ internal sealed class TextCursor(string text, string source)
     private void SkipLine()
     {
         while (!AtEnd && Current != '\n')
-            Take();
+            Consume();
     }
 }

@@ -8,8 +8,8 @@ namespace CretoAkka.Configuration.Hocon;
 /// </summary>
 internal sealed class HoconResolver(ObjectExpression root, Func<string, string?> environment)
 {
-    private const int MostEvaluations = 250_000;
-    private const int DeepestChain = 64;
+    private const int MaxEvaluations = 250_000;
+    private const int MaxChainLength = 64;
 
     // The substitutions that are being resolved, the innermost last.
     private readonly List<SubstitutionExpression> _inProgress = [];
@@ -163,10 +163,10 @@ internal sealed class HoconResolver(ObjectExpression root, Func<string, string?>
         if (_inProgress.Contains(substitution))
             throw Refuse(substitution.Origin, $"{Written(substitution)} refers to itself");
         _inProgress.Add(substitution);
-        if (_inProgress.Count > DeepestChain)
+        if (_inProgress.Count > MaxChainLength)
             throw Refuse(
                 substitution.Origin,
-                $"at most {DeepestChain} substitutions may depend on each other, and a += of a ${{...}} is one");
+                $"at most {MaxChainLength} substitutions may depend on each other, and a += of a ${{...}} is one");
         var found = LookupFromBase(substitution) ?? FromEnvironment(substitution);
         if (found is null && !substitution.Optional)
             throw Refuse(substitution.Origin, Collect(root, substitution.Path, [])
@@ -193,7 +193,7 @@ internal sealed class HoconResolver(ObjectExpression root, Func<string, string?>
     private void Spend(int evaluations, ConfigurationOrigin at)
     {
         _evaluations += evaluations;
-        if (_evaluations > MostEvaluations)
+        if (_evaluations > MaxEvaluations)
             throw Refuse(at, "the substitutions add up to more than a configuration may hold");
     }
 

@@ -16,13 +16,13 @@ internal static class CretoKeys
     /// <summary>The maximum number of outcomes in the time window of a session's failure rate.</summary>
     public const int SessionOutcomes = 512;
 
-    private static readonly WholeNumber<int> Most = new(1, 1_000_000);
+    private static readonly WholeNumber<int> LargeCount = new(1, 1_000_000);
     private static readonly ByteSize QueueBytes = new(1L << 10, 64L << 30);
 
     public static readonly SettingKey<CretoDraft> Node = Key("node", new ShortText(PeerId.MaxLength),
         d => d.Node, (d, v) => d with { Node = v });
 
-    public static readonly SettingKey<CretoDraft> MaxPeers = Key("circuit-breaker.max-peers", Most,
+    public static readonly SettingKey<CretoDraft> MaxPeers = Key("circuit-breaker.max-peers", LargeCount,
         d => d.MaxPeers, (d, v) => d with { MaxPeers = v });
 
     public static readonly SettingKey<CretoDraft> MaxQueueBytes =
@@ -55,7 +55,7 @@ internal static class CretoKeys
 
     private static readonly ImmutableArray<SettingKey<CretoDraft>> Fallback =
     [
-        Key("circuit-breaker.fallback.max-queue-size", Most,
+        Key("circuit-breaker.fallback.max-queue-size", LargeCount,
             d => d.Fallback.MaxQueueSize, (d, v) => d.With(d.Fallback with { MaxQueueSize = v })),
         Key("circuit-breaker.fallback.grace-period", new Duration(TimeSpan.Zero, Ranges.LongestTime),
             d => d.Fallback.GracePeriod, (d, v) => d.With(d.Fallback with { GracePeriod = v })),
@@ -91,7 +91,7 @@ internal static class CretoKeys
             d => d.Session.TrustedPeers, (d, v) => d.With(d.Session with { TrustedPeers = v })),
         Key("session.failure-rate.enabled", Choices.Switch,
             d => d.SessionRateOn, (d, v) => d with { SessionRateOn = v }),
-        Key("session.failure-rate.rate", new Number(0, 1, aboveLeast: true),
+        Key("session.failure-rate.rate", new Number(0, 1, aboveMin: true),
             d => d.SessionRate.FailureRate, (d, v) => d.With(d.SessionRate with { FailureRate = v })),
         Key("session.failure-rate.min-outcomes", new WholeNumber<int>(1, SessionOutcomes),
             d => d.SessionRate.MinimumOutcomes, (d, v) => d.With(d.SessionRate with { MinimumOutcomes = v })),
@@ -134,7 +134,7 @@ internal static class CretoKeys
 /// </summary>
 internal static class PeerKeys
 {
-    private static readonly Number Rate = new(0, 1, aboveLeast: true);
+    private static readonly Number Rate = new(0, 1, aboveMin: true);
 
     private static readonly Choice<CircuitMode> Modes = new(
         ("automatic", CircuitMode.Automatic), ("observe-only", CircuitMode.ObserveOnly), ("off", CircuitMode.Off));
@@ -146,7 +146,7 @@ internal static class PeerKeys
         d => d.Settings.RequestTimeout, (d, v) => d with { Settings = d.Settings with { RequestTimeout = v } });
 
     public static readonly SettingKey<PeerDraft> BackoffMax = Key("backoff.max", Ranges.Time,
-        LongestPeriod, (d, v) => d.With(d.Backoff with { Maximum = v }));
+        MaxPeriod, (d, v) => d.With(d.Backoff with { Maximum = v }));
 
     public static readonly SettingKey<PeerDraft> RateMinOutcomes = Key("failure-rate.min-outcomes", Ranges.Samples,
         d => d.Rate.MinimumOutcomes, (d, v) => d.With(d.Rate with { MinimumOutcomes = v }));
@@ -194,7 +194,7 @@ internal static class PeerKeys
         Key("backoff.factor", new Number(1, 100),
             d => d.Backoff.Factor, (d, v) => d.With(d.Backoff with { Factor = v })),
         BackoffMax,
-        Key("backoff.jitter", new Number(0, 1, belowMost: true),
+        Key("backoff.jitter", new Number(0, 1, belowMax: true),
             d => d.Backoff.Jitter, (d, v) => d.With(d.Backoff with { Jitter = v })),
         Key("failure-rate.enabled", Choices.Switch, d => d.RateOn, (d, v) => d with { RateOn = v }),
         Key("failure-rate.rate", Rate,
@@ -211,7 +211,7 @@ internal static class PeerKeys
         SlowWindow,
         Key("adaptive-timeout.enabled", Choices.Switch, d => d.AdaptiveOn, (d, v) => d with { AdaptiveOn = v }),
         BaseTimeout,
-        Key("adaptive-timeout.percentile", new Number(0, 100, aboveLeast: true),
+        Key("adaptive-timeout.percentile", new Number(0, 100, aboveMin: true),
             d => d.Adaptive.Percentile, (d, v) => d.With(d.Adaptive with { Percentile = v })),
         Key("adaptive-timeout.multiplier", new Number(1, 100),
             d => d.Adaptive.Multiplier, (d, v) => d.With(d.Adaptive with { Multiplier = v })),
@@ -231,7 +231,7 @@ internal static class PeerKeys
     ];
 
     // If periods do not grow, the maximum has no effect, and settings built in code may leave it unlimited.
-    private static TimeSpan LongestPeriod(PeerDraft draft) =>
+    private static TimeSpan MaxPeriod(PeerDraft draft) =>
         draft.Backoff.Grows ? draft.Backoff.Maximum : Ranges.LongestTime;
 
     private static SettingKey<PeerDraft> Key<T>(

@@ -11,7 +11,7 @@ internal sealed class InstancesReader
     /// <summary>The section of the instances, relative to <c>creto</c>.</summary>
     public const string Section = "instances";
 
-    private const int LongestName = 64;
+    private const int MaxNameLength = 64;
     private const string ExpectedName = "a name of 1 to 64 ASCII letters, digits, - and _";
 
     private readonly ImmutableDictionary<string, CretoSettings>.Builder _read =
@@ -71,5 +71,5 @@ internal sealed class InstancesReader
 
     // The name becomes a part of an actor name.
     private static bool IsName(string name) =>
-        name.Length is > 0 and <= LongestName && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
+        name.Length is > 0 and <= MaxNameLength && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
 }

@@ -27,8 +27,8 @@ internal sealed class SettingsCheck
     {
         var check = new SettingsCheck(peer);
         var draft = PeerDraft.Of(settings);
-        check.CheckKeys(PeerKeys.Own, draft, key => check.PlaceOf(key, peer).Key);
-        var order = new OrderCheck(check.PlaceOf, check._problems);
+        check.CheckKeys(PeerKeys.Own, draft, key => check.LocationOf(key, peer).Key);
+        var order = new OrderCheck(check.LocationOf, check._problems);
         order.Apply(SettingOrder.OfPeer, CretoDraft.Blank with { Default = draft }, []);
         return check._problems.ToImmutable();
     }
@@ -42,14 +42,14 @@ internal sealed class SettingsCheck
             CheckPeer(peer, draft, all.Default);
         foreach (var (member, weight) in all.Quorum.Members)
             CheckMember(member, weight);
-        var order = new OrderCheck(PlaceOf, _problems);
+        var order = new OrderCheck(LocationOf, _problems);
         order.Apply(SettingOrder.OfPeer, all, peers);
         order.Apply(SettingOrder.OfAll, all, peers);
         foreach (var (peer, draft, expected) in AddressCheck.Shared(peers))
-            Refuse(PlaceOf(PeerKeys.Address, peer).Key, PeerKeys.Address.Write(draft), expected);
+            Refuse(LocationOf(PeerKeys.Address, peer).Key, PeerKeys.Address.Write(draft), expected);
         if (peers.Count > all.MaxPeers)
             Refuse(CretoKeys.MaxPeers, all, SettingsBuilder.ExpectedPeers(peers.Count));
-        if (SettingsBuilder.IsStranger(all))
+        if (SettingsBuilder.IsNonMember(all))
             Refuse(CretoKeys.Node, all, SettingsBuilder.ExpectedMember);
         if (SettingsBuilder.IsUnguarded(all))
             Refuse(DashboardKeys.Token, all, SettingsBuilder.ExpectedToken);
@@ -59,9 +59,9 @@ internal sealed class SettingsCheck
     private void CheckPeer(PeerId peer, PeerDraft draft, PeerDraft @default)
     {
         if (!SettingsBuilder.IsName(peer.Value))
-            Refuse(PlaceOf(PeerKeys.Timeout, peer).Key, peer.Value, SettingsBuilder.ExpectedName);
+            Refuse(LocationOf(PeerKeys.Timeout, peer).Key, peer.Value, SettingsBuilder.ExpectedName);
         var own = PeerKeys.Own.Where(key => !Equals(key.ValueOf(draft), key.ValueOf(@default)));
-        CheckKeys(own, draft, key => PlaceOf(key, peer).Key);
+        CheckKeys(own, draft, key => LocationOf(key, peer).Key);
     }
 
     private void CheckMember(PeerId member, long weight)
@@ -81,12 +81,12 @@ internal sealed class SettingsCheck
     }
 
     private void Refuse(SettingKey<CretoDraft> key, CretoDraft all, string expected) =>
-        Refuse(PlaceOf(key, peer: null).Key, key.Write(all), expected);
+        Refuse(LocationOf(key, peer: null).Key, key.Write(all), expected);
 
     private void Refuse(string key, string value, string expected) =>
         _problems.Add(ConfigurationProblem.OfValue(ConfigurationOrigin.Code, key, value, expected));
 
-    private (string Key, ConfigurationOrigin Origin) PlaceOf(SettingKey key, PeerId? peer)
+    private (string Key, ConfigurationOrigin Origin) LocationOf(SettingKey key, PeerId? peer)
     {
         if (key is not SettingKey<PeerDraft>)
             return ($"{CretoKeys.Root}.{key.Path}", ConfigurationOrigin.Code);
@@ -96,12 +96,12 @@ internal sealed class SettingsCheck
 }
 
 /// <summary>Checks the rules between two keys.</summary>
-/// <param name="place">
+/// <param name="location">
 /// Returns the full name of a key and the origin of its value, for a peer (null: for all peers).
 /// </param>
 /// <param name="problems">Receives the errors.</param>
 internal sealed class OrderCheck(
-    Func<SettingKey, PeerId?, (string Key, ConfigurationOrigin Origin)> place, ProblemList problems)
+    Func<SettingKey, PeerId?, (string Key, ConfigurationOrigin Origin)> location, ProblemList problems)
 {
     /// <summary>Applies the rules to the common settings, and to each peer whose values differ from them.</summary>
     public void Apply(
@@ -119,8 +119,8 @@ internal sealed class OrderCheck(
     // Blames the value that the user set, not the default that it conflicts with.
     private void Report(SettingOrder rule, CretoDraft all, PeerDraft draft, PeerId? peer)
     {
-        var (lowKey, lowOrigin) = place(rule.Low, peer);
-        var (highKey, highOrigin) = place(rule.High, peer);
+        var (lowKey, lowOrigin) = location(rule.Low, peer);
+        var (highKey, highOrigin) = location(rule.High, peer);
         var (low, high) = (Write(rule.Low, all, draft), Write(rule.High, all, draft));
         if (IsDefault(lowOrigin) && !IsDefault(highOrigin))
             Blame(highOrigin, highKey, high, $"at least {low}, which is {lowKey} ({lowOrigin})");
@@ -237,11 +237,11 @@ internal static class MembersCheck
 /// <summary>Collects errors up to a limit, so that the report stays readable.</summary>
 internal sealed class ProblemList
 {
-    private const int Most = 100;
+    private const int MaxCount = 100;
 
     private readonly List<ConfigurationProblem> _problems = [];
 
-    public bool IsFull => _problems.Count >= Most;
+    public bool IsFull => _problems.Count >= MaxCount;
 
     public void Add(ConfigurationProblem problem)
     {

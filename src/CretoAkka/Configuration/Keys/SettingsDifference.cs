@@ -21,7 +21,7 @@ internal static class SettingsDifference
     private const string PeersKey = $"{CretoKeys.Root}.{CretoKeys.Circuits}.{CretoKeys.Peers}";
 
     // The sections and keys that can change while the node runs. The others are built into its queues and sessions.
-    private static readonly ImmutableArray<string> Followed =
+    private static readonly ImmutableArray<string> Reloadable =
     [
         $"{CretoKeys.Circuits}.", $"{DashboardKeys.Section}.", "quorum.epoch", "quorum.margin", "quorum.max-open",
         "quorum.max-unknown-peers",
@@ -33,7 +33,7 @@ internal static class SettingsDifference
         var (old, now) = (CretoDraft.Of(before), CretoDraft.Of(after));
         return
         [
-            .. Changes(CretoKeys.All, old, now, $"{CretoKeys.Root}.", key => !IsFollowed(key.Path)),
+            .. Changes(CretoKeys.All, old, now, $"{CretoKeys.Root}.", key => !IsReloadable(key.Path)),
             .. Names(before.Peers, after.Peers).SelectMany(peer => OfPeer(peer, before, after)),
             .. Names(before.Quorum.Members, after.Quorum.Members)
                 .Select(member => OfMember(member, before.Quorum, after.Quorum))
@@ -41,9 +41,9 @@ internal static class SettingsDifference
         ];
     }
 
-    private static bool IsFollowed(string path) =>
+    private static bool IsReloadable(string path) =>
         !path.StartsWith($"{CretoKeys.Circuits}.fallback.", StringComparison.Ordinal)
-        && Followed.Any(followed => path.StartsWith(followed, StringComparison.Ordinal));
+        && Reloadable.Any(followed => path.StartsWith(followed, StringComparison.Ordinal));
 
     private static IEnumerable<SettingChange> OfPeer(PeerId peer, CretoSettings before, CretoSettings after)
     {

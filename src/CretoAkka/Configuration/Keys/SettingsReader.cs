@@ -30,7 +30,7 @@ internal sealed class SettingsReader(ObjectNode section, string root = CretoKeys
         // A value that could not be read is still empty, and would break rules between keys.
         if (_problems.ToImmutable().IsEmpty)
         {
-            var check = new OrderCheck(PlaceOf, _problems);
+            var check = new OrderCheck(LocationOf, _problems);
             check.Apply(SettingOrder.OfPeer, all, peers);
             check.Apply(SettingOrder.OfAll, all, peers);
             CheckNumberOfPeers(all, peers.Count);
@@ -85,14 +85,14 @@ internal sealed class SettingsReader(ObjectNode section, string root = CretoKeys
     {
         foreach (var (peer, draft, expected) in AddressCheck.Shared(peers))
         {
-            var (key, origin) = PlaceOf(PeerKeys.Address, peer);
+            var (key, origin) = LocationOf(PeerKeys.Address, peer);
             _problems.Add(ConfigurationProblem.OfValue(origin, key, PeerKeys.Address.Write(draft), expected));
         }
     }
 
     private void CheckNode(CretoDraft all)
     {
-        if (SettingsBuilder.IsStranger(all))
+        if (SettingsBuilder.IsNonMember(all))
             Refuse(CretoKeys.Node, all, SettingsBuilder.ExpectedMember);
     }
 
@@ -104,7 +104,7 @@ internal sealed class SettingsReader(ObjectNode section, string root = CretoKeys
 
     private void Refuse(SettingKey<CretoDraft> key, CretoDraft all, string expected)
     {
-        var (path, origin) = PlaceOf(key, peer: null);
+        var (path, origin) = LocationOf(key, peer: null);
         _problems.Add(ConfigurationProblem.OfValue(origin, path, key.Write(all), expected));
     }
 
@@ -112,7 +112,7 @@ internal sealed class SettingsReader(ObjectNode section, string root = CretoKeys
         _problems.Add(ConfigurationProblem.OfNode(node.Origin, $"{root}.{path}", node, expected));
 
     // If a peer does not override a key, its value comes from the common settings.
-    private (string Key, ConfigurationOrigin Origin) PlaceOf(SettingKey key, PeerId? peer)
+    private (string Key, ConfigurationOrigin Origin) LocationOf(SettingKey key, PeerId? peer)
     {
         if (key is not SettingKey<PeerDraft>)
             return ($"{root}.{key.Path}", OriginOf(key.Path.Split('.')));
@@ -273,7 +273,7 @@ internal static class SettingsBuilder
     public static bool IsName(string name) => name.Length is > 0 and <= PeerId.MaxLength;
 
     // A node without a name uses the name of its actor system, which is not known here.
-    public static bool IsStranger(CretoDraft all) =>
+    public static bool IsNonMember(CretoDraft all) =>
         all is { Node.Length: > 0, Quorum.Members: { IsEmpty: false } members }
         && IsName(all.Node)
         && !members.ContainsKey(all.Node);

@@ -3,7 +3,7 @@ namespace CretoAkka.Configuration.Values;
 /// <summary>Finds the known word that is most similar to a misspelled one.</summary>
 internal static class NearestKey
 {
-    private const int LongestCompared = 200;
+    private const int MaxComparedLength = 200;
 
     // A correct key in the wrong section is more likely than a key that is only a little similar.
     private const int OtherSection = 3;
@@ -29,8 +29,8 @@ internal static class NearestKey
     /// <summary>Returns how many characters must be inserted, deleted or replaced (the Levenshtein distance).</summary>
     public static int Distance(ReadOnlySpan<char> a, ReadOnlySpan<char> b)
     {
-        a = a[..Math.Min(a.Length, LongestCompared)];
-        b = b[..Math.Min(b.Length, LongestCompared)];
+        a = a[..Math.Min(a.Length, MaxComparedLength)];
+        b = b[..Math.Min(b.Length, MaxComparedLength)];
         var previous = new int[b.Length + 1];
         var current = new int[b.Length + 1];
         for (var j = 0; j <= b.Length; j++)

@@ -82,14 +82,14 @@ internal sealed class Optional<T>(string none, ValueKind<T> kind) : ValueKind<T?
 }
 
 /// <summary>A secret text, or none. It can be read, but it is never written.</summary>
-internal sealed class Secret(int least, int most) : ValueKind<string>
+internal sealed class Secret(int min, int max) : ValueKind<string>
 {
     /// <summary>Stands for the secret in every output. It is too short to be a valid secret.</summary>
     public const string Mask = "***";
 
     public override string Expected => string.Create(
         System.Globalization.CultureInfo.InvariantCulture,
-        $"nothing, or a text of {least} to {most} visible ASCII characters without blanks");
+        $"nothing, or a text of {min} to {max} visible ASCII characters without blanks");
 
     public override bool IsSecret => true;
 
@@ -102,16 +102,16 @@ internal sealed class Secret(int least, int most) : ValueKind<string>
     // The characters that an HTTP header can hold and that can be compared byte by byte.
     public override bool Allows(string value) =>
         value is { Length: 0 }
-        || (value?.Length >= least && value.Length <= most && value.All(c => c is > ' ' and < '\x7f'));
+        || (value?.Length >= min && value.Length <= max && value.All(c => c is > ' ' and < '\x7f'));
 
     public override string Write(string value) => string.IsNullOrEmpty(value) ? "" : Mask;
 }
 
 /// <summary>A whole number in a range that includes both ends.</summary>
-internal sealed class WholeNumber<T>(T least, T most) : ValueKind<T> where T : struct, IBinaryInteger<T>
+internal sealed class WholeNumber<T>(T min, T max) : ValueKind<T> where T : struct, IBinaryInteger<T>
 {
     public override string Expected =>
-        string.Create(CultureInfo.InvariantCulture, $"a whole number from {least} to {most}");
+        string.Create(CultureInfo.InvariantCulture, $"a whole number from {min} to {max}");
 
     public override bool TryRead(string text, out T value, out string? meant)
     {
@@ -119,18 +119,18 @@ internal sealed class WholeNumber<T>(T least, T most) : ValueKind<T> where T : s
         return T.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out value);
     }
 
-    public override bool Allows(T value) => value >= least && value <= most;
+    public override bool Allows(T value) => value >= min && value <= max;
 
     public override string Write(T value) => value.ToString(null, CultureInfo.InvariantCulture);
 }
 
 /// <summary>A number in a range. Each end is included or excluded.</summary>
-internal sealed class Number(double least, double most, bool aboveLeast = false, bool belowMost = false)
+internal sealed class Number(double min, double max, bool aboveMin = false, bool belowMax = false)
     : ValueKind<double>
 {
     public override string Expected => string.Create(
         CultureInfo.InvariantCulture,
-        $"a number {(aboveLeast ? "above" : "from")} {least} {(belowMost ? "and below" : "to")} {most}");
+        $"a number {(aboveMin ? "above" : "from")} {min} {(belowMax ? "and below" : "to")} {max}");
 
     public override bool TryRead(string text, out double value, out string? meant)
     {
@@ -142,13 +142,13 @@ internal sealed class Number(double least, double most, bool aboveLeast = false,
 
     // Written so that NaN is not allowed.
     public override bool Allows(double value) =>
-        (aboveLeast ? value > least : value >= least) && (belowMost ? value < most : value <= most);
+        (aboveMin ? value > min : value >= min) && (belowMax ? value < max : value <= max);
 
     public override string Write(double value) => value.ToString("R", CultureInfo.InvariantCulture);
 }
 
 /// <summary>A number of bytes, with or without a unit, in a range that includes both ends.</summary>
-internal sealed class ByteSize(long least, long most) : ValueKind<long>
+internal sealed class ByteSize(long min, long max) : ValueKind<long>
 {
     private static readonly (string Unit, long Bytes)[] Written =
         [("GiB", 1L << 30), ("MiB", 1L << 20), ("KiB", 1L << 10), ("", 1)];
@@ -166,7 +166,7 @@ internal sealed class ByteSize(long least, long most) : ValueKind<long>
     };
 
     public override string Expected =>
-        $"a size from {Write(least)} to {Write(most)}, in bytes or with a unit (KiB, kB, MiB, MB)";
+        $"a size from {Write(min)} to {Write(max)}, in bytes or with a unit (KiB, kB, MiB, MB)";
 
     public override bool TryRead(string text, out long value, out string? meant)
     {
@@ -189,7 +189,7 @@ internal sealed class ByteSize(long least, long most) : ValueKind<long>
         return true;
     }
 
-    public override bool Allows(long value) => value >= least && value <= most;
+    public override bool Allows(long value) => value >= min && value <= max;
 
     public override string Write(long value)
     {
@@ -199,7 +199,7 @@ internal sealed class ByteSize(long least, long most) : ValueKind<long>
 }
 
 /// <summary>A duration with a unit, in a range that includes both ends.</summary>
-internal sealed class Duration(TimeSpan least, TimeSpan most) : ValueKind<TimeSpan>
+internal sealed class Duration(TimeSpan min, TimeSpan max) : ValueKind<TimeSpan>
 {
     private const string BareNumber = "";
 
@@ -219,7 +219,7 @@ internal sealed class Duration(TimeSpan least, TimeSpan most) : ValueKind<TimeSp
         .ToDictionary();
 
     public override string Expected =>
-        $"a duration with its unit (ms, s, m, h or d) from {Write(least)} to {Write(most)}";
+        $"a duration with its unit (ms, s, m, h or d) from {Write(min)} to {Write(max)}";
 
     public override bool TryRead(string text, out TimeSpan value, out string? meant)
     {
@@ -242,7 +242,7 @@ internal sealed class Duration(TimeSpan least, TimeSpan most) : ValueKind<TimeSp
         return true;
     }
 
-    public override bool Allows(TimeSpan value) => value >= least && value <= most;
+    public override bool Allows(TimeSpan value) => value >= min && value <= max;
 
     public override string Write(TimeSpan value)
     {
@@ -256,7 +256,7 @@ internal sealed class Duration(TimeSpan least, TimeSpan most) : ValueKind<TimeSp
     private string? Guess(string text)
     {
         var trimmed = text.Trim();
-        if (trimmed.Length > Quantity.Longest)
+        if (trimmed.Length > Quantity.MaxLength)
             return null;
         var isKnown = TimeSpan.TryParseExact(trimmed, ["c", "g"], CultureInfo.InvariantCulture, out var value)
             || TryReadIso(trimmed, out value)
@@ -320,7 +320,7 @@ internal sealed class Duration(TimeSpan least, TimeSpan most) : ValueKind<TimeSp
 internal static class Quantity
 {
     /// <summary>The length of the longest text that is read.</summary>
-    public const int Longest = 40;
+    public const int MaxLength = 40;
 
     /// <summary>Splits a text. The unit is empty if there is none.</summary>
     public static bool TrySplit(string text, out decimal number, out string unit)
@@ -332,16 +332,16 @@ internal static class Quantity
         unit = trimmed[digits..].Trim();
         const NumberStyles Plain = NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint;
         number = 0;
-        return trimmed.Length <= Longest
+        return trimmed.Length <= MaxLength
             && decimal.TryParse(trimmed.AsSpan(0, digits), Plain, CultureInfo.InvariantCulture, out number);
     }
 }
 
 /// <summary>A text with a maximum length.</summary>
-internal sealed class ShortText(int most) : ValueKind<string>
+internal sealed class ShortText(int max) : ValueKind<string>
 {
     public override string Expected =>
-        string.Create(CultureInfo.InvariantCulture, $"a text of at most {most} characters");
+        string.Create(CultureInfo.InvariantCulture, $"a text of at most {max} characters");
 
     public override bool TryRead(string text, [MaybeNullWhen(false)] out string value, out string? meant)
     {
@@ -349,7 +349,7 @@ internal sealed class ShortText(int most) : ValueKind<string>
         return true;
     }
 
-    public override bool Allows(string value) => value is not null && value.Length <= most;
+    public override bool Allows(string value) => value is not null && value.Length <= max;
 
     public override string Write(string value) => value ?? "";
 }
@@ -357,7 +357,7 @@ internal sealed class ShortText(int most) : ValueKind<string>
 /// <summary>The full path of an actor, or nothing.</summary>
 internal sealed class ActorAddress : ValueKind<string?>
 {
-    private const int Longest = 1024;
+    private const int MaxLength = 1024;
 
     public override string Expected => "the full path of an actor, like akka.tcp://system@host:2551/user/replica";
 
@@ -369,7 +369,7 @@ internal sealed class ActorAddress : ValueKind<string?>
 
     public override bool Allows(string? value) =>
         value is null
-        || (value.Length <= Longest
+        || (value.Length <= MaxLength
             && ActorPath.TryParse(value, out var path)
             && path.Elements.Count > 0
             && path.Elements[0] is "user" or "system"
@@ -393,12 +393,12 @@ internal readonly struct TextList(ImmutableArray<string> items) : IEquatable<Tex
 }
 
 /// <summary>A list of names of assemblies and types. In a single text, commas separate them.</summary>
-internal sealed class CodeNames(int most) : ValueKind<ImmutableArray<string>>
+internal sealed class CodeNames(int max) : ValueKind<ImmutableArray<string>>
 {
-    private const int Longest = 512;
+    private const int MaxLength = 512;
 
     public override string Expected => string.Create(
-        CultureInfo.InvariantCulture, $"a list of at most {most} names of assemblies or types, like MyApp.Messages");
+        CultureInfo.InvariantCulture, $"a list of at most {max} names of assemblies or types, like MyApp.Messages");
 
     public override bool IsList => true;
 
@@ -411,23 +411,23 @@ internal sealed class CodeNames(int most) : ValueKind<ImmutableArray<string>>
     }
 
     public override bool Allows(ImmutableArray<string> value) =>
-        !value.IsDefault && value.Length <= most && value.All(IsName);
+        !value.IsDefault && value.Length <= max && value.All(IsName);
 
     public override string Write(ImmutableArray<string> value) =>
         $"[{string.Join(", ", value.IsDefault ? [] : value)}]";
 
     private static bool IsName(string name) =>
-        name is { Length: > 0 and <= Longest }
+        name is { Length: > 0 and <= MaxLength }
         && name.All(c => char.IsLetterOrDigit(c) || c is '.' or '_' or '+' or '-');
 }
 
 /// <summary>A list of HTTP addresses of nodes. In a single text, commas separate them.</summary>
-internal sealed class NodeAddresses(int most) : ValueKind<ImmutableArray<string>>
+internal sealed class NodeAddresses(int max) : ValueKind<ImmutableArray<string>>
 {
-    private const int Longest = 256;
+    private const int MaxLength = 256;
 
     public override string Expected => string.Create(
-        CultureInfo.InvariantCulture, $"a list of at most {most} addresses like http://host:5080, without a path");
+        CultureInfo.InvariantCulture, $"a list of at most {max} addresses like http://host:5080, without a path");
 
     public override bool IsList => true;
 
@@ -440,14 +440,14 @@ internal sealed class NodeAddresses(int most) : ValueKind<ImmutableArray<string>
     }
 
     public override bool Allows(ImmutableArray<string> value) =>
-        !value.IsDefault && value.Length <= most && value.All(IsAddress);
+        !value.IsDefault && value.Length <= max && value.All(IsAddress);
 
     public override string Write(ImmutableArray<string> value) =>
         $"[{string.Join(", ", value.IsDefault ? [] : value)}]";
 
     // The address must have the form of a browser's origin, so that the two can be compared as texts.
     private static bool IsAddress(string address) =>
-        address is { Length: <= Longest }
+        address is { Length: <= MaxLength }
         && Uri.TryCreate(address, UriKind.Absolute, out var uri)
         && uri.Scheme is "http" or "https"
         && uri.GetLeftPart(UriPartial.Authority) == address
