@@ -77,7 +77,7 @@ internal sealed class ClusterSensorActor : ReceiveActor
         Receive<MemberUp>(m => OnMembersUp([m.Member]));
         Receive<MemberLeft>(m => _leaving.Add(m.Member.Address));
         Receive<MemberRemoved>(Remove);
-        Receive<IMemberEvent>(_ => { }); // On its way in or out: not yet.
+        Receive<IMemberEvent>(_ => { }); // A joining or exiting member changes nothing yet.
         Receive<UnreachableMember>(m => Hint(m.Member.Address, PeerHint.MayBeGone));
         Receive<ReachableMember>(m => Hint(m.Member.Address, PeerHint.MayBeBack));
         Receive<ClusterShuttingDown>(_ => OnClusterShutdown());

@@ -59,12 +59,12 @@ public static class CircuitDashboardExtensions
         if (services.GetService<IHostApplicationLifetime>() is { } lifetime)
         {
             lifetime.ApplicationStarted.Register(() => views.Main.Source.Find());
-            lifetime.ApplicationStopping.Register(views.Dispose); // Streams end, and so nothing holds up the stop.
+            lifetime.ApplicationStopping.Register(views.Dispose); // Open streams would delay the shutdown.
         }
 
         var group = routes.MapGroup("");
         PageEndpoints.Map(group, path, hasOwnApi: earlierPages > 0, views);
-        MapApi(group.MapGroup("").WithOrder(earlierPages), views); // Of equal paths, the lowest order answers.
+        MapApi(group.MapGroup("").WithOrder(earlierPages), views); // For equal paths, the lowest order wins.
         if (earlierPages > 0)
             MapApi(group.MapGroup(path), views);
         return group;

@@ -59,7 +59,7 @@ public sealed class PrometheusCircuitMetrics : ICircuitMetrics, IDisposable
     private ExportedPeer[]? _snapshot;
     private NodeSeries? _node;
     private int _own; // Peers with series of their own.
-    private int _detailed; // Those of them with all series.
+    private int _detailed; // Peers with all series of their own.
     private bool _isEnabled;
 
     private PrometheusCircuitMetrics(

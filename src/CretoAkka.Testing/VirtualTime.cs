@@ -61,7 +61,7 @@ public sealed class VirtualTime : TimeProvider
 internal sealed class VirtualTimer(IAdvancedScheduler scheduler, Action elapsed) : ITimer
 {
     private readonly Lock _lock = new();
-    private int _arming; // Akka's TestScheduler does not forget what is cancelled: what is of an older one is ignored.
+    private int _arming; // A generation: TestScheduler keeps cancelled timers, so stale callbacks are ignored.
     private bool _isDisposed;
 
     public bool Change(TimeSpan dueTime, TimeSpan period)

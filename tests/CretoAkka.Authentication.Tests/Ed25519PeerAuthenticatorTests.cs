@@ -11,7 +11,7 @@ public sealed class Ed25519PeerAuthenticatorTests
     private static readonly Dictionary<PeerId, byte[]> Peers = new() { ["a"] = A.PublicKey, ["b"] = B.PublicKey };
 
     [Fact]
-    public void A_signature_is_its_signers_alone_and_of_its_text_alone()
+    public void A_signature_is_valid_only_for_its_signer_and_its_text()
     {
         using var a = new Ed25519PeerAuthenticator(A.PrivateKey, Peers);
         using var b = new Ed25519PeerAuthenticator(B.PrivateKey, Peers);
@@ -39,7 +39,7 @@ public sealed class Ed25519PeerAuthenticatorTests
     }
 
     [Fact]
-    public void Two_sides_come_to_one_secret_and_a_third_to_another()
+    public void Both_sides_derive_the_same_secret_and_a_third_party_a_different_one()
     {
         using var any = new Ed25519PeerAuthenticator(A.PrivateKey, Peers);
         using var near = any.BeginExchange();
@@ -68,7 +68,7 @@ public sealed class Ed25519PeerAuthenticatorTests
     [InlineData(0)]
     [InlineData(31)]
     [InlineData(64)]
-    public void A_key_of_a_wrong_length_is_refused_in_a_sentence(int length)
+    public void A_key_of_the_wrong_length_is_refused_with_the_reason(int length)
     {
         var ownKey = Assert.Throws<ArgumentException>(() => new Ed25519PeerAuthenticator(new byte[length], Peers));
         Assert.StartsWith(
@@ -83,7 +83,7 @@ public sealed class Ed25519PeerAuthenticatorTests
     }
 
     [Fact]
-    public void A_key_of_another_algorithm_is_refused_in_a_sentence()
+    public void A_key_of_another_algorithm_is_refused_with_the_reason()
     {
         using var wrong = Key.Create(KeyAgreementAlgorithm.X25519);
         using var right = Key.Create(SignatureAlgorithm.Ed25519);
@@ -97,7 +97,7 @@ public sealed class Ed25519PeerAuthenticatorTests
     }
 
     [Fact]
-    public void A_key_of_the_caller_outlives_it()
+    public void Disposing_the_authenticator_does_not_dispose_the_callers_key()
     {
         using var key = Key.Create(SignatureAlgorithm.Ed25519);
         using (var first = new Ed25519PeerAuthenticator(key, new Dictionary<PeerId, PublicKey>()))

@@ -80,7 +80,7 @@ public sealed class ClusterSensorTests : TestKit
     [Theory]
     [InlineData("", true)]
     [InlineData("akka.cluster.downing-provider-class = \"\"", false)]
-    public async Task An_active_downing_provider_is_a_warning_with_the_value_to_write(string more, bool isWarning)
+    public async Task An_active_downing_provider_logs_a_warning_with_the_setting_to_change(string more, bool isWarning)
     {
         var config = ConfigurationFactory.ParseString(more + "\nakka.loglevel = WARNING").WithFallback(Clustered);
         var system = ActorSystem.Create("net", config);
@@ -123,7 +123,7 @@ public sealed class ClusterSensorTests : TestKit
 
         Cluster.Get(b).Leave(Cluster.Get(b).SelfAddress);
         AwaitAssert(() => Assert.Equal(2, Cluster.Get(a).State.Members.Count), Patience);
-        // What the sensor was told of that, it has handled before this.
+        // The sensor handles the cluster's events before it answers this message.
         await a.ActorSelection("/user/creto-cluster").Ask<ActorIdentity>(new Identify(null), Patience);
 
         Assert.Equal(["b"], PeersOf(a));
@@ -138,7 +138,7 @@ public sealed class ClusterSensorTests : TestKit
             creto.circuit-breaker.timeout = 1h
             creto.session.probe-interval = 30m
             """;
-        // b declares no members either: it would be the only one, and take a for a stranger.
+        // b declares no members either: it would be the only member, and treat a as a non-member.
         var (a, b) = (
             Node("a", declares: false, more: patient), Node("b", declares: false, followsNobody: true));
         foreach (var node in _systems)
@@ -158,7 +158,7 @@ public sealed class ClusterSensorTests : TestKit
     }
 
     [Fact]
-    public void Circuits_that_have_a_name_follow_by_a_sensor_of_their_own()
+    public void A_named_instance_follows_the_cluster_with_its_own_sensor()
     {
         const string bulk = "creto.instances.bulk { }";
         var (a, b) = (Node("a", declares: false, more: bulk), Node("b", declares: false, more: bulk));

@@ -43,7 +43,7 @@ public sealed class MemberTableTests
     }
 
     [Fact]
-    public void A_name_that_came_up_elsewhere_outlives_the_leaving_of_its_old_node()
+    public void A_name_that_moved_to_another_node_stays_when_the_old_node_leaves()
     {
         _table.Up(Node(2, "creto-id:node-2"));
         Assert.True(_table.Up(Node(5, "creto-id:node-2")));

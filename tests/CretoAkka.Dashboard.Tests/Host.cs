@@ -31,7 +31,7 @@ internal sealed class Host : IAsyncDisposable
 
     /// <summary>Starts one.</summary>
     /// <param name="hocon">The section <c>creto</c>.</param>
-    /// <param name="configure">What differs; by default the host's services have the actor system.</param>
+    /// <param name="configure">Overrides options; by default the actor system comes from the host's services.</param>
     /// <param name="port">Where on 127.0.0.1; 0: where there is room.</param>
     /// <param name="map">Sets up the application; null: one page, at <c>/circuits</c>.</param>
     public static async Task<Host> StartAsync(

@@ -96,7 +96,7 @@ public sealed class FollowTests : IDisposable
     }
 
     [Fact]
-    public async Task An_appsettings_file_that_is_gone_puts_no_default_in_force()
+    public async Task A_deleted_appsettings_file_does_not_restore_the_defaults()
     {
         var file = Write("appsettings.json", """{ "Creto": { "CircuitBreaker": { "FailureThreshold": 3 } } }""");
         using var json = (ConfigurationRoot)new ConfigurationBuilder().AddJsonFile(file, optional: true).Build();

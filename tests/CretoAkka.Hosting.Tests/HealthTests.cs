@@ -116,7 +116,7 @@ public sealed class HealthTests
     }
 
     [Fact]
-    public async Task Without_members_nothing_is_known_that_would_be_unhealthy()
+    public async Task Without_a_membership_open_circuits_only_degrade_the_node()
     {
         await using var node = await StartAsync("""
             creto.circuit-breaker.peers {

@@ -22,9 +22,9 @@ internal sealed class Node : IAsyncDisposable
     public PeerCircuits Circuits => PeerCircuits.Get(System);
 
     /// <summary>Starts a host.</summary>
-    /// <param name="akka">What AddAkka does; the configuration is <paramref name="values"/>.</param>
+    /// <param name="akka">Configures AddAkka; the configuration is <paramref name="values"/>.</param>
     /// <param name="values">Keys and values as .NET's configuration has them.</param>
-    /// <param name="services">What else the host has.</param>
+    /// <param name="services">Adds further services to the host.</param>
     public static async Task<Node> StartAsync(
         Action<AkkaConfigurationBuilder, IConfiguration> akka,
         Dictionary<string, string?>? values = null,
@@ -45,7 +45,7 @@ internal sealed class Node : IAsyncDisposable
         return node;
     }
 
-    /// <summary>What the host's checks say of the circuits.</summary>
+    /// <summary>The result of the host's health check of the circuits.</summary>
     public async Task<HealthReportEntry> HealthAsync()
     {
         var report = await Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(r => r.Tags.Contains("ready"));

@@ -82,7 +82,7 @@ public sealed class OptionsTests
     }
 
     [Fact]
-    public async Task Options_lie_over_configuration_over_hocon_over_the_reference_in_any_order_of_calls()
+    public async Task Options_override_configuration_then_hocon_then_the_reference_in_any_order_of_calls()
     {
         var values = new Dictionary<string, string?>
         {

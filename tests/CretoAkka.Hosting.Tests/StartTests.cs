@@ -55,7 +55,7 @@ public sealed class StartTests
     }
 
     [Fact]
-    public async Task Whole_settings_in_code_and_options_are_not_both_obeyed()
+    public async Task Complete_settings_in_code_cannot_be_combined_with_options()
     {
         var thrown = await Assert.ThrowsAsync<InvalidOperationException>(() => Node.StartAsync((b, _) => b
             .AddSetup(new PeerCircuitsSetup { Settings = CretoSettings.Reference })

@@ -6,7 +6,7 @@ using CretoAkka.Quorums;
 
 namespace CretoAkka.Persistence.Tests;
 
-/// <summary>What a node knows of its peers after its process has ended, without an end in order.</summary>
+/// <summary>The state of its peers that a node restores after its process has ended without a clean shutdown.</summary>
 public sealed class CircuitMemoryTests : IDisposable
 {
     private const string Settings = """
@@ -136,7 +136,7 @@ public sealed class CircuitMemoryTests : IDisposable
     [InlineData("snapshot-store", "akka.persistence.snapshot-store.inmem", "a store that outlives the process")]
     [InlineData("snapshot-store", "akka.persistence.no-snapshot-store", "a store that outlives the process")]
     [InlineData("snapshot-store", "akka.persistence.snapshot-store.sql", "the path of a snapshot store")]
-    public void A_store_that_would_forget_is_refused_at_the_start(string key, string value, string expected)
+    public void A_store_that_is_not_durable_is_refused_at_the_start(string key, string value, string expected)
     {
         using var system = Start($"creto.memory {{ directory = \"\", {key} = \"{value}\" }}");
 

@@ -19,7 +19,7 @@ internal sealed class Database
     /// <summary>Every save that reached the database, including the failed ones.</summary>
     public ConcurrentQueue<SnapshotMetadata> Saves { get; } = [];
 
-    /// <summary>What a load or a save awaits first.</summary>
+    /// <summary>A load or a save awaits this first.</summary>
     public Task Connection { get; set; } = Task.CompletedTask;
 
     public string Hocon => $$"""

@@ -47,7 +47,7 @@ public sealed class CapTests
         b.Stats = new CircuitStats { Trips = 1 };
         Assert.Equal("5", await world.Value(Trips));
 
-        // What it did since the last scrape counts as well.
+        // The peer's counts since the last scrape are included too.
         a.Stats = new CircuitStats { Trips = 6 };
         world.Metrics.Remove("a");
         Assert.Equal("7", await world.Value(Trips));

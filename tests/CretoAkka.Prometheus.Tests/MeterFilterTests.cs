@@ -31,7 +31,7 @@ public sealed class MeterFilterTests
         Assert.DoesNotContain("cretoakka_requests", scrape, StringComparison.Ordinal);
     }
 
-    /// <summary>What an application does at its start, and then its first scrape.</summary>
+    /// <summary>Runs an application's startup, and then its first scrape.</summary>
     internal static class Scenarios
     {
         public static Task<string> FilterFirst()

@@ -46,7 +46,7 @@ public sealed class ScrapeTests
 
         var samples = await world.Samples();
 
-        // Those of one value; three histograms of 16 buckets, infinity, sum and count.
+        // The single-valued series, plus three histograms of 16 buckets, infinity, sum and count.
         Assert.Equal(PeerCatalogue.All.Count + 3 * 19, samples.Length);
         Assert.All(samples, s => Assert.EndsWith(" 0", s, StringComparison.Ordinal));
         Assert.All(samples, s => Assert.Contains("peer_id=\"a\"", s, StringComparison.Ordinal));

@@ -16,14 +16,14 @@ public sealed class RefusedCircuitsTests() : CircuitsTest("creto.circuit-breaker
     }
 
     [Fact]
-    public void Nor_can_one_in_quarantine_be_brought_out_of_it()
+    public void A_quarantined_circuit_cannot_be_brought_to_another_state()
     {
         Circuits.ReportEvidence(Node2, EvidenceKind.Equivocation);
         Assert.Throws<CircuitAssertionException>(() => Virtual.Bring(Node2, CircuitState.Closed));
     }
 
     [Fact]
-    public void A_system_whose_time_is_real_is_refused_in_a_sentence()
+    public void A_system_with_real_time_is_refused_with_the_reason()
     {
         using var real = ActorSystem.Create("real");
         var thrown = Assert.Throws<InvalidOperationException>(() => VirtualCircuits.Of(real));

@@ -17,7 +17,7 @@ public sealed class VirtualTimeTests : CircuitsTest
     }
 
     [Fact]
-    public void A_deadline_over_it_passes_when_its_time_has()
+    public void A_deadline_on_the_virtual_clock_passes_at_its_virtual_time()
     {
         using var deadline = new CancellationTokenSource(Minute, Virtual.Time);
         Virtual.Pass(Minute - TimeSpan.FromMilliseconds(1));

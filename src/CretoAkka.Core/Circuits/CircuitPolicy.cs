@@ -55,7 +55,7 @@ public sealed record BackoffPolicy(double Factor, TimeSpan Maximum, double Jitte
         var grown = Math.Min(basePeriod.Ticks * Math.Pow(Factor, exponent), MaxTicks(basePeriod));
         if (Jitter > 0)
             grown *= 1 - Jitter * UnitRandom(seed);
-        return TimeSpan.FromTicks((long)grown); // The conversion stops at the largest long.
+        return TimeSpan.FromTicks((long)grown); // The conversion saturates at long.MaxValue.
     }
 
     // Returns the exponent after another trip. The exponent stops growing once the previous period has reached the

@@ -149,7 +149,7 @@ internal sealed class OutcomeBits(int capacity)
         ref var word = ref _failed[_next / 64];
         var bit = 1UL << (_next % 64);
 
-        if ((word & bit) != 0) // of the outcome that leaves; a place never used is clear
+        if ((word & bit) != 0) // The outcome that leaves was a failure. An unused bit is clear.
             Failures--;
         word = failed ? word | bit : word & ~bit;
         if (failed)

@@ -101,7 +101,7 @@ public sealed class IsolationBudget
         if (IsLocalIsolationSuspected && request.Rank == IsolationRank.Open)
             return new(IsolationRefusal.LocalIsolation, []);
         if (request.Peer == Membership?.Self)
-            return new(IsolationRefusal.BudgetSpent, []); // Nobody is cut off from itself.
+            return new(IsolationRefusal.BudgetSpent, []); // A node never isolates itself.
         var missing = MissingWeight(request);
         if (missing <= 0)
             return new(IsolationRefusal.None, []);

@@ -38,7 +38,7 @@ public sealed class PartJoiner(int maxBytes)
     {
         message = null;
         if (part.First < _first)
-            return false; // A late part of a message that is over: the present one goes on.
+            return false; // A late part of an older message does not affect the current message.
         if (part is { Index: 0, Count: >= 2 } && part.First == number && number > _first)
         {
             Abandon(number);

@@ -173,7 +173,7 @@ public sealed class SessionReceiver
         NumberRing ring, bool present, long first, long last, out long through)
     {
         through = last;
-        ImmutableArray<NumberRange>.Builder? runs = null; // Mostly there is none, and nothing to make room for.
+        ImmutableArray<NumberRange>.Builder? runs = null; // Allocated lazily: usually there are no ranges.
         for (var at = ring.Next(present, first, last); at <= last;)
         {
             if (runs?.Count == _policy.MaxMissingRanges)

@@ -148,7 +148,7 @@ internal sealed class CircuitFeed : IDisposable
             {
                 await _changed.WaitAsync(interval, stopped);
                 interval = Offer() ?? interval;
-                await Task.Delay(MinInterval, stopped); // What happens together comes together.
+                await Task.Delay(MinInterval, stopped); // Batches simultaneous changes into one frame.
             }
         }
         catch (OperationCanceledException)

@@ -85,7 +85,7 @@ internal sealed class SettingsWatch : IDisposable
     private void ReadFiles()
     {
         var read = _files.ConvertAll(file => (File: file, Configuration: HostedFile.Load(file.Path)));
-        _watch.Watch([.. read.SelectMany(each => each.Configuration.Files)]); // They may include others now.
+        _watch.Watch([.. read.SelectMany(each => each.Configuration.Files)]); // The includes may have changed.
         foreach (var (file, configuration) in read)
         {
             if (file.HasChangedOutside(configuration))

@@ -101,7 +101,7 @@ public class CircuitBackoffTests
     [InlineData(1.99, 60)]
     [InlineData(2.0, 30)]
     [InlineData(100.0, 30)]
-    public void Each_full_timeout_closed_without_a_failure_takes_one_off(double timeouts, int nextSeconds)
+    public void Each_full_timeout_closed_without_a_failure_lowers_the_back_off_by_one_step(double timeouts, int nextSeconds)
     {
         var play = Doubling().Opened();
         FailAProbe(play);
@@ -157,7 +157,7 @@ public class CircuitBackoffTests
     }
 
     [Fact]
-    public void Jitter_takes_up_to_its_share_off_each_period_and_is_another_for_each_seed()
+    public void Jitter_subtracts_up_to_its_share_of_each_period_and_differs_by_seed()
     {
         var periods = Enumerable.Range(0, 100)
             .Select(seed => Period(Doubling(jitter: 0.2, (ulong)seed).Opened())!.Value)

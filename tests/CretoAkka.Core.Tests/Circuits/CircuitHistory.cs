@@ -6,7 +6,7 @@ namespace CretoAkka.Core.Tests.Circuits;
 /// <summary>When a step of a history happens.</summary>
 public enum Pause { None, Random, ToDeadline, JustBeforeDeadline, JustAfterDeadline, Minutes }
 
-/// <summary>What a generator chooses of a step; the rest depends on how far the history has come.</summary>
+/// <summary>The generated part of a step. The rest depends on the history so far.</summary>
 public sealed record HistoryStep(Happening What, Pause Pause, int Choice, bool Odd);
 
 /// <summary>A policy and what happens under it.</summary>

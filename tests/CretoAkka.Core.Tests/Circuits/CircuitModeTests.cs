@@ -157,6 +157,6 @@ public class CircuitModeTests
     [InlineData(CircuitMode.ForcedOpen)]
     [InlineData(CircuitMode.ForcedClosed)]
     [InlineData(CircuitMode.Quarantined)]
-    public void A_mode_with_an_act_of_its_own_cannot_be_configured(CircuitMode mode) =>
+    public void A_mode_that_needs_an_operator_command_cannot_be_configured(CircuitMode mode) =>
         Assert.Throws<ArgumentOutOfRangeException>(() => CircuitInput.SetMode(mode));
 }

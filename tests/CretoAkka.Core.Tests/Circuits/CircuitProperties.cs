@@ -59,7 +59,7 @@ public class CircuitProperties
     }, iter: Histories / 2);
 
     [Fact]
-    public void The_books_add_up_and_every_permit_comes_back()
+    public void The_counters_balance_and_every_permit_is_returned()
     {
         var (trips, closings, probes, stale) = (0, 0, 0, 0);
         CircuitHistory.Any.Sample(history =>

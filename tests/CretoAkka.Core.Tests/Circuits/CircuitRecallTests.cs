@@ -21,7 +21,7 @@ public class CircuitRecallTests
     }
 
     [Fact]
-    public void Where_it_may_not_open_it_is_suspected()
+    public void A_recalled_circuit_that_may_not_open_is_suspected()
     {
         var recalled = Fresh.Recall(Opened(), Later, Policy, mayOpen: false);
         Assert.True(recalled is { State: CircuitState.Closed, IsSuspected: true, Deadline: null });

@@ -61,7 +61,7 @@ public class CircuitReportTests
     }
 
     [Fact]
-    public void In_half_open_a_failure_of_something_older_is_stale()
+    public void In_half_open_a_failure_of_older_work_is_stale()
     {
         var play = new Played().HalfOpened();
         var before = play.Circuit;
@@ -72,7 +72,7 @@ public class CircuitReportTests
     }
 
     [Fact]
-    public void In_half_open_a_failure_of_something_started_with_it_reopens()
+    public void In_half_open_a_failure_of_work_started_in_this_generation_reopens()
     {
         var play = new Played().HalfOpened();
         var began = play.Now;

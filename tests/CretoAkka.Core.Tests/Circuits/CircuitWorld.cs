@@ -2,7 +2,7 @@ using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Core.Tests.Circuits;
 
-/// <summary>What surrounds a circuit in a history: the clock, the permits that are out, the settings.</summary>
+/// <summary>The environment of a circuit in a history: the clock, the outstanding permits and the settings.</summary>
 internal sealed class CircuitWorld(CircuitPolicy policy)
 {
     private static readonly CircuitMode[] Modes = [CircuitMode.Automatic, CircuitMode.ObserveOnly, CircuitMode.Off];

@@ -182,7 +182,7 @@ public class OutcomeWindowTests
     }
 
     [Fact]
-    public void No_successes_at_all_do_not_move_the_window()
+    public void Adding_zero_successes_does_not_move_the_window()
     {
         var window = ByTime();
         Fails(window, 3);

@@ -4,7 +4,7 @@ namespace CretoAkka.Core.Tests.Circuits;
 
 /// <summary>A configuration of the specification; times are counted in units, so that they are few.</summary>
 /// <param name="Name">Names the case in a test's output.</param>
-/// <param name="Policy">What the real circuit is given.</param>
+/// <param name="Policy">The policy of the real circuit.</param>
 /// <param name="InForce">The timeout of each probe.</param>
 /// <param name="Unit">Divides every time of the configuration.</param>
 /// <param name="Hold">How long a timed force lasts, in units.</param>

@@ -38,7 +38,7 @@ public sealed record SpecState
     /// <summary>Whether there can be permits of an earlier generation.</summary>
     public bool Aged { get; init; }
 
-    /// <summary>What the last step was answered.</summary>
+    /// <summary>The reply to the last step.</summary>
     public CircuitReply Reply { get; init; }
 
     /// <summary>Whether the last step began a generation.</summary>

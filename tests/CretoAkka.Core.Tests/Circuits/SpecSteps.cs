@@ -2,7 +2,7 @@ using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Core.Tests.Circuits;
 
-/// <summary>What each thing that can happen does, written from the decisions and not from the code.</summary>
+/// <summary>The effect of each input, written from the design decisions and not from the code.</summary>
 internal sealed class SpecSteps(SpecNumbers numbers)
 {
     public SpecState Admit(SpecState s) => s.At switch

@@ -12,7 +12,7 @@ public class HealthScoreTests
         Gen.Long[-1_000_000, 10_000_000_000].Select(ticks => new TimeSpan(ticks));
 
     [Fact]
-    public void Nothing_known_is_the_middle() =>
+    public void An_unknown_peer_scores_one_half() =>
         Assert.Equal(HealthScore.Unknown, HealthScore.Of(1.0, 0, null, Reference, null));
 
     [Fact]
@@ -36,7 +36,7 @@ public class HealthScoreTests
         Assert.Equal(0.30625, HealthScore.Of(0, 3, null, Reference, null), precision: 12);
 
     [Fact]
-    public void Better_is_never_lower() =>
+    public void A_better_peer_never_scores_lower() =>
         Gen.Select(Gen.Double[0, 1], Gen.Double[0, 1], Gen.Long[1, 1000], Times, Times)
             .Sample((a, b, outcomes, latency, since) =>
             {

@@ -58,7 +58,7 @@ public class OutboundClassTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void The_newest_of_each_key_trickles()
+    public void A_rate_limited_send_takes_the_newest_version_of_each_key()
     {
         AddVersion("old", 1);
         AddVersion("other", 1, "other key");

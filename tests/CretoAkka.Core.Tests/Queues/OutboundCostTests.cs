@@ -76,7 +76,7 @@ public class OutboundCostTests
     }
 
     [Fact]
-    public void Messages_in_no_order_at_all_cost_a_logarithm()
+    public void Messages_in_random_order_cost_logarithmic_time()
     {
         Fill(i => Scattered(i) with { ExpiresAt = TimeSpan.FromSeconds(i * 7919 % Many % 3000) });
         Assert.InRange(_queue.Steps / (double)Many, 1, 5 * Math.Log2(Many));
@@ -171,7 +171,7 @@ public class OutboundCostTests
         + _queue.Head!.Bytes + _queue.TakeTrickle(0).Count + _queue.NextExpiry!.Value.Ticks;
 
     [Fact]
-    public void A_key_of_which_nothing_is_pending_is_let_go()
+    public void A_key_without_pending_messages_is_released()
     {
         var key = SendOneOf();
         GC.Collect();

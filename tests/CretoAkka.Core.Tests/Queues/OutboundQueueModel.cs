@@ -20,7 +20,7 @@ public class OutboundQueueModel
     private static readonly string?[] Keys = [null, null, "a", "b", "c"];
     private static readonly string?[] Lanes = [null, "slot", "view", "third"];
 
-    // What to do, and three numbers that say to which message and how.
+    // An operation, and three numbers that choose its message and arguments.
     private static readonly Gen<(int Kind, int A, int B, int C)[]> Histories =
         Gen.Select(Gen.Int[0, 99], Gen.Int[0, 63], Gen.Int[0, 63], Gen.Int[0, 63]).Array[Steps];
 
@@ -160,7 +160,7 @@ public class OutboundQueueModel
         Tell(_queue.EndAll((PendingOutcome)(a % 8)));
     }
 
-    // What may leave does so in the twin's order; in the end every message that was accepted has ended.
+    // Messages leave in the twin's order, and in the end every accepted message has ended.
     private void Drain()
     {
         while (_twin.Dequeue() is { } next)

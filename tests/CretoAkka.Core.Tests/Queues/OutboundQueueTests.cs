@@ -192,7 +192,7 @@ public class OutboundQueueTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void A_class_that_is_none_is_refused() =>
+    public void An_undefined_class_is_refused() =>
         Assert.Throws<ArgumentOutOfRangeException>(() => AddOf((MessageClass)2, "a"));
 
     [Fact]
@@ -207,7 +207,7 @@ public class OutboundQueueTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void A_message_of_less_than_nothing_is_refused() =>
+    public void A_negative_size_is_refused() =>
         Assert.Throws<ArgumentOutOfRangeException>(() => Add("a", bytes: -1));
 
     [Fact]

@@ -119,7 +119,7 @@ public class OutboundSupersedeTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void An_older_version_that_is_delivered_late_makes_the_newest_no_older()
+    public void A_late_delivery_of_an_older_version_does_not_lower_the_delivered_version()
     {
         AddVersion("one", 1);
         var one = Take();
@@ -181,7 +181,7 @@ public class OutboundSupersedeTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void A_lane_beyond_the_bound_is_none_and_counted()
+    public void A_lane_beyond_the_limit_is_ignored_and_counted()
     {
         AddInstance("a", 1, "slot");
         AddInstance("b", 1, "view");

@@ -31,7 +31,7 @@ internal sealed class OutboundTwin(OutboundPolicy policy)
 
     public int RefusedLanes { get; private set; }
 
-    /// <summary>What ended since it was last taken.</summary>
+    /// <summary>The messages that ended since the last read.</summary>
     public List<(int Number, PendingOutcome Outcome)> Ended { get; } = [];
 
     public IReadOnlyList<Message> Pending => _pending;

@@ -137,7 +137,7 @@ public class TricklePaceTests
     }
 
     [Fact]
-    public void A_probe_interval_of_nothing_is_refused() =>
+    public void A_probe_interval_of_zero_is_refused() =>
         Assert.Throws<ArgumentOutOfRangeException>(() => new TricklePace(TimeSpan.Zero));
 
     [Fact]

@@ -49,7 +49,7 @@ internal sealed class BudgetWorld(Membership membership)
         _cut[request.Peer] = (request.Rank, badness, since, insisted || request.IsOverride);
     }
 
-    // Room enough, nobody too many, and refused only where all that may give way do not suffice.
+    // A plan frees enough weight, evicts no peer needlessly, and is refused only if all evictable peers do not suffice.
     private void AssertPlan(IsolationRequest request, IsolationPlan plan)
     {
         if (request.IsOverride || _cut.ContainsKey(request.Peer) || Weight(request.Peer) == 0)

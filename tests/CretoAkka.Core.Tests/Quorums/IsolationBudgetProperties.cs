@@ -38,7 +38,7 @@ public class IsolationBudgetProperties
         }, iter: RandomRuns.Of(2_000));
 
     [Fact]
-    public void Two_peers_that_fail_by_turns_swap_at_most_once_a_hold() =>
+    public void Two_peers_that_fail_in_turn_swap_at_most_once_per_hold_time() =>
         Gen.Select(Gen.Double[0, 1], Gen.Int[1, 9]).Array[1, 200].Sample(turns =>
         {
             var budget = BudgetOf.Size(4);

@@ -35,7 +35,7 @@ public class IsolationBudgetTests
     }
 
     [Fact]
-    public void Strangers_weigh_nothing_and_without_a_membership_nothing_is_bounded()
+    public void Non_members_weigh_nothing_and_without_a_membership_there_is_no_limit()
     {
         var spent = BudgetOf.Size(4).Take("n1");
         var unbounded = new IsolationBudget(new IsolationPolicy(null, BudgetOf.Hold));
@@ -85,7 +85,7 @@ public class IsolationBudgetTests
     }
 
     [Fact]
-    public void An_operator_that_insists_goes_beyond_it()
+    public void An_operators_override_exceeds_the_budget()
     {
         var budget = BudgetOf.Size(4).Take("n1", ForcedOpen).Take("n2", ForcedOpen, isOverride: true);
 

@@ -22,7 +22,7 @@ public class PrimaryAdviceTests
     }
 
     [Fact]
-    public void Reports_of_the_primary_of_strangers_and_of_this_node_do_not_count()
+    public void Reports_from_the_primary_from_non_members_and_from_this_node_do_not_count()
     {
         var one = Suspecting.Take("n2", Report);
         Assert.False(one.Take("n1", Report).Stands(Seconds(1)));

@@ -15,7 +15,7 @@ public class QuorumRuleTests
     [InlineData(7, 2, 5)]
     [InlineData(10, 3, 7)]
     [InlineData(100, 33, 67)]
-    public void Byzantine_members_make_a_quorum_of(int total, int faulty, int quorum) =>
+    public void The_byzantine_quorum_follows_from_the_total_weight(int total, int faulty, int quorum) =>
         Assert.Equal(new QuorumRule(total, faulty, quorum), QuorumRule.Of(FaultModel.Byzantine, total));
 
     [Theory]
@@ -25,13 +25,13 @@ public class QuorumRuleTests
     [InlineData(4, 1, 3)]
     [InlineData(5, 2, 3)]
     [InlineData(100, 49, 51)]
-    public void Crashing_members_make_a_quorum_of(int total, int faulty, int quorum) =>
+    public void The_crash_quorum_follows_from_the_total_weight(int total, int faulty, int quorum) =>
         Assert.Equal(new QuorumRule(total, faulty, quorum), QuorumRule.Of(FaultModel.Crash, total));
 
     [Theory]
     [InlineData(FaultModel.Byzantine)]
     [InlineData(FaultModel.Crash)]
-    public void The_correct_make_a_quorum_and_two_quorums_share_one_of_them(FaultModel model)
+    public void The_correct_members_form_a_quorum_and_any_two_quorums_share_a_correct_member(FaultModel model)
     {
         for (var n = 1; n <= 2_000; n++)
         {

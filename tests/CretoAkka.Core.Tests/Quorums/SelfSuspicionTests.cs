@@ -16,7 +16,7 @@ public class SelfSuspicionTests
         Assert.False(Look([Silent, Talking, Talking], 10).IsSuspected);
 
     [Fact]
-    public void More_silent_members_than_could_be_faulty_do()
+    public void More_silent_members_than_could_be_faulty_raise_the_suspicion()
     {
         Assert.False(Look([Silent, Silent, Talking], 9.9).IsSuspected);
         Assert.True(Look([Silent, Silent, Talking], 10).IsSuspected);
@@ -54,7 +54,7 @@ public class SelfSuspicionTests
     }
 
     [Fact]
-    public void Both_ends_of_the_window_and_of_the_suspicion_belong_to_them()
+    public void The_bounds_of_the_window_and_of_the_suspicion_are_inclusive()
     {
         var atTheEdge = Silent with { IsClosed = false, TrippedAt = Seconds(8) };
         Assert.True(Look([atTheEdge, Silent, Talking], 10).IsSuspected);

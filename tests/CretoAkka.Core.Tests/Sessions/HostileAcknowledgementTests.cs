@@ -21,10 +21,10 @@ public class HostileAcknowledgementTests
     public void A_wrong_nonce_is_ignored() => AssertRefused(AckVerdict.WrongNonce, Honest with { Nonce = 8 });
 
     [Fact]
-    public void A_number_never_sent_is_beyond() => AssertRefused(AckVerdict.BeyondSent, Honest with { Highest = 11 });
+    public void Acknowledging_a_number_that_was_never_sent_is_BeyondSent() => AssertRefused(AckVerdict.BeyondSent, Honest with { Highest = 11 });
 
     [Fact]
-    public void A_marker_never_sent_is_beyond() => AssertRefused(AckVerdict.BeyondSent, Honest with { Marker = 2 });
+    public void Acknowledging_a_marker_that_was_never_sent_is_BeyondSent() => AssertRefused(AckVerdict.BeyondSent, Honest with { Marker = 2 });
 
     [Fact]
     public void A_new_incarnation_is_detected_against_the_first_known_one()
@@ -86,7 +86,7 @@ public class HostileAcknowledgementTests
     [Theory]
     [InlineData(160, MarkerOutcome.Success)]
     [InlineData(159, MarkerOutcome.Loss)]
-    public void Of_a_list_that_is_cut_short_the_part_that_it_speaks_of_is_judged(long highest, MarkerOutcome expected)
+    public void A_truncated_list_is_judged_by_the_part_that_it_covers(long highest, MarkerOutcome expected)
     {
         var sender = Sender(400);
         var missing = Enumerable.Range(0, 16).Select(i => new NumberRange(1 + (10 * i), 1 + (10 * i)));

@@ -46,7 +46,7 @@ public class SessionDetectionProperties
             }, iter: RandomRuns.Of(300));
 
     [Fact]
-    public void An_idle_session_knows_a_second_later() =>
+    public void An_idle_session_detects_a_hang_one_second_later() =>
         Sessions.Sample((threshold, timeout, _, at) =>
         {
             var world = World(threshold, timeout);

@@ -115,7 +115,7 @@ public class SessionMarkerTests : SenderWorld
     }
 
     [Fact]
-    public void A_marker_that_a_later_ones_answer_covers_is_settled_and_is_no_sample()
+    public void A_marker_covered_by_a_later_markers_acknowledgement_is_settled_without_a_latency_sample()
     {
         Sender.Mark(Ms(0), T);
         Sender.Mark(Ms(200), T);

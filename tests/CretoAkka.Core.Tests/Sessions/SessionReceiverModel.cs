@@ -80,7 +80,7 @@ public class SessionReceiverModel
         FastAssert.Equal(told.Where(n => !_received.Contains(n)), Numbers(ack.Missing));
         FastAssert.Equal(told.Where(_undeliverable.Contains), Numbers(ack.Undeliverable));
 
-        // Those that could not be read are named as far as their own list reaches.
+        // Unreadable numbers are reported as far as their own list has room.
         var unreadable = told.Where(_unreadable.Contains).ToList();
         Assert.InRange(ack.Unreadable.Length, 0, most);
         var named = ack.Unreadable.Length < most ? unreadable.Count : (int)ack.Unreadable.Sum(range => range.Count);

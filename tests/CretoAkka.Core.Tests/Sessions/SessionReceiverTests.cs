@@ -140,7 +140,7 @@ public class SessionReceiverTests
     [InlineData(-1)]
     [InlineData(long.MinValue)]
     [InlineData(long.MaxValue)]
-    public void Numbers_that_no_sender_gives_change_nothing(long number)
+    public void Invalid_sequence_numbers_change_nothing(long number)
     {
         Accept(1);
         _receiver.TakeAck();
@@ -153,7 +153,7 @@ public class SessionReceiverTests
     }
 
     [Fact]
-    public void A_marker_that_no_sender_gives_is_not_acknowledged()
+    public void An_invalid_marker_is_not_acknowledged()
     {
         _receiver.Mark(0, Now);
         _receiver.Mark(-5, Now);

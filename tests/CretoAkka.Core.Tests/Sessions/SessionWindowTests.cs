@@ -103,7 +103,7 @@ public class SessionWindowTests : SenderWorld
     }
 
     [Fact]
-    public void A_message_of_less_than_nothing_is_refused() =>
+    public void A_negative_size_is_refused() =>
         Assert.Throws<ArgumentOutOfRangeException>(() => Sender.Add(1, -1));
 
     [Fact]

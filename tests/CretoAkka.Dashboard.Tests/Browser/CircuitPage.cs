@@ -32,7 +32,7 @@ internal sealed class CircuitPage : IAsyncDisposable
 
     public IPage Page { get; }
 
-    /// <summary>What the page's console had to complain of.</summary>
+    /// <summary>The complaints in the page's console.</summary>
     public IReadOnlyCollection<string> Errors => _errors;
 
     /// <summary>The addresses that the page asked for anything.</summary>
@@ -71,7 +71,7 @@ internal sealed class CircuitPage : IAsyncDisposable
         return double.Parse(text.Split(' ')[0], System.Globalization.CultureInfo.InvariantCulture);
     }
 
-    /// <summary>What stands out on the side of the window; what is wider scrolls by itself.</summary>
+    /// <summary>The elements that overflow the window sideways. Wide content must scroll within its own box.</summary>
     public Task<string> StandsOutAsync() => Page.EvaluateAsync<string>("""
         () => document.documentElement.scrollWidth <= document.documentElement.clientWidth ? "" :
           [...document.querySelectorAll("body *")]

@@ -65,7 +65,7 @@ public sealed class DemoPageTests(Chromium chromium)
     }
 
     [ChromiumFact]
-    public async Task Without_the_setting_there_is_no_control_and_with_it_none_without_the_token()
+    public async Task Control_needs_both_the_setting_and_the_token()
     {
         await using (var demo = await Demo.StartAsync(control: false))
         {

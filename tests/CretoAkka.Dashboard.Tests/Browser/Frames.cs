@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace CretoAkka.Dashboard.Tests.Browser;
 
-/// <summary>What a node's stream says, for a test to change.</summary>
+/// <summary>Frames of a node's stream, for a test to modify.</summary>
 internal static class Frames
 {
     /// <summary>The state of node-2, with one circuit for each peer.</summary>

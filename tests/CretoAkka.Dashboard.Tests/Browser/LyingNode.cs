@@ -17,7 +17,7 @@ internal sealed class LyingNode : IAsyncDisposable
     public string Address => _app.Urls.Single();
 
     /// <summary>Starts one.</summary>
-    /// <param name="frames">What it says: kind and data.</param>
+    /// <param name="frames">The events to send: kind and data.</param>
     public static async Task<LyingNode> StartAsync(params (string Kind, string Data)[] frames)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());

@@ -5,7 +5,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace CretoAkka.Dashboard.Tests.Browser;
 
-/// <summary>What another node says is that node's word, and may be anything.</summary>
+/// <summary>The stream of another node is untrusted, and may contain anything.</summary>
 [Collection("browser")]
 public sealed class LyingNodeTests(Chromium chromium)
 {
@@ -53,7 +53,7 @@ public sealed class LyingNodeTests(Chromium chromium)
         host.Circuits.AddPeer("node-2");
         await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
 
-        // What each last said that a node says stays, and so does all that the page's own node says.
+        // Each liar's last valid frame stays on the page, and so does the data of the page's own node.
         for (var i = 0; i < Wrong.Length; i++)
         {
             await Expect(Row(page, NameOf(i)).Locator(".flow")).ToHaveTextAsync("not understood");

@@ -3,14 +3,14 @@ using Microsoft.Playwright;
 
 namespace CretoAkka.Dashboard.Tests.Browser;
 
-/// <summary>What Chromium hands a screen reader: the page as a tree of roles and names.</summary>
+/// <summary>Chromium's accessibility tree: the page as roles and names, as a screen reader gets it.</summary>
 internal sealed class Reader
 {
     private readonly Dictionary<string, Node> _nodes;
 
     private Reader(IEnumerable<Node> nodes) => _nodes = nodes.ToDictionary(node => node.Id, StringComparer.Ordinal);
 
-    /// <summary>What is not ignored, in the page's order.</summary>
+    /// <summary>The nodes that are not ignored, in the page's order.</summary>
     public IEnumerable<Node> All => Below(_nodes.Values.Single(node => node.Role == "RootWebArea"));
 
     public static async Task<Reader> OfAsync(IPage page)
@@ -28,7 +28,7 @@ internal sealed class Reader
     /// <summary>The nodes of a role below another.</summary>
     public IEnumerable<Node> Of(string role, Node within) => Below(within).Where(node => node.Role == role);
 
-    /// <summary>What is read of a node, text by text.</summary>
+    /// <summary>The texts that a screen reader reads for a node.</summary>
     public string Text(Node node) => string.Join('|', Of("StaticText", node).Select(text => text.Name.Trim()));
 
     private IEnumerable<Node> Below(Node node) => node.Children
@@ -40,11 +40,11 @@ internal sealed class Reader
     /// <summary>A node.</summary>
     /// <param name="Id">Its own.</param>
     /// <param name="Ignored">Not said.</param>
-    /// <param name="Role">What it is.</param>
-    /// <param name="Name">What it is called.</param>
+    /// <param name="Role">The accessibility role.</param>
+    /// <param name="Name">The accessible name.</param>
     /// <param name="Live">How what changes in it is said; null: it is not.</param>
     /// <param name="Level">That of a heading.</param>
-    /// <param name="Children">What is in it.</param>
+    /// <param name="Children">The child nodes.</param>
     internal sealed record Node(
         string Id, bool Ignored, string Role, string Name, string? Live, int? Level, IReadOnlyList<string> Children)
     {

@@ -5,7 +5,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace CretoAkka.Dashboard.Tests.Browser;
 
-/// <summary>What somebody sees who was woken up: the page of a node that has trouble with a peer.</summary>
+/// <summary>The page that an on-call operator sees when a node has trouble with a peer.</summary>
 [Collection("browser")]
 public sealed class TroublePageTests(Chromium chromium)
 {

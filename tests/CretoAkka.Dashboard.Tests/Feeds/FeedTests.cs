@@ -67,7 +67,7 @@ public sealed class FeedTests
     }
 
     [Fact]
-    public void So_many_may_listen_and_no_more()
+    public void The_number_of_clients_is_limited()
     {
         using var views = new CircuitViews(new CircuitDashboardOptions(), () => null, TimeProvider.System);
         var feed = views.Main.Feed;

@@ -5,7 +5,7 @@ using CretoAkka.Quorums;
 
 namespace CretoAkka.Dashboard.Tests.Http;
 
-/// <summary>Who may do what by HTTP.</summary>
+/// <summary>Operator commands over HTTP, and their authorization.</summary>
 [Trait("Decision", "D10")]
 public sealed class ControlTests
 {
@@ -41,7 +41,7 @@ public sealed class ControlTests
     }
 
     [Fact]
-    public async Task The_page_of_another_site_may_not_even_with_the_token()
+    public async Task A_cross_origin_command_is_refused_even_with_the_token()
     {
         await using var host = await Host.WithControlAsync("creto.dashboard.nodes = [\"http://127.0.0.1:5081\"]");
         host.Circuits.AddPeer("node-2");
@@ -87,7 +87,7 @@ public sealed class ControlTests
     }
 
     [Fact]
-    public async Task A_force_beyond_the_budget_is_refused_unless_it_is_insisted_on()
+    public async Task A_force_beyond_the_budget_is_refused_without_an_override()
     {
         await using var host = await Host.WithControlAsync(
             "creto.quorum.members { node-1 = 1, node-2 = 1, node-3 = 1, node-4 = 1 }");
@@ -133,7 +133,7 @@ public sealed class ControlTests
     [InlineData("{\"second\": 1}", HttpStatusCode.BadRequest)]
     [InlineData("null", HttpStatusCode.BadRequest)]
     [InlineData(null, HttpStatusCode.RequestEntityTooLarge)]
-    public async Task A_body_that_is_none_is_refused(string? body, HttpStatusCode status)
+    public async Task An_invalid_body_is_refused(string? body, HttpStatusCode status)
     {
         await using var host = await Host.WithControlAsync();
         host.Circuits.AddPeer("node-2");

@@ -59,7 +59,7 @@ public sealed class InstanceTests
 
     [Fact]
     [Trait("Decision", "D10")]
-    public async Task An_act_is_done_to_the_instance_that_is_asked_for_and_to_no_other()
+    public async Task A_command_affects_only_the_requested_instance()
     {
         await using var host = await Host.WithControlAsync(Section);
         var bulk = PeerCircuits.Get(host.System, "bulk");
@@ -76,7 +76,7 @@ public sealed class InstanceTests
     }
 
     [Fact]
-    public async Task An_instance_that_there_is_not_costs_a_sentence_and_is_not_made()
+    public async Task An_unknown_instance_gets_an_error_and_is_not_created()
     {
         await using var host = await Host.WithControlAsync(Section);
         foreach (var path in new[] { "/circuits", "/api/circuits", "/api/circuits/stream" })
@@ -93,7 +93,7 @@ public sealed class InstanceTests
     }
 
     [Fact]
-    public async Task As_many_as_may_listen_may_listen_to_all_instances_together()
+    public async Task The_client_limit_applies_to_all_instances_together()
     {
         await using var host = await Host.StartAsync(Section);
         PeerCircuits.Get(host.System, "bulk").AddPeer("node-3");

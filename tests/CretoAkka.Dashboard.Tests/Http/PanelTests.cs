@@ -7,7 +7,7 @@ namespace CretoAkka.Dashboard.Tests.Http;
 public sealed class PanelTests
 {
     [Fact]
-    public async Task The_hosts_own_acts_are_shown_and_obeyed_only_where_control_is_allowed()
+    public async Task The_hosts_own_commands_are_shown_and_run_only_where_control_is_allowed()
     {
         var done = 0;
         Task<string> Run(CancellationToken _) => Task.FromResult($"done {++done}");

@@ -6,7 +6,7 @@ using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Dashboard.Tests.Http;
 
-/// <summary>What a page hears, over a real connection.</summary>
+/// <summary>The event stream, over a real connection.</summary>
 public sealed class StreamTests
 {
     [Fact]

@@ -3,7 +3,7 @@ using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Dashboard.Tests.Http;
 
-/// <summary>What the JSON says of a peer in trouble: since when, where, what went on lately, and what to do.</summary>
+/// <summary>The JSON for a peer in trouble: the start, the address, the recent activity and the remedy.</summary>
 public sealed class TroubleTests
 {
     private const string Address = "akka.tcp://node-2@127.0.0.1:4052/user/replica";
