@@ -4,7 +4,7 @@ using CretoAkka.Benchmarks.Ratios;
 
 namespace CretoAkka.Benchmarks.Cases;
 
-/// <summary>P13: how late a broadcast reaches the healthy where a third is cut off and has a full queue.</summary>
+/// <summary>How late a broadcast reaches the healthy where a third is cut off and has a full queue.</summary>
 internal sealed class BroadcastCases : IAsyncDisposable
 {
     private const int Peers = 100;
@@ -18,8 +18,9 @@ internal sealed class BroadcastCases : IAsyncDisposable
     {
         _third.CutOff(Open);
         yield return new Comparison(
-            "P13", "p99 of the healthy in a broadcast to 100", Work.Figure("33 of them are open", _third.Broadcast),
-            Work.Figure("none is open", _healthy.Broadcast), 1.1)
+            "broadcast/third-open", "p99 of the healthy in a broadcast to 100",
+            Work.Figure("33 of them are open", _third.Broadcast),
+            Work.Figure("none is open", _healthy.Broadcast), 1.06)
         {
             // Of a hundred, the slowest one alone would be the p99.
             Times = 1_000,

@@ -6,7 +6,7 @@ using AkkaBreaker = Akka.Pattern.CircuitBreaker;
 
 namespace CretoAkka.Benchmarks.Cases;
 
-/// <summary>P1: calls through a closed circuit whose operation completes at once.</summary>
+/// <summary>Calls through a closed circuit whose operation completes at once.</summary>
 internal sealed class CallCases(MeasuredNode node)
 {
     private readonly PeerCircuits _circuits = node.Circuits;
@@ -27,9 +27,9 @@ internal sealed class CallCases(MeasuredNode node)
         var ours = Work.Sync("PeerCircuits.ExecuteAsync", times => Ours(_peer, times));
         var akka = Work.Sync("Akka.Pattern.CircuitBreaker", AkkaCalls);
         var naive = Work.Sync("a lock and a count", Naive);
-        yield return new Comparison("P1", What, ours, Polly, 0.35) { BytesBound = 0, Check = Honest };
-        yield return new Comparison("P1a", What, ours, akka, 1.0) { BytesBound = 0 };
-        yield return new Comparison("P1b", What, ours, naive, 1.3) { SharesRounds = true };
+        yield return new Comparison("call/polly", What, ours, Polly, 0.077) { BytesBound = 0, Check = Honest };
+        yield return new Comparison("call/akka", What, ours, akka, 0.64) { BytesBound = 0 };
+        yield return new Comparison("call/lock", What, ours, naive, 1.29) { SharesRounds = true };
 
         // A rule for slow calls needs the duration of each, as metrics do.
         var settings = _circuits.GetSettings(_timed);
@@ -37,17 +37,19 @@ internal sealed class CallCases(MeasuredNode node)
         _circuits.UpdateSettings(_timed, settings with { SlowCalls = rule });
         var timed = Work.Sync("PeerCircuits.ExecuteAsync", times => Ours(_timed, times));
         yield return new Comparison(
-            "P1c", Timed, timed, Work.Sync("Akka.Pattern.CircuitBreaker and two readings of the clock", AkkaTimed), 1.0)
+            "call/timed-akka", Timed, timed,
+            Work.Sync("Akka.Pattern.CircuitBreaker and two readings of the clock", AkkaTimed), 0.93)
         {
             BytesBound = 0,
         };
         yield return new Comparison(
-            "P1d", Timed, timed, Work.Sync("a lock, a count and two readings of the clock", NaiveTimed), 1.3)
+            "call/timed-lock", Timed, timed,
+            Work.Sync("a lock, a count and two readings of the clock", NaiveTimed), 1.2)
         {
             SharesRounds = true,
         };
-        yield return new Comparison("P1e", Timed, timed, akka, null) { SharesRounds = true };
-        yield return new Comparison("P1f", Timed, timed, naive, null) { SharesRounds = true };
+        yield return new Comparison("call/timed-plain-akka", Timed, timed, akka, 2.13) { SharesRounds = true };
+        yield return new Comparison("call/timed-plain-lock", Timed, timed, naive, 4.26) { SharesRounds = true };
     }
 
     public Work Polly => Work.Sync("Polly breaker + timeout", PollyCalls);

@@ -3,20 +3,21 @@ using CretoAkka.Benchmarks.Ratios;
 namespace CretoAkka.Benchmarks.Cases;
 
 /// <summary>Comparisons that share what they need, which is there only while they are measured.</summary>
-/// <param name="Ids">P1 to P13, without the letter.</param>
+/// <param name="Names">The groups of its rows: the part of a row's name before the slash.</param>
 /// <param name="Start">Makes what they need.</param>
-internal sealed record CaseGroup(string[] Ids, Func<Task<StartedCases>> Start)
+internal sealed record CaseGroup(string[] Names, Func<Task<StartedCases>> Start)
 {
     /// <summary>Those that need a node of a thousand peers.</summary>
-    public static CaseGroup OfNode(string[] ids, Func<MeasuredNode, IEnumerable<Comparison>> cases) => new(ids, () =>
-    {
-        var node = new MeasuredNode();
-        return Task.FromResult(new StartedCases(cases(node), node));
-    });
+    public static CaseGroup OfNode(string[] names, Func<MeasuredNode, IEnumerable<Comparison>> cases) =>
+        new(names, () =>
+        {
+            var node = new MeasuredNode();
+            return Task.FromResult(new StartedCases(cases(node), node));
+        });
 
     /// <summary>Those that need nothing.</summary>
-    public static CaseGroup Of(string[] ids, Func<IEnumerable<Comparison>> cases) =>
-        new(ids, () => Task.FromResult(new StartedCases(cases())));
+    public static CaseGroup Of(string[] names, Func<IEnumerable<Comparison>> cases) =>
+        new(names, () => Task.FromResult(new StartedCases(cases())));
 }
 
 /// <summary>Comparisons that can be measured now.</summary>

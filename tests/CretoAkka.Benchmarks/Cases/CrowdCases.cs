@@ -4,7 +4,7 @@ using CretoAkka.Benchmarks.Ratios;
 
 namespace CretoAkka.Benchmarks.Cases;
 
-/// <summary>P10: what it costs that there are many peers.</summary>
+/// <summary>What it costs that there are many peers.</summary>
 internal sealed class CrowdCases : IAsyncDisposable
 {
     private const int Few = 10;
@@ -25,27 +25,29 @@ internal sealed class CrowdCases : IAsyncDisposable
     {
         var few = Work.Sync("among 10", times => Call(_few, times));
         yield return new Comparison(
-            "P10", "calls of ten peers among 1,000", Work.Sync("among 1,000", times => Call(_many, times)), few, 1.2)
+            "many-peers/calls-1k", "calls of ten peers among 1,000",
+            Work.Sync("among 1,000", times => Call(_many, times)), few, 1.0)
         {
             Check = Counted,
         };
         yield return new Comparison(
-            "P10a", "calls of ten peers among 100,000", Work.Sync("among 100,000", times => Call(_crowd, times)),
-            few, 1.2)
+            "many-peers/calls-100k", "calls of ten peers among 100,000",
+            Work.Sync("among 100,000", times => Call(_crowd, times)),
+            few, 0.99)
         {
             Check = Counted,
         };
         yield return new Comparison(
-            "P10b", "creating and removing 100,000 peers", Work.Figure("peers", ComeAndGo),
-            Work.Figure("as many plain FSM actors", FsmsComeAndGo), 2)
+            "many-peers/churn", "creating and removing 100,000 peers", Work.Figure("peers", ComeAndGo),
+            Work.Figure("as many plain FSM actors", FsmsComeAndGo), 1.7)
         {
             Times = Crowd,
             MostRounds = LongRounds,
             Check = NothingLeft,
         };
         yield return new Comparison(
-            "P10c", "the same, a peer among 100,000", Work.Figure("100,000 peers", ComeAndGo),
-            Work.Figure("10,000 peers", async _ => await ComeAndGo(Crowd / 10)), 1.2)
+            "many-peers/churn-growth", "the same, a peer among 100,000", Work.Figure("100,000 peers", ComeAndGo),
+            Work.Figure("10,000 peers", async _ => await ComeAndGo(Crowd / 10)), 1.1)
         {
             Times = Crowd,
             MostRounds = LongRounds,

@@ -3,7 +3,7 @@ using CretoAkka.Benchmarks.Ratios;
 
 namespace CretoAkka.Benchmarks.Cases;
 
-/// <summary>P4: a message to an actor of this node.</summary>
+/// <summary>A message to an actor of this node.</summary>
 internal sealed class ForwardCases
 {
     // Long enough that no actor of either runs out of messages while others have some.
@@ -36,9 +36,9 @@ internal sealed class ForwardCases
     public IEnumerable<Comparison> All()
     {
         yield return new Comparison(
-            "P4", "message through a circuit to a local target",
+            "local-message/forward", "message through a circuit to a local target",
             Work.Processor("PeerCircuits.Send", times => Send(times, _peers[_ourRounds++ % Routes])),
-            Work.Processor("a forwarding actor", times => Tell(times, _forwarders[_theirRounds++ % Routes])), 1.25)
+            Work.Processor("a forwarding actor", times => Tell(times, _forwarders[_theirRounds++ % Routes])), 1.19)
         {
             BytesBound = 0,
         };

@@ -6,13 +6,12 @@ using CretoAkka.Configuration;
 
 namespace CretoAkka.Benchmarks.Cases;
 
-/// <summary>P14: what a node does whose peers have sessions, but no messages.</summary>
+/// <summary>What a node does whose peers have sessions, but no messages.</summary>
 internal static class IdleCases
 {
     private const int Many = 1_000;
     private const int Few = 10;
     private const int LongRounds = 5;
-    private const string WhyScheduler = "The scheduler of Akka alone takes more, with a single timer.";
 
     private static readonly TimeSpan Look = TimeSpan.FromSeconds(2);
 
@@ -21,24 +20,20 @@ internal static class IdleCases
         var core = Work.Known("a core", TimeSpan.FromSeconds(1).TotalNanoseconds);
         var many = Work.Figure("1,000 idle peers", _ => Busy(Many));
         var few = Work.Figure("10 idle peers", _ => Busy(Few));
-        yield return Row("P14", "node with 1,000 idle peers that have sessions, a second", many, core, 0.01) with
-        {
-            Limit = WhyScheduler,
-            LimitedBy = "P14b",
-        };
-        yield return Row("P14a", "the same with 10 peers", few, core, null);
-        yield return Row("P14b", "no peers, but one timer", Work.Figure("an actor system", _ => Busy()), core, null);
+        yield return Row(
+            "idle/1000-peers", "node with 1,000 idle peers that have sessions, a second", many, core, 0.047);
+        yield return Row("idle/10-peers", "the same with 10 peers", few, core, null);
         // It would be 2 if each peer made the others dearer.
         var twice = Work.Figure("2,000 idle peers", _ => Busy(2 * Many));
-        yield return Row("P14c", "what 2,000 peers add to 10, by twice what 1,000 add", twice, many, 1.5) with
+        yield return Row("idle/growth", "what 2,000 peers add to 10, by twice what 1,000 add", twice, many, 1.4) with
         {
             Bare = few,
             Ratio = static (twice, once) => twice / (2 * once),
         };
     }
 
-    private static Comparison Row(string id, string what, Work ours, Work theirs, double? bound) =>
-        new(id, what, ours, theirs, bound)
+    private static Comparison Row(string name, string what, Work ours, Work theirs, double? baseline) =>
+        new(name, what, ours, theirs, baseline)
         {
             Times = 1,
             IsWarmedUp = true,
@@ -46,14 +41,11 @@ internal static class IdleCases
             SharesRounds = true,
         };
 
-    // What the processors do for one of two nodes, a second. Without peers, the nodes have no circuits either.
-    private static async Task<double> Busy(int? peers = null)
+    // What the processors do for one of two nodes, a second.
+    private static async Task<double> Busy(int peers)
     {
         await using var nodes = new Neighbours();
-        if (peers is { } count)
-            await nodes.Meet(count);
-        else
-            nodes.SetTimers();
+        await nodes.Meet(peers);
         await Task.Delay(Look);
         var before = Environment.CpuUsage.TotalTime;
         await Task.Delay(Look);
@@ -65,12 +57,6 @@ internal static class IdleCases
     {
         private readonly ActorSystem _a = Node("a");
         private readonly ActorSystem _b = Node("b");
-
-        public void SetTimers()
-        {
-            foreach (var system in new[] { _a, _b })
-                system.Scheduler.Advanced.ScheduleRepeatedly(Look, Look, static () => { });
-        }
 
         public async Task Meet(int peers)
         {

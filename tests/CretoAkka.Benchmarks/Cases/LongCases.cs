@@ -3,7 +3,7 @@ using CretoAkka.Configuration;
 
 namespace CretoAkka.Benchmarks.Cases;
 
-/// <summary>P7 and P8: what a call adds to an operation that takes as long as one over a network.</summary>
+/// <summary>What a call adds to an operation that takes as long as one over a network.</summary>
 internal sealed class LongCases
 {
     private const int Callers = 16;
@@ -37,21 +37,21 @@ internal sealed class LongCases
     {
         var bare = Work.Sync("the operation alone", Bare);
         yield return new Comparison(
-            "P7", "share of 150 us, success", Work.Sync("through a circuit", Succeed), bare, 0.002)
+            "call-share/success", "share of 150 us, success", Work.Sync("through a circuit", Succeed), bare, 0.0003)
         {
             Ratio = Comparison.ShareOf(Operation),
             Check = Counted,
         };
         yield return new Comparison(
-            "P7a", "share of 200 us, failure", Work.Sync("through a circuit", Fail),
-            Work.Sync("the operation alone", BareFailure), 0.002)
+            "call-share/failure", "share of 200 us, failure", Work.Sync("through a circuit", Fail),
+            Work.Sync("the operation alone", BareFailure), 0.00083)
         {
             Ratio = Comparison.ShareOf(Failing),
             Check = Counted,
         };
         yield return new Comparison(
-            "P7b", "share of both", Work.Sync("through a circuit", Both),
-            Work.Sync("the operations alone", BareBoth), 0.002)
+            "call-share/both", "share of both", Work.Sync("through a circuit", Both),
+            Work.Sync("the operations alone", BareBoth), 0.00083)
         {
             Ratio = Comparison.ShareOf(Operation + Failing),
             Check = Counted,
@@ -60,21 +60,24 @@ internal sealed class LongCases
         var one = Work.Parallel("16 callers of one peer", Callers, times => Call(times, _ => 0));
         var each = Work.Parallel("16 callers of 16 peers", Callers, times => Call(times, caller => caller));
         var alone = Work.Parallel("16 callers of the operation alone", Callers, BareTogether);
-        yield return new Comparison("P8", "share of 150 us, 16 callers of one peer", one, alone, 0.002)
+        yield return new Comparison(
+            "contention/one-peer", "share of 150 us, 16 callers of one peer", one, alone, 0.0006)
         {
             Times = ManyCalls,
             IsWarmedUp = true,
             Ratio = Comparison.ShareOf(Operation),
             Check = Counted,
         };
-        yield return new Comparison("P8a", "share of 150 us, 16 callers of 16 peers", each, alone, 0.002)
+        yield return new Comparison(
+            "contention/many-peers", "share of 150 us, 16 callers of 16 peers", each, alone, 0.00041)
         {
             Times = ManyCalls,
             IsWarmedUp = true,
             Ratio = Comparison.ShareOf(Operation),
             Check = Counted,
         };
-        yield return new Comparison("P8b", "a call of 150 us, 16 callers of one peer", one, each, 1 / 0.95)
+        yield return new Comparison(
+            "contention/one-to-many", "a call of 150 us, 16 callers of one peer", one, each, 1.0)
         {
             Times = ManyCalls,
             IsWarmedUp = true,

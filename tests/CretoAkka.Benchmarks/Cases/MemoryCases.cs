@@ -4,7 +4,7 @@ using CretoAkka.Prometheus;
 
 namespace CretoAkka.Benchmarks.Cases;
 
-/// <summary>P9: memory of a peer that is closed and idle, its actor and a hundred samples with it.</summary>
+/// <summary>Memory of a peer that is closed and idle, its actor and a hundred samples with it.</summary>
 internal static class MemoryCases
 {
     private const int Peers = 5_000;
@@ -30,22 +30,24 @@ internal static class MemoryCases
     {
         var seed = Work.Known("3.2 KB, without an actor", Seed * Kilobyte);
         yield return new Comparison(
-            "P9", "memory of a peer", Work.Figure("a peer", times => PerPeer(times, None)), seed, 7 / Seed)
+            "memory/peer", "memory of a peer", Work.Figure("a peer", times => PerPeer(times, None)), seed, 1.9)
         {
             Times = Peers,
             Unit = "B",
             MostRounds = LongRounds,
         };
         yield return new Comparison(
-            "P9a", "with the seed's six metrics, scraped", Work.Figure("a peer", times => PerPeer(times, Six)), seed,
-            12 / Seed)
+            "memory/six-metrics", "with the seed's six metrics, scraped",
+            Work.Figure("a peer", times => PerPeer(times, Six)), seed,
+            3.4)
         {
             Times = Peers,
             Unit = "B",
             MostRounds = LongRounds,
         };
         yield return new Comparison(
-            "P9b", "with all metrics, scraped", Work.Figure("a peer", times => PerPeer(times, EveryMetric)), seed, null)
+            "memory/all-metrics", "with all metrics, scraped",
+            Work.Figure("a peer", times => PerPeer(times, EveryMetric)), seed, 9.8)
         {
             Times = Peers,
             Unit = "B",
@@ -53,13 +55,13 @@ internal static class MemoryCases
         };
     }
 
-    /// <summary>P12b: the settings say which of a thousand peers have all metrics.</summary>
+    /// <summary>The settings say which of a thousand peers have all metrics.</summary>
     public static IEnumerable<Comparison> ByDefault()
     {
         var seed = Work.Known("3.2 KB, without an actor", Seed * Kilobyte);
         yield return new Comparison(
-            "P12b", "with the export as it comes, of 1,000 peers, scraped",
-            Work.Figure("a peer", times => PerPeer(times, ofPeers: null)), seed, 12 / Seed)
+            "scrape/memory", "with the export as it comes, of 1,000 peers, scraped",
+            Work.Figure("a peer", times => PerPeer(times, ofPeers: null)), seed, 3.7)
         {
             Times = PeersByDefault,
             Unit = "B",

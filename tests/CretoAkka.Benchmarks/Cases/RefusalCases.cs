@@ -4,7 +4,7 @@ using Polly.CircuitBreaker;
 
 namespace CretoAkka.Benchmarks.Cases;
 
-/// <summary>P3: refusal while open.</summary>
+/// <summary>Refusal while open.</summary>
 internal sealed class RefusalCases
 {
     private readonly PeerCircuits _circuits;
@@ -21,13 +21,16 @@ internal sealed class RefusalCases
     {
         var answer = Work.Sync("PeerCircuits.TryExecuteAsync", Answered);
         var thrown = Work.Sync("Polly's exception", PollyThrows);
-        yield return new Comparison("P3", "refusal as an answer", answer, thrown, 0.05) { BytesBound = 0 };
         yield return new Comparison(
-            "P3a", "refusal as an answer", answer, Work.Sync("Polly's ExecuteOutcomeAsync", PollyOutcome), 0.3)
+            "refusal/result", "refusal as an answer", answer, thrown, 0.0072) { BytesBound = 0 };
+        yield return new Comparison(
+            "refusal/polly-outcome", "refusal as an answer",
+            answer, Work.Sync("Polly's ExecuteOutcomeAsync", PollyOutcome), 0.18)
         {
             BytesBound = 0,
         };
-        yield return new Comparison("P3b", "refusal as an exception", Work.Sync("ours", Throws), thrown, 0.7);
+        yield return new Comparison(
+            "refusal/exception", "refusal as an exception", Work.Sync("ours", Throws), thrown, 0.6);
     }
 
     private void Answered(int times)

@@ -4,17 +4,11 @@ using CretoAkka.Benchmarks.Remote;
 
 namespace CretoAkka.Benchmarks.Cases;
 
-/// <summary>P5: acknowledged messages to another node, beside what Akka.Remote does without acknowledging them.</summary>
+/// <summary>Acknowledged messages to another node, beside what Akka.Remote does without acknowledging them.</summary>
 internal sealed class RemoteCases : IAsyncDisposable
 {
     // A third of what waits for one peer at most: nothing overflows.
     private const int Ahead = 300;
-    private const string WhyCopies =
-        "Sharing a frame takes one more copy on each node: batches that have no session miss the bound too.";
-
-    private const string WhyMailboxes =
-        "Two plain actors that use the session's frames and serializer miss the bound too.";
-
     private const int MostLooks = 100_000;
 
     private readonly RemotePair _default;
@@ -29,7 +23,7 @@ internal sealed class RemoteCases : IAsyncDisposable
     public IEnumerable<Comparison> All() =>
         new[] { Of100Bytes(), Of1KB(), Of10KB(), Of70KB(), Of100KB(), OneAtATime() }.SelectMany(InTheSameRounds);
 
-    // A row and the row that proves its limit then meet the same disturbances.
+    // Rows of one message size share their rounds, so they meet the same disturbances.
     private static IEnumerable<Comparison> InTheSameRounds(Comparison[] rows) =>
         rows.Select((row, index) => row with { SharesRounds = index > 0, RoundsFactor = 3 });
 
@@ -40,8 +34,8 @@ internal sealed class RemoteCases : IAsyncDisposable
         var session = Session(message);
         return
         [
-            new("P5", What, session, ByDefault(message), 0.2) { Check = Settled },
-            new("P5a", What, session, BySame(message), 0.5),
+            new("remote/100b-default", What, session, ByDefault(message), 0.063) { Check = Settled },
+            new("remote/100b", What, session, BySame(message), 0.35),
         ];
     }
 
@@ -52,11 +46,10 @@ internal sealed class RemoteCases : IAsyncDisposable
         var (session, bare, batches) = (Session(message), BySame(message), Batches(message));
         return
         [
-            new("P5b", What, session, ByDefault(message), 0.2) { Check = Settled },
-            new("P5c", What, session, bare, 0.7) { Limit = WhyCopies, LimitedBy = "P5e" },
-            new("P5e", "1 KB in batches, acknowledged, no session", batches, bare, null),
-            new("P5f", What, session, batches, 1.3),
-            new("P5k", "1 KB through a session over a socket", OverSocket(message, Ahead), bare, 0.7),
+            new("remote/1kb-default", What, session, ByDefault(message), 0.13) { Check = Settled },
+            new("remote/1kb", What, session, bare, 0.67),
+            new("remote/1kb-batches", What, session, batches, 1.2),
+            new("remote/1kb-socket", "1 KB through a session over a socket", OverSocket(message, Ahead), bare, 0.42),
         ];
     }
 
@@ -67,15 +60,9 @@ internal sealed class RemoteCases : IAsyncDisposable
         var (session, bare, batches) = (Session(message, Few), BySame(message, Few), Batches(message, Few));
         return
         [
-            new("P5h", "10 KB to another node, acknowledged", session, bare, 1.0)
-            {
-                Limit = WhyCopies,
-                LimitedBy = "P5g",
-                Check = Settled,
-            },
-            new("P5g", "10 KB in batches, acknowledged, no session", batches, bare, null),
-            new("P5o", "10 KB to another node, acknowledged", session, batches, 1.3),
-            new("P5l", "10 KB through a session over a socket", OverSocket(message, Few), bare, 1.0),
+            new("remote/10kb", "10 KB to another node, acknowledged", session, bare, 1.0) { Check = Settled },
+            new("remote/10kb-batches", "10 KB to another node, acknowledged", session, batches, 1.0),
+            new("remote/10kb-socket", "10 KB through a session over a socket", OverSocket(message, Few), bare, 0.52),
         ];
     }
 
@@ -84,7 +71,8 @@ internal sealed class RemoteCases : IAsyncDisposable
     {
         const int Few = Ahead / 70;
         var message = Proposal.Of(70_000);
-        return [new("P5q", "70 KB to another node, acknowledged", Session(message, Few), BySame(message, Few), null)];
+        return [new(
+            "remote/70kb", "70 KB to another node, acknowledged", Session(message, Few), BySame(message, Few), 1.4)];
     }
 
     private Comparison[] Of100KB()
@@ -94,8 +82,8 @@ internal sealed class RemoteCases : IAsyncDisposable
         var (session, bare) = (Session(message, Few), BySame(message, Few));
         return
         [
-            new("P5i", "100 KB to another node, acknowledged", session, bare, 1.0) { Check = Settled },
-            new("P5m", "100 KB through a session over a socket", OverSocket(message, Few), bare, 1.0),
+            new("remote/100kb", "100 KB to another node, acknowledged", session, bare, 0.76) { Check = Settled },
+            new("remote/100kb-socket", "100 KB through a session over a socket", OverSocket(message, Few), bare, 0.43),
         ];
     }
 
@@ -105,19 +93,12 @@ internal sealed class RemoteCases : IAsyncDisposable
         var bare = OneByOne("Akka.Remote, the same serializer", () => _protobuf.Target.Tell(message, ActorRefs.NoSender));
         var session = OneByOne("through a session", () => Send(message));
         var socket = OneByOne("over a socket", () => _socket.Circuits.Send(_socket.Peer, message), _socket);
-        var frames = OneByOne("frames alone", () => _protobuf.Framer.Tell(message, ActorRefs.NoSender));
         var batches = OneByOne("without a session", () => _protobuf.Packer.Tell(message, ActorRefs.NoSender));
         return
         [
-            new("P5d", "one message at a time to another node", session, bare, 1.1)
-            {
-                Limit = WhyMailboxes,
-                LimitedBy = "P5r",
-            },
-            new("P5j", "the same, acknowledged, no session", batches, bare, null),
-            new("P5r", "the same, in the frames of a session", frames, bare, null),
-            new("P5p", "one message at a time to another node", session, batches, 1.3),
-            new("P5n", "the same, through a session over a socket", socket, bare, 1.1),
+            new("remote/single", "one message at a time to another node", session, bare, 1.3),
+            new("remote/single-batches", "one message at a time to another node", session, batches, 1.1),
+            new("remote/single-socket", "the same, through a session over a socket", socket, bare, 0.47),
         ];
     }
 

@@ -5,7 +5,7 @@ using Prometheus;
 
 namespace CretoAkka.Benchmarks.Cases;
 
-/// <summary>P12: what a scrape of a thousand peers takes, and what it takes from calls.</summary>
+/// <summary>What a scrape of a thousand peers takes, and what it takes from calls.</summary>
 internal sealed class ScrapeCases
 {
     // Several scrapes long.
@@ -31,11 +31,12 @@ internal sealed class ScrapeCases
         _node.Circuits.ExportTo(_metrics);
         PlainSeries.Copy(_ours, _theirs);
         yield return new Comparison(
-            "P12", "scrape of 1,000 peers", Work.Async("the circuits", times => Scrape(_ours, times)),
-            Work.Async("as many series that nobody reads", times => Scrape(_theirs, times)), 1.2);
+            "scrape/duration", "scrape of 1,000 peers", Work.Async("the circuits", times => Scrape(_ours, times)),
+            Work.Async("as many series that nobody reads", times => Scrape(_theirs, times)), 1.07);
         yield return new Comparison(
-            "P12a", "calls while it runs", Work.Figure("scraping the circuits", times => CallDuring(_ours, times)),
-            Work.Figure("scraping as many series", times => CallDuring(_theirs, times)), 1.02)
+            "scrape/calls", "calls while it runs",
+            Work.Figure("scraping the circuits", times => CallDuring(_ours, times)),
+            Work.Figure("scraping as many series", times => CallDuring(_theirs, times)), 1.0)
         {
             Times = CallsDuringScrapes,
             Check = () => Task.FromResult(_count.Difference()),

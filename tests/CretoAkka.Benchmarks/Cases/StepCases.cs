@@ -3,7 +3,7 @@ using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Benchmarks.Cases;
 
-/// <summary>P6: the decision itself.</summary>
+/// <summary>The decision itself.</summary>
 internal sealed class StepCases(Work polly)
 {
     private readonly CircuitPolicy _policy = new() { FailureThreshold = 1 };
@@ -12,12 +12,13 @@ internal sealed class StepCases(Work polly)
     public IEnumerable<Comparison> All()
     {
         yield return new Comparison(
-            "P6", "Step, an outcome that changes nothing", Work.Sync("Circuit.Step", Unchanged), polly, 0.03)
+            "step/unchanged", "Step, an outcome that changes nothing",
+            Work.Sync("Circuit.Step", Unchanged), polly, 0.0076)
         {
             BytesBound = 0,
         };
         yield return new Comparison(
-            "P6a", "Step, a transition", Work.Sync("Circuit.Step", Transition), polly, 0.15);
+            "step/transition", "Step, a transition", Work.Sync("Circuit.Step", Transition), polly, 0.11);
     }
 
     private void Unchanged(int times)

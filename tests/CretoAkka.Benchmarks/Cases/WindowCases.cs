@@ -3,7 +3,7 @@ using CretoAkka.Core.Latency;
 
 namespace CretoAkka.Benchmarks.Cases;
 
-/// <summary>P11: one more latency, and the percentile of the last hundred.</summary>
+/// <summary>One more latency, and the percentile of the last hundred.</summary>
 internal sealed class WindowCases
 {
     private const int Capacity = 100;
@@ -27,8 +27,8 @@ internal sealed class WindowCases
     public IEnumerable<Comparison> All()
     {
         yield return new Comparison(
-            "P11", "window of 100, record and read P99", Work.Sync("LatencyWindow", RecordAndRead),
-            Work.Sync("sorting a copy", SortACopy), 0.06)
+            "latency-window/p99", "window of 100, record and read P99", Work.Sync("LatencyWindow", RecordAndRead),
+            Work.Sync("sorting a copy", SortACopy), 0.048)
         {
             BytesBound = 0,
             Check = SameAnswer,

@@ -4,7 +4,7 @@ using AkkaBreaker = Akka.Pattern.CircuitBreaker;
 
 namespace CretoAkka.Benchmarks.Cases;
 
-/// <summary>P2: what a call adds to an operation that is truly asynchronous.</summary>
+/// <summary>What a call adds to an operation that is truly asynchronous.</summary>
 internal sealed class YieldingCases(MeasuredNode node)
 {
     private readonly PeerCircuits _circuits = node.Circuits;
@@ -20,23 +20,23 @@ internal sealed class YieldingCases(MeasuredNode node)
         var bare = InTurns("the operation alone", Bare);
         var ours = InTurns("PeerCircuits.ExecuteAsync", times => Ours(times, default));
         yield return new Comparison(
-            "P2", "added to an operation that yields", ours,
-            InTurns("Polly breaker + timeout", times => PollyCalls(times, default)), 0.13)
+            "async-call/polly", "added to an operation that yields", ours,
+            InTurns("Polly breaker + timeout", times => PollyCalls(times, default)), 0.068)
         {
             Bare = bare,
             BytesBound = 0,
             Check = Counted,
         };
         yield return new Comparison(
-            "P2a", "the same, the caller can cancel",
+            "async-call/cancellable", "the same, the caller can cancel",
             InTurns("PeerCircuits.ExecuteAsync", times => Ours(times, _caller.Token)),
-            InTurns("Polly breaker + timeout", times => PollyCalls(times, _caller.Token)), 0.2)
+            InTurns("Polly breaker + timeout", times => PollyCalls(times, _caller.Token)), 0.1)
         {
             Bare = bare,
             Check = Counted,
         };
         yield return new Comparison(
-            "P2b", "added to an operation that yields", ours,
+            "async-call/akka", "added to an operation that yields", ours,
             InTurns("Akka.Pattern.CircuitBreaker", AkkaCalls), null)
         {
             Bare = bare,

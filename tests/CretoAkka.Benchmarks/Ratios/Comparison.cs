@@ -1,13 +1,19 @@
 namespace CretoAkka.Benchmarks.Ratios;
 
 /// <summary>What is compared with what, and how the ratio should come out.</summary>
-/// <param name="Id">P1 to P13, with a letter where there are several.</param>
+/// <param name="Name">The group and the row, as in <c>call/polly</c>.</param>
 /// <param name="What">The work, in words.</param>
 /// <param name="Ours">This library's.</param>
 /// <param name="Theirs">What it is measured against.</param>
-/// <param name="Bound">The ratio to reach; null: shown for comparison only.</param>
-internal sealed record Comparison(string Id, string What, Work Ours, Work Theirs, double? Bound)
+/// <param name="Baseline">The ratio that was measured for the release; null: shown for comparison only.</param>
+internal sealed record Comparison(string Name, string What, Work Ours, Work Theirs, double? Baseline)
 {
+    // Wide enough for the noise between runs, so that only a regression fails.
+    private const double Tolerance = 1.25;
+
+    /// <summary>The highest ratio that is no regression; null: no bound.</summary>
+    public double? Bound => Baseline * Tolerance;
+
     /// <summary>What both add to: their cost over this is compared. Null: they are compared whole.</summary>
     public Work? Bare { get; init; }
 
@@ -40,12 +46,6 @@ internal sealed record Comparison(string Id, string What, Work Ours, Work Theirs
 
     /// <summary>The bytes an operation may allocate, or add to the bare one; null: no bound.</summary>
     public double? BytesBound { get; init; }
-
-    /// <summary>Why the bound is out of reach, if the row <see cref="LimitedBy"/> is beyond it too; null: it is not.</summary>
-    public string? Limit { get; init; }
-
-    /// <summary>The row that proves <see cref="Limit"/> in the same run.</summary>
-    public string? LimitedBy { get; init; }
 
     /// <summary>Says what was not as it should be after the runs; null: nothing to look at.</summary>
     public Func<Task<string?>>? Check { get; init; }

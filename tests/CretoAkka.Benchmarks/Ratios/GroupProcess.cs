@@ -9,13 +9,14 @@ namespace CretoAkka.Benchmarks.Ratios;
 internal static class GroupProcess
 {
     /// <summary>Prints each row as soon as it is measured, and returns all of them.</summary>
-    public static async Task<RatioResult[]> Measure(string id, int rounds)
+    public static async Task<RatioResult[]> Measure(string group, int rounds)
     {
         var folder = Directory.CreateTempSubdirectory("creto-ratios-");
         try
         {
             var program = typeof(GroupProcess).Assembly.Location;
-            string[] arguments = [program, "ratios", "--only", id, "--rounds", $"{rounds}", "--out", folder.FullName];
+            string[] arguments =
+                [program, "ratios", "--only", group, "--rounds", $"{rounds}", "--out", folder.FullName];
             using var process = Process.Start(
                 new ProcessStartInfo("dotnet", arguments) { UseShellExecute = false, RedirectStandardOutput = true })!;
             while (await process.StandardOutput.ReadLineAsync() is { } line)
@@ -26,7 +27,7 @@ internal static class GroupProcess
             await process.WaitForExitAsync();
             return process.ExitCode is 0 or 1
                 ? await RatioReport.Read(folder)
-                : throw new InvalidOperationException($"The measurement of {id} ended with status {process.ExitCode}.");
+                : throw new InvalidOperationException($"Measuring {group} ended with status {process.ExitCode}.");
         }
         finally
         {

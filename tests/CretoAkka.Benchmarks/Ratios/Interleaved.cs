@@ -56,7 +56,7 @@ internal sealed class Interleaved(int rounds)
         var ratio = Spread.Of(ours.Zip(theirs, comparison.Ratio));
         return new RatioResult
         {
-            Id = comparison.Id,
+            Name = comparison.Name,
             What = comparison.What,
             Against = comparison.Theirs.Name,
             Ratio = ratio.Median,
@@ -71,8 +71,6 @@ internal sealed class Interleaved(int rounds)
             BytesBound = comparison.BytesBound,
             Rounds = samples[0].Count,
             Problem = problem,
-            Limit = comparison.Limit,
-            LimitedBy = comparison.LimitedBy,
         };
     }
 

@@ -4,34 +4,43 @@ using CretoAkka.Benchmarks.Cases;
 namespace CretoAkka.Benchmarks.Ratios;
 
 /// <summary>
-/// <c>ratios [--out DIR] [--only ID] [--rounds N]</c>. Status 1: a bound is missed beyond the interval.
+/// <c>ratios [--out DIR] [--only NAME] [--rounds N]</c>. Status 1: a bound is missed beyond the interval.
 /// </summary>
 internal static class RatioCommand
 {
     private const int FewestRounds = 15;
     private const int UsualRounds = 21;
 
+    private static IEnumerable<string> Groups =>
+        RatioCases.All.SelectMany(group => group.Names).Distinct(StringComparer.Ordinal);
+
     public static async Task<int> Run(string[] args)
     {
         if (Parse(args) is not { } options)
         {
             await Console.Error.WriteLineAsync(
-                $"usage: ratios [--out DIR] [--only ID] [--rounds N], N of {FewestRounds} or more");
+                $"usage: ratios [--out DIR] [--only NAME] [--rounds N], N of {FewestRounds} or more");
             return 2;
         }
 
         Console.WriteLine(RatioReport.Heading);
         var results = options.Only.Length == 0 ? await MeasureAll(options.Rounds) : await Measure(options);
+        if (results.Count == 0)
+        {
+            await Console.Error.WriteLineAsync(
+                $"No row is named '{options.Only}'. The groups are {string.Join(", ", Groups)}.");
+            return 2;
+        }
         if (options.Out is { } folder)
             await RatioReport.Write(results, folder);
-        return results.Exists(result => result.IsMissed(results)) ? 1 : 0;
+        return results.Exists(result => result.IsMissed()) ? 1 : 0;
     }
 
     private static async Task<List<RatioResult>> MeasureAll(int rounds)
     {
         var results = new List<RatioResult>();
-        foreach (var id in RatioCases.All.SelectMany(group => group.Ids).Distinct(StringComparer.Ordinal))
-            results.AddRange(await GroupProcess.Measure(id, rounds));
+        foreach (var name in Groups)
+            results.AddRange(await GroupProcess.Measure(name, rounds));
         return results;
     }
 
@@ -39,23 +48,19 @@ internal static class RatioCommand
     {
         var harness = new Interleaved(options.Rounds);
         var results = new List<RatioResult>();
-        foreach (var group in RatioCases.All.Where(g => g.Ids.Any(options.Concerns)))
+        foreach (var group in RatioCases.All.Where(g => g.Names.Any(options.Concerns)))
         {
             await using var cases = await group.Start();
-            foreach (var together in ByRounds(Chosen([.. cases.All], options)))
+            foreach (var together in ByRounds([.. cases.All.Where(row => options.Selects(row.Name))]))
             {
                 var measured = await harness.Measure(together);
                 results.AddRange(measured);
                 foreach (var result in measured)
-                    Console.WriteLine(RatioReport.Line(result, results));
+                    Console.WriteLine(RatioReport.Line(result));
             }
         }
         return results;
     }
-
-    // A row is measured together with the one that may prove its limit.
-    private static IEnumerable<Comparison> Chosen(List<Comparison> all, Options options) => all.Where(row =>
-        options.Takes(row.Id) || all.Exists(other => other.LimitedBy == row.Id && options.Takes(other.Id)));
 
     private static IEnumerable<List<Comparison>> ByRounds(IEnumerable<Comparison> all)
     {
@@ -85,7 +90,7 @@ internal static class RatioCommand
                     options = options with { Out = new DirectoryInfo(value) };
                     break;
                 case "--only" when value.Length > 0:
-                    options = options with { Only = value };
+                    options = options with { Only = RowCodes.ToName(value) };
                     break;
                 case "--rounds" when int.TryParse(value, CultureInfo.InvariantCulture, out var n) && n >= FewestRounds:
                     options = options with { Rounds = n };
@@ -105,12 +110,12 @@ internal static class RatioCommand
 
         public int Rounds { get; init; } = UsualRounds;
 
-        /// <summary>Whether it asks for the group P1, or for P1a of it.</summary>
-        public bool Concerns(string group) => Only.TrimEnd(Letters) == group;
+        /// <summary>Whether it asks for a group, or for one of its rows.</summary>
+        public bool Concerns(string group) => GroupOf(Only) == group;
 
         /// <summary>Whether it asks for a row: by its name or by its group's.</summary>
-        public bool Takes(string id) => Only == id || Only == id.TrimEnd(Letters);
+        public bool Selects(string row) => Only == row || Only == GroupOf(row);
 
-        private static readonly char[] Letters = [.. "abcdefghijklmnopqrstuvwxyz"];
+        private static string GroupOf(string name) => name.Split('/')[0];
     }
 }

@@ -17,9 +17,9 @@ internal static class RatioPlot
         RatioResult[] rows = [.. results.Where(result => result.Bound is not null).Reverse()];
         var model = new PlotModel { Title = "Ratio and its 95% interval, bound = 1", Background = OxyColors.White };
         model.Axes.Add(new LogarithmicAxis { Position = AxisPosition.Bottom, Minimum = Least });
-        var ids = new CategoryAxis { Position = AxisPosition.Left };
-        ids.Labels.AddRange(rows.Select(row => row.Id));
-        model.Axes.Add(ids);
+        var names = new CategoryAxis { Position = AxisPosition.Left };
+        names.Labels.AddRange(rows.Select(row => row.Name));
+        model.Axes.Add(names);
         model.Annotations.Add(new LineAnnotation { Type = LineAnnotationType.Vertical, X = 1, Color = OxyColors.Firebrick });
         model.Series.Add(Intervals(rows));
         model.Series.Add(Medians(rows));

@@ -11,8 +11,8 @@ internal static class RatioReport
     public static string Heading =>
         Row("", "ratio", "[95% interval]", "bound", "ours", "theirs", "bytes", "theirs", "");
 
-    public static string Line(RatioResult result, IEnumerable<RatioResult> all) => Row(
-        result.Id,
+    public static string Line(RatioResult result) => Row(
+        result.Name,
         Number(result.Ratio),
         $"[{Number(result.Low)}, {Number(result.High)}]",
         result.Bound is { } bound ? "<= " + Number(bound) : "-",
@@ -20,7 +20,7 @@ internal static class RatioReport
         Figure(result.Theirs, result.Unit),
         Bytes(result.OursBytes),
         Bytes(result.TheirsBytes),
-        $"{Verdict(result, all)}{result.What}, against {result.Against}");
+        $"{Verdict(result)}{result.What}, against {result.Against}");
 
     public static async Task Write(IReadOnlyList<RatioResult> results, DirectoryInfo folder)
     {
@@ -33,17 +33,17 @@ internal static class RatioReport
     public static async Task<RatioResult[]> Read(DirectoryInfo folder) => JsonSerializer.Deserialize<RatioResult[]>(
         await File.ReadAllTextAsync(Path.Combine(folder.FullName, "ratios.json")), Json)!;
 
-    private static string Verdict(RatioResult result, IEnumerable<RatioResult> all) => result switch
+    private static string Verdict(RatioResult result) => result switch
     {
         { Problem: { } problem } => $"WORTHLESS ({problem}): ",
-        { Reached: false } => result.IsMissed(all) ? "MISSED: " : "limit: ",
+        { Reached: false } => "MISSED: ",
         _ => "",
     };
 
     private static string Row(params string[] cells) => string.Format(
-        CultureInfo.InvariantCulture, "{0,-4} {1,8} {2,-18} {3,-9} {4,14} {5,14} {6,7} {7,7}  {8}", cells);
+        CultureInfo.InvariantCulture, "{0,-24} {1,8} {2,-18} {3,-10} {4,14} {5,14} {6,7} {7,7}  {8}", cells);
 
-    private static string Number(double value) => value.ToString("0.0###", CultureInfo.InvariantCulture);
+    private static string Number(double value) => value.ToString("0.0####", CultureInfo.InvariantCulture);
 
     private static string Figure(double value, string unit) =>
         string.Create(CultureInfo.InvariantCulture, $"{value:0.0} {unit}");

@@ -6,7 +6,7 @@ internal sealed record RatioResult
     // The smallest object has 24 bytes: a fraction of one an operation is what other threads allocate meanwhile.
     private const double NoObject = 2;
 
-    public required string Id { get; init; }
+    public required string Name { get; init; }
 
     public required string What { get; init; }
 
@@ -39,19 +39,11 @@ internal sealed record RatioResult
     /// <summary>What makes the figures worthless; null: nothing.</summary>
     public required string? Problem { get; init; }
 
-    /// <summary>Why the bound is out of reach, if <see cref="LimitedBy"/> is beyond it too; null: it is not.</summary>
-    public required string? Limit { get; init; }
-
-    /// <summary>The row that proves <see cref="Limit"/>.</summary>
-    public required string? LimitedBy { get; init; }
-
     /// <summary>Whether ratio and bytes are within their bounds, the interval granted; null without bounds.</summary>
     public bool? Reached => Bound is null && BytesBound is null
         ? null
         : Problem is null && !(Low > Bound) && !(OursBytes > BytesBound + NoObject);
 
-    /// <summary>Whether it should be looked into: not reached though it could be, or worthless.</summary>
-    /// <param name="all">The rows of the same run, which prove what is out of reach.</param>
-    public bool IsMissed(IEnumerable<RatioResult> all) =>
-        Problem is not null || (Reached == false && !all.Any(row => row.Id == LimitedBy && row.Low > Bound));
+    /// <summary>Whether a bound is missed, or the figures are worthless.</summary>
+    public bool IsMissed() => Problem is not null || Reached == false;
 }

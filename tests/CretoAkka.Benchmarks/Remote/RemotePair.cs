@@ -53,9 +53,6 @@ internal sealed class RemotePair : IAsyncDisposable
     /// <summary>A sender's actor that packs what it is told into batches for the one that counts.</summary>
     public IActorRef Packer { get; private set; } = ActorRefs.Nobody;
 
-    /// <summary>A sender's actor that sends what it is told in frames of a session, to the one that counts.</summary>
-    public IActorRef Framer { get; private set; } = ActorRefs.Nobody;
-
     /// <summary>Starts both, and waits until they have found each other.</summary>
     /// <param name="isSerialized">Whether proposals have a serializer of their own, or Akka's default.</param>
     /// <param name="ahead">Messages that may be on their way at once, twice.</param>
@@ -68,7 +65,6 @@ internal sealed class RemotePair : IAsyncDisposable
         pair.Target = await pair.Reach(counter.Path.ToStringWithAddress(address));
         var reached = await pair.Reach(unpacker.Path.ToStringWithAddress(address));
         pair.Packer = pair._sender.ActorOf(Props.Create(() => new Batch.Packer(reached)), "packer");
-        pair.Framer = BareFrames.Start((ExtendedActorSystem)pair._sender, (ExtendedActorSystem)pair._receiver, counter);
         pair.Circuits.AddPeer(pair.Peer, counter.Path.ToStringWithAddress(address));
         return pair;
     }
