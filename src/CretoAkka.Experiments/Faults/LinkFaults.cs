@@ -1,5 +1,5 @@
 using CretoAkka.Experiments.Processes;
-using CretoAkka.Experiments.Proxies.Links;
+using CretoAkka.Experiments.Proxies;
 
 namespace CretoAkka.Experiments.Faults;
 

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using CretoAkka.Experiments.Processes;
-using CretoAkka.Experiments.Proxies.Links;
+using CretoAkka.Experiments.Proxies;
 using CretoAkka.Experiments.Workers;
 
 namespace CretoAkka.Experiments.LongLinks;

@@ -1,4 +1,4 @@
-using CretoAkka.Experiments.Proxies.Links;
+using CretoAkka.Experiments.Proxies;
 using CretoAkka.Experiments.Workers;
 
 namespace CretoAkka.Experiments.Processes;

@@ -29,7 +29,7 @@ internal sealed class Cluster : IAsyncDisposable
 
     private readonly Keyring _keys;
 
-    private Cluster(Keyring keys, FaultNetwork network, ImmutableArray<ReplicaNode> nodes) =>
+    private Cluster(Keyring keys, LinkNetwork network, ImmutableArray<ReplicaNode> nodes) =>
         (_keys, Network, Nodes) = (keys, network, nodes);
 
     /// <summary>The nodes, in order.</summary>
@@ -39,7 +39,7 @@ internal sealed class Cluster : IAsyncDisposable
     public IEnumerable<ReplicaNode> Observers => Nodes.Where(node => node.Name != Victim);
 
     /// <summary>The proxies.</summary>
-    public FaultNetwork Network { get; }
+    public LinkNetwork Network { get; }
 
     /// <summary>The account kept beside the replicas.</summary>
     public required Ledger Ledger { get; init; }
@@ -60,15 +60,14 @@ internal sealed class Cluster : IAsyncDisposable
     {
         var group = new ReplicaGroup(Names);
         var keys = new Keyring(Names.Concat(Names.SelectMany(ClientNames.Of)));
-        var targets = Names.Zip(FreePorts.Find(Names.Length)).ToDictionary(pair => pair.First, pair => pair.Second);
-        var network = new FaultNetwork(targets);
-        var addresses = Names.ToDictionary(name => name, name => NodeAddress.Local(network[name].Port));
+        var network = new LinkNetwork(Names, seed: 0);
+        var addresses = Names.ToDictionary(name => name, name => NodeAddress.Local(network.PublicPort(name)));
         var (ledger, counters) = (new Ledger(), new RunCounters());
 
         NodeSpec Spec(string name) => new()
         {
             Name = name,
-            Listen = NodeAddress.Local(targets[name]),
+            Listen = NodeAddress.Local(network.Port(name)),
             Addresses = addresses,
             Config = config,
             Group = group,
@@ -92,7 +91,7 @@ internal sealed class Cluster : IAsyncDisposable
 
         ImmutableArray<ReplicaNode> nodes = [.. Names.Select(name => new ReplicaNode(Spec(name), counters))];
         foreach (var node in nodes)
-            network.MoveTo(node.Name, node.Start());
+            network.Restore(node.Name, node.Start());
         foreach (var node in nodes)
             node.System!.Join();
         return new Cluster(keys, network, nodes) { Ledger = ledger, Counters = counters };
@@ -116,8 +115,7 @@ internal sealed class Cluster : IAsyncDisposable
     /// <summary>Starts a killed node again, reached at the same port, with nothing in memory.</summary>
     public async Task RestartAsync(ReplicaNode node)
     {
-        Network.MoveTo(node.Name, await node.RestartAsync());
-        Network.Restore(node.Name);
+        Network.Restore(node.Name, await node.RestartAsync());
         node.System!.Join();
     }
 

@@ -32,15 +32,15 @@ public sealed class RestartTests(RunningNodes nodes) : IClassFixture<RunningNode
     [Fact]
     public async Task A_node_restarts_though_somebody_took_its_port_while_it_was_down()
     {
-        var proxy = nodes.Cluster.Network[Cluster.Victim];
+        var network = nodes.Cluster.Network;
         await nodes.Cluster.KillAsync(nodes[Cluster.Victim]);
-        var (at, port) = (proxy.Port, proxy.TargetPort);
+        var (at, port) = (network.PublicPort(Cluster.Victim), network.Port(Cluster.Victim));
         using var somebody = await TakeAsync(port);
 
         await nodes.Cluster.RestartAsync(nodes[Cluster.Victim]);
 
-        Assert.Equal(at, proxy.Port);
-        Assert.NotEqual(port, proxy.TargetPort);
+        Assert.Equal(at, network.PublicPort(Cluster.Victim));
+        Assert.NotEqual(port, network.Port(Cluster.Victim));
         await nodes.PutAsync("node-4", "on another port", "1");
         await nodes.SameAsync();
     }

@@ -1,4 +1,4 @@
-using CretoAkka.Experiments.Proxies.Links;
+using CretoAkka.Experiments.Proxies;
 
 namespace CretoAkka.Node.Tests.Proxies;
 

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using CretoAkka.Experiments.Proxies.Links;
+using CretoAkka.Experiments.Proxies;
 
 namespace CretoAkka.Node.Tests.Proxies;
 
@@ -78,6 +78,70 @@ public sealed class LinkNetworkTests : IAsyncLifetime
 
         await Assert.ThrowsAsync<SocketException>(() => ReadAsync(_there));
         await Assert.ThrowsAsync<SocketException>(() => ReadAsync(_back));
+    }
+
+    [Fact]
+    public async Task A_link_stays_frozen_until_both_of_its_nodes_are_thawed()
+    {
+        _network.Freeze("a");
+        _network.Freeze("b");
+        _network.Thaw("a");
+        await _caller.SendAsync(Frame(1));
+        await Await.ThatAsync(() => _network["a", "b"].Held == 1, "the frame is held");
+
+        _network.Thaw("b");
+
+        Assert.Equal(Frame(1), await ReadAsync(_there));
+    }
+
+    [Fact]
+    public async Task An_end_that_closes_closes_the_other()
+    {
+        _caller.Shutdown(SocketShutdown.Send);
+
+        Assert.Null(await ReadAsync(_there));
+    }
+
+    [Fact]
+    public async Task An_end_that_resets_resets_the_other()
+    {
+        _target.Close(timeout: 0);
+
+        await Assert.ThrowsAsync<SocketException>(() => ReadAsync(_back));
+    }
+
+    [Theory]
+    [InlineData("a")]
+    [InlineData("b")]
+    public async Task Cutting_a_node_resets_its_connections_even_when_they_are_frozen(string node)
+    {
+        _network.Freeze(node);
+        await _caller.SendAsync(Frame(1));
+        await Await.ThatAsync(() => _network["a", "b"].Held == 1, "the frame is held");
+
+        _network.Cut(node);
+
+        await Assert.ThrowsAsync<SocketException>(() => ReadAsync(_there));
+        await Assert.ThrowsAsync<SocketException>(() => ReadAsync(_back));
+    }
+
+    [Fact]
+    public async Task A_node_that_was_cut_refuses_callers_until_it_is_restored_at_another_port()
+    {
+        _network.Cut("b");
+        await Assert.ThrowsAsync<SocketException>(async () =>
+        {
+            using var refused = await Loopback.ConnectAsync(_network.PublicPort("b"));
+            await ReadAsync(new FrameReader(refused));
+        });
+        using var elsewhere = new Loopback();
+
+        _network.Restore("b", elsewhere.Port);
+
+        using var caller = await Loopback.ConnectAsync(_network.PublicPort("b"));
+        using var target = await elsewhere.AcceptAsync();
+        await caller.SendAsync(Frame(1));
+        Assert.Equal(Frame(1), await ReadAsync(new FrameReader(target)));
     }
 
     private static byte[] Frame(byte content) => [1, 0, 0, 0, content];

@@ -25,17 +25,5 @@ internal sealed class Loopback : IDisposable
         return socket;
     }
 
-    public static async Task<byte[]> ReadAsync(Socket socket, int count)
-    {
-        var bytes = new byte[count];
-        for (var read = 0; read < count;)
-        {
-            var more = await socket.ReceiveAsync(bytes.AsMemory(read)).AsTask().WaitAsync(Await.Limit);
-            Assert.NotEqual(0, more);
-            read += more;
-        }
-        return bytes;
-    }
-
     public void Dispose() => _listener.Dispose();
 }

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
 
-namespace CretoAkka.Experiments.Proxies.Links;
+namespace CretoAkka.Experiments.Proxies;
 
 /// <summary>
 /// A proxy in front of every node, and a link of its own for each direction between two of them. A proxy for each
@@ -13,6 +13,8 @@ internal sealed class LinkNetwork : IAsyncDisposable
 {
     private readonly ImmutableDictionary<(string From, string To), DirectedLink> _links;
     private readonly ImmutableDictionary<string, LinkProxy> _proxies;
+    private readonly Lock _lock = new();
+    private readonly HashSet<string> _frozen = new(StringComparer.Ordinal);
 
     /// <summary>Opens the proxies; every link is perfect.</summary>
     /// <param name="nodes">The names of the nodes' actor systems.</param>
@@ -43,6 +45,53 @@ internal sealed class LinkNetwork : IAsyncDisposable
     {
         _proxies[one].ResetFrom(other);
         _proxies[other].ResetFrom(one);
+    }
+
+    /// <summary>Stops all frames to and from a node without closing anything, as if its process were stopped.</summary>
+    public void Freeze(string node)
+    {
+        lock (_lock)
+        {
+            _frozen.Add(node);
+            foreach (var other in _proxies.Keys)
+            {
+                this[node, other].Freeze();
+                this[other, node].Freeze();
+            }
+        }
+    }
+
+    /// <summary>Lets frames pass again between a node and all nodes that are not frozen.</summary>
+    public void Thaw(string node)
+    {
+        lock (_lock)
+        {
+            _frozen.Remove(node);
+            foreach (var other in _proxies.Keys.Where(other => !_frozen.Contains(other)))
+            {
+                this[node, other].Thaw();
+                this[other, node].Thaw();
+            }
+        }
+    }
+
+    /// <summary>Resets every connection to and from a node, and refuses new ones to it: its process is gone.</summary>
+    /// <remarks>
+    /// The kernel does this for a real process. The sockets of an aborted actor system may linger, and their peers
+    /// would wait for an answer.
+    /// </remarks>
+    public void Cut(string node)
+    {
+        _proxies[node].Refuse();
+        foreach (var proxy in _proxies.Values)
+            proxy.ResetFrom(node);
+    }
+
+    /// <summary>Accepts connections to a node again, and leads them to the port where it listens now.</summary>
+    public void Restore(string node, int port)
+    {
+        _proxies[node].MoveTo(port);
+        _proxies[node].Admit();
     }
 
     public async ValueTask DisposeAsync()

@@ -6,7 +6,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Threading.Channels;
 
-namespace CretoAkka.Experiments.Proxies.Links;
+namespace CretoAkka.Experiments.Proxies;
 
 /// <summary>Stands in front of one node's Akka port. Thread-safe.</summary>
 internal sealed class LinkProxy : IAsyncDisposable
@@ -16,13 +16,15 @@ internal sealed class LinkProxy : IAsyncDisposable
     private readonly CancellationTokenSource _stopped = new();
     private readonly ConcurrentDictionary<ShapedConnection, Task> _connections = new();
     private readonly Task _accepting;
+    private volatile bool _isRefusing;
+    private volatile int _targetPort;
 
     /// <summary>Listens on any free port of 127.0.0.1.</summary>
     /// <param name="targetPort">Where the node itself listens, on 127.0.0.1.</param>
     /// <param name="linksOf">By the caller's name, null where it has none: the link to the node, and back.</param>
     public LinkProxy(int targetPort, Func<string?, (DirectedLink There, DirectedLink Back)> linksOf)
     {
-        (TargetPort, _linksOf) = (targetPort, linksOf);
+        (_targetPort, _linksOf) = (targetPort, linksOf);
         _listener.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         _listener.Listen(64);
         Port = ((IPEndPoint)_listener.LocalEndPoint!).Port;
@@ -33,7 +35,21 @@ internal sealed class LinkProxy : IAsyncDisposable
     public int Port { get; }
 
     /// <summary>Where the node itself listens.</summary>
-    public int TargetPort { get; }
+    public int TargetPort => _targetPort;
+
+    /// <summary>Leads new connections to another port.</summary>
+    public void MoveTo(int targetPort) => _targetPort = targetPort;
+
+    /// <summary>Resets every connection, and each new one, as the kernel does for a process that is gone.</summary>
+    public void Refuse()
+    {
+        _isRefusing = true;
+        foreach (var connection in _connections.Keys)
+            connection.Reset();
+    }
+
+    /// <summary>Accepts connections again.</summary>
+    public void Admit() => _isRefusing = false;
 
     /// <summary>Resets every connection that the actor system of this name has opened.</summary>
     public void ResetFrom(string caller)
@@ -74,7 +90,8 @@ internal sealed class LinkProxy : IAsyncDisposable
     private async Task RunAsync(ShapedConnection connection, Task registered)
     {
         await registered;
-        await connection.RunAsync(TargetPort, _linksOf);
+        if (!_isRefusing)
+            await connection.RunAsync(TargetPort, _linksOf);
         _connections.TryRemove(connection, out _);
         connection.Dispose();
     }
@@ -112,8 +129,8 @@ internal sealed class ShapedConnection : IDisposable
             Caller = AssociationOrigin.Find(first, first.Length);
             var (there, back) = linksOf(Caller);
             await Task.WhenAll(
-                ForwardAsync(reader, first, _target, there),
-                ForwardAsync(new FrameReader(_target), first: null, _caller, back));
+                ResetOnFailureAsync(ForwardAsync(reader, first, _target, there)),
+                ResetOnFailureAsync(ForwardAsync(new FrameReader(_target), first: null, _caller, back)));
         }
         catch (Exception e) when (e is SocketException or OperationCanceledException or ObjectDisposedException)
         {
@@ -125,8 +142,21 @@ internal sealed class ShapedConnection : IDisposable
         }
     }
 
-    /// <summary>Ends it; both ends see a reset.</summary>
-    public void Reset() => SocketReset.Of(_caller, _target, _reset);
+    /// <summary>Ends the connection as a killed process does: both ends see a reset. Idempotent.</summary>
+    public void Reset()
+    {
+        try
+        {
+            _reset.Cancel();
+            _caller.LingerState = _target.LingerState = new LingerOption(enable: true, seconds: 0);
+        }
+        catch (Exception e) when (e is ObjectDisposedException or SocketException)
+        {
+            // Already closed.
+        }
+        _caller.Dispose();
+        _target.Dispose();
+    }
 
     public void Dispose()
     {
@@ -134,10 +164,24 @@ internal sealed class ShapedConnection : IDisposable
         _reset.Dispose();
     }
 
+    // Otherwise the other end would keep a connection that leads nowhere.
+    private async Task ResetOnFailureAsync(Task transfer)
+    {
+        try
+        {
+            await transfer;
+        }
+        catch (SocketException)
+        {
+            Reset();
+            throw;
+        }
+    }
+
     private async Task ForwardAsync(FrameReader from, byte[]? first, Socket to, DirectedLink link)
     {
         var onItsWay = Channel.CreateBounded<(byte[] Frame, long Sent)>(link.MaxFrames);
-        var writing = WriteAsync(onItsWay.Reader, to, link);
+        var writing = ResetOnFailureAsync(WriteAsync(onItsWay.Reader, to, link));
         try
         {
             for (var frame = first ?? await from.ReadAsync(_reset.Token);

@@ -6,13 +6,13 @@ using CretoAkka.Experiments.Proxies;
 namespace CretoAkka.Node.Tests.Proxies;
 
 /// <summary>Three real Akka.Remote systems, each behind its proxy.</summary>
-public sealed class FaultNetworkTests : IAsyncLifetime
+public sealed class FrozenNodeTests : IAsyncLifetime
 {
     private const int Attempts = 5;
     private static readonly string[] Names = ["node-1", "node-2", "node-3"];
     private readonly ConcurrentDictionary<string, ActorSystem> _systems = new();
     private readonly ConcurrentQueue<(string At, string Text)> _heard = new();
-    private FaultNetwork _network = null!;
+    private LinkNetwork _network = null!;
 
     public async Task InitializeAsync()
     {
@@ -23,12 +23,12 @@ public sealed class FaultNetworkTests : IAsyncLifetime
     // A port that is free now may be somebody else's outgoing one before the system listens there.
     private bool TryStart(bool last)
     {
-        _network = new FaultNetwork(Names.ToDictionary(name => name, _ => FreePort()));
+        _network = new LinkNetwork(Names, seed: 1);
         try
         {
             foreach (var name in Names)
             {
-                var system = _systems[name] = ActorSystem.Create(name, Remoting(_network[name]));
+                var system = _systems[name] = ActorSystem.Create(name, Remoting(name));
                 system.ActorOf(Props.Create(() => new Ear(name, _heard)), "ear");
             }
             return true;
@@ -59,7 +59,8 @@ public sealed class FaultNetworkTests : IAsyncLifetime
         _network.Freeze("node-3");
         Say("node-3", "node-1", "frozen");
         Say("node-1", "node-3", "frozen");
-        await Await.ThatAsync(() => Names.Sum(name => _network[name].Held) >= 2, "both directions hold bytes");
+        await Await.ThatAsync(
+            () => _network["node-3", "node-1"].Held + _network["node-1", "node-3"].Held >= 2, "frames are held");
         Say("node-1", "node-2", "meanwhile");
         Say("node-2", "node-1", "meanwhile");
         await HeardAsync("meanwhile", 2);
@@ -74,7 +75,7 @@ public sealed class FaultNetworkTests : IAsyncLifetime
     {
         _network.Freeze("node-3");
         Say("node-3", "node-1", "first word");
-        await Await.ThatAsync(() => _network["node-1"].Held == 1, "the handshake is held");
+        await Await.ThatAsync(() => _network["node-3", "node-1"].Held == 1, "the handshake is held");
         Say("node-2", "node-1", "meanwhile");
         await HeardAsync("meanwhile", 1);
         Assert.DoesNotContain(_heard, heard => heard.Text == "first word");
@@ -84,25 +85,19 @@ public sealed class FaultNetworkTests : IAsyncLifetime
     }
 
     private void Say(string from, string to, string text) =>
-        _systems[from].ActorSelection($"akka.tcp://{to}@127.0.0.1:{_network[to].Port}/user/ear").Tell(text);
+        _systems[from].ActorSelection($"akka.tcp://{to}@127.0.0.1:{_network.PublicPort(to)}/user/ear").Tell(text);
 
     private Task HeardAsync(string text, int count) =>
         Await.ThatAsync(() => _heard.Count(heard => heard.Text == text) == count, $"'{text}' was heard {count} times");
 
-    private static int FreePort()
-    {
-        using var free = new Loopback();
-        return free.Port;
-    }
-
-    private static Config Remoting(FreezeProxy proxy) => ConfigurationFactory.ParseString($$"""
+    private Config Remoting(string node) => ConfigurationFactory.ParseString($$"""
         akka.loglevel = OFF
         akka.stdout-loglevel = OFF
         akka.actor.provider = remote
         akka.remote.dot-netty.tcp {
           hostname = 127.0.0.1
-          port = {{proxy.TargetPort}}
-          public-port = {{proxy.Port}}
+          port = {{_network.Port(node)}}
+          public-port = {{_network.PublicPort(node)}}
         }
         """);
 

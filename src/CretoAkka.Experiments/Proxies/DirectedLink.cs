@@ -1,4 +1,4 @@
-namespace CretoAkka.Experiments.Proxies.Links;
+namespace CretoAkka.Experiments.Proxies;
 
 /// <summary>One direction between two nodes, over all its connections. Thread-safe.</summary>
 /// <param name="seed">Which frames vanish where only some do.</param>
@@ -11,6 +11,7 @@ internal sealed class DirectedLink(int seed)
     private readonly Random _random = new(seed);
     private readonly FreezeGate _gate = new();
     private volatile LinkImpairment _condition = LinkImpairment.Perfect;
+    private int _held;
 
     /// <summary>How many frames can be on their way. The next one waits, and its sender feels that.</summary>
     public int MaxFrames { get; init; } = UsualFrames;
@@ -33,6 +34,9 @@ internal sealed class DirectedLink(int seed)
         private set;
     }
 
+    /// <summary>How many connections hold a frame because the link is frozen.</summary>
+    public int Held => Volatile.Read(ref _held);
+
     /// <summary>Stops all frames; nothing is closed, and nothing vanishes.</summary>
     public void Freeze() => _gate.Shut();
 
@@ -40,7 +44,21 @@ internal sealed class DirectedLink(int seed)
     public void Thaw() => _gate.Open();
 
     /// <summary>Ends once frames may pass.</summary>
-    public Task PassAsync(CancellationToken cancellation) => _gate.WaitAsync(cancellation);
+    public async Task PassAsync(CancellationToken cancellation)
+    {
+        var open = _gate.WaitAsync(cancellation);
+        if (open.IsCompletedSuccessfully)
+            return;
+        Interlocked.Increment(ref _held);
+        try
+        {
+            await open;
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _held);
+        }
+    }
 
     /// <summary>Whether the next frame vanishes.</summary>
     public bool Drops()
@@ -75,4 +93,37 @@ internal sealed record LinkImpairment
     /// <summary>How long a frame of so many bytes keeps the next one waiting.</summary>
     public TimeSpan TimeFor(int bytes) =>
         BytesPerSecond is { } rate ? TimeSpan.FromSeconds(bytes / rate) : TimeSpan.Zero;
+}
+
+/// <summary>Open or shut; who comes while it is shut waits. Thread-safe.</summary>
+internal sealed class FreezeGate
+{
+    private readonly Lock _lock = new();
+    private TaskCompletionSource? _shut;
+
+    /// <summary>Lets nobody pass from now on. Shutting a shut gate changes nothing.</summary>
+    public void Shut()
+    {
+        lock (_lock)
+            _shut ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+    }
+
+    /// <summary>Lets all pass who wait, and all who come.</summary>
+    public void Open()
+    {
+        TaskCompletionSource? shut;
+        lock (_lock)
+        {
+            shut = _shut;
+            _shut = null;
+        }
+        shut?.SetResult();
+    }
+
+    /// <summary>Ends once the gate is open.</summary>
+    public Task WaitAsync(CancellationToken cancellation)
+    {
+        lock (_lock)
+            return _shut is null ? Task.CompletedTask : _shut.Task.WaitAsync(cancellation);
+    }
 }
