@@ -23,8 +23,8 @@ public sealed class SessionOptions
     public TimeSpan? KeepAlive { get; set; }
 
     /// <summary>
-    /// The first interval between pings to a peer whose circuit is open: default 1 s. It doubles from trip to trip, up
-    /// to <see cref="CircuitOptions.Timeout"/>. Key <c>probe-interval</c>.
+    /// The first interval between pings to a peer whose circuit is open: default 1 s. It doubles with each failed probe,
+    /// up to <see cref="CircuitOptions.Timeout"/>. Key <c>probe-interval</c>.
     /// </summary>
     public TimeSpan? ProbeInterval { get; set; }
 
@@ -38,6 +38,12 @@ public sealed class SessionOptions
     /// <c>flush-timeout</c>.
     /// </summary>
     public TimeSpan? FlushTimeout { get; set; }
+
+    /// <summary>
+    /// How long a target actor may take no message while messages wait, before its senders' circuits open: default
+    /// 10 s. Zero also lets its mailbox grow without slowing them. Key <c>stuck-timeout</c>.
+    /// </summary>
+    public TimeSpan? StuckTimeout { get; set; }
 
     /// <summary>
     /// Names of assemblies and types whose messages need no serializer, beside the records of the application: at most

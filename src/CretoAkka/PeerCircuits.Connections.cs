@@ -1,5 +1,6 @@
 using Akka.Actor;
 using CretoAkka.Circuits;
+using CretoAkka.Peers;
 using CretoAkka.Sessions;
 
 namespace CretoAkka;
@@ -42,8 +43,8 @@ public sealed partial class PeerCircuits
 
     /// <summary>
     /// Ends the use of a connection, because it was closed. If it had replaced one that is still open, that one is
-    /// used again. Otherwise messages wait for the next one, as long as <c>creto.circuit-breaker.fallback</c> lets
-    /// them.
+    /// used again. Otherwise the circuit opens after 100 ms, and messages wait for the next connection as long as
+    /// <c>creto.circuit-breaker.fallback</c> lets them.
     /// </summary>
     /// <param name="peer">The name of the peer.</param>
     /// <param name="connection">The connection.</param>
@@ -54,8 +55,10 @@ public sealed partial class PeerCircuits
         if (_peers.Find(peer)?.Peer is not { OwnTransport: ConnectionTransport transport } known
             || !transport.TryClose(connection))
             return false;
-        if (transport.IsUp)
-            known.Actor.Tell(CircuitActor.ConnectionChanged.Instance, ActorRefs.NoSender);
+        object change = transport.IsUp
+            ? CircuitActor.ConnectionChanged.Instance
+            : new CircuitActor.Hinted(peer, PeerHint.MayBeGone);
+        known.Actor.Tell(change, ActorRefs.NoSender);
         return true;
     }
 

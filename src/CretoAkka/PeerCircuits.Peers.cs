@@ -205,7 +205,7 @@ public sealed partial class PeerCircuits
         {
             State: not CircuitState.Closed,
             Mode: CircuitMode.Automatic,
-            LastFailure: FailureCause.Unacknowledged or FailureCause.Timeout,
+            LastFailure: FailureCause.Unacknowledged or FailureCause.Timeout or FailureCause.Disconnected,
         };
         return isOverdue || hasTripped ? now - heard : null;
     }

@@ -36,7 +36,7 @@ public sealed class LargeMessageTests : TwoNodes
 
         Assert.Equal(Block(50_000, seed: 2), Assert.Single(B.Received.Messages));
         Assert.Equal((1, 1), (Stats.Ledger.Expired, Stats.Ledger.Delivered));
-        Assert.Empty(B.Warnings.Where(warning => warning.Contains("not read", StringComparison.Ordinal)));
+        Assert.DoesNotContain(B.Warnings, warning => warning.Contains("not read", StringComparison.Ordinal));
     }
 
     [Fact]

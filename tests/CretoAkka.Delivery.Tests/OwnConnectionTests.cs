@@ -1,3 +1,6 @@
+using CretoAkka.Core.Circuits;
+using static CretoAkka.Circuits.CircuitProtocol;
+
 namespace CretoAkka.Delivery.Tests;
 
 [Trait("Decision", "D18")]
@@ -45,6 +48,46 @@ public sealed class OwnConnectionTests : TwoNodes
         Run(0.2);
 
         Assert.Equal([7], Numbers);
+    }
+
+    [Fact]
+    public void The_end_of_the_last_connection_opens_the_circuit_within_250_ms_and_messages_wait()
+    {
+        Connect("ab");
+        A.Circuits.Disconnect("b", _pipes[("a", "b")]);
+        Send(0, 5);
+        Run(0.2);
+        Assert.Equal(TransitionCause.ConnectionLost, Assert.Single(A.EventsOf<CircuitOpened>()).Cause);
+
+        A.Circuits.Connect("b", Target, _pipes[("a", "b")]);
+        Run(0.3);
+        Assert.Equal(CircuitState.Closed, State);
+        Assert.Equal(Enumerable.Range(0, 5), Numbers);
+    }
+
+    [Fact]
+    public void A_connection_that_is_replaced_at_once_opens_nothing()
+    {
+        Connect("ab");
+        A.Circuits.Disconnect("b", _pipes[("a", "b")]);
+        Run(0.05);
+        A.Circuits.Connect("b", Target, _pipes[("a", "b")]);
+        Run(1);
+
+        Assert.Empty(A.EventsOf<CircuitOpened>());
+    }
+
+    [Fact]
+    public void Connections_that_end_open_no_more_circuits_than_the_budget_allows()
+    {
+        Connect("abcd");
+        A.Circuits.SetMembership(1, Network.Nodes.Keys.Select(name => (PeerId)name));
+        A.Circuits.Disconnect("b", _pipes[("a", "b")]);
+        A.Circuits.Disconnect("c", _pipes[("a", "c")]);
+        Run(0.2);
+
+        Assert.Single(A.EventsOf<CircuitOpened>());
+        Assert.Equal(TransitionCause.ConnectionLost, Assert.Single(A.EventsOf<IsolationRefused>()).Cause);
     }
 
     private void Connect(string names)

@@ -254,7 +254,9 @@ public sealed record Circuit
             return new(this, CircuitReply.Recorded);
 
         var runs = FailureRuns.Extend(input.Source);
-        var cause = runs[input.Source] >= policy.FailureThreshold ? TransitionCause.ConsecutiveFailures
+        var cause = input.Cause == FailureCause.Disconnected ? TransitionCause.ConnectionLost
+            : input.Cause == FailureCause.Stuck ? TransitionCause.TargetStuck
+            : runs[input.Source] >= policy.FailureThreshold ? TransitionCause.ConsecutiveFailures
             : !input.RateExceeded ? TransitionCause.None
             : input.Cause == FailureCause.Slow ? TransitionCause.SlowCalls
             : TransitionCause.FailureRate;

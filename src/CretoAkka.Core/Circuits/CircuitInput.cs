@@ -246,6 +246,12 @@ public enum FailureCause
 
     /// <summary>The operation succeeded, but it took too long. See <see cref="SlowCallRule"/>.</summary>
     Slow,
+
+    /// <summary>The connection to the peer has ended. One such failure opens the circuit.</summary>
+    Disconnected,
+
+    /// <summary>The peer's target actor takes no messages. One such failure opens the circuit.</summary>
+    Stuck,
 }
 
 /// <summary>Where an outcome comes from. A circuit counts the consecutive failures of each source separately.</summary>

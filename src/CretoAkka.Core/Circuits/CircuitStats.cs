@@ -163,4 +163,10 @@ public enum TransitionCause
 
     /// <summary>Open to half-open: a call came while this node reached less than a quorum without the peer.</summary>
     LastResort,
+
+    /// <summary>Closed to open: the connection to the peer has ended, and no other has taken its place.</summary>
+    ConnectionLost,
+
+    /// <summary>Closed to open: the peer's process answers, but its target actor takes no messages.</summary>
+    TargetStuck,
 }

@@ -23,6 +23,9 @@ internal abstract class FrameBuilder<TItem>(Outbox<TItem> outbox, long incarnati
     /// <summary>The bytes that have left the window so far.</summary>
     public long AcknowledgedBytes { get; protected set; }
 
+    /// <summary>What the peer last said about the mailbox of its target.</summary>
+    public MailboxState Mailbox { get; protected set; }
+
     /// <summary>Whether the window has room for all waiting messages.</summary>
     public abstract bool HasRoomForAll { get; }
 

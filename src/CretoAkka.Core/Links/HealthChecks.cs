@@ -70,18 +70,20 @@ internal sealed class HealthChecks<TPermit>(LinkCircuit<TPermit> circuit)
 
     /// <summary>Reports an acknowledged marker.</summary>
     /// <returns>Whether it counted as a success.</returns>
-    public bool Settle(in SettledMarker marker, TimeSpan now)
+    public bool Settle(in SettledMarker marker, bool isTargetStuck, TimeSpan now)
     {
         if (!_permits.Remove(marker.Number, out var permit))
         {
             Gate.Late(marker.Latency, now);
             return false;
         }
-        if (marker.Outcome == MarkerOutcome.Success)
+        if (isTargetStuck)
+            Gate.FailByStuckTarget(permit, marker.Latency, now);
+        else if (marker.Outcome == MarkerOutcome.Success)
             Gate.Succeed(permit, marker.Latency, now);
         else
             Gate.FailByLoss(permit, marker.Latency, now);
-        return marker.Outcome == MarkerOutcome.Success;
+        return marker.Outcome == MarkerOutcome.Success && !isTargetStuck;
     }
 
     /// <summary>Reports markers whose deadline has passed as failures.</summary>

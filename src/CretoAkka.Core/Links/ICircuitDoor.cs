@@ -92,4 +92,8 @@ public interface ICircuitDoor<TPermit>
     /// </param>
     /// <param name="now">The current monotonic time.</param>
     void Renew(bool isTrusted, TimeSpan now);
+
+    /// <summary>Reports a failure: the peer answered that its target actor takes no messages.</summary>
+    internal void FailByStuckTarget(TPermit permit, TimeSpan? latency, TimeSpan now) =>
+        FailByLoss(permit, latency, now);
 }

@@ -5,6 +5,8 @@ namespace CretoAkka.Core.Links;
 /// <summary>The state of a peer's circuit and the settings, as all parts of its link see them.</summary>
 internal abstract class LinkCircuit(LinkPolicy policy)
 {
+    private readonly StallMemory _stalls = new();
+
     public LinkPolicy Policy { get; set; } = policy;
 
     /// <summary>The state that the link was last told about.</summary>
@@ -18,7 +20,7 @@ internal abstract class LinkCircuit(LinkPolicy policy)
     public CircuitMode Mode => Circuit.Mode;
 
     /// <summary>How long the peer may take to answer.</summary>
-    public abstract TimeSpan Timeout { get; }
+    public TimeSpan Timeout => Policy.Session.TimeoutFor(_stalls.Steady(Policy.Session.TimeoutFor(AdaptiveTimeout)));
 
     /// <summary>The first open period of the circuit.</summary>
     public abstract TimeSpan OpenTimeout { get; }
@@ -26,6 +28,13 @@ internal abstract class LinkCircuit(LinkPolicy policy)
     public TimeSpan MarkerInterval => Policy.Session.MarkerInterval(Timeout);
 
     public abstract Circuit Circuit { get; }
+
+    protected abstract TimeSpan AdaptiveTimeout { get; }
+
+    public void RecordLatency(TimeSpan latency, TimeSpan now) =>
+        _stalls.Record(latency, Policy.Session.TimeoutFor(AdaptiveTimeout), now);
+
+    public void ForgetStalls() => _stalls.Clear();
 }
 
 /// <summary>The same with the gate, for the parts that take permits and report outcomes.</summary>
@@ -33,9 +42,9 @@ internal sealed class LinkCircuit<TPermit>(ICircuitDoor<TPermit> gate, LinkPolic
 {
     public ICircuitDoor<TPermit> Gate => gate;
 
-    public override TimeSpan Timeout => Policy.Session.TimeoutFor(gate.Timeout);
-
     public override TimeSpan OpenTimeout => gate.OpenTimeout;
 
     public override Circuit Circuit => gate.Circuit;
+
+    protected override TimeSpan AdaptiveTimeout => gate.Timeout;
 }

@@ -56,7 +56,9 @@ internal sealed class OpenCircuitSender<TItem>(LinkCircuit circuit, IPeerWay<TIt
 
     private bool HasWork(FrameBuilder<TItem> session) => session.HasBatch || NeedsMarker(session);
 
-    // A circuit that an operator holds open has no probes. Without this marker, lost messages would never be noticed.
-    private bool NeedsMarker(FrameBuilder<TItem> session) =>
-        circuit.Mode == CircuitMode.ForcedOpen && session is { HasUnacknowledged: true, Markers.Log.Waiting: 0 };
+    // A circuit that an operator holds open has no probes, nor has one whose peer's target is stuck. Without this
+    // marker, lost messages or the target's recovery would never be noticed.
+    private bool NeedsMarker(FrameBuilder<TItem> session) => session.Markers.Log.Waiting == 0
+        && (session.Mailbox == MailboxState.Stuck
+            || (circuit.Mode == CircuitMode.ForcedOpen && session.HasUnacknowledged));
 }

@@ -127,11 +127,13 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         if (Judge(acknowledgement) is not AckVerdict.Accepted and var verdict)
             return new(verdict, [], false);
         var hasNewMarker = acknowledgement.Marker > Markers.Log.LastAnswered;
+        if (acknowledgement.Marker >= Markers.Log.LastAnswered)
+            Mailbox = acknowledgement.Mailbox;
         var markers = hasNewMarker ? SettleMarkers(acknowledgement, now) : [];
         var hasProgress = false;
         foreach (var report in acknowledgement.Streams)
             hasProgress |= Apply(report, now);
-        if (hasProgress)
+        if (hasProgress || markers is [.., { Outcome: MarkerOutcome.Late }])
             PostponeMarkers(Policy.MaxTimeout, now);
         for (var i = 0; hasNewMarker && i < _streams.Length; i++)
         {
@@ -159,8 +161,10 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     // Sending.
 
-    // While the circuit is not closed, bulk messages wait and the most important normal ones are sent first.
-    private bool MaySend(OutboundStream<TItem> stream) => IsClosed || stream.Class != MessageClass.Bulk;
+    // While the circuit is not closed, bulk messages wait and the most important normal ones are sent first. Critical
+    // messages do not wait for a full mailbox, because its actor may be waiting for one of them.
+    private bool MaySend(OutboundStream<TItem> stream) => stream.Class == MessageClass.Critical
+        || (Mailbox == MailboxState.Normal && (IsClosed || stream.Class == MessageClass.Normal));
 
     private Pending<TItem>? NextMessage(OutboundStream<TItem> stream) => stream.Partial
         ?? (IsClosed || stream.Class != MessageClass.Normal ? Queue.HeadOf(stream.Class) : Queue.OrderedTrickleHead);
@@ -172,6 +176,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         stream.IsRewound ? stream.Next.Bytes : stream.NextBytes(NextMessage(stream)!, ChunkBytes(stream)), Policy);
 
     private bool HasRoomForWaiting(OutboundStream<TItem> stream) => Queue.Stats(stream.Class) is var waiting
+        && (waiting.Waiting == 0 || MaySend(stream))
         && stream is { IsRewound: false, Partial: null, IsPaused: false, Deferral: Deferral.None }
         && stream.SegmentsInFlight + waiting.Waiting <= stream.Window.Messages(Policy)
         && (stream.BytesInFlight + waiting.WaitingBytes <= stream.Window.Bytes(Policy)
@@ -298,7 +303,9 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
                 return AckVerdict.BeyondSent;
             before = report.Class;
         }
-        return acknowledgement is { Marker: >= 0, Arrived: >= 0 } ? AckVerdict.Accepted : AckVerdict.Malformed;
+        return acknowledgement is { Marker: >= 0, Arrived: >= 0 } && Enum.IsDefined(acknowledgement.Mailbox)
+            ? AckVerdict.Accepted
+            : AckVerdict.Malformed;
     }
 
     private IReadOnlyList<SettledMarker> SettleMarkers(in Acknowledgement acknowledgement, TimeSpan now)
@@ -346,8 +353,8 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
             Outbox.End(stream.Next.Message, outcome);
     }
 
-    // A peer that makes progress is alive, although its markers wait behind data. A marker's deadline already covers
-    // one round trip, so a peer that hangs is found as early as without this.
+    // A peer that makes progress is alive, although its markers wait behind data or its route has become longer. A
+    // marker's deadline already covers one round trip, so a peer that hangs is found as early as without this.
     private void PostponeMarkers(TimeSpan maxWait, TimeSpan now)
     {
         if (Markers.Log.Waiting == 0)

@@ -83,6 +83,9 @@ public sealed class OutboundLink<TItem, TPermit>
     /// <summary>The bytes that the peer has acknowledged in this session, including chunks.</summary>
     internal long AcknowledgedBytes => _session?.AcknowledgedBytes ?? 0;
 
+    /// <summary>Whether the peer says that its target actor takes no messages.</summary>
+    internal bool IsTargetStuck => _session?.Mailbox == MailboxState.Stuck;
+
     // The session, if markers may be sent in it: the circuit is closed, or half-open and its first ping was answered.
     private FrameBuilder<TItem>? Active =>
         _circuit.State != CircuitState.Open && _pings.IsProbeAnswered ? _session : null;
@@ -117,10 +120,10 @@ public sealed class OutboundLink<TItem, TPermit>
         _session?.GiveUpUseless(now);
         if (_circuit.State == CircuitState.Open)
             _pings.PingOpenPeer(Nonce, IsEstablished, now);
-        else if (Active is { } session)
+        else if (Active is null)
+            Probe(now);
+        if (Active is { } session)
             SendFrames(session, now);
-        else if (_pings.TryProbe(Nonce, now, out var isFirst) && isFirst)
-            _session?.AwaitLossReport();
         if (RateLimited is { } limited)
             _whileOpen.Send(limited, now);
     }
@@ -193,7 +196,10 @@ public sealed class OutboundLink<TItem, TPermit>
     public AckVerdict Take(in Acknowledgement acknowledgement, bool isProven, TimeSpan now)
     {
         ExpireMarkers(now);
+        var wasStuck = IsTargetStuck;
         var (verdict, markers, hasDelivered) = _session!.OnAck(acknowledgement, now);
+        if (wasStuck && !IsTargetStuck)
+            _pings.PingAt(now);
         switch (verdict)
         {
             case AckVerdict.Accepted:
@@ -325,7 +331,11 @@ public sealed class OutboundLink<TItem, TPermit>
     /// Forgets earlier trips, because an operator has reset the circuit. After the next one, the peer is pinged as
     /// often as after the first.
     /// </summary>
-    public void ForgetTrips() => _pings.ForgetTrips();
+    public void ForgetTrips()
+    {
+        _pings.ForgetTrips();
+        _circuit.ForgetStalls();
+    }
 
     /// <summary>Returns whether a ping was sent and is not answered yet.</summary>
     /// <param name="ping">The number of the ping.</param>
@@ -356,7 +366,7 @@ public sealed class OutboundLink<TItem, TPermit>
                 : new UnorderedFrameBuilder<TItem>(_outbox, Nonce, incarnation);
             _checks.AllowAtOnce();
         }
-        _pings.Settle(ping, _restarts.IsDistrusted, now);
+        _pings.Settle(ping, _restarts.IsDistrusted, IsTargetStuck, now);
         return true;
     }
 
@@ -386,6 +396,19 @@ public sealed class OutboundLink<TItem, TPermit>
             : next;
     }
 
+    // A peer that has just answered a ping is known to have this session, so the second probe need not wait for the
+    // first. That saves a round trip. Without streams it must wait, because messages would overtake lost ones.
+    private void Probe(TimeSpan now)
+    {
+        if (!_pings.TryProbe(Nonce, now, out var isFirst) || !isFirst)
+            return;
+        _session?.AwaitLossReport();
+        if (_session is OrderedFrameBuilder<TItem>
+            && _circuit.Circuit is { Cause: TransitionCause.PeerAnswered, OpenedBy: OutcomeSource.Session }
+            && !_restarts.IsDistrusted)
+            _pings.SkipFirstAnswer();
+    }
+
     // A half-open circuit sends one frame with each probe.
     private void SendFrames(FrameBuilder<TItem> session, TimeSpan now)
     {
@@ -406,7 +429,9 @@ public sealed class OutboundLink<TItem, TPermit>
     private void Settle(in SettledMarker marker, TimeSpan now)
     {
         _whileOpen.OnSettled(marker, now);
-        if (_checks.Settle(marker, now))
+        if (marker.Latency is { } latency)
+            _circuit.RecordLatency(latency, now);
+        if (_checks.Settle(marker, IsTargetStuck, now))
             _restarts.OnSuccess();
     }
 
@@ -448,6 +473,7 @@ public sealed class OutboundLink<TItem, TPermit>
 /// <param name="Session">The settings of the session.</param>
 /// <param name="Bounds">Contains the age and the number of retries after which a lost message is given up.</param>
 /// <param name="ProbeInterval">
-/// The first interval between pings to a peer whose circuit is open. It doubles with each trip, up to the open timeout.
+/// The first interval between pings to a peer whose circuit is open. It doubles with each failed probe, up to the open
+/// timeout.
 /// </param>
 public sealed record LinkPolicy(SessionPolicy Session, QueuePolicy Bounds, TimeSpan ProbeInterval);

@@ -12,6 +12,7 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
     private static readonly TimeSpan MinProbeTimeout = TimeSpan.FromSeconds(1);
 
     private readonly PingLog<TPermit> _log = new();
+    private readonly RecentSilence _silence = new(circuit);
 
     // The generation in which each kind of hint last brought a ping forward.
     private long _activityUsedIn = -1;
@@ -21,15 +22,8 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
     // Limits how often reports of other members bring a ping forward. An earlier report takes effect at this time.
     private TimeSpan _nextReportedReturn;
 
-    // The number of trips that still count. As with the back-off, each open timeout spent closed subtracts one. If they
-    // were forgotten at once, a peer that answers pings but fails right after the circuit closes would be isolated for
-    // only one interval each time.
+    // The trips of the current outage.
     private int _trips;
-    private TimeSpan _closedAt;
-
-    // Those of the trips in which a closed circuit opened. A peer that recovers and fails again must wait for its
-    // interval, whatever it sends.
-    private int _relapses;
     private bool _mustResolve;
 
     // Nothing brings a ping forward beyond this.
@@ -47,7 +41,7 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
 
     private ICircuitDoor<TPermit> Gate => circuit.Gate;
 
-    private bool MayPingEarly => circuit.State == CircuitState.Open && _relapses <= 1;
+    private bool MayPingEarly => circuit.State == CircuitState.Open;
 
     /// <summary>Handles a new state of the circuit. Call it before <see cref="LinkCircuit.State"/> changes.</summary>
     public void Enter(CircuitState state, bool isDistrusted, TimeSpan now)
@@ -55,13 +49,10 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
         _log.EndAll();
         _earliestPing = TimeSpan.Zero;
         if (circuit.IsClosed && state != CircuitState.Closed)
-        {
-            var quiet = (now - _closedAt).Ticks / circuit.OpenTimeout.Ticks;
-            (_trips, _relapses) = ((int)Math.Max(0, _trips - quiet), (int)Math.Max(0, _relapses - quiet) + 1);
-        }
+            BeginOutage(now);
         IsProbeAnswered = state == CircuitState.Closed;
         if (state == CircuitState.Closed)
-            _closedAt = now;
+            _silence.OnClosed(now);
         else if (state == CircuitState.Open)
             CountTrip(isDistrusted, now);
         else
@@ -77,7 +68,10 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
 
     public void PingAt(TimeSpan at) => NextPing = at;
 
-    public void ForgetTrips() => (_trips, _relapses) = (0, 0);
+    public void ForgetTrips() => _silence.Clear();
+
+    /// <summary>Lets markers follow the first probe without waiting for its answer.</summary>
+    public void SkipFirstAnswer() => IsProbeAnswered = true;
 
     public bool Knows(long ping) => _log.Knows(ping);
 
@@ -124,17 +118,21 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
         return true;
     }
 
-    /// <summary>Reports an answered ping. The answer of a distrusted peer is no success.</summary>
-    public void Settle(in Ping<TPermit> ping, bool isDistrusted, TimeSpan now)
+    /// <summary>
+    /// Reports an answered ping. The answer of a distrusted peer is no success. If its target is stuck, the answer does
+    /// not end the open period either.
+    /// </summary>
+    public void Settle(in Ping<TPermit> ping, bool isDistrusted, bool isStuck, TimeSpan now)
     {
         if (!ping.IsProbe)
         {
             Gate.Late(now - ping.SentAt, now);
-            Gate.Answer(ping.Generation, now);
+            if (!isStuck)
+                Gate.Answer(ping.Generation, now);
             return;
         }
         IsProbeAnswered = true;
-        if (isDistrusted)
+        if (isDistrusted || isStuck)
             Gate.Hear(ping.Permit!, now - ping.SentAt, now);
         else
             Gate.Succeed(ping.Permit!, now - ping.SentAt, now);
@@ -175,17 +173,23 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
     private TimeSpan WaitForTurn() =>
         circuit.Circuit.Cause == TransitionCause.OpenExpired ? transport.Turn : TimeSpan.Zero;
 
-    // The counts stop where the interval is the longest. Otherwise a long outage would delay the pings of a peer for as
-    // long as the outage lasted.
+    // A peer has failed for up to two timeouts when its circuit opens, unless its connection has ended.
+    private void BeginOutage(TimeSpan now)
+    {
+        _trips = 0;
+        if (circuit.Mode == CircuitMode.Automatic)
+            _silence.OnTrip(circuit.Circuit.LastFailure == FailureCause.Disconnected ? now : now - circuit.Timeout * 2);
+    }
+
     private void CountTrip(bool isDistrusted, TimeSpan now)
     {
+        _earliestPing = circuit.Mode == CircuitMode.Automatic ? now + _silence.Penalty : TimeSpan.Zero;
         NextPing = now + Interval(_trips) - (_trips == 0 ? TurnWithinInterval() : TimeSpan.Zero);
         // Otherwise a peer that contradicts itself at each probe would change the state twice in each round trip.
         if (isDistrusted && circuit.Circuit is { Cause: TransitionCause.ProbeFailed, LastFailure: FailureCause.Loss })
             _earliestPing = NextPing;
         if (Interval(_trips - 1) < circuit.OpenTimeout)
             _trips++;
-        _relapses = Math.Min(_relapses, Math.Max(_trips, 2));
     }
 
     private TimeSpan Interval(int trips) =>

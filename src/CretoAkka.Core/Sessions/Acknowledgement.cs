@@ -41,6 +41,9 @@ public readonly record struct Acknowledgement(
     /// <summary>From wire version 4 on, the weight of the frames that had arrived with <see cref="Marker"/>.</summary>
     internal long Arrived { get; init; }
 
+    /// <summary>From wire version 4 on, whether the target keeps up.</summary>
+    internal MailboxState Mailbox { get; init; }
+
     /// <summary>Returns whether the content is possible. Checks no more ranges than the policy allows.</summary>
     internal bool IsWellFormed(SessionPolicy policy) =>
         Marker >= 0

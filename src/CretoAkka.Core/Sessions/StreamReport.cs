@@ -73,6 +73,18 @@ internal enum Deferral
     NoRoom = 2,
 }
 
+/// <summary>Whether the target of a session keeps up. The values are part of the wire format.</summary>
+internal enum MailboxState
+{
+    Normal = 0,
+
+    /// <summary>Its mailbox holds enough of the sender's messages. Only critical ones may follow.</summary>
+    Full = 1,
+
+    /// <summary>The same, because it has taken no message for a long time. The sender's circuit opens.</summary>
+    Stuck = 2,
+}
+
 /// <summary>The position of a frame in the streams of its session.</summary>
 /// <param name="Class">The stream of the frame's messages.</param>
 /// <param name="After">

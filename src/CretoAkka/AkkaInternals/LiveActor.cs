@@ -1,5 +1,7 @@
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Dispatch;
+using CretoAkka.Core.Streams;
 
 namespace CretoAkka.AkkaInternals;
 
@@ -30,4 +32,10 @@ internal sealed class LiveActor
     /// </remarks>
     public bool IsStill(IActorRef target) =>
         ReferenceEquals(_actor, target) && ReferenceEquals(_cell.Mailbox, _mailbox);
+
+    /// <summary>Reads the actor's mailbox. Any thread may call it, and the result may lag a little.</summary>
+    public MailboxReading ReadMailbox() => new(Waiting: _cell.NumberOfMessages, Taken: EnvelopeNumber(_cell));
+
+    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_CurrentEnvelopeId")]
+    private static extern int EnvelopeNumber(ActorCell cell);
 }

@@ -205,8 +205,8 @@ public sealed record SessionSettings
     public required TimeSpan KeepAlive { get; init; }
 
     /// <summary>
-    /// The first interval between pings to a peer whose circuit is open. It doubles from trip to trip, up to the open
-    /// period. Key <c>probe-interval</c>.
+    /// The first interval between pings to a peer whose circuit is open. It doubles with each failed probe, up to the
+    /// open period. Key <c>probe-interval</c>.
     /// </summary>
     public required TimeSpan ProbeInterval { get; init; }
 
@@ -220,6 +220,12 @@ public sealed record SessionSettings
     /// How long a stopping node waits for queued messages to leave; zero: it does not wait. Key <c>flush-timeout</c>.
     /// </summary>
     public TimeSpan FlushTimeout { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>
+    /// How long a target actor of this node may take no message while messages wait, before its senders' circuits open.
+    /// Zero also lets its mailbox grow without slowing them. Key <c>stuck-timeout</c>.
+    /// </summary>
+    public TimeSpan StuckTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
     /// Names of assemblies and types whose messages need no serializer, beside the records of the application. Of an

@@ -18,4 +18,16 @@ public interface IPeerConnection
     /// </remarks>
     /// <param name="frame">The bytes. They do not change later, so they need no copy.</param>
     void Send(ReadOnlyMemory<byte> frame);
+
+    /// <summary>
+    /// Asks the application to close this connection and to connect again, because nothing has arrived over it for 15 s
+    /// although the peer owes an answer. A firewall may have forgotten it. The default does nothing.
+    /// </summary>
+    /// <remarks>
+    /// It must not block. Call <see cref="PeerCircuits.Disconnect"/> when the connection is closed; until then the
+    /// request is repeated every 15 s.
+    /// </remarks>
+    void RequestClose()
+    {
+    }
 }

@@ -10,12 +10,15 @@ internal sealed record Route(IActorRef? Origin, ulong To = 0)
     /// <summary>The route of a message that has no sender, whoever tells it to a circuit.</summary>
     public static readonly Route None = new(Origin: null);
 
+    /// <summary>Whether <see cref="To"/> is an <c>Ask</c>.</summary>
+    public bool AnswersAsk { get; init; }
+
     /// <summary>The sender if it is an <c>Ask</c>, of this node or of another; otherwise null.</summary>
     public IActorRef? Ask => Origin is { Path.Parent.Name: "temp" } ? Origin : null;
 
     /// <summary>Returns the route of a message; null if it has no sender and is for the target actor.</summary>
-    public static Route? Of(IActorRef? sender, ulong to = 0) =>
-        !sender.IsNobody() ? new(sender, to) : to != 0 ? new(null, to) : null;
+    public static Route? Of(IActorRef? sender, ulong to = 0, bool answersAsk = false) =>
+        sender.IsNobody() && to == 0 ? null : new(sender.IsNobody() ? null : sender, to) { AnswersAsk = answersAsk };
 
     /// <summary>Returns the route of a message that the running actor sends; null outside an actor.</summary>
     public static Route? OfCaller() => Of(ActorCell.GetCurrentSelfOrNoSender());

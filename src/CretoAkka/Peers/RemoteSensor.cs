@@ -8,8 +8,8 @@ using CretoAkka.Payloads;
 namespace CretoAkka.Peers;
 
 /// <summary>
-/// Turns events of Akka.Remote into hints for the circuits of the peers concerned. Each event costs one look-up. The
-/// circuit limits how often a hint has an effect.
+/// Turns events of Akka.Remote into hints for the circuits of the peers concerned. It also tells them when their last
+/// connection has ended. The circuit limits how often a hint has an effect.
 /// </summary>
 /// <remarks>
 /// Also reports quarantines. If Akka.Remote has quarantined a connection, it refuses every new one between the same two
@@ -21,6 +21,11 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
     // accepted, so one of the processes has restarted.
     private static readonly TimeSpan Accepted = TimeSpan.FromSeconds(1);
 
+    private readonly bool _usesPassiveConnections =
+        Context.System.Settings.Config.GetBoolean("akka.remote.use-passive-connections");
+
+    // The connections over which this node may send.
+    private readonly HashSet<(Address Address, bool IsInbound)> _connections = [];
     private readonly AddressBook _book;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Func<PeerId, CircuitGate?> _find;
@@ -38,7 +43,8 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
     {
         (_book, _find, _publish) = (book, find, publish);
         Receive<Moved>(m => EndQuarantine(m.Peer));
-        Receive<AssociatedEvent>(m => Associate(m.RemoteAddress));
+        Receive<AssociatedEvent>(m => Associate(m.RemoteAddress, m.IsInbound));
+        Receive<DisassociatedEvent>(m => Disassociate(m.RemoteAddress, m.IsInbound));
         Receive<AssociationEvent>(m => Hint(m.RemoteAddress, PeerHint.MayBeGone));
         Receive<QuarantinedEvent>(m => Quarantine(m.Address, byPeer: false));
         Receive<ThisActorSystemQuarantinedEvent>(m => Quarantine(m.RemoteAddress, byPeer: true));
@@ -63,8 +69,30 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
             Context.Parent.Tell(new CircuitActor.Hinted(peer, hint));
     }
 
-    private void Associate(Address address)
+    // A node sends only over the connection that it has opened, unless Akka's passive connections are on.
+    private void Disassociate(Address address, bool isInbound)
     {
+        Hint(address, PeerHint.MayBeGone);
+        if (!_usesPassiveConnections && isInbound)
+            return;
+        _connections.Remove((address, isInbound));
+        if (!_connections.Contains((address, !isInbound)))
+            Announce(address, isConnected: false);
+    }
+
+    private void Announce(Address address, bool isConnected)
+    {
+        foreach (var peer in _book.At(address))
+            _find(peer)?.Peer.Actor.Tell(new CircuitActor.AssociationChanged(isConnected), ActorRefs.NoSender);
+    }
+
+    private void Associate(Address address, bool isInbound)
+    {
+        if (_usesPassiveConnections || !isInbound)
+        {
+            _connections.Add((address, isInbound));
+            Announce(address, isConnected: true);
+        }
         Hint(address, PeerHint.MayBeBack);
         foreach (var peer in _book.At(address).Where(peer => _find(peer) is { Peer.NeedsRestart: true }))
             Timers.StartSingleTimer(peer, new ConnectionAccepted(peer), Accepted);

@@ -32,6 +32,8 @@ internal sealed class PeerRef : StandInRef
     /// <summary>Whether this is the sender of a message that came in a session with keys.</summary>
     public bool IsProven { get; private init; }
 
+    private bool IsAsk { get; init; }
+
     /// <inheritdoc/>
     protected override IActorRef Actor => _peer.Actor;
 
@@ -48,7 +50,7 @@ internal sealed class PeerRef : StandInRef
     {
         var (circuit, name) = (Of(peer).Path, token.ToString("x16", CultureInfo.InvariantCulture));
         var path = token == 0 ? circuit : isAsk ? circuit.Root / "temp" / $"{circuit.Name}-{name}" : circuit / name;
-        return new(peer, path, token) { IsProven = isProven };
+        return new(peer, path, token) { IsProven = isProven, IsAsk = isAsk && token != 0 };
     }
 
     /// <summary>Returns whether a message is for the actor of a circuit, and is never sent to its peer.</summary>
@@ -66,7 +68,7 @@ internal sealed class PeerRef : StandInRef
             return;
         }
         _peer.Credit?.Revoke();
-        Actor.Tell(new Send(Peer, message) { Route = Route.Of(sender, _token) }, ActorRefs.NoSender);
+        Actor.Tell(new Send(Peer, message) { Route = Route.Of(sender, _token, IsAsk) }, ActorRefs.NoSender);
     }
 }
 

@@ -98,6 +98,23 @@ internal sealed class ConnectionTransport : IPeerTransport
         // There is nothing to resolve: the application connects again.
     }
 
+    /// <summary>Asks the application to close the connection in use, because it is silent.</summary>
+    public void RequestClose()
+    {
+        if (_connection is not { } connection)
+            return;
+        _log.SilentConnection(_peer);
+        try
+        {
+            connection.RequestClose();
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            _log.Disconnected(_peer, e.Message);
+            TryClose(connection);
+        }
+    }
+
     /// <summary>Reads a frame of the peer, and gives it to the actor of the peer's circuit.</summary>
     /// <returns>Whether the peer may have written it.</returns>
     public bool Receive(ReadOnlySpan<byte> frame, IActorRef circuit)

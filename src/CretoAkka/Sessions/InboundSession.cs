@@ -56,6 +56,7 @@ internal sealed class InboundSession(
                 return;
             if (inbox.NextExpiry(Timeout) <= now && inbox.Expire(Timeout, now) is > 0 and var count)
                 dispatcher.ReportUnconfirmed(count);
+            NextDue = Times.Earliest(NextDue, inbox.CheckMailbox(now));
             if (inbox.AckDueAt <= now)
                 SendAck(inbox.CreateAck());
             NextDue = Times.Earliest(NextDue, Times.Earliest(inbox.AckDueAt, inbox.NextExpiry(Timeout)));

@@ -50,6 +50,10 @@ internal abstract class Inbox(LinkNode node, SessionPolicy policy)
     /// <summary>Ends the deliveries that were not confirmed in time, and returns their number.</summary>
     public virtual int Expire(TimeSpan timeout, TimeSpan now) => 0;
 
+    /// <summary>Reads the target's mailbox, if that is due.</summary>
+    /// <returns>When it is due again; null: with the next frame.</returns>
+    public virtual TimeSpan? CheckMailbox(TimeSpan now) => null;
+
     /// <summary>Creates an acknowledgement of everything that has arrived, and clears <see cref="AckDueAt"/>.</summary>
     public Acknowledgement CreateAck()
     {

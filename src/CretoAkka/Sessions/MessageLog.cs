@@ -128,6 +128,27 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
                 count, peer);
     }
 
+    /// <summary>Reports a target actor that takes no messages.</summary>
+    public void Stuck(ActorPath target)
+    {
+        var path = target.ToStringWithoutAddress();
+        if (MaySay(_unread, "", path, nameof(Stuck), out _))
+            _log.Warning(
+                "{Actor} has taken no message within creto.session.stuck-timeout, although messages wait. The circuits "
+                + "of its senders are open until it goes on. Find what it waits for",
+                path);
+    }
+
+    /// <summary>Reports that the application is asked to replace a connection.</summary>
+    public void SilentConnection(PeerId peer)
+    {
+        if (MaySay(_unread, peer.Value, "", nameof(SilentConnection), out _))
+            _log.Warning(
+                "The connection to {Peer} is silent. The application is asked to close it and to connect again "
+                + "(IPeerConnection.RequestClose)",
+                peer);
+    }
+
     /// <summary>Reports messages that were pending when their peer was removed or this node stopped.</summary>
     /// <param name="peer">The peer that the messages were for.</param>
     /// <param name="count">The number of messages.</param>

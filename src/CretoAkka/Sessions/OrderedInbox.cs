@@ -18,12 +18,18 @@ internal sealed class OrderedInbox : Inbox
 
     // For each class; created with its first chunk.
     private readonly ChunkJoiner?[] _joiners = new ChunkJoiner?[MessageStats.Classes];
+
+    // Null if it is turned off, or if confirmations already show whether the target keeps up.
+    private readonly TargetWatch? _watch;
     private TimeSpan? _targetMissingSince;
     private long _nextDelivery;
 
     public OrderedInbox(LinkNode node, SessionPolicy policy, ulong nonce, long firstDelivery)
-        : base(node, policy) =>
+        : base(node, policy)
+    {
         (_node, _receiver, _nextDelivery) = (node, new(policy, nonce, node.Incarnation), firstDelivery);
+        _watch = node.Settings.Session.StuckTimeout > TimeSpan.Zero && !NeedsConfirmation ? new(node, policy) : null;
+    }
 
     public override long NextDelivery => _nextDelivery;
 
@@ -39,21 +45,32 @@ internal sealed class OrderedInbox : Inbox
 
     public override int Expire(TimeSpan timeout, TimeSpan now) => _receiver.Expire(timeout, now);
 
+    public override TimeSpan? CheckMailbox(TimeSpan now)
+    {
+        if (_watch?.NextReading <= now && _watch.Update(now))
+            _receiver.DueBy(now);
+        return _watch?.NextReading;
+    }
+
     public override void Close()
     {
         foreach (var joiner in _joiners)
             joiner?.Release();
     }
 
-    protected override Acknowledgement OnAckDue() => _receiver.CreateAck();
+    protected override Acknowledgement OnAckDue() =>
+        _receiver.CreateAck() with { Mailbox = _watch?.State ?? MailboxState.Normal };
 
     protected override bool OnFrame(Frame frame, TargetDispatcher dispatcher, TimeSpan timeout, TimeSpan now)
     {
         var position = frame.Position!;
         _receiver.OnFrame(position);
         var before = _receiver[position.Class].Received;
+        var target = dispatcher.Find(frame.Target);
         if (!frame.Payloads.IsEmpty && _receiver[position.Class].IsInOrder(position.After))
-            DeliverAll(frame, new(dispatcher, dispatcher.Find(frame.Target), now), timeout);
+            DeliverAll(frame, new(dispatcher, target, now), timeout);
+        if (_watch?.Update(target, now) == true)
+            _receiver.DueBy(now);
         for (var of = MessageClass.Critical; of <= MessageClass.Bulk; of++)
             _joiners[of.Index]?.ReleaseIfPassed(_receiver[of].Received);
         if (frame.Marker > 0)
@@ -119,6 +136,8 @@ internal sealed class OrderedInbox : Inbox
         var dispatched = arrival.Dispatcher.Dispatch(message, arrival.Target, delivery);
         if (dispatched == Dispatched.Unreadable)
             return DeliveryStatus.Unreadable;
+        if (dispatched == Dispatched.ToTarget)
+            _watch?.Add(message.Bytes);
         if (dispatched != Dispatched.ToTarget || delivery is null || of == MessageClass.Bulk)
             return DeliveryStatus.Delivered;
         _receiver.Open(new(delivery.Value, of, message.Number, message.Bytes, arrival.Now));

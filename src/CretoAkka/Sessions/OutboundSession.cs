@@ -33,6 +33,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
     private readonly IPeerTransport _transport;
     private readonly AnomalyLog _anomalies;
     private readonly OutboundLink<Outgoing, Admission> _link;
+    private readonly ConnectionWatch _watch;
     private SessionPolicy _policy;
     private int _connection;
 
@@ -52,6 +53,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
         (_gate, _node, _transport, _anomalies) = (gate, node, transport, anomalies);
         (_policy, _connection) = (policy.Session, transport.Connection);
         _link = new(new ProbeReporter(gate, newIncarnation), this, queue, pace, policy);
+        _watch = new(gate, transport);
     }
 
     /// <summary>Whether the peer has accepted this session.</summary>
@@ -80,6 +82,9 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
     /// <summary>The bytes that the peer has acknowledged in this session.</summary>
     public long AcknowledgedBytes => _link.AcknowledgedBytes;
 
+    /// <summary>Whether the peer says that its target actor takes no messages.</summary>
+    public bool IsTargetStuck => _link.IsTargetStuck;
+
     /// <summary>Applies a new policy. The window keeps its size.</summary>
     public void Follow(SessionPolicy changed) => _link.Follow(Agreed(_policy = changed));
 
@@ -93,13 +98,14 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
             Reconnected(now); // An earlier connection has taken the place of one that failed.
         _link.Elapse(now);
         _link.Advance(now);
+        _watch.Advance(IsEstablished, now);
     }
 
     /// <summary>
     /// Returns when <see cref="Advance"/> must be called next. A later call means that this process was delayed.
     /// </summary>
     /// <returns>The time; null: not before something happens.</returns>
-    public TimeSpan? NextDue(TimeSpan now) => _link.NextDue(now);
+    public TimeSpan? NextDue(TimeSpan now) => _link.NextDue(now, _watch.NextDue);
 
     /// <summary>Handles a new state of the circuit. Sends nothing.</summary>
     public void Entered(CircuitState state, TimeSpan now) => _link.Entered(state, now);
@@ -110,6 +116,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
     /// <summary>Handles a sign of life from the peer itself.</summary>
     public void Hear(PeerActivity activity, TimeSpan now)
     {
+        _watch.OnReceived(now);
         if (activity != PeerActivity.None)
             _link.Hear(now);
         if (activity == PeerActivity.NewData)
@@ -118,6 +125,15 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
 
     /// <summary>Handles a hint about the peer from another source.</summary>
     public void Hint(PeerHint hint, TimeSpan now) => _link.Hint(hint == PeerHint.MayBeBack, now);
+
+    /// <summary>Handles the start of a connection of Akka.Remote to the peer, or the end of the last one.</summary>
+    public void OnAssociation(bool isConnected, TimeSpan now)
+    {
+        if (isConnected)
+            _watch.OnConnected(now);
+        else
+            _watch.OnEnded(now);
+    }
 
     /// <summary>Handles what enough other members report about the peer.</summary>
     public void Hear(MemberReports.MembersAgree report, TimeSpan now)
@@ -132,6 +148,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
     public void Reconnected(TimeSpan now)
     {
         _connection = _transport.Connection;
+        _watch.OnConnected(now);
         _link.Reconnected(now);
     }
 
@@ -276,6 +293,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
     /// <summary>Handles an answer of the peer.</summary>
     public void Take(IAnswer answer, TimeSpan now)
     {
+        _watch.OnReceived(now);
         _link.VoidAfterPause(now);
         if (_node.Authentication.By is not null)
             TakeAuthentic(answer, now);

@@ -127,6 +127,8 @@ internal sealed class PeerLink
             _inbound?.Advance(now);
             _session?.Advance(now);
             _plain?.Advance(now);
+            if (_session is { IsTargetStuck: true } && _waiting is { IsEmpty: false })
+                _waiting.RefuseAll($"The queue is full, and the target actor on {_gate.Peer.Id} is stuck.");
         }
         finally
         {
@@ -169,6 +171,9 @@ internal sealed class PeerLink
         if (hint == PeerHint.MayBeBack)
             _plain?.MayBeBack(now);
     }
+
+    /// <inheritdoc cref="OutboundSession.OnAssociation"/>
+    public void OnAssociation(bool isConnected, TimeSpan now) => _session?.OnAssociation(isConnected, now);
 
     /// <summary>Handles what enough other members report about the peer.</summary>
     public void Hear(MemberReports.MembersAgree report, TimeSpan now) => _session?.Hear(report, now);
@@ -411,6 +416,8 @@ internal sealed class PeerLink
     {
         if (route is { To: not 0 })
             traits = traits.ForReplyTo(route.To);
+        if (route is { AnswersAsk: true } && traits.Class == MessageClass.Normal)
+            traits = traits with { Class = MessageClass.Critical }; // The target may be waiting for it.
         if (!traits.IsReserved)
             _gate.Peer.Credit?.Revoke();
         _limits.LimitCount(IsCutOffActor, now);

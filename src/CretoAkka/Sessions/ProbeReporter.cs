@@ -57,14 +57,20 @@ internal sealed class ProbeReporter(CircuitGate gate, Action newIncarnation) : I
     }
 
     /// <summary>Reports an answer in time, but too many of the earlier messages were lost: a failure.</summary>
-    public void FailByLoss(Admission permit, TimeSpan? latency, TimeSpan now)
+    public void FailByLoss(Admission permit, TimeSpan? latency, TimeSpan now) =>
+        Fail(permit, FailureCause.Loss, latency, now);
+
+    void ICircuitDoor<Admission>.FailByStuckTarget(Admission permit, TimeSpan? latency, TimeSpan now) =>
+        Fail(permit, FailureCause.Stuck, latency, now);
+
+    private void Fail(Admission permit, FailureCause cause, TimeSpan? latency, TimeSpan now)
     {
         if (latency is { } measured)
         {
             gate.Latency.Record(measured, LatencyStatus.Failure, now);
             gate.Peer.Signs.Heard(now);
         }
-        gate.CompleteProbe(permit, Outcome.Failure, FailureCause.Loss);
+        gate.CompleteProbe(permit, Outcome.Failure, cause);
     }
 
     /// <summary>

@@ -117,6 +117,7 @@ internal static class WireMapping
             Marker = ack.Marker,
             Highest = ack.Highest,
             Arrived = ack.Arrived,
+            Mailbox = (int)ack.Mailbox,
         };
         foreach (var report in ack.Streams)
             wire.Streams.Add(ToWire(report));
@@ -195,6 +196,7 @@ internal static class WireMapping
             Unreadable = FromWire(m.Unreadable),
             Streams = m.Streams.Count == 0 ? [] : [.. m.Streams.Select(FromWire)],
             Arrived = m.Arrived,
+            Mailbox = (MailboxState)m.Mailbox,
         });
 
     public static SessionProtocol.PrimaryReport FromWire(Proto.PrimaryReport m) =>

@@ -135,69 +135,6 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void Who_fails_again_right_after_closing_is_pinged_less_often_whatever_is_heard_of_it()
-    {
-        StandStill(20 * T);
-        Send("a");
-        Welcome();
-        Trip();
-        Recover();
-        Trip();
-        Trace();
-        Link.Hint(mayBeBack: true, Now);
-        Link.Hear(Now);
-        Pass(5 * T);
-        AssertTrace(
-            """
-            25.8 woken for nothing
-            27.64 ping 5 of session 101
-            28.64 woken for nothing
-            29.64 ping 6 of session 101
-            30.64 woken for nothing
-            """);
-
-        Recover();
-        Trip();
-        Trace();
-        Pass(9 * T);
-        AssertTrace(
-            """
-            33.8 woken for nothing
-            37.64 ping 9 of session 101
-            38.64 woken for nothing
-            41.64 ping 10 of session 101
-            42.64 woken for nothing
-            """);
-    }
-
-    [Fact]
-    public void Each_open_timeout_spent_closed_makes_up_for_a_trip()
-    {
-        Send("a");
-        Welcome();
-        Trip();
-        Recover();
-        Trip();
-        Recover();
-        for (var i = 0; i < 61; i++)
-        {
-            Pass(T);
-            Acknowledge(Highest);
-        }
-        Trip();
-        Trace();
-        Link.Hear(Now);
-        Pass(3 * T);
-        AssertTrace(
-            """
-            71.641 ping 8 of session 101
-            71.8 woken for nothing
-            72.641 ping 9 of session 101
-            73.641 ping 10 of session 101
-            """);
-    }
-
-    [Fact]
     public void Each_kind_of_hint_brings_one_ping_forward()
     {
         Send("a");

@@ -106,8 +106,8 @@ public sealed class ReconnectionTests : LinkWorld
     {
         Turn = T / 5;
         Trip();
-        Command(CircuitInput.Reset());
-        Trip();
+        Command(CircuitInput.Answer(Circuit.Generation));
+        Command(CircuitInput.ReportFailure());
         var before = Hellos.Count;
         Pass(T * 1.9);
         Assert.Equal(before, Hellos.Count);

@@ -58,6 +58,7 @@ public sealed class ReferenceTests
         { "session.keep-alive", "2s" },
         { "session.probe-interval", "2s" },
         { "session.ack", "processed" },
+        { "session.stuck-timeout", "0s" },
         { "session.flush-timeout", "0s" },
         { "session.messages", "MyApp.Messages, MyApp.Vote" },
         { "session.trusted-peers", "on" },

@@ -115,7 +115,8 @@ public sealed class HandlerFaultTests : VirtualNetworkTest
     [Fact]
     public async Task A_classifier_that_throws_gives_its_probe_back_and_the_session_closes_the_circuit()
     {
-        var (a, _) = Joined();
+        // The session takes two permits at once.
+        var (a, _) = Joined(Peer with { Circuit = Peer.Circuit with { HalfOpenMaxCalls = 3 } });
         CutUntilOpen(a);
         a.Circuits.Send(B, 1);
         Network.Wire("a", "b").Loses = IsData;

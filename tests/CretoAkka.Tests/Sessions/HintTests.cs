@@ -8,7 +8,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Sessions;
 
-/// <summary>What Akka.Remote, or anybody else, says of a peer brings a ping forward and decides nothing.</summary>
+/// <summary>What Akka.Remote, or anybody else, says of a peer brings a ping forward. Only the end of the connection opens a circuit.</summary>
 [Trait("Decision", "D18")]
 public sealed class HintTests : VirtualNetworkTest
 {
@@ -64,13 +64,36 @@ public sealed class HintTests : VirtualNetworkTest
         var before = Network.LogOf<Hello>("a").Count;
         Network.Pass(Ms(3000), () =>
         {
-            foreach (var kind in All)
+            foreach (var kind in All.Except(["disassociated"]))
                 Publish(a, kind, There);
             a.Circuits.Hint(B, PeerHint.MayBeGone);
         });
 
         Assert.Equal((CircuitState.Closed, 0L), (a.Circuits.GetState(B), a.Circuits.GetStats(B).Failures));
         Assert.Equal(before, Network.LogOf<Hello>("a").Count);
+    }
+
+    [Fact]
+    public void The_end_of_the_connection_opens_the_circuit_within_250_ms()
+    {
+        var (a, _) = Joined();
+        Cut();
+        Publish(a, "disassociated", There);
+        Network.Pass(Ms(200));
+
+        Assert.Equal((CircuitState.Open, TransitionCause.ConnectionLost), (a.Circuits.GetState(B), a.Circuits.GetStats(B).Cause));
+    }
+
+    [Fact]
+    public void The_end_of_a_connection_opens_nothing_if_another_takes_its_place()
+    {
+        var (a, _) = Joined();
+        Publish(a, "disassociated", There);
+        Network.Pass(Ms(50));
+        a.System.EventStream.Publish(new AssociatedEvent(Here, There, inbound: false));
+        Network.Pass(Ms(500));
+
+        Assert.Equal(0, a.Circuits.GetStats(B).Trips);
     }
 
     [Fact]

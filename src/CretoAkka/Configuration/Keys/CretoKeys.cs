@@ -84,6 +84,8 @@ internal static class CretoKeys
         ProbeInterval,
         Key("session.ack", new Choice<bool>(("handed-over", false), ("processed", true)),
             d => d.Session.AcknowledgeProcessed, (d, v) => d.With(d.Session with { AcknowledgeProcessed = v })),
+        Key("session.stuck-timeout", new Duration(TimeSpan.Zero, Ranges.LongestTime),
+            d => d.Session.StuckTimeout, (d, v) => d.With(d.Session with { StuckTimeout = v })),
         Key("session.flush-timeout", new Duration(TimeSpan.Zero, Ranges.LongestTime),
             d => d.Session.FlushTimeout, (d, v) => d.With(d.Session with { FlushTimeout = v })),
         Messages,

@@ -1,0 +1,43 @@
+using Akka.Actor;
+using CretoAkka.AkkaInternals;
+using CretoAkka.Core.Sessions;
+using CretoAkka.Core.Streams;
+
+namespace CretoAkka.Sessions;
+
+/// <summary>Gives readings of a session's target to a <see cref="MailboxMonitor"/>. Not thread-safe.</summary>
+internal sealed class TargetWatch(LinkNode node, SessionPolicy policy)
+{
+    private IActorRef? _target;
+    private LiveActor? _actor;
+    private MailboxMonitor? _monitor;
+    private (int Messages, long Bytes) _added;
+
+    public MailboxState State => _monitor?.State ?? MailboxState.Normal;
+
+    public TimeSpan? NextReading => _monitor?.NextReading;
+
+    /// <summary>Counts a message of the peer that the target has got.</summary>
+    public void Add(int bytes) => _added = (_added.Messages + 1, _added.Bytes + bytes);
+
+    /// <summary>Reads the mailbox of the last target again.</summary>
+    /// <returns>Whether <see cref="State"/> has changed.</returns>
+    public bool Update(TimeSpan now) => Update(_target, now);
+
+    /// <summary>Reads the mailbox of a target. One that has no mailbox in this process always keeps up.</summary>
+    /// <returns>Whether <see cref="State"/> has changed.</returns>
+    public bool Update(IActorRef? target, TimeSpan now)
+    {
+        var before = State;
+        if (target is null || _actor?.IsStill(target) != true)
+        {
+            (_target, _actor) = (target, target is null ? null : LiveActor.Of(target));
+            _monitor = _actor is null ? null : new(policy, node.Settings.Session.StuckTimeout);
+        }
+        _monitor?.Update(_actor!.ReadMailbox(), _added, now);
+        _added = default;
+        if (State == MailboxState.Stuck && before != State)
+            node.MessageLog.Stuck(target!.Path);
+        return State != before;
+    }
+}

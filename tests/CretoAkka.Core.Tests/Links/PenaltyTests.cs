@@ -1,0 +1,51 @@
+using CretoAkka.Core.Circuits;
+
+namespace CretoAkka.Core.Tests.Links;
+
+/// <summary>How long the first ping after a trip waits, although the peer is heard at once.</summary>
+[Trait("Decision", "D4")]
+public sealed class PenaltyTests : LinkWorld
+{
+    [Fact]
+    public void A_peer_that_is_rarely_silent_gets_no_penalty_however_often_it_trips() =>
+        Assert.All(Enumerable.Range(0, 20), _ => Assert.InRange(Cycle(closed: 40, open: 0), 0, 0.2));
+
+    [Fact]
+    public void The_penalty_of_a_peer_that_is_mostly_silent_grows_to_the_open_timeout()
+    {
+        var penalties = Enumerable.Range(0, 20).Select(_ => Cycle(closed: 2.5, open: 2)).ToList();
+
+        Assert.Equal([0, 4, 7], penalties.Take(3).Select(seconds => Math.Round(seconds)));
+        Assert.Equal(30, penalties[^1]);
+    }
+
+    [Fact]
+    public void One_long_outage_is_forgotten_as_fast_as_a_short_one()
+    {
+        Cycle(closed: 2, open: 25);
+        Assert.InRange(Cycle(closed: 12, open: 0), 0, 0.3);
+    }
+
+    [Fact]
+    public void A_peer_that_flapped_for_long_is_forgiven_after_two_open_timeouts()
+    {
+        for (var i = 0; i < 100; i++)
+            Cycle(closed: 2, open: 2);
+        Assert.InRange(Cycle(closed: 60, open: 0), 0, 1);
+    }
+
+    // Returns the seconds from the trip to the next ping.
+    private double Cycle(double closed, double open)
+    {
+        Command(CircuitInput.Reset());
+        StandStill(T * closed);
+        while (Circuit.State == CircuitState.Closed)
+            Command(CircuitInput.ReportFailure());
+        var (trippedAt, pings) = (Now, Hellos.Count);
+        Link.Hear(Now);
+        Advance();
+        var penalty = Hellos.Count > pings ? TimeSpan.Zero : Link.NextDue(Now)!.Value - trippedAt;
+        StandStill(T * open);
+        return penalty.TotalSeconds;
+    }
+}

@@ -1,0 +1,225 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Dispatch;
+using CretoAkka.Core.Circuits;
+using static CretoAkka.Circuits.CircuitProtocol;
+
+namespace CretoAkka.Delivery.Tests;
+
+/// <summary>Targets that are slow or stuck, while their process answers.</summary>
+[Trait("Decision", "D18")]
+public sealed class StuckActorTests : TwoNodes
+{
+    private const int Window = 2048;
+
+    private readonly Handler _handler = new();
+
+    [Fact]
+    public void A_stuck_actor_opens_the_circuit_after_10_seconds_and_gets_everything_when_it_goes_on()
+    {
+        StartWithSlowTarget();
+        Send(0, 5000);
+        Pass(9.5);
+        Assert.Equal(CircuitState.Closed, State);
+        Pass(2.5);
+        var opened = Assert.Single(A.EventsOf<CircuitOpened>());
+        Assert.Equal((TransitionCause.TargetStuck, CircuitState.Open), (opened.Cause, State));
+        Assert.Contains("/user/slow", Assert.Single(B.Warnings), StringComparison.Ordinal);
+
+        _handler.Free();
+        Network.PassUntil(() => State == CircuitState.Closed && _handler.Taken.Count == 5000, Seconds(2));
+        Assert.Equal(Enumerable.Range(0, 5000), _handler.Taken.Cast<int>());
+    }
+
+    [Fact]
+    public void The_circuit_stays_cut_off_while_the_actor_is_stuck_although_pings_are_answered()
+    {
+        StartWithSlowTarget();
+        Send(0, 2);
+        Pass(75);
+
+        Assert.Empty(A.EventsOf<CircuitClosed>());
+        Assert.InRange(A.EventsOf<CircuitOpened>().Count, 1, 3);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("newest-first")]
+    public void A_handler_that_takes_2_seconds_behind_a_full_window_opens_nothing(string mailbox)
+    {
+        StartWithSlowTarget(mailbox: mailbox);
+        for (var i = 0; i < 12; i++)
+        {
+            Send(i * 1000, 1000);
+            Pass(2);
+            _handler.Finish(Network);
+        }
+
+        Assert.Empty(A.EventsOf<CircuitOpened>());
+        Assert.InRange(Stats.Ledger.Delivered, Window, 2 * Window);
+    }
+
+    [Fact]
+    public void Newer_votes_replace_older_ones_at_the_sender_while_the_mailbox_is_full()
+    {
+        StartWithSlowTarget();
+        Fill();
+        for (var version = 1; version <= 50; version++)
+        {
+            A.Circuits.Send("b", $"vote {version}", new() { SupersedeKey = "vote", Version = version });
+            Pass(0.02);
+        }
+        _handler.Free();
+        Network.PassUntil(() => _handler.Taken.Contains("vote 50"), Seconds(2));
+
+        Assert.Equal(["vote 50"], _handler.Taken.OfType<string>());
+    }
+
+    [Fact]
+    public void Critical_messages_do_not_wait_for_a_full_mailbox()
+    {
+        StartWithSlowTarget();
+        Fill();
+        var before = Stats.Ledger.Delivered;
+        Send(0, 1);
+        Send(0, 1, Critical);
+        Pass(0.5);
+
+        Assert.Equal((before + 1, 1), (Stats.Ledger.Delivered, Stats.Queued));
+    }
+
+    [Fact]
+    public async Task The_reply_to_an_Ask_waits_neither_for_a_full_mailbox_nor_behind_messages_that_do()
+    {
+        StartWithSlowTarget();
+        A.System.ActorOf(Props.Create(() => new Echo()), "echo");
+        B.Circuits.AddPeer("a", "akka.tcp://a@a:1/user/echo");
+        Fill();
+        Send(0, 10);
+        var reply = B.Circuits.GetActor("a").Ask<string>("question", Seconds(60));
+        Network.PassUntil(() => reply.IsCompleted, Seconds(3));
+
+        Assert.Equal(("question", 10), (await reply, Stats.Queued));
+    }
+
+    [Fact]
+    public void A_timeout_of_zero_turns_both_rules_off()
+    {
+        StartWithSlowTarget("creto.session.stuck-timeout = 0s");
+        Fill();
+        Send(0, 3000);
+        Pass(15);
+
+        Assert.Equal((CircuitState.Closed, 0), (State, Stats.Ledger.Pending));
+    }
+
+    [Fact]
+    public void A_pause_of_the_whole_process_does_not_make_its_actor_stuck()
+    {
+        StartWithSlowTarget();
+        Send(0, 2);
+        Pass(2);
+        B.IsPaused = true;
+        Pass(12);
+        B.IsPaused = false;
+        Pass(1);
+
+        Assert.Equal(CircuitState.Closed, State);
+    }
+
+    [Fact]
+    public async Task Two_actors_that_wait_for_room_towards_each_other_are_released_by_an_exception()
+    {
+        const string Small = "creto.circuit-breaker.fallback.max-queue-size = 10";
+        var refusal = new TaskCompletionSource<Exception>(TaskCreationOptions.RunContinuationsAsynchronously);
+        foreach (var (name, other) in new[] { ("a", "b"), ("b", "a") })
+        {
+            var node = Network.Start(name, hocon: Small);
+            node.System.ActorOf(Props.Create(() => new Flooder(node.Circuits, other, refusal)), "slow");
+            node.Circuits.AddPeer(other, AddressOf(other));
+        }
+        Pass(1);
+        A.Circuits.Send("b", "begin");
+        B.Circuits.Send("a", "begin");
+        Network.PassUntil(() => refusal.Task.IsCompleted, Seconds(25));
+
+        Assert.Contains("is stuck", Assert.IsType<MessageRefusedException>(await refusal.Task).Message, StringComparison.Ordinal);
+    }
+
+    private static string AddressOf(string node) => $"akka.tcp://{node}@{node}:1/user/slow";
+
+    private void StartWithSlowTarget(string hocon = "", string mailbox = "")
+    {
+        Network.Start("a", hocon: hocon);
+        Network.Start("b", hocon: $"newest-first.mailbox-type = \"{typeof(NewestFirst).AssemblyQualifiedName}\"\n{hocon}");
+        var props = Props.Create(() => new Slow(_handler));
+        B.System.ActorOf(mailbox == "" ? props : props.WithMailbox(mailbox), "slow");
+        A.Circuits.AddPeer("b", AddressOf("b"));
+        Pass(3);
+    }
+
+    private void Fill()
+    {
+        Send(0, Window + 200);
+        Pass(1.5);
+    }
+
+    /// <summary>Akka creates it by its name.</summary>
+    public sealed class NewestFirst(Settings settings, Config config) : UnboundedPriorityMailbox(settings, config)
+    {
+        protected override int PriorityGenerator(object message) => message is int number ? -number : 0;
+    }
+
+    // Each message takes until the test lets it finish.
+    private sealed class Handler
+    {
+        private volatile TaskCompletionSource _current = new();
+
+        public ConcurrentQueue<object> Taken { get; } = [];
+
+        public Task Handle(object message)
+        {
+            Taken.Enqueue(message);
+            return _current.Task;
+        }
+
+        public void Free() => _current.SetResult();
+
+        public void Finish(VirtualNetwork network)
+        {
+            var (running, taken) = (_current, Taken.Count);
+            _current = new();
+            running.SetResult();
+            network.PassUntil(() => Taken.Count > taken, Seconds(5));
+        }
+    }
+
+    private sealed class Slow : ReceiveActor
+    {
+        public Slow(Handler handler) => ReceiveAnyAsync(handler.Handle);
+    }
+
+    private sealed class Echo : ReceiveActor
+    {
+        public Echo() => ReceiveAny(message => Sender.Tell(message));
+    }
+
+    private sealed class Flooder : ReceiveActor
+    {
+        public Flooder(PeerCircuits circuits, string peer, TaskCompletionSource<Exception> refusal) =>
+            ReceiveAsync<string>(async _ =>
+            {
+                var block = new byte[20_000];
+                try
+                {
+                    while (true)
+                        await circuits.SendAsync(peer, block);
+                }
+                catch (Exception e) when (e is MessageRefusedException or TimeoutException)
+                {
+                    refusal.TrySetResult(e);
+                }
+            });
+    }
+}
