@@ -25,7 +25,7 @@ internal static class ProjectReferences
             "CretoAkka", "CretoAkka.Authentication", "CretoAkka.Clustering", "CretoAkka.Dashboard", "CretoAkka.Pbft",
             "CretoAkka.Prometheus", "CretoAkka.Simulation",
         ],
-        ["CretoAkka.Experiments"] = ["CretoAkka.Replicas"],
+        ["CretoAkka.Experiments"] = ["CretoAkka.Replicas", "CretoAkka.Testing"],
         ["CretoAkka.Node"] = ["CretoAkka.Experiments", "CretoAkka.Hosting", "CretoAkka.Replicas", "CretoAkka.Simulation"],
 
         // The samples, which nothing references: each what its reader would.

@@ -33,6 +33,8 @@ internal sealed record Plot(
         foreach (var (line, colour) in Lines.Zip(Colours))
         {
             var series = new LineSeries { Title = line.Title, Color = colour };
+            if (line.Points.Length == 1)
+                (series.MarkerType, series.MarkerSize, series.MarkerFill) = (MarkerType.Circle, 6, colour);
             series.Points.AddRange(line.Points.Select(point => new DataPoint(point.X, point.Y)));
             model.Series.Add(series);
         }

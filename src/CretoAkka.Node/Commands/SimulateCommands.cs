@@ -61,6 +61,7 @@ internal static class SimulateCommands
             parsed.InvocationConfiguration.Error,
             cancellation)));
         command.Add(Return());
+        command.Add(DetectionCommand.Create());
         return command;
     }
 
