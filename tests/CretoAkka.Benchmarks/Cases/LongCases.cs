@@ -33,7 +33,9 @@ internal sealed class LongCases
             _circuits.UpdateSettings(PeerOf(caller), Patient(_circuits.GetSettings(PeerOf(caller))));
     }
 
-    public IEnumerable<Comparison> All()
+    public IEnumerable<Comparison> All() => OfOneCaller().Concat(OfManyCallers());
+
+    private IEnumerable<Comparison> OfOneCaller()
     {
         var bare = Work.Sync("the operation alone", Bare);
         yield return new Comparison(
@@ -56,7 +58,10 @@ internal sealed class LongCases
             Ratio = Comparison.ShareOf(Operation + Failing),
             Check = Counted,
         };
+    }
 
+    private IEnumerable<Comparison> OfManyCallers()
+    {
         var one = Work.Parallel("16 callers of one peer", Callers, times => Call(times, _ => 0));
         var each = Work.Parallel("16 callers of 16 peers", Callers, times => Call(times, caller => caller));
         var alone = Work.Parallel("16 callers of the operation alone", Callers, BareTogether);
