@@ -42,7 +42,9 @@ internal sealed class InboundSenders(Peer peer, bool isProven)
             return null;
         if (address != _targetPath.Address)
         {
-            var hash = ActorPath.TryParse(address, out var path) ? RouteEnvelope.HashOf(path) : RouteEnvelope.HashOf(address);
+            var hash = ActorPath.TryParse(address, out var path)
+                ? RouteEnvelope.HashOf(path)
+                : RouteEnvelope.HashOf(address);
             _targetPath = (address, hash);
         }
         return _targetPath.Hash;

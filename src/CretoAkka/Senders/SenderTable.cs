@@ -132,7 +132,8 @@ internal sealed class SenderTable
         public bool IsAsk => isAsk;
 
         // An actor of a third node must not pass for the target actor of this one, although it may have the same path.
-        public ulong PathHash { get; } = isAsk || actor.Path.Address.HasGlobalScope ? 0 : RouteEnvelope.HashOf(actor.Path);
+        public ulong PathHash { get; } =
+            isAsk || actor.Path.Address.HasGlobalScope ? 0 : RouteEnvelope.HashOf(actor.Path);
 
         public LinkedListNode<Entry>? Unwatched { get; set; }
 

@@ -145,7 +145,7 @@ internal sealed class PlainSender(
     {
         if (origin is null)
             return gate.Peer.Actor;
-        if (transport is not LocalTransport { Actor: IActorRefScope { IsLocal: true } and IActorRef target })
+        if (transport is not LocalTransport { Actor: { Path.Address.HasGlobalScope: false } target })
             return origin;
         return _sender?.IsFor(target, origin) == true ? _sender : _sender = new(gate.Peer, target, origin);
     }
