@@ -69,8 +69,6 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
         var clock = new NodeClock(setup.Time);
         _node = CreateNode(system, settings, setup, clock);
         _registrations = new RegistrationCheck(_node.Codec, system.Scheduler, _log);
-        _registrations.CheckNow(
-            [.. setup.Messages.Types, .. MessageNames.NamedIn(settings.Session, setup.Application)]);
         _slots = new SlotTable(clock, settings.Peers.Values.Append(settings.Default).Min(LatencyActor.TickOf));
 
         var isolation = new LocalIsolation(
@@ -91,14 +89,12 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
 
         var name = SupervisorName.Of(instance);
         var quorum = new QuorumWatch(_budget, isolation, _peers.Find, clock);
-        Supervisor = ActorCreation.Create(
-            system.Guardian, PeerSupervisor.Props(this, _peers, quorum, _node), name);
+        Supervisor = ActorCreation.Create(system.Guardian, PeerSupervisor.Props(this, _peers, quorum, _node), name);
         _peers.Open(new CircuitContext(
             _node,
             Supervisor,
             ActorCreation.Create(Supervisor, LatencyActor.Props(_slots.Tick), "latency"),
-            ActorCreation.Create(
-                Supervisor, FallbackRouter.Props(_alternatives, _held, clock), "fallback"),
+            ActorCreation.Create(Supervisor, FallbackRouter.Props(_alternatives, _held, clock), "fallback"),
             ActorCreation.Create(
                 Supervisor, RemoteSensor.Props(_peers.Addresses, _peers.Find, _node.Publish), "remote"),
             _primary = ActorCreation.Create(
@@ -109,11 +105,13 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
         if (setup.Time == TimeProvider.System) // A virtual clock may stand still during the wait.
             ShutdownFlush.Register(system, Supervisor, settings.Session.FlushTimeout, _log);
 
-        Begin(settings);
+        Begin(settings, setup);
     }
 
-    private void Begin(CretoSettings settings)
+    private void Begin(CretoSettings settings, PeerCircuitsSetup setup)
     {
+        _registrations.CheckNow(
+            [.. setup.Messages.Types, .. MessageNames.NamedIn(settings.Session, setup.Application)]);
         foreach (var peer in settings.Peers.Keys.Where(peer => !IsSelf(peer, settings.Peers[peer])))
             _peers.GetOrAdd(peer);
         if (settings.Quorum.Members.Count > 0)
