@@ -61,7 +61,9 @@ internal sealed class HealthChecks<TPermit>(LinkCircuit<TPermit> circuit)
     /// <summary>Does the same, or lets it leave at once.</summary>
     public void Reset(bool isUrgent) => (_notBefore, _isUrgent) = (TimeSpan.Zero, isUrgent);
 
-    /// <summary>Brings the next marker forward because other members report the peer, unless one is in flight.</summary>
+    /// <summary>
+    /// Brings the next marker forward because other members report the peer, unless one is in flight.
+    /// </summary>
     public void OnReportedFailure(TimeSpan now)
     {
         if (_permits.Count == 0)

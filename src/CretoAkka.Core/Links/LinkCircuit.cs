@@ -20,7 +20,10 @@ internal abstract class LinkCircuit(LinkPolicy policy)
     public CircuitMode Mode => Circuit.Mode;
 
     /// <summary>How long the peer may take to answer.</summary>
-    public TimeSpan Timeout => Policy.Session.TimeoutFor(_stalls.Steady(Policy.Session.TimeoutFor(AdaptiveTimeout)));
+    public TimeSpan Timeout => Policy.Session.TimeoutFor(
+        Times.Min(_stalls.Steady(Policy.Session.TimeoutFor(AdaptiveTimeout)), Silence.MaxTimeout ?? TimeSpan.MaxValue));
+
+    public RecentSilence Silence => field ??= new(this);
 
     /// <summary>The first open period of the circuit.</summary>
     public abstract TimeSpan OpenTimeout { get; }
@@ -31,10 +34,17 @@ internal abstract class LinkCircuit(LinkPolicy policy)
 
     protected abstract TimeSpan AdaptiveTimeout { get; }
 
-    public void RecordLatency(TimeSpan latency, TimeSpan now) =>
+    public void RecordLatency(TimeSpan latency, TimeSpan now)
+    {
         _stalls.Record(latency, Policy.Session.TimeoutFor(AdaptiveTimeout), now);
+        Silence.RecordLatency(latency, now);
+    }
 
-    public void ForgetStalls() => _stalls.Clear();
+    public void ForgetHistory()
+    {
+        _stalls.Clear();
+        Silence.Clear();
+    }
 }
 
 /// <summary>The same with the gate, for the parts that take permits and report outcomes.</summary>

@@ -331,11 +331,7 @@ public sealed class OutboundLink<TItem, TPermit>
     /// Forgets earlier trips, because an operator has reset the circuit. After the next one, the peer is pinged as
     /// often as after the first.
     /// </summary>
-    public void ForgetTrips()
-    {
-        _pings.ForgetTrips();
-        _circuit.ForgetStalls();
-    }
+    public void ForgetTrips() => _circuit.ForgetHistory();
 
     /// <summary>Returns whether a ping was sent and is not answered yet.</summary>
     /// <param name="ping">The number of the ping.</param>

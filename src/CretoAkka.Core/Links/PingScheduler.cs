@@ -12,7 +12,6 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
     private static readonly TimeSpan MinProbeTimeout = TimeSpan.FromSeconds(1);
 
     private readonly PingLog<TPermit> _log = new();
-    private readonly RecentSilence _silence = new(circuit);
 
     // The generation in which each kind of hint last brought a ping forward.
     private long _activityUsedIn = -1;
@@ -52,7 +51,7 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
             BeginOutage(now);
         IsProbeAnswered = state == CircuitState.Closed;
         if (state == CircuitState.Closed)
-            _silence.OnClosed(now);
+            circuit.Silence.OnClosed(now);
         else if (state == CircuitState.Open)
             CountTrip(isDistrusted, now);
         else
@@ -67,8 +66,6 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
     }
 
     public void PingAt(TimeSpan at) => NextPing = at;
-
-    public void ForgetTrips() => _silence.Clear();
 
     /// <summary>Lets markers follow the first probe without waiting for its answer.</summary>
     public void SkipFirstAnswer() => IsProbeAnswered = true;
@@ -177,13 +174,14 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
     private void BeginOutage(TimeSpan now)
     {
         _trips = 0;
+        var failingFor = circuit.Circuit.LastFailure == FailureCause.Disconnected ? TimeSpan.Zero : circuit.Timeout * 2;
         if (circuit.Mode == CircuitMode.Automatic)
-            _silence.OnTrip(circuit.Circuit.LastFailure == FailureCause.Disconnected ? now : now - circuit.Timeout * 2);
+            circuit.Silence.OnTrip(now - failingFor);
     }
 
     private void CountTrip(bool isDistrusted, TimeSpan now)
     {
-        _earliestPing = circuit.Mode == CircuitMode.Automatic ? now + _silence.Penalty : TimeSpan.Zero;
+        _earliestPing = circuit.Mode == CircuitMode.Automatic ? now + circuit.Silence.Penalty : TimeSpan.Zero;
         NextPing = now + Interval(_trips) - (_trips == 0 ? TurnWithinInterval() : TimeSpan.Zero);
         // Otherwise a peer that contradicts itself at each probe would change the state twice in each round trip.
         if (isDistrusted && circuit.Circuit is { Cause: TransitionCause.ProbeFailed, LastFailure: FailureCause.Loss })

@@ -15,13 +15,31 @@ internal sealed class RecentSilence(LinkCircuit circuit)
     // A long healthy past counts for at most this many times the silence, or it would hide a peer that begins to flap.
     private const double MaxCredit = 10;
 
+    private const double TimeoutPerLatency = 4;
+
     private double _silent;
     private double _responsive;
     private TimeSpan _closedAt;
     private TimeSpan? _silentSince;
 
+    // The shortest latency since the last trip, as long as the peer counts as unstable; otherwise null.
+    private TimeSpan? _minLatency;
+    private bool _isUnstable;
+
     /// <summary>How long the peer is not pinged after each trip of its current outage.</summary>
     public TimeSpan Penalty { get; private set; }
+
+    /// <summary>
+    /// The longest timeout; null: no limit. The late answers of a peer that flaps would otherwise raise its timeout
+    /// until its outages go unnoticed. A peer that is slow has no fast answers, so it keeps a long timeout.
+    /// </summary>
+    public TimeSpan? MaxTimeout => circuit.IsClosed ? _minLatency * TimeoutPerLatency : null;
+
+    public void RecordLatency(TimeSpan latency, TimeSpan now)
+    {
+        _isUnstable &= !circuit.IsClosed || now - _closedAt < circuit.OpenTimeout;
+        _minLatency = _isUnstable ? Times.Earliest(_minLatency, latency) : null;
+    }
 
     /// <summary>Records that a closed circuit has opened by itself.</summary>
     /// <param name="silentSince">When the peer began to fail.</param>
@@ -32,6 +50,7 @@ internal sealed class RecentSilence(LinkCircuit circuit)
         var odds = _silent >= _responsive * MaxOdds ? MaxOdds : _silent / _responsive;
         Penalty = Times.Min(TimeSpan.FromSeconds(_silent * odds), circuit.OpenTimeout);
         _responsive = Math.Min(_responsive, _silent * MaxCredit);
+        (_isUnstable, _minLatency) = (Penalty >= circuit.Policy.ProbeInterval, null);
     }
 
     public void OnClosed(TimeSpan now)
@@ -41,7 +60,11 @@ internal sealed class RecentSilence(LinkCircuit circuit)
         (_closedAt, _silentSince, Penalty) = (now, null, TimeSpan.Zero);
     }
 
-    public void Clear() => (_silent, _responsive, _silentSince, Penalty) = (0, 0, null, TimeSpan.Zero);
+    public void Clear()
+    {
+        (_silent, _responsive, _silentSince, Penalty) = (0, 0, null, TimeSpan.Zero);
+        (_isUnstable, _minLatency) = (false, null);
+    }
 
     private void Add(ref double total, TimeSpan span)
     {

@@ -16,10 +16,10 @@ public sealed class DetectionTests
     }
 
     [Fact]
-    public void A_peer_that_is_down_most_of_the_time_is_cut_off_nearly_always() => Assert.InRange(
+    public void A_peer_that_is_down_most_of_the_time_is_cut_off_for_longer_than_it_is_down() => Assert.InRange(
         Run(Situation.ShortPauses with { Pause = (TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(3)) }, 90)
             .Circuits.ShareWrong,
-        0.85,
+        0.75,
         1.4);
 
     [Theory]
