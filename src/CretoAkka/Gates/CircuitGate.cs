@@ -404,22 +404,25 @@ internal sealed class CircuitGate
         var published = _published;
         if (published.Circuit.Mode == CircuitMode.Off && ReferenceEquals(published.Counter, counter))
             return CompletionReply.Recorded;
-        return counter.TryCount(out var isBusy, stripe) && !isBusy
+        var isCounted = counter.TryCount(out var isBusy, stripe);
+        return isCounted && !isBusy && !published.Circuit.IsSuspected
             ? CompletionReply.Recorded
-            : CountSuccessLocked(counter, isBusy);
+            : CountSuccessLocked(counter, isCounted, isBusy);
     }
 
-    private CompletionReply CountSuccessLocked(GenerationCounter counter, bool isCounted)
+    private CompletionReply CountSuccessLocked(GenerationCounter counter, bool isCounted, bool isBusy)
     {
         lock (_lock)
         {
-            if (isCounted)
-                counter.Spread();
-            else if (!counter.TryCount(out _))
+            if (!isCounted && !counter.TryCount(out isBusy))
             {
                 _counters.IncrementStale();
                 return CompletionReply.Stale;
             }
+            if (isBusy)
+                counter.Spread();
+            if (_circuit.IsSuspected)
+                AdvanceTime(); // Other gates read without a lock whether this peer is trusted again.
         }
         return CompletionReply.Recorded;
     }

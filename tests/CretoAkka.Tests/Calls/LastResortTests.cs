@@ -75,6 +75,18 @@ public sealed class LastResortTests() : CallingNodeTest(ThreeMembers + "\ncreto.
         Assert.Equal((CircuitState.Closed, CircuitState.Open), (State("b"), State("c")));
     }
 
+    [Fact]
+    public void A_suspected_peer_that_answers_its_calls_again_ends_the_last_resort()
+    {
+        Trip("b");
+        Trip("c");
+        Pass(1);
+
+        Calls("c", Outcome.Success, 10);
+
+        Assert.False(Call("b", Outcome.Success));
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
