@@ -6,7 +6,10 @@ using AkkaBreaker = Akka.Pattern.CircuitBreaker;
 
 namespace CretoAkka.Benchmarks.Cases;
 
-/// <summary>Calls through a closed circuit whose operation completes at once.</summary>
+/// <summary>
+/// Calls through a closed circuit whose operation completes at once. The caller passes a token that can be
+/// cancelled, to every breaker that takes one.
+/// </summary>
 internal sealed class CallCases(MeasuredNode node)
 {
     private readonly PeerCircuits _circuits = node.Circuits;
@@ -17,19 +20,24 @@ internal sealed class CallCases(MeasuredNode node)
     private readonly AkkaBreaker _akka =
         new(node.System.Scheduler, 5, TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(30));
 
+    private readonly CancellationTokenSource _caller = new();
     private readonly CallCount _count = new(node.Circuits);
     private TimeSpan _longest;
 
     public IEnumerable<Comparison> All()
     {
-        const string What = "call, operation completes at once";
+        const string What = "call with a token, operation completes at once";
         const string Timed = "the same, and somebody gets how long each call takes";
         var ours = Work.Sync("PeerCircuits.ExecuteAsync", times => Ours(_peer, times));
         var akka = Work.Sync("Akka.Pattern.CircuitBreaker", AkkaCalls);
         var naive = Work.Sync("a lock and a count", Naive);
-        yield return new Comparison("call/polly", What, ours, Polly, 0.077) { BytesBound = 0, Check = Honest };
-        yield return new Comparison("call/akka", What, ours, akka, 0.64) { BytesBound = 0 };
-        yield return new Comparison("call/lock", What, ours, naive, 1.29) { SharesRounds = true };
+        yield return new Comparison("call/polly", What, ours, Polly, 0.21)
+        {
+            BytesBound = Operations.TokenBytes,
+            Check = Honest,
+        };
+        yield return new Comparison("call/akka", What, ours, akka, 2.3) { BytesBound = Operations.TokenBytes };
+        yield return new Comparison("call/lock", What, ours, naive, 5.4) { SharesRounds = true };
 
         // A rule for slow calls needs the duration of each, as metrics do.
         var settings = _circuits.GetSettings(_timed);
@@ -38,33 +46,35 @@ internal sealed class CallCases(MeasuredNode node)
         var timed = Work.Sync("PeerCircuits.ExecuteAsync", times => Ours(_timed, times));
         yield return new Comparison(
             "call/timed-akka", Timed, timed,
-            Work.Sync("Akka.Pattern.CircuitBreaker and two readings of the clock", AkkaTimed), 0.93)
+            Work.Sync("Akka.Pattern.CircuitBreaker and two readings of the clock", AkkaTimed), 1.31)
         {
-            BytesBound = 0,
+            BytesBound = Operations.TokenBytes,
         };
         yield return new Comparison(
             "call/timed-lock", Timed, timed,
-            Work.Sync("a lock, a count and two readings of the clock", NaiveTimed), 1.2)
+            Work.Sync("a lock, a count and two readings of the clock", NaiveTimed), 1.86)
         {
             SharesRounds = true,
         };
-        yield return new Comparison("call/timed-plain-akka", Timed, timed, akka, 2.13) { SharesRounds = true };
-        yield return new Comparison("call/timed-plain-lock", Timed, timed, naive, 4.26) { SharesRounds = true };
+        yield return new Comparison("call/timed-plain-akka", Timed, timed, akka, 2.55) { SharesRounds = true };
+        yield return new Comparison("call/timed-plain-lock", Timed, timed, naive, 6.2) { SharesRounds = true };
     }
 
     public Work Polly => Work.Sync("Polly breaker + timeout", PollyCalls);
 
     private void Ours(PeerId peer, int times)
     {
+        var token = _caller.Token;
         for (var i = 0; i < times; i++)
-            Operations.Result(_circuits.ExecuteAsync(peer, static (s, ct) => Operations.AtOnce(s, ct), i));
+            Operations.Result(_circuits.ExecuteAsync(peer, static (s, ct) => Operations.AtOnce(s, ct), i, token));
         _count.Add(peer, times);
     }
 
     private void PollyCalls(int times)
     {
+        var token = _caller.Token;
         for (var i = 0; i < times; i++)
-            Operations.Result(_polly.ExecuteAsync(static (s, ct) => Operations.AtOnce(s, ct), i));
+            Operations.Result(_polly.ExecuteAsync(static (s, ct) => Operations.AtOnce(s, ct), i, token));
     }
 
     private void AkkaCalls(int times)

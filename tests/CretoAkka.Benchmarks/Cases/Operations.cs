@@ -3,6 +3,9 @@ namespace CretoAkka.Benchmarks.Cases;
 /// <summary>The operations that every breaker is given: static, with their state as an argument.</summary>
 internal static class Operations
 {
+    /// <summary>The size of a CancellationTokenSource, which each call has of its own.</summary>
+    public const int TokenBytes = 48;
+
     /// <summary>Completes at once.</summary>
     public static ValueTask<int> AtOnce(int state, CancellationToken _) => new(state);
 

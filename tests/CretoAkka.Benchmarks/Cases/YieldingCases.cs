@@ -24,7 +24,7 @@ internal sealed class YieldingCases(MeasuredNode node)
             InTurns("Polly breaker + timeout", times => PollyCalls(times, default)), 0.068)
         {
             Bare = bare,
-            BytesBound = 0,
+            BytesBound = Operations.TokenBytes,
             Check = Counted,
         };
         yield return new Comparison(
