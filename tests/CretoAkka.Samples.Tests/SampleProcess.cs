@@ -60,7 +60,7 @@ internal sealed class SampleProcess : IAsyncDisposable
             && to == peer && int.Parse(number, CultureInfo.InvariantCulture) >= messages),
         $"delivers {messages} messages to {peer}");
 
-    private async Task ThatAsync(Func<bool> condition, string what)
+    public async Task ThatAsync(Func<bool> condition, string what)
     {
         var started = Stopwatch.GetTimestamp();
         await Await.ThatAsync(

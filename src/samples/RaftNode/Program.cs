@@ -38,6 +38,8 @@ builder.JoinCluster((raft, _, _) =>
 {
     (raft.PublicEndPoint, raft.ColdStart, raft.ClientHandlerName) = (self, false, "raft");
     (raft.LowerElectionTimeout, raft.UpperElectionTimeout, raft.HeartbeatThreshold) = (1000, 2000, 0.1);
+    if (given.GetValue<TimeSpan?>("timeout") is { } timeout) // A snapshot must arrive within it. The default is 1 s.
+        (raft.RpcTimeout, raft.RequestTimeout) = (timeout, timeout);
 });
 var client = builder.Services.AddHttpClient("raft");
 
@@ -126,7 +128,6 @@ internal sealed class Store(DirectoryInfo snapshots) : SimpleStateMachine(snapsh
         await writer.WriteAsync(bytes.GetBuffer().AsMemory(0, (int)bytes.Length), token: token);
     }
 
-    // It ignores the token, which is the leader's timeout: a slow node would otherwise start again for ever.
     protected override ValueTask RestoreAsync(FileInfo snapshotFile, CancellationToken token)
     {
         using var binary = new BinaryReader(snapshotFile.OpenRead());
