@@ -24,7 +24,7 @@ public sealed partial class ContributingPageTests
         var page = WorkingCopy.Read(Page);
         var named = Range().Matches(page).SelectMany(range => Enumerable.Range(
             Number(range, "first"), Math.Max(1, Number(range, "last") - Number(range, "first") + 1)));
-        Assert.Equal(Enumerable.Range(1, 24), named.Distinct().Order());
+        Assert.Equal(Enumerable.Range(1, 25), named.Distinct().Order());
     }
 
     [Theory]
@@ -33,7 +33,7 @@ public sealed partial class ContributingPageTests
     [InlineData("CircuitGate.Admit", true)]
     [InlineData("PeerCircuit.Admit", false)]
     [InlineData("CircuitBroker", false)]
-    [InlineData("Peer", false)]
+    [InlineData("PeerCirc", false)]
     public void A_name_that_is_nowhere_is_found(string name, bool exists) => Assert.Equal(exists, Exists(name));
 
     private static bool Exists(string name)
