@@ -45,7 +45,7 @@ public sealed class PackageContentTests(PackageFeed feed)
         Assert.Equal("README.md", told("readme"));
         Assert.NotNull(zip.GetEntry("README.md"));
         Assert.True(told("description").Length > 20, "a description of more than a few words");
-        Assert.StartsWith("0.", told("version"), StringComparison.Ordinal);
+        Assert.StartsWith("1.", told("version"), StringComparison.Ordinal);
     });
 
     [Fact]
