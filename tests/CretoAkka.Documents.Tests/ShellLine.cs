@@ -117,7 +117,7 @@ internal sealed class ShellLine(string line)
             [_, "api/", "circuits/", _, _] => "/api/circuits/{id}/{act}",
             _ => url.AbsolutePath,
         };
-        var served = WorkingCopy.FilesIn("src/CretoAkka.Replicas/Http", ".cs")
+        var served = WorkingCopy.FilesIn("src/demo/CretoAkka.Replicas/Http", ".cs")
             .Concat(WorkingCopy.FilesIn("src/CretoAkka.Dashboard/Http", ".cs"))
             .Any(file => WorkingCopy.Read(file).Contains($"\"{route}\"", StringComparison.Ordinal));
         if (!served)

@@ -12,11 +12,7 @@ public sealed class PackageContentTests(PackageFeed feed)
     private const string Templates = "CretoAkka.Templates";
 
     // The node is the tool, and the templates have no assembly. The others are no packages of their own.
-    private static readonly string[] NoLibraries =
-    [
-        "CretoAkka.Experiments", "CretoAkka.Node", "CretoAkka.Pbft", "CretoAkka.Replicas", "CretoAkka.Simulation",
-        Templates,
-    ];
+    private static readonly string[] NoLibraries = ["CretoAkka.Node", Templates];
 
     private static readonly Guid EmbeddedSource = new("0E8A571B-6926-466E-B4AD-8AB04611F5FE");
 

@@ -5,12 +5,8 @@ public sealed class PublicApiTests
 {
     private const string Header = "#nullable enable";
 
-    // What the node alone uses, the node itself, which is a tool, and the templates, which have no assembly.
-    private static readonly string[] NotFrozen =
-    [
-        "CretoAkka.Experiments", "CretoAkka.Node", "CretoAkka.Pbft", "CretoAkka.Replicas", "CretoAkka.Simulation",
-        "CretoAkka.Templates",
-    ];
+    // The node is a tool, and the templates have no assembly.
+    private static readonly string[] NotFrozen = ["CretoAkka.Node", "CretoAkka.Templates"];
 
     public static TheoryData<string> Libraries => [.. Names];
 

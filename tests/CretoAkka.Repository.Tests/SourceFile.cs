@@ -15,10 +15,13 @@ internal sealed class SourceFile(string path, string text)
     public IReadOnlyList<string> Lines { get; } = text.TrimEnd('\n').Split('\n');
 
     /// <summary>The name of its project, and so of its root namespace.</summary>
-    public string Project => Path.Split('/')[1];
+    public string Project => Folders[0];
 
     /// <summary>The namespace that its folder asks for.</summary>
-    public string FolderNamespace => string.Join('.', Path.Split('/')[1..^1]);
+    public string FolderNamespace => string.Join('.', Folders);
+
+    // From the project's folder down. The folder demo only groups projects.
+    private string[] Folders => [.. Path.Split('/')[1..^1].SkipWhile(folder => folder == "demo")];
 
     /// <summary>The namespaces that it declares; none for a file of top-level statements or attributes.</summary>
     public IEnumerable<string> Namespaces =>

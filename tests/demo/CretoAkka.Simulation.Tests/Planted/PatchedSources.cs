@@ -49,19 +49,23 @@ internal static class PatchedSources
 
     private static CSharpCompilation Plant(PlantedBug bug, CSharpCompilation project)
     {
-        var path = Path.Combine(Root, "src", bug.File);
+        var path = InSources(bug.File);
         return project.ReplaceSyntaxTree(project.SyntaxTrees.Single(t => t.FilePath == path), Parse(path, Patch(bug)));
     }
 
     /// <summary>Returns the file with the bug. Fails unless the text to replace occurs exactly once.</summary>
     public static string Patch(PlantedBug bug)
     {
-        var text = File.ReadAllText(Path.Combine(Root, "src", bug.File));
+        var text = File.ReadAllText(InSources(bug.File));
         var at = text.IndexOf(bug.Original, StringComparison.Ordinal);
         Assert.True(at >= 0, $"{bug.File} has no '{bug.Original}'");
         Assert.Equal(at, text.LastIndexOf(bug.Original, StringComparison.Ordinal));
         return text.Replace(bug.Original, bug.Planted, StringComparison.Ordinal);
     }
+
+    // The path begins with the name of a project, which is in src or in src/demo.
+    private static string InSources(string path) =>
+        Path.Combine(Root, "src", Path.Exists(Path.Combine(Root, "src", "demo", path)) ? "demo" : "", path);
 
     private static byte[] Emit(CSharpCompilation compilation)
     {
@@ -74,7 +78,7 @@ internal static class PatchedSources
 
     private static CSharpCompilation Compile(string project)
     {
-        var folder = Path.Combine(Root, "src", project);
+        var folder = InSources(project);
         var generated = Path.Combine(folder, "obj") + Path.DirectorySeparatorChar;
         var sources = Directory.EnumerateFiles(folder, "*.cs", SearchOption.AllDirectories)
             .Where(path => !path.StartsWith(generated, StringComparison.Ordinal))

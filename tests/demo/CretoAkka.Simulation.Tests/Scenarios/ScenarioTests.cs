@@ -41,6 +41,6 @@ public sealed class ScenarioTests
         var folder = new DirectoryInfo(AppContext.BaseDirectory);
         while (!File.Exists(Path.Combine(folder.FullName, "CretoAkka.sln")))
             folder = folder.Parent!;
-        return Path.Combine(folder.FullName, "tests", "CretoAkka.Simulation.Tests", "Scenarios");
+        return Path.Combine(folder.FullName, "tests", "demo", "CretoAkka.Simulation.Tests", "Scenarios");
     }
 }
