@@ -23,8 +23,8 @@ public sealed class SessionOptions
     public TimeSpan? KeepAlive { get; set; }
 
     /// <summary>
-    /// The first interval between pings to a peer whose circuit is open: default 1 s. It doubles with each failed probe,
-    /// up to <see cref="CircuitOptions.Timeout"/>. Key <c>probe-interval</c>.
+    /// The first interval between pings to a peer whose circuit is open: default 1 s. It doubles with each failed
+    /// probe, up to <see cref="CircuitOptions.Timeout"/>. Key <c>probe-interval</c>.
     /// </summary>
     public TimeSpan? ProbeInterval { get; set; }
 

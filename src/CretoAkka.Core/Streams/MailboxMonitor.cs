@@ -3,8 +3,8 @@ using CretoAkka.Core.Sessions;
 namespace CretoAkka.Core.Streams;
 
 /// <summary>
-/// Decides from readings of a target's mailbox whether one peer must pause, and whether the target is stuck. Any message
-/// that the target takes is progress, whoever sent it. Not thread-safe.
+/// Decides from readings of a target's mailbox whether one peer must pause, and whether the target is stuck. Any
+/// message that the target takes is progress, whoever sent it. Not thread-safe.
 /// </summary>
 /// <remarks>
 /// The peer may have one window in the mailbox, or what the target took of its messages in the last second if that is

@@ -77,7 +77,7 @@ public sealed class HintTests : VirtualNetworkTest
     public void The_end_of_the_connection_opens_the_circuit_within_250_ms()
     {
         var (a, _) = Joined();
-        Cut();
+        Cut(true);
         Publish(a, "disassociated", There);
         Network.Pass(Ms(200));
 
