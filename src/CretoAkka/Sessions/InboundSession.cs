@@ -4,20 +4,24 @@ using CretoAkka.Core;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Gates;
 using CretoAkka.Metrics;
-using CretoAkka.Wire;
 using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Sessions;
 
 /// <summary>
-/// The receiving side of one peer's session: it answers hellos, checks who sent a frame, and sends the acknowledgements
-/// of its <see cref="Inbox"/>. Used by the actor of its circuit only.
+/// The receiving side of one peer's session: it answers hellos, passes frames to its <see cref="Inbox"/>, and sends the
+/// acknowledgements. <see cref="InboundAuthenticator"/> checks who wrote a message. Used by the circuit's actor only.
 /// </summary>
 internal sealed class InboundSession(
     CircuitGate gate, LinkNode node, SessionPolicy policy, TargetDispatcher dispatcher, AnomalyLog anomalies)
 {
     private readonly InboundState _state = node.InboundStates.Acquire(gate.Peer.Id, node);
+    private InboundAuthenticator? _authenticator;
+    private ReportThrottle? _reports;
     private IActorRef _sender = ActorRefs.Nobody;
+
+    // A second sender of the same authenticated frames. One of the two is the peer, the other replays its frames.
+    private IActorRef _secondSender = ActorRefs.Nobody;
 
     /// <summary>When <see cref="Advance"/> has something to do next; null: not before a message comes.</summary>
     public TimeSpan? NextDue { get; private set; }
@@ -25,7 +29,7 @@ internal sealed class InboundSession(
     /// <summary>The node that the frames come from; null before the first.</summary>
     public Address? Address => _sender.IsNobody() ? null : _sender.Path.Address;
 
-    private InboundHandshake? Handshake => _state.Handshake;
+    private InboundAuthenticator Authenticator => _authenticator ??= new(gate, node, _state, anomalies);
 
     // How long a message waits for its target to exist, and for its confirmation.
     private TimeSpan Timeout => gate.Peer.Settings.Circuit.OpenTimeout;
@@ -35,7 +39,11 @@ internal sealed class InboundSession(
     public PeerActivity Handle(IInbound message, IActorRef sender, TimeSpan now)
     {
         lock (_state.Lock)
-            return Handshake is null ? HandleBare(message, sender, now) : HandleAuthentic(message, sender, now);
+        {
+            return _state.Handshake is null
+                ? HandleUnauthenticated(message, sender, now)
+                : HandleAuthenticated(message, sender, now);
+        }
     }
 
     /// <summary>Handles the confirmation that the target has processed a delivery.</summary>
@@ -48,10 +56,10 @@ internal sealed class InboundSession(
     /// <summary>Ends unconfirmed deliveries, sends an acknowledgement and passes a report on, if due.</summary>
     public void Advance(TimeSpan now)
     {
-        PassReportOn(now);
+        _reports?.Advance(now);
         lock (_state.Lock)
         {
-            NextDue = _report is null ? null : _nextReport;
+            NextDue = _reports?.NextDue;
             if (_state.Inbox is not { } inbox)
                 return;
             if (inbox.NextExpiry(Timeout) <= now && inbox.Expire(Timeout, now) is > 0 and var count)
@@ -68,18 +76,19 @@ internal sealed class InboundSession(
 
     private void SendAck(in Acknowledgement acknowledgement)
     {
-        var acknowledged = new Acknowledged(node.Name, acknowledgement) { Key = Handshake?.Keys?.Acknowledgements };
+        var key = _state.Handshake?.Keys?.Acknowledgements;
+        var acknowledged = new Acknowledged(node.Name, acknowledgement) { Key = key };
         _sender.Tell(acknowledged, gate.Peer.Actor);
-        if (!_copied.IsNobody())
-            _copied.Tell(acknowledged, gate.Peer.Actor);
+        if (!_secondSender.IsNobody())
+            _secondSender.Tell(acknowledged, gate.Peer.Actor);
     }
 
-    private PeerActivity HandleBare(IInbound message, IActorRef sender, TimeSpan now)
+    private PeerActivity HandleUnauthenticated(IInbound message, IActorRef sender, TimeSpan now)
     {
         switch (message)
         {
             case Hello { Proof: not null } or SealedFrame or SealedPrimaryReport:
-                Drop(AuthenticationFailure.NoAuthenticator);
+                Authenticator.Drop(AuthenticationFailure.NoAuthenticator);
                 break;
             case Hello m when IsAcceptable(m):
                 Welcome(m, sender);
@@ -154,20 +163,7 @@ internal sealed class InboundSession(
     }
 
     // If the peer must authenticate, messages without a valid proof are dropped and change nothing.
-
-    // Each denial costs a signature, and anybody can cause one. So there is a minimum time between two.
-    private static readonly TimeSpan BetweenDenials = TimeSpan.FromMilliseconds(250);
-
-    // Another sender of the same messages. One of the two is the peer, the other repeats its messages.
-    private IActorRef _copied = ActorRefs.Nobody;
-    private TimeSpan _nextDenial;
-
-    // The session of the last authentic frame, and what its frames have shown.
-    private ulong? _unsealed;
-    private long _highestMarker;
-    private bool _contradicted;
-
-    private PeerActivity HandleAuthentic(IInbound message, IActorRef sender, TimeSpan now)
+    private PeerActivity HandleAuthenticated(IInbound message, IActorRef sender, TimeSpan now)
     {
         switch (message)
         {
@@ -176,114 +172,54 @@ internal sealed class InboundSession(
                 anomalies.Note(KindOf(message));
                 return PeerActivity.None;
             case Hello { Proof: not null } m:
-                if (Handshake!.Answer(m) is not { } welcome)
-                    return Drop(AuthenticationFailure.Forged);
+                if (Authenticator.Answer(m) is not { } welcome)
+                    return PeerActivity.None;
                 Answer(welcome, sender);
                 return PeerActivity.Alive;
-            case SealedFrame m when Handshake!.Knows(m.Nonce):
-                return Handshake.IsSealed(m) ? Unseal(m, sender, now) : Drop(AuthenticationFailure.Forged);
             case SealedFrame m:
-                Deny(m, sender, now);
-                return PeerActivity.None;
+                return Authenticator.Verify(m, sender, now) ? HandleVerified(m, sender, now) : PeerActivity.None;
             case SealedPrimaryReport m:
-                return Report(m, now) ? PeerActivity.Alive : PeerActivity.None;
+                if (Authenticator.Read(m) is not { } report)
+                    return PeerActivity.None;
+                (_reports ??= new(gate.Peer)).Add(report, now);
+                return PeerActivity.Alive;
             default:
-                return Drop(AuthenticationFailure.NoProof);
+                Authenticator.Drop(AuthenticationFailure.NoProof);
+                return PeerActivity.None;
         }
     }
 
-    // All reports go to one actor, so a peer that sends too many must not keep it busy. A few pass at once, then one in
-    // each interval. Each replaces the earlier one, so only the latest is kept until then.
-    private static readonly TimeSpan BetweenReports = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan LongestCredit = BetweenReports * 4;
-
-    private MemberReports.Reported? _report;
-    private TimeSpan _nextReport;
-
-    private void PassReportOn(TimeSpan now)
+    // The MAC is valid, so the peer wrote the frame. But it may be old, or replayed by somebody else.
+    private PeerActivity HandleVerified(SealedFrame message, IActorRef sender, TimeSpan now)
     {
-        if (_report is null || now < _nextReport)
-            return;
-        gate.Peer.Actor.Tell(_report, ActorRefs.NoSender);
-        var earliest = now - LongestCredit;
-        (_report, _nextReport) = (null, (earliest > _nextReport ? earliest : _nextReport) + BetweenReports);
-    }
-
-    // One of an earlier session is late, which is no fault of the peer.
-    private bool Report(SealedPrimaryReport message, TimeSpan now)
-    {
-        if (Handshake!.Open(message) is not { } report)
-        {
-            anomalies.Note(SessionAnomaly.WrongNonce);
-            return false;
-        }
-        _report = new(gate.Peer.Id, report.Primary, report.View, report.IsWithdrawn, report.Failing);
-        PassReportOn(now);
-        return true;
-    }
-
-    private PeerActivity Drop(AuthenticationFailure failure)
-    {
-        anomalies.Note(SessionAnomaly.Unauthenticated);
-        node.Authentication.Drop(gate.Peer.Id, failure);
-        return PeerActivity.None;
-    }
-
-    // The code is valid, so the peer wrote the frame. But it may be old, or sent by somebody else.
-    private PeerActivity Unseal(SealedFrame message, IActorRef sender, TimeSpan now)
-    {
-        if (_unsealed != message.Nonce)
+        if (!Authenticator.IsCurrent(message.Nonce))
         {
             CheckAddress(sender.Path.Address);
-            (_unsealed, _sender, _copied) = (message.Nonce, sender, ActorRefs.Nobody);
-            (_highestMarker, _contradicted) = (0, false);
+            Authenticator.BeginSession(message.Nonce);
+            (_sender, _secondSender) = (sender, ActorRefs.Nobody);
         }
-        if (Sealing.Frame(message) is not { } frame || frame.To != node.Incarnation)
-        {
-            Contradict();
+        if (Authenticator.Read(message) is not { } frame)
             return PeerActivity.Alive;
-        }
         if (frame.Payloads.Length > policy.FrameMessages)
         {
             anomalies.Note(SessionAnomaly.OversizedFrame);
             return PeerActivity.Alive;
         }
-        var activity = Deliver(frame, now) ? PeerActivity.NewData
-            : frame.Marker > _highestMarker ? PeerActivity.Alive
-            : PeerActivity.None;
-        AnswerTo(sender, isNews: activity != PeerActivity.None);
-        _highestMarker = Math.Max(_highestMarker, frame.Marker);
-        return activity;
+        var hasNewData = Deliver(frame, now);
+        var hasNewMarker = Authenticator.TryAdvanceMarker(frame.Marker);
+        AnswerTo(sender, isFresh: hasNewData || hasNewMarker);
+        return hasNewData ? PeerActivity.NewData : hasNewMarker ? PeerActivity.Alive : PeerActivity.None;
     }
 
     // A repeated frame must not redirect the answers, even if the copy arrives before the original.
-    private void AnswerTo(IActorRef sender, bool isNews)
+    private void AnswerTo(IActorRef sender, bool isFresh)
     {
         if (sender.Equals(_sender))
             return;
-        if (isNews)
-            (_sender, _copied) = (sender, _sender);
+        if (isFresh)
+            (_sender, _secondSender) = (sender, _sender);
         else
-            _copied = sender;
-    }
-
-    private void Contradict()
-    {
-        anomalies.Note(SessionAnomaly.Contradiction);
-        if (_contradicted)
-            return;
-        _contradicted = true;
-        node.Authentication.Charge(
-            gate.Peer.Id, "It signed a frame that is invalid, or that belongs to another process.");
-    }
-
-    private void Deny(SealedFrame message, IActorRef sender, TimeSpan now)
-    {
-        anomalies.Note(SessionAnomaly.WrongNonce);
-        if (now < _nextDenial || _state.IsPast(message.Nonce))
-            return;
-        _nextDenial = now + BetweenDenials;
-        sender.Tell(Handshake!.Deny(message.Nonce), gate.Peer.Actor);
+            _secondSender = sender;
     }
 }
 
