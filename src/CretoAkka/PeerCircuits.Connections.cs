@@ -1,5 +1,4 @@
 using Akka.Actor;
-using CretoAkka.Circuits;
 using CretoAkka.Peers;
 using CretoAkka.Sessions;
 
@@ -56,8 +55,8 @@ public sealed partial class PeerCircuits
             || !transport.TryClose(connection))
             return false;
         object change = transport.IsUp
-            ? CircuitActor.ConnectionChanged.Instance
-            : new CircuitActor.Hinted(peer, PeerHint.MayBeGone);
+            ? ChannelProtocol.ConnectionChanged.Instance
+            : new ChannelProtocol.Hinted(peer, PeerHint.MayBeGone);
         known.Actor.Tell(change, ActorRefs.NoSender);
         return true;
     }

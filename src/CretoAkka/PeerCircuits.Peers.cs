@@ -1,5 +1,4 @@
 using Akka.Actor;
-using CretoAkka.Circuits;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
 using CretoAkka.Latency;
@@ -118,7 +117,7 @@ public sealed partial class PeerCircuits
         if (_peers.Find(peer) is not { } gate)
             return;
         if (gate.Peer.IsPinged)
-            gate.Peer.Actor.Tell(new CircuitActor.Hinted(peer, hint));
+            gate.Peer.Actor.Tell(new ChannelProtocol.Hinted(peer, hint));
         else if (hint == PeerHint.MayBeBack)
             gate.MayBeBack();
     }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Akka.Actor;
 using Akka.Event;
 using CretoAkka.AkkaInternals;
@@ -57,8 +58,8 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         Receive<CircuitActor.WithoutAddress>(Return);
         Receive<Broadcast>(m => commands.Broadcast(m.Payload, m.Traits, Route.Of(Sender)));
         Receive<AdvanceWatermark>(peers.AdvanceWatermark);
-        Receive<CircuitActor.Carry>(m => peers.Find(m.Message.Addressee)?.Peer.Actor.Tell(m));
-        Receive<CircuitActor.Hinted>(m => peers.Find(m.Peer)?.Peer.Actor.Tell(m));
+        Receive<ChannelProtocol.RelayToPeer>(m => peers.Find(m.Message.Addressee)?.Peer.Actor.Tell(m));
+        Receive<ChannelProtocol.Hinted>(m => peers.Find(m.Peer)?.Peer.Actor.Tell(m));
         Receive<IPeerCommand>(Handle);
         Receive<ICommand>(Handle);
         var window = node.Settings.Quorum.LocalIsolationWindow;
@@ -67,6 +68,19 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
 
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
+
+    /// <summary>Creates the actor of a circuit as a child of the supervisor. Thread-safe.</summary>
+    /// <param name="gate">The gate of the circuit.</param>
+    /// <param name="slot">Keeps the peer's channel from one actor to the next.</param>
+    /// <param name="context">Names the supervisor, and the other actors that circuits share.</param>
+    /// <param name="number">Makes the actor's name unique.</param>
+    /// <remarks>
+    /// A message to the supervisor would make <c>AddPeer</c> wait for an answer. With a method, it never blocks, and
+    /// the actor can be used at once.
+    /// </remarks>
+    public static IActorRef SpawnCircuit(CircuitGate gate, ChannelSlot slot, CircuitContext context, long number) =>
+        ActorCreation.Create(
+            context.Supervisor, CircuitActor.Props(gate, slot, context), CircuitName.Of(gate.Peer.Id, number));
 
     /// <summary>Lets a circuit continue after an exception, because a restart would lose its timer.</summary>
     protected override SupervisorStrategy SupervisorStrategy() => new ReportingStrategy(
@@ -281,4 +295,30 @@ internal interface IPeerCommands
 
     /// <inheritdoc cref="PeerCircuits.ReportEvidence"/>
     CommandReply ReportEvidence(PeerId peer, EvidenceKind kind, object? proof = null);
+}
+
+/// <summary>Names the actors of circuits. Peers may have any name, but actors may not.</summary>
+internal static class CircuitName
+{
+    private const int MaxLength = 120;
+    private const int EscapeLength = 3;
+
+    /// <summary>Returns a valid actor name.</summary>
+    /// <param name="peer">The peer of the circuit.</param>
+    /// <param name="number">
+    /// Distinguishes two incarnations of a peer, and two long names with the same beginning.
+    /// </param>
+    public static string Of(PeerId peer, long number)
+    {
+        var escaped = Uri.EscapeDataString(peer.Value);
+        var name = escaped.Length > MaxLength ? Cut(escaped) : escaped;
+        return string.Create(CultureInfo.InvariantCulture, $"circuit-{name}-{number}");
+    }
+
+    // An escape sequence must not be cut in half: the name would not be valid.
+    private static string Cut(string escaped)
+    {
+        var escape = escaped.LastIndexOf('%', MaxLength - 1);
+        return escape > MaxLength - EscapeLength ? escaped[..escape] : escaped[..MaxLength];
+    }
 }

@@ -1,9 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using System.Globalization;
 using Akka.Actor;
 using Akka.Event;
-using CretoAkka.AkkaInternals;
 using CretoAkka.Circuits;
 using CretoAkka.Configuration;
 using CretoAkka.Configuration.Values;
@@ -12,6 +10,7 @@ using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Latency;
 using CretoAkka.Metrics;
+using CretoAkka.Sessions;
 using CretoAkka.Wire;
 using static CretoAkka.Circuits.CircuitProtocol;
 
@@ -36,7 +35,7 @@ internal sealed class PeerTable
     private readonly ILoggingAdapter _log;
 
     // The lock protects all of these.
-    private readonly Dictionary<PeerId, KeptLink> _links = [];
+    private readonly Dictionary<PeerId, ChannelSlot> _channels = [];
     private readonly Dictionary<IActorRef, CircuitGate> _byActor = []; // Asked once for each peer that is removed.
     private readonly FirstUsePeers _unnamed = new();
     private readonly HashSet<PeerId> _ownSettings = [];
@@ -180,7 +179,7 @@ internal sealed class PeerTable
             gate.Peer.Address = address;
             Addresses.Put(gate.Peer.Id, address);
             _context.Sensor.Tell(new RemoteSensor.Moved(gate.Peer.Id));
-            gate.Peer.Actor.Tell(new CircuitActor.Move(address));
+            gate.Peer.Actor.Tell(new ChannelProtocol.AddressChanged(address));
         }
     }
 
@@ -197,7 +196,7 @@ internal sealed class PeerTable
                     $"Peer '{gate.Peer.Id}' has an address, {Printable.Line(address)}: remove the peer first.",
                     nameof(gate));
             gate.Peer.OwnTransport = change(gate.Peer.OwnTransport);
-            gate.Peer.Actor.Tell(CircuitActor.ConnectionChanged.Instance);
+            gate.Peer.Actor.Tell(ChannelProtocol.ConnectionChanged.Instance);
         }
     }
 
@@ -212,7 +211,7 @@ internal sealed class PeerTable
             _count--;
             _unnamed.Remove(peer);
             _ownSettings.Remove(peer);
-            _links.Remove(peer);
+            _channels.Remove(peer);
             _byActor.Remove(gate.Peer.Actor);
             _namedInCodeFirst.Remove(peer);
             if (_settings.Peers.ContainsKey(peer))
@@ -288,11 +287,11 @@ internal sealed class PeerTable
     /// <summary>Ends the messages that are still queued. Call it only after all circuits have stopped.</summary>
     public void EndMessages()
     {
-        KeptLink[] links;
+        ChannelSlot[] slots;
         lock (_changing)
-            links = [.. _links.Values];
-        foreach (var kept in links)
-            kept.Link?.End(PendingOutcome.ShutDown);
+            slots = [.. _channels.Values];
+        foreach (var slot in slots)
+            slot.Channel?.End(PendingOutcome.ShutDown);
     }
 
     /// <summary>Passes a watermark to every circuit, and keeps it for peers that are added later.</summary>
@@ -448,7 +447,7 @@ internal sealed class PeerTable
             if (!isNamed && !isConfigured)
                 _unnamed.Add(gate);
             _export.Add(gate);
-            _links[peer] = new KeptLink();
+            _channels[peer] = new ChannelSlot();
             Start(gate);
             _context.Latency.Tell(new LatencyActor.Track(gate));
             // Other threads may use the peer as soon as they find it. Any other peer must be found before it opens,
@@ -478,10 +477,8 @@ internal sealed class PeerTable
 
     private void Start(CircuitGate gate)
     {
-        var name = CircuitName.Of(gate.Peer.Id, ++_actors);
-        var link = _links[gate.Peer.Id];
         _byActor.Remove(gate.Peer.Actor);
-        gate.Attach(ActorCreation.Create(_context.Supervisor, CircuitActor.Props(gate, link, _context), name));
+        gate.Attach(PeerSupervisor.SpawnCircuit(gate, _channels[gate.Peer.Id], _context, ++_actors));
         _byActor[gate.Peer.Actor] = gate;
         foreach (var (lane, instance) in _watermarks)
             gate.Peer.Actor.Tell(new AdvanceWatermark(lane, instance));
@@ -525,32 +522,6 @@ internal sealed class PeerTable
                 idle.Peer.Id);
         _hasSaidWhoGivesWay = true;
         return Remove(idle.Peer.Id);
-    }
-}
-
-/// <summary>Names the actors of circuits. Peers may have any name, but actors may not.</summary>
-internal static class CircuitName
-{
-    private const int MaxLength = 120;
-    private const int EscapeLength = 3;
-
-    /// <summary>Returns a valid actor name.</summary>
-    /// <param name="peer">The peer of the circuit.</param>
-    /// <param name="number">
-    /// Distinguishes two incarnations of a peer, and two long names with the same beginning.
-    /// </param>
-    public static string Of(PeerId peer, long number)
-    {
-        var escaped = Uri.EscapeDataString(peer.Value);
-        var name = escaped.Length > MaxLength ? Cut(escaped) : escaped;
-        return string.Create(CultureInfo.InvariantCulture, $"circuit-{name}-{number}");
-    }
-
-    // An escape sequence must not be cut in half: the name would not be valid.
-    private static string Cut(string escaped)
-    {
-        var escape = escaped.LastIndexOf('%', MaxLength - 1);
-        return escape > MaxLength - EscapeLength ? escaped[..escape] : escaped[..MaxLength];
     }
 }
 

@@ -4,6 +4,7 @@ using Akka.Remote;
 using CretoAkka.Circuits;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
+using CretoAkka.Sessions;
 
 namespace CretoAkka.Peers;
 
@@ -66,7 +67,7 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
         if (address is null)
             return;
         foreach (var peer in _book.At(address))
-            Context.Parent.Tell(new CircuitActor.Hinted(peer, hint));
+            Context.Parent.Tell(new ChannelProtocol.Hinted(peer, hint));
     }
 
     // A node sends only over the connection that it has opened, unless Akka's passive connections are on.
@@ -83,7 +84,7 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
     private void Announce(Address address, bool isConnected)
     {
         foreach (var peer in _book.At(address))
-            _find(peer)?.Peer.Actor.Tell(new CircuitActor.AssociationChanged(isConnected), ActorRefs.NoSender);
+            _find(peer)?.Peer.Actor.Tell(new ChannelProtocol.AssociationChanged(isConnected), ActorRefs.NoSender);
     }
 
     private void Associate(Address address, bool isInbound)

@@ -27,7 +27,7 @@ internal static class MemberReports
         PeerId Author, string Primary, long View, bool IsWithdrawn, ImmutableArray<string> Failing) : ILocalMessage;
 
     /// <summary>Enough members report to a circuit that its peer fails, or is back.</summary>
-    internal sealed record MembersAgree(bool IsBack) : ILocalMessage
+    internal sealed record MembersAgree(bool IsBack) : ChannelProtocol.IChannelMessage
     {
         public static readonly MembersAgree Failing = new(IsBack: false);
         public static readonly MembersAgree Back = new(IsBack: true);

@@ -23,7 +23,7 @@ namespace CretoAkka.Sessions;
 internal sealed class OutboundSession : IPeerWay<Outgoing>
 {
     // With all headers, a frame of this size stays out of the large object heap, see Fragments.
-    private const int LargestFrame = 76 * 1024;
+    private const int MaxFrameBytes = 76 * 1024;
 
     // Beyond this, the window of a peer without streams gains nothing, because its number of messages is fixed.
     private const int DefaultMaxUnorderedWindow = 768 * 1024;
@@ -86,7 +86,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
     public bool IsTargetStuck => _link.IsTargetStuck;
 
     /// <summary>Applies a new policy. The window keeps its size.</summary>
-    public void Follow(SessionPolicy changed) => _link.Follow(Agreed(_policy = changed));
+    public void ApplyPolicy(SessionPolicy changed) => _link.Follow(Agreed(_policy = changed));
 
     /// <summary>Sends the waiting messages for which the window has room. Checks no deadline.</summary>
     public void SendWaiting(TimeSpan now) => _link.SendWaiting(now);
@@ -114,7 +114,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
     public void ForgetTrips() => _link.ForgetTrips();
 
     /// <summary>Handles a sign of life from the peer itself.</summary>
-    public void Hear(PeerActivity activity, TimeSpan now)
+    public void OnPeerActivity(PeerActivity activity, TimeSpan now)
     {
         _watch.OnReceived(now);
         if (activity != PeerActivity.None)
@@ -136,7 +136,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
     }
 
     /// <summary>Handles what enough other members report about the peer.</summary>
-    public void Hear(MemberReports.MembersAgree report, TimeSpan now)
+    public void OnMembersAgree(MemberReports.MembersAgree report, TimeSpan now)
     {
         if (report.IsBack)
             _link.HearOfReturn(now);
@@ -291,25 +291,25 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
     // Answers of the peer. An answer without the nonce of this session is ignored.
 
     /// <summary>Handles an answer of the peer.</summary>
-    public void Take(IAnswer answer, TimeSpan now)
+    public void OnAnswer(IAnswer answer, TimeSpan now)
     {
         _watch.OnReceived(now);
         _link.VoidAfterPause(now);
         if (_node.Authentication.By is not null)
-            TakeAuthentic(answer, now);
+            HandleAuthenticated(answer, now);
         else
-            TakeBare(answer, now);
+            HandleUnauthenticated(answer, now);
     }
 
-    private void TakeBare(IAnswer answer, TimeSpan now)
+    private void HandleUnauthenticated(IAnswer answer, TimeSpan now)
     {
         switch (answer)
         {
-            case Welcome m when m.Nonce == _link.Nonce && IsSpoken(m.Version):
-                Take(m, now);
+            case Welcome m when m.Nonce == _link.Nonce && IsSupported(m.Version):
+                OnWelcome(m, now);
                 break;
             case Acknowledged m when IsEstablished:
-                Take(m.Acknowledgement, now);
+                OnAck(m.Acknowledgement, now);
                 break;
             case Stranger m when m.Nonce == _link.Nonce && IsEstablished:
                 _link.BeginForgotten(m.Incarnation, now);
@@ -320,13 +320,13 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
         }
     }
 
-    private void Take(Welcome m, TimeSpan now)
+    private void OnWelcome(Welcome m, TimeSpan now)
     {
         var fits = !IsEstablished || (_handshake?.Fits(m) ?? true);
         if (!IsEstablished && _link.Knows(m.Ping))
         {
             (Version, _peerFrameBytes) = (m.Version, m.MaxBytes);
-            Follow(_policy);
+            ApplyPolicy(_policy);
         }
         if (!_link.Welcome(m.Ping, m.Incarnation, fits, now))
             _anomalies.Note(SessionAnomaly.WrongNonce);
@@ -336,7 +336,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
     // that the peer names is not signed, so it has a lower bound.
     private SessionPolicy Agreed(SessionPolicy own)
     {
-        var largest = Math.Min(Math.Min(LargestFrame, _node.Codec.MaxFrameBytes), _peerFrameBytes);
+        var largest = Math.Min(Math.Min(MaxFrameBytes, _node.Codec.MaxFrameBytes), _peerFrameBytes);
         var agreed = own with { FrameMaxBytes = _gate.Peer.OwnTransport is null ? largest : 0 };
         if (!IsOrdered)
         {
@@ -354,21 +354,21 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
         return agreed with { IsOrdered = true, ChunkMaxBytes = largest, FrameBytes = frameBytes };
     }
 
-    private bool IsSpoken(int version) =>
+    private bool IsSupported(int version) =>
         version >= LowestVersion && version <= Math.Min(WireVersion, _node.HighestVersion);
 
-    private void Take(in Acknowledgement acknowledgement, TimeSpan now)
+    private void OnAck(in Acknowledgement acknowledgement, TimeSpan now)
     {
         var isProven = _handshake is not null;
         var verdict = _link.Take(acknowledgement, isProven, now);
         if (verdict == AckVerdict.WrongNonce)
             _anomalies.Note(SessionAnomaly.WrongNonce);
         else if (verdict is AckVerdict.BeyondSent or AckVerdict.Malformed)
-            Contradicted(isProven);
+            OnContradiction(isProven);
     }
 
     // If the peer is authenticated, nobody else can have sent the contradiction.
-    private void Contradicted(bool isProven)
+    private void OnContradiction(bool isProven)
     {
         _anomalies.Note(SessionAnomaly.Contradiction);
         if (isProven)
@@ -400,13 +400,13 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
         return _handshake.Sign(hello);
     }
 
-    private void TakeAuthentic(IAnswer answer, TimeSpan now)
+    private void HandleAuthenticated(IAnswer answer, TimeSpan now)
     {
         switch (answer)
         {
             case Welcome { Proof: not null } m when Concerns(m):
                 if (_handshake!.IsSigned(m) && (IsEstablished || _handshake.Agree(m)))
-                    Take(m, now);
+                    OnWelcome(m, now);
                 else
                     Drop(AuthenticationFailure.Forged);
                 break;
@@ -418,7 +418,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
                 break;
             case SealedAcknowledged m when m.Nonce == _link.Nonce && IsEstablished:
                 if (_handshake!.IsSealed(m))
-                    Unseal(m, now);
+                    OnVerifiedAck(m, now);
                 else
                     Drop(AuthenticationFailure.Forged);
                 break;
@@ -432,18 +432,18 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
     }
 
     private bool Concerns(Welcome m) => m.Nonce == _link.Nonce
-        && IsSpoken(m.Version)
+        && IsSupported(m.Version)
         && _handshake is not null
         && _link.Knows(m.Ping);
 
-    private void Unseal(SealedAcknowledged message, TimeSpan now)
+    private void OnVerifiedAck(SealedAcknowledged message, TimeSpan now)
     {
         if (Sealing.Acknowledged(message) is { } acknowledged)
-            Take(acknowledged.Acknowledgement, now);
+            OnAck(acknowledged.Acknowledgement, now);
         else
         {
             _link.FailAndBegin(now);
-            Contradicted(isProven: true);
+            OnContradiction(isProven: true);
         }
     }
 

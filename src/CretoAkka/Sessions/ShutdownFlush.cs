@@ -72,7 +72,7 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
 
     /// <summary>The node is stopping: send queued messages now, and end those that cannot be sent.</summary>
     /// <param name="Most">The maximum duration.</param>
-    internal sealed record Begin(TimeSpan Most) : ILocalMessage;
+    internal sealed record Begin(TimeSpan Most) : ChannelProtocol.IChannelMessage;
 
     /// <summary>The flush is complete.</summary>
     internal sealed class Done : ILocalMessage

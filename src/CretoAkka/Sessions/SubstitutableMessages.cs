@@ -17,7 +17,7 @@ internal sealed class SubstitutableMessages(CircuitGate gate, LinkNode node, Out
     private readonly Queue<(Pending<Outgoing> Message, MessageTraits Traits)> _waiting = [];
     private TimeSpan _nextTake;
 
-    /// <summary>When to call <see cref="Take"/> again; null if no such message waits.</summary>
+    /// <summary>When to call <see cref="RemoveDue"/> again; null if no such message waits.</summary>
     public TimeSpan? NextDue => _waiting.Count > 0 ? _nextTake : null;
 
     public void Add(Pending<Outgoing> message, MessageTraits traits) => _waiting.Enqueue((message, traits));
@@ -30,7 +30,7 @@ internal sealed class SubstitutableMessages(CircuitGate gate, LinkNode node, Out
     }
 
     /// <summary>Ends messages as forwarded, and returns them with the rest of their time.</summary>
-    public IReadOnlyList<Send> Take(TimeSpan now)
+    public IReadOnlyList<Send> RemoveDue(TimeSpan now)
     {
         if (!(NextDue <= now))
             return [];

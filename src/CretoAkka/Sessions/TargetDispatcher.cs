@@ -17,7 +17,7 @@ internal sealed class TargetDispatcher(
     // Stands for a message that was read and needs no delivery.
     private static readonly object Done = new();
 
-    private readonly RelayLog _carried = new();
+    private readonly RelayLog _relayLog = new();
     private readonly InboundSenders _inbound = new(gate.Peer, isProven: node.Authentication.By is not null);
     private RelayedSender? _relayed;
 
@@ -75,10 +75,10 @@ internal sealed class TargetDispatcher(
         {
             if (relayed.Author != gate.Peer.Id.Value)
                 return null;
-            gate.Peer.Actor.Tell(new PassOn(relayed), ActorRefs.NoSender);
+            gate.Peer.Actor.Tell(new ChannelProtocol.RelayRequested(relayed), ActorRefs.NoSender);
             return Done;
         }
-        if (!_carried.IsNew(relayed))
+        if (!_relayLog.IsNew(relayed))
             return Done;
         return node.Codec.Read(relayed.Payload, out refusal) is { } message and not RelayedMessage ? message : null;
     }
@@ -99,9 +99,6 @@ internal sealed class TargetDispatcher(
     }
 
     private static bool IsName(string name) => name.Length is > 0 and <= PeerId.MaxLength;
-
-    /// <summary>The peer asks this node to forward a message to another peer.</summary>
-    internal sealed record PassOn(RelayedMessage Message) : ILocalMessage;
 }
 
 /// <summary>Where a message of a peer went.</summary>

@@ -6,25 +6,36 @@ using CretoAkka.Core.Links;
 using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Gates;
-using CretoAkka.Metrics;
+using CretoAkka.Latency;
 using CretoAkka.Payloads;
 using CretoAkka.Peers;
 using CretoAkka.Senders;
 using CretoAkka.Wire;
 using static CretoAkka.Circuits.CircuitProtocol;
+using static CretoAkka.Sessions.ChannelProtocol;
 using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Sessions;
 
 /// <summary>
-/// The messages of one circuit: its queue and both sides of its session. Used by the actor of the circuit only.
+/// All messages to and from one peer: the queue, both sides of the session, and the timer that drives them. Used by the
+/// actor of the peer's circuit only, which it outlives.
 /// </summary>
-internal sealed class PeerLink
+/// <remarks>
+/// An outgoing message passes four layers. The <em>channel</em> serializes and queues it. The <em>session</em>
+/// (<see cref="OutboundSession"/>) writes frames and authenticates the answers. Its <em>link</em>
+/// (<see cref="OutboundLink{TItem, TPermit}"/>) decides what is sent and when, without I/O. The <em>transport</em>
+/// (<see cref="IPeerTransport"/>) delivers the frames. A peer without a session has a <see cref="PlainSender"/> instead
+/// of the two in the middle.
+/// </remarks>
+internal sealed class PeerChannel
 {
-    private const int DefaultMaxWindow = 16 * 1024 * 1024;
-
     // Without a session nothing says how fast a recovered peer can take its backlog.
     private const int DefaultPlainDrainRate = 500;
+
+    // Messages that are relayed for other peers wait behind those of this node, and may fill a quarter of the queue.
+    private const int RelayShare = 4;
+    private static readonly MessageTraits RelayedTraits = new() { Class = MessageClass.Bulk };
 
     private readonly CircuitGate _gate;
     private readonly LinkNode _node;
@@ -33,13 +44,17 @@ internal sealed class PeerLink
     private readonly QueueLimits _limits;
     private readonly DropReporter _drops;
     private readonly AnomalyLog _anomalies = new();
-    private readonly ExtendedActorSystem _system;
+    private readonly IActorRef _latency;
+    private IActorContext _context;
+    private WakeUp _timer;
+    private bool _isFlushScheduled;
+    private ShutdownDrain? _shutdown;
     private DrainPace? _pace;
     private InboundSession? _inbound;
     private IPeerTransport? _transport;
     private OutboundSession? _session;
     private PlainSender? _plain;
-    private MessageStats _shown = MessageStats.Nothing;
+    private MessageStats _published = MessageStats.Nothing;
 
     // The senders that want to know the outcome of their messages.
     private Dictionary<Pending<Outgoing>, IActorRef>? _receipts;
@@ -48,34 +63,151 @@ internal sealed class PeerLink
     private SenderTable? _senders;
     private TargetFinder? _targets;
     private string? _whyNoAddress;
+    private Sent? _sent;
 
-    // What was queued since the link last sent.
+    // What was queued since the channel last sent.
     private (int Messages, long Bytes) _unsent;
 
-    /// <summary>Creates the link of one circuit.</summary>
+    /// <summary>Creates the channel of one peer.</summary>
     /// <param name="gate">The gate of the circuit.</param>
-    /// <param name="node">Everything that the links of this node share.</param>
-    /// <param name="system">The actor system with the targets of incoming messages.</param>
-    public PeerLink(CircuitGate gate, LinkNode node, ExtendedActorSystem system)
+    /// <param name="node">Everything that the channels of this node share.</param>
+    /// <param name="latency">The actor that computes the peer's timeout.</param>
+    /// <param name="context">The context of the circuit's actor.</param>
+    public PeerChannel(CircuitGate gate, LinkNode node, IActorRef latency, IActorContext context)
     {
-        (_gate, _node, _system) = (gate, node, system);
-        _policy = PolicyOf(gate, node);
+        (_gate, _node, _latency, _context) = (gate, node, latency, context);
+        _policy = SessionPolicies.Of(gate, node);
         _queue = new(node.Settings.Fallback.Bounds, Ended) { WaitingChanged = node.Queues.Share };
         _limits = new(gate, node, _queue);
         _drops = new(gate, node.MessageLog);
     }
 
-    /// <summary>Whether the peer can receive messages.</summary>
-    public bool IsConnected => _transport is not null;
+    /// <summary>Hands the channel to an actor that replaces a stopped one.</summary>
+    public void Attach(IActorContext context) => (_context, _isFlushScheduled) = (context, false);
 
-    /// <summary>The node that the peer's frames come from; null before the first.</summary>
-    public Address? InboundAddress => _inbound?.Address;
+    /// <summary>Cancels the timers, because the actor stops. A shutdown no longer waits for this channel.</summary>
+    public void Detach()
+    {
+        _timer.Cancel();
+        _shutdown?.Complete();
+    }
 
-    /// <summary>Sets the transport to the peer. Must be called once only.</summary>
-    /// <param name="transport">The transport.</param>
-    /// <param name="state">The state of the circuit, as announced so far.</param>
-    /// <param name="newIncarnation">Called when the peer is a new process.</param>
-    public void Connect(IPeerTransport transport, CircuitState state, Action newIncarnation)
+    /// <summary>Connects if the peer is reachable, and schedules a flush of whatever is queued.</summary>
+    /// <remarks>Called for a new actor, and before each message, because an earlier attempt may have failed.</remarks>
+    public void Resume()
+    {
+        Connect();
+        ScheduleFlush();
+    }
+
+    /// <summary>Handles a message that the actor received. Call <see cref="Advance"/> afterwards.</summary>
+    public void Handle(object message, IActorRef sender)
+    {
+        var now = _gate.Now;
+        switch (message)
+        {
+            case IInbound inbound:
+                OnInbound(inbound, sender, now);
+                break;
+            case IAnswer answer:
+                _session?.OnAnswer(answer, now);
+                break;
+            case FlushDue:
+                _isFlushScheduled = false;
+                break;
+            case TimerDue:
+                _timer.Cancel();
+                break;
+            case RelayRequested relay:
+                _context.Parent.Tell(new RelayToPeer(relay.Message));
+                break;
+            case AdvanceWatermark mark:
+                _queue.AdvanceWatermark(mark.Lane, mark.Instance);
+                _limits.Count();
+                PublishStats();
+                break;
+            case AddressChanged or ConnectionChanged:
+                Reconnect(message as AddressChanged, now);
+                break;
+            case SenderEnded ended:
+                _senders?.Remove(ended.Sender); // The next Advance ends the messages of an Ask.
+                break;
+            case ShutdownFlush.Begin:
+                (_shutdown ??= new(_gate, _node.Settings.Session.KeepAlive)).Begin(sender, _context);
+                break;
+            default:
+                OnHint(message, now);
+                break;
+        }
+    }
+
+    // A message from the peer also proves that the peer is alive, whatever the state of its circuit.
+    private void OnInbound(IInbound message, IActorRef sender, TimeSpan now)
+    {
+        _inbound ??= CreateInbound();
+        var activity = _inbound.Handle(message, sender, now);
+        _session?.OnPeerActivity(activity, now);
+    }
+
+    private InboundSession CreateInbound()
+    {
+        _targets = new((ExtendedActorSystem)_context.System);
+        return new(_gate, _node, _policy, new(_gate, _node, _targets, () => _senders, _anomalies), _anomalies);
+    }
+
+    // Hints change when the peer is pinged. None of them counts as an outcome.
+    private void OnHint(object message, TimeSpan now)
+    {
+        switch (message)
+        {
+            case MemberReports.MembersAgree report:
+                _session?.OnMembersAgree(report, now);
+                break;
+            case AssociationChanged association:
+                _session?.OnAssociation(association.IsConnected, now);
+                break;
+            case TripsForgotten:
+                _session?.ForgetTrips();
+                break;
+            case Hinted or SuccessWhileOpen:
+                var hint = (message as Hinted)?.Hint ?? PeerHint.MayBeBack;
+                _session?.Hint(hint, now);
+                if (hint == PeerHint.MayBeBack)
+                    _plain?.MayBeBack(now);
+                break;
+        }
+    }
+
+    // Connecting.
+
+    private void Reconnect(AddressChanged? moved, TimeSpan now)
+    {
+        if (_transport is null)
+            Connect();
+        else if (moved is null)
+            _session?.Reconnected(now);
+        else
+            _transport.MoveTo(moved.Address);
+    }
+
+    private void Connect()
+    {
+        if (_transport is null && _gate.Peer.TakesMessages)
+            Connect(_gate.Peer.OwnTransport ?? _node.Connect(_gate.Peer.Address!));
+    }
+
+    // A client gets its replies at the address of its session. It gets nothing else, because nobody has added it.
+    private void ConnectForReplies()
+    {
+        if (!_gate.Peer.HasSession || _inbound?.Address is not { } node)
+            return;
+        if (_transport is not null)
+            _transport.MoveTo($"{node}/user");
+        else
+            Connect(_node.Connect($"{node}/user"));
+    }
+
+    private void Connect(IPeerTransport transport)
     {
         _transport = transport;
         var policy = new LinkPolicy(
@@ -84,32 +216,46 @@ internal sealed class PeerLink
         _pace = new(rate > 0 || _gate.Peer.HasSession ? rate : DefaultPlainDrainRate);
         if (_gate.Peer.HasSession)
         {
-            _session = new(_gate, _node, policy, transport, _queue, _pace, newIncarnation, _anomalies)
+            _session = new(_gate, _node, policy, transport, _queue, _pace, OnNewIncarnation, _anomalies)
             {
                 NotTaken = _drops.NotTaken,
             };
         }
         else
             _plain = new(_gate, transport, _queue, _pace, _node.Settings.Session.ProbeInterval);
-        if (state != CircuitState.Closed)
-            Entered(state, _gate.Now);
+        if (_gate.Peer.Announced != CircuitState.Closed)
+            Enter(_gate.Peer.Announced);
+        ScheduleFlush();
     }
+
+    private void OnNewIncarnation() => _latency.Tell(new LatencyActor.Begin(_gate.Peer.Id));
 
     /// <summary>Applies changed settings of the circuit.</summary>
-    public void Follow()
+    public void ApplySettings()
     {
-        _policy = PolicyOf(_gate, _node);
-        _session?.Follow(_policy);
+        _policy = SessionPolicies.Of(_gate, _node);
+        _session?.ApplyPolicy(_policy);
     }
 
-    /// <summary>Changes the address of the peer.</summary>
-    public void MoveTo(string address) => _transport?.MoveTo(address);
+    // The flush and the timer.
 
-    /// <summary>Handles a new connection to the peer, or another actor that receives its messages.</summary>
-    public void Reconnected(TimeSpan now) => _session?.Reconnected(now);
+    // The flush comes after the messages that are in the mailbox now, so that they share frames.
+    private void ScheduleFlush()
+    {
+        if (_isFlushScheduled)
+            return;
+        _isFlushScheduled = true;
+        _context.Self.Tell(FlushDue.Instance);
+    }
 
-    /// <summary>Returns when <see cref="Advance"/> must be called next; null: not before something happens.</summary>
-    public TimeSpan? NextDue(TimeSpan now)
+    /// <summary>Wakes the actor when <see cref="Advance"/> must be called next.</summary>
+    public void SetTimer()
+    {
+        var now = _gate.Now;
+        _timer.Set(_context, TimerDue.Instance, NextDue(now), now);
+    }
+
+    private TimeSpan? NextDue(TimeSpan now)
     {
         var next = _session is not null ? _session.NextDue(now) : _plain?.NextDue;
         next = Times.Earliest(next, Times.Earliest(_inbound?.NextDue, _limits.NextDue(now)));
@@ -135,60 +281,28 @@ internal sealed class PeerLink
             _limits.Apply(IsCutOffActor, now);
             _senders?.EndAbandoned(_queue, _gate.Circuit.State == CircuitState.Closed);
             _substitutable?.Prune();
-            Show();
+            PublishStats();
         }
     }
 
-    /// <summary>Handles a new state of the circuit. Sends nothing, because sending may throw.</summary>
-    public void Entered(CircuitState state, TimeSpan now)
+    /// <summary>Handles a new state of the circuit. Only schedules a flush, because sending may throw.</summary>
+    public void Enter(CircuitState state)
     {
+        var now = _gate.Now;
         if (state == CircuitState.Closed)
             _pace?.Begin(_queue.Count, now);
         _limits.Entered(state, now);
         _gate.Peer.Credit?.Revoke();
         _session?.Entered(state, now);
         _plain?.Entered(state, now);
+        ScheduleFlush();
     }
-
-    /// <summary>
-    /// Handles a message from the peer. It also proves that the peer is alive, whatever the state of its circuit.
-    /// </summary>
-    public void Take(IInbound message, IActorRef sender, TimeSpan now)
-    {
-        _inbound ??= new(
-            _gate, _node, _policy, new(_gate, _node, _targets = new(_system), () => _senders, _anomalies), _anomalies);
-        var activity = _inbound.Handle(message, sender, now);
-        _session?.Hear(activity, now);
-    }
-
-    /// <summary>Forgets earlier trips, because an operator has reset the circuit.</summary>
-    public void ForgetTrips() => _session?.ForgetTrips();
-
-    /// <summary>Handles a hint about the peer from another source.</summary>
-    public void Hint(PeerHint hint, TimeSpan now)
-    {
-        _session?.Hint(hint, now);
-        if (hint == PeerHint.MayBeBack)
-            _plain?.MayBeBack(now);
-    }
-
-    /// <inheritdoc cref="OutboundSession.OnAssociation"/>
-    public void OnAssociation(bool isConnected, TimeSpan now) => _session?.OnAssociation(isConnected, now);
-
-    /// <summary>Handles what enough other members report about the peer.</summary>
-    public void Hear(MemberReports.MembersAgree report, TimeSpan now) => _session?.Hear(report, now);
 
     /// <summary>Tells the peer which others this node cannot reach.</summary>
     public void Report(MemberReports.SendReport report) => _session?.Report(report);
 
     /// <summary>Handles the confirmation that a target has processed a message of the peer.</summary>
     public void Confirm(long delivery, TimeSpan now) => _inbound?.Confirm(delivery, now);
-
-    /// <summary>Handles an answer of the peer.</summary>
-    public void Take(IAnswer answer, TimeSpan now) => _session?.Take(answer, now);
-
-    /// <summary>Forgets a sender that has ended. <see cref="Advance"/> ends the messages of an <c>Ask</c>.</summary>
-    public void Forget(IActorRef sender) => _senders?.Remove(sender);
 
     /// <summary>Ends all pending messages.</summary>
     public void End(PendingOutcome outcome)
@@ -205,45 +319,35 @@ internal sealed class PeerLink
             _inbound = null;
         }
         _limits.Count();
-        Show();
-    }
-
-    /// <summary>
-    /// Ends the queued messages of a lane up to an instance, because the protocol no longer needs them.
-    /// </summary>
-    public void AdvanceWatermark(string lane, long instance)
-    {
-        _queue.AdvanceWatermark(lane, instance);
-        _limits.Count();
-        Show();
+        PublishStats();
     }
 
     /// <summary>
     /// Removes the waiting messages that other peers can answer now. Call it while the peer is cut off.
     /// </summary>
-    public IReadOnlyList<Send> TakeSubstitutable(TimeSpan now) => _substitutable?.Take(now) ?? [];
+    public IReadOnlyList<Send> RemoveSubstitutable(TimeSpan now) => _substitutable?.RemoveDue(now) ?? [];
 
     // An actor of this node that has stopped takes nothing, although its circuit stays closed.
     private bool IsCutOffActor => _plain is not null && !_transport!.IsUp;
 
-    private void Show()
+    private void PublishStats()
     {
-        if (IsShown)
+        if (AreStatsCurrent)
             return;
-        var wasBusy = _shown.IsBusy;
-        _gate.Peer.Counters.MessageStats = _shown = Stats();
-        if (_shown.IsBusy != wasBusy)
-            _node.Publish(new PeerBusy(_gate.Peer.Id, _shown.IsBusy));
+        var wasBusy = _published.IsBusy;
+        _gate.Peer.Counters.MessageStats = _published = Stats();
+        if (_published.IsBusy != wasBusy)
+            _node.Publish(new PeerBusy(_gate.Peer.Id, _published.IsBusy));
     }
 
     // Received frames and idle markers change no number. The totals follow from those of the classes.
-    private bool IsShown => _shown.Outstanding == (_session?.Outstanding ?? 0)
-        && _shown.IsEstablished == (_session?.IsEstablished ?? false)
-        && _shown.Trickled == (_session?.Trickled ?? 0)
-        && _shown.Normal == _queue.Stats(MessageClass.Normal)
-        && _shown.Critical == _queue.Stats(MessageClass.Critical)
-        && _shown.Bulk == _queue.Stats(MessageClass.Bulk)
-        && _shown.Anomalies.Sum == _anomalies.Counts.Sum;
+    private bool AreStatsCurrent => _published.Outstanding == (_session?.Outstanding ?? 0)
+        && _published.IsEstablished == (_session?.IsEstablished ?? false)
+        && _published.Trickled == (_session?.Trickled ?? 0)
+        && _published.Normal == _queue.Stats(MessageClass.Normal)
+        && _published.Critical == _queue.Stats(MessageClass.Critical)
+        && _published.Bulk == _queue.Stats(MessageClass.Bulk)
+        && _published.Anomalies.Sum == _anomalies.Counts.Sum;
 
     private MessageStats Stats() => new(
         _queue.Count,
@@ -262,59 +366,20 @@ internal sealed class PeerLink
         Bulk = _queue.Stats(MessageClass.Bulk),
     };
 
-    private static SessionPolicy PolicyOf(CircuitGate gate, LinkNode node)
-    {
-        var session = node.Settings.Session;
-        // A size that the user chose may be meant as a bound, so it grows only if the user asks for that too.
-        var isDefaultWindow = session.WindowMaxBytes == 0 && session.WindowBytes == SessionPolicy.Default.WindowBytes;
-        return SessionPolicy.Default with
-        {
-            WindowMessages = session.WindowMessages,
-            WindowMessagesGrow = session.WindowMessages == SessionPolicy.Default.WindowMessages,
-            WindowBytes = (int)session.WindowBytes,
-            WindowMaxBytes = isDefaultWindow ? DefaultMaxWindow : (int)session.WindowMaxBytes,
-            MinTimeout = session.MinTimeout,
-            MaxTimeout = gate.Peer.Settings.AdaptiveTimeout?.MaxTimeout ?? gate.Peer.Settings.RequestTimeout,
-            MarkersPerTimeout = gate.Peer.Settings.Circuit.FailureThreshold,
-            FirstMarkers = gate.Peer.Settings.AdaptiveTimeout?.MinSamples ?? 0,
-            KeepAlive = session.KeepAlive,
-            FrameBytes = Math.Min(SessionPolicy.Default.FrameBytes, node.Codec.MaxFrameBytes),
-            MaxWaitBehindData = gate.Peer.Settings.RequestTimeout,
-        };
-    }
-
-    // Stopping the node.
-
-    private TimeSpan _progressAt;
-    private (long Ended, long Bytes, bool IsEstablished) _progress = (-1, 0, false);
-
     /// <summary>
-    /// Returns whether a stopping node need not wait for this peer any more. It waits only for a peer whose circuit is
-    /// closed, and only as long as the peer acknowledges. The messages for other peers end at once.
+    /// Lets a stopping node continue if it need not wait for this peer any more. Messages that are still pending end.
     /// </summary>
-    public bool IsFlushed(TimeSpan now)
+    public void CheckShutdown()
     {
-        var ledger = _queue.Ledger;
-        if (ledger.Pending == 0)
-            return true;
-        var progress = (ledger.Ended, _session?.AcknowledgedBytes ?? 0, _session?.IsEstablished ?? false);
-        if (progress != _progress)
-            (_progress, _progressAt) = (progress, now);
-        var isAwaited = _session is { IsEstablished: false } || now - _progressAt < LongestSilence;
-        if (_gate.Circuit.State == CircuitState.Closed && isAwaited)
-            return false;
-        End(PendingOutcome.ShutDown);
-        return true;
-    }
-
-    // Usually the circuit opens earlier. The current timeout is no good measure, because it is long for a new peer.
-    private TimeSpan LongestSilence
-    {
-        get
+        if (_shutdown is not { IsRunning: true })
+            return;
+        if (_queue.Ledger is { Pending: not 0 } ledger)
         {
-            var (usual, slow) = (_node.Settings.Session.KeepAlive * 2, _gate.Latency.Stats.P99 * 2);
-            return slow > usual ? slow : usual;
+            if (_shutdown.ShouldWait(ledger.Ended, _session, _gate.Now))
+                return;
+            End(PendingOutcome.ShutDown);
         }
+        _shutdown.Complete();
     }
 
     // Outcomes of messages.
@@ -329,10 +394,6 @@ internal sealed class PeerLink
 
     // Accepting messages, and the replies to their senders.
 
-    private const int CarriedShare = 4;
-
-    private Sent? _sent;
-
     /// <summary>Whether messages go to the peer without a session.</summary>
     public bool IsPlain => _plain is not null;
 
@@ -345,19 +406,34 @@ internal sealed class PeerLink
         && !PayloadCodec.IsForActorsThemselves(payload)
         && _plain.TrySendDirectly(payload, traits, route?.Origin);
 
-    /// <summary>Accepts a message into the queue; <see cref="Advance"/> sends it.</summary>
-    /// <param name="payload">The message.</param>
+    /// <summary>Accepts a message into the queue. The next flush sends it.</summary>
+    /// <param name="message">The message.</param>
     /// <param name="traits">The traits of the message.</param>
-    /// <param name="now">The current time.</param>
-    /// <param name="writing">The shared serialization, if the same message goes to several peers; null: none.</param>
     /// <param name="sender">Receives the outcome if the message has to wait; null: nobody does.</param>
-    /// <param name="needsReply">Whether the caller wants to know that the message was sent or queued.</param>
-    /// <param name="route">The sender and the recipient of the message; null: none, and the target actor.</param>
-    /// <returns>Null if the message was accepted and no reply is needed.</returns>
-    public IReply? Send(
-        object payload, MessageTraits traits, TimeSpan now, SharedWriting? writing, IActorRef? sender, bool needsReply,
-        Route? route = null)
+    /// <returns>Null if the message was accepted and its sender wants no receipt.</returns>
+    public IReply? Send(Send message, MessageTraits traits, IActorRef? sender)
     {
+        Connect();
+        if (message.Route is { To: not 0 } && !_gate.Peer.TakesMessages)
+            ConnectForReplies();
+        ScheduleFlush();
+        return Accept(message.Payload, traits, message.Writing, sender, needsReply: message.Receipt, message.Route);
+    }
+
+    /// <summary>Accepts a message that this node relays for another peer, if there is a session with room.</summary>
+    public bool TryRelay(RelayedMessage message)
+    {
+        if (!_gate.Peer.HasSession || _transport is null || !HasRoomToRelay)
+            return false;
+        ScheduleFlush();
+        Accept(message, RelayedTraits, writing: null, sender: null, needsReply: false, route: null);
+        return true;
+    }
+
+    private IReply? Accept(
+        object payload, MessageTraits traits, SharedWriting? writing, IActorRef? sender, bool needsReply, Route? route)
+    {
+        var now = _gate.Now;
         if (_transport is null || (!_gate.Peer.TakesMessages && route is not { To: not 0 }))
             return Refuse(payload, traits, _whyNoAddress ??= _node.WhyNoAddress(_gate.Peer.Id));
         if (traits.Expiry <= TimeSpan.Zero)
@@ -388,8 +464,12 @@ internal sealed class PeerLink
     }
 
     /// <summary>Adds a message whose sender waits for room. <see cref="TryAdmit"/> returns it when there is.</summary>
-    public void AwaitRoom(Send message, TimeSpan now) =>
+    public void AwaitRoom(Send message)
+    {
+        Resume();
+        var now = _gate.Now;
         (_waiting ??= new(_gate, _node, _limits)).Add(message, SizeOf(message), now);
+    }
 
     /// <summary>Returns the next message whose sender has waited for room, and for which there is room now.</summary>
     public bool TryAdmit(TimeSpan now, [NotNullWhen(true)] out Send? message)
@@ -448,7 +528,7 @@ internal sealed class PeerLink
     }
 
     // Messages that arrive together share frames, so they leave with the next Advance. In a long burst that comes only
-    // when the mailbox is empty, and the link would be idle until then.
+    // when the mailbox is empty, and the connection would be idle until then.
     private void SendIfFrameIsFull(Outgoing message, TimeSpan now)
     {
         const int Frames = 4;
@@ -459,7 +539,7 @@ internal sealed class PeerLink
         _session?.SendWaiting(now);
         _plain?.Advance(now);
         _limits.Apply(IsCutOffActor, now);
-        Show();
+        PublishStats();
     }
 
     // A message that ends at once is superseded, or finds the queue full of messages with a key and has none.
@@ -488,19 +568,15 @@ internal sealed class PeerLink
                 : null;
     }
 
-    /// <summary>
-    /// Whether this peer may forward messages to another one. They may use only a part of its bulk queue; the rest is
-    /// for messages of this node.
-    /// </summary>
-    public bool MayCarry => _queue.Stats(MessageClass.Bulk) is var bulk
-        && bulk.Waiting < _node.Settings.Fallback.MaxQueueSize / CarriedShare
-        && bulk.WaitingBytes < _node.Settings.Fallback.QueueBytes / CarriedShare;
+    private bool HasRoomToRelay => _queue.Stats(MessageClass.Bulk) is var bulk
+        && bulk.Waiting < _node.Settings.Fallback.MaxQueueSize / RelayShare
+        && bulk.WaitingBytes < _node.Settings.Fallback.QueueBytes / RelayShare;
 
     private Outgoing? Write(object payload, SharedWriting? writing, out string? refusal)
     {
         var isPlain = _plain is not null;
         Outgoing? written;
-        _ = writing is null || writing.Payload != payload // One sends something else that was made from a broadcast.
+        _ = writing is null || writing.Payload != payload // A relayed broadcast is another object.
             ? _node.Codec.TryWrite(payload, isPlain, out written, out refusal)
             : writing.TryWrite(isPlain, out written, out refusal);
         return written;
@@ -515,7 +591,7 @@ internal sealed class PeerLink
     public Rejected Refuse(object payload, MessageTraits traits, string reason)
     {
         _queue.Refuse(traits.Class);
-        Show();
+        PublishStats();
         return Refuse(payload, reason);
     }
 
@@ -533,22 +609,14 @@ internal sealed class PeerLink
     private string QueueLimitKey => _node.Settings.Fallback.QueueBytes < _node.Settings.Fallback.MaxQueueBytes
         ? "max-total-bytes"
         : "max-queue-bytes";
-}
 
-/// <summary>
-/// Counts unexpected messages on both sides of one peer's session. Used by the actor of one circuit only.
-/// </summary>
-internal sealed class AnomalyLog
-{
-    /// <summary>The number of unexpected messages of each kind.</summary>
-    public Counts<SessionAnomaly> Counts { get; private set; }
+    private sealed class FlushDue : IChannelMessage
+    {
+        public static readonly FlushDue Instance = new();
+    }
 
-    /// <summary>The number of messages that were ignored or broke the protocol.</summary>
-    public long Ignored => Counts.Sum - Unauthenticated - Counts[SessionAnomaly.UnreadablePayload];
-
-    /// <summary>The number of messages that failed authentication.</summary>
-    public long Unauthenticated => Counts[SessionAnomaly.Unauthenticated];
-
-    /// <summary>Counts one message.</summary>
-    public void Note(SessionAnomaly kind) => Counts = Counts.Plus(kind);
+    private sealed class TimerDue : IChannelMessage
+    {
+        public static readonly TimerDue Instance = new();
+    }
 }

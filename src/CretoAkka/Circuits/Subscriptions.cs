@@ -1,0 +1,55 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Routing;
+using CretoAkka.Core.Circuits;
+using CretoAkka.Gates;
+using CretoAkka.Senders;
+using static Akka.Actor.FSMBase;
+
+namespace CretoAkka.Circuits;
+
+/// <summary>The subscribers to the transitions of one circuit. Used by the actor of the circuit only.</summary>
+/// <remarks>
+/// Akka's FSM would name the actor in its notifications, and forget its subscribers when it stops. They know the peer's
+/// reference instead, and are stored in the <see cref="Peer"/>: both outlive the actor.
+/// </remarks>
+internal readonly struct Subscriptions(Peer peer, IActorContext context)
+{
+    /// <summary>Handles one of Akka's four messages that subscribe to an FSM or unsubscribe from it.</summary>
+    public void Handle(object message, CircuitState state, ILoggingAdapter log)
+    {
+        if (((message as UnsubscribeTransitionCallBack)?.ActorRef ?? (message as Deafen)?.Listener) is { } former)
+            Remove(former);
+        else if (((message as SubscribeTransitionCallBack)?.ActorRef ?? (message as Listen)?.Listener) is { } added)
+            Add(added, state, log);
+    }
+
+    /// <summary>Removes a subscriber.</summary>
+    public void Remove(IActorRef subscriber) => peer.Subscribers = peer.Subscribers.Remove(context.Unwatch(subscriber));
+
+    /// <summary>Watches the subscribers that a previous actor of the circuit accepted.</summary>
+    public void WatchAll()
+    {
+        foreach (var subscriber in peer.Subscribers)
+            context.Watch(subscriber);
+    }
+
+    /// <summary>Notifies every subscriber of a transition.</summary>
+    public void Publish(CircuitState from, CircuitState to)
+    {
+        foreach (var subscriber in peer.Subscribers)
+            subscriber.Tell(new Transition<CircuitState>(PeerRef.Of(peer), from, to));
+    }
+
+    // Only actors of this node may subscribe: watching an actor on a hung node can put that node in quarantine.
+    private void Add(IActorRef subscriber, CircuitState state, ILoggingAdapter log)
+    {
+        if (subscriber.Path.Address.HasGlobalScope)
+        {
+            log.Warning("Circuit {Peer}: {Subscriber} cannot subscribe from another node", peer.Id, subscriber);
+            return;
+        }
+        peer.Subscribers = peer.Subscribers.Add(context.Watch(subscriber));
+        subscriber.Tell(new CurrentState<CircuitState>(PeerRef.Of(peer), state));
+    }
+}

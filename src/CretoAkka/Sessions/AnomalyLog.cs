@@ -1,0 +1,21 @@
+using CretoAkka.Metrics;
+
+namespace CretoAkka.Sessions;
+
+/// <summary>
+/// Counts unexpected messages on both sides of one peer's session. Used by the actor of one circuit only.
+/// </summary>
+internal sealed class AnomalyLog
+{
+    /// <summary>The number of unexpected messages of each kind.</summary>
+    public Counts<SessionAnomaly> Counts { get; private set; }
+
+    /// <summary>The number of messages that were ignored or broke the protocol.</summary>
+    public long Ignored => Counts.Sum - Unauthenticated - Counts[SessionAnomaly.UnreadablePayload];
+
+    /// <summary>The number of messages that failed authentication.</summary>
+    public long Unauthenticated => Counts[SessionAnomaly.Unauthenticated];
+
+    /// <summary>Counts one message.</summary>
+    public void Note(SessionAnomaly kind) => Counts = Counts.Plus(kind);
+}

@@ -1,0 +1,32 @@
+using CretoAkka.Core.Sessions;
+using CretoAkka.Gates;
+
+namespace CretoAkka.Sessions;
+
+/// <summary>Translates the settings of a node and a peer into the policy of their session.</summary>
+internal static class SessionPolicies
+{
+    private const int DefaultMaxWindow = 16 * 1024 * 1024;
+
+    /// <summary>Returns the policy for the peer's current settings.</summary>
+    public static SessionPolicy Of(CircuitGate gate, LinkNode node)
+    {
+        var session = node.Settings.Session;
+        // A size that the user chose may be meant as a bound, so it grows only if the user asks for that too.
+        var isDefaultWindow = session.WindowMaxBytes == 0 && session.WindowBytes == SessionPolicy.Default.WindowBytes;
+        return SessionPolicy.Default with
+        {
+            WindowMessages = session.WindowMessages,
+            WindowMessagesGrow = session.WindowMessages == SessionPolicy.Default.WindowMessages,
+            WindowBytes = (int)session.WindowBytes,
+            WindowMaxBytes = isDefaultWindow ? DefaultMaxWindow : (int)session.WindowMaxBytes,
+            MinTimeout = session.MinTimeout,
+            MaxTimeout = gate.Peer.Settings.AdaptiveTimeout?.MaxTimeout ?? gate.Peer.Settings.RequestTimeout,
+            MarkersPerTimeout = gate.Peer.Settings.Circuit.FailureThreshold,
+            FirstMarkers = gate.Peer.Settings.AdaptiveTimeout?.MinSamples ?? 0,
+            KeepAlive = session.KeepAlive,
+            FrameBytes = Math.Min(SessionPolicy.Default.FrameBytes, node.Codec.MaxFrameBytes),
+            MaxWaitBehindData = gate.Peer.Settings.RequestTimeout,
+        };
+    }
+}

@@ -1,0 +1,67 @@
+using Akka.Actor;
+using CretoAkka.Core.Circuits;
+using CretoAkka.Gates;
+
+namespace CretoAkka.Sessions;
+
+/// <summary>
+/// One channel's part in a <see cref="ShutdownFlush"/>. A stopping node waits only for a peer whose circuit is closed,
+/// and only as long as the peer acknowledges. Used by the actor of the circuit only.
+/// </summary>
+internal sealed class ShutdownDrain(CircuitGate gate, TimeSpan keepAlive)
+{
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(20);
+
+    private IActorRef? _asker;
+    private ICancelable? _timer;
+    private TimeSpan _progressAt;
+    private (long Ended, long Bytes, bool IsEstablished) _progress = (-1, 0, false);
+
+    /// <summary>Whether the shutdown is waiting for this channel.</summary>
+    public bool IsRunning => _asker is not null;
+
+    // Usually the circuit opens earlier. The current timeout is no good measure, because it is long for a new peer.
+    private TimeSpan MaxSilence
+    {
+        get
+        {
+            var (usual, slow) = (keepAlive * 2, gate.Latency.Stats.P99 * 2);
+            return slow > usual ? slow : usual;
+        }
+    }
+
+    /// <summary>Wakes the actor periodically until <see cref="Complete"/> answers the asker.</summary>
+    public void Begin(IActorRef asker, IActorContext context)
+    {
+        _asker = asker;
+        _timer?.Cancel();
+        _timer = context.System.Scheduler.ScheduleTellRepeatedlyCancelable(
+            CheckInterval, CheckInterval, context.Self, CheckDue.Instance, context.Self);
+    }
+
+    /// <summary>Returns whether the pending messages are still worth waiting for.</summary>
+    /// <param name="ended">The number of messages of the channel that have ended so far.</param>
+    /// <param name="session">The session with the peer; null: there is none.</param>
+    /// <param name="now">The current time.</param>
+    public bool ShouldWait(long ended, OutboundSession? session, TimeSpan now)
+    {
+        var progress = (ended, session?.AcknowledgedBytes ?? 0, session?.IsEstablished ?? false);
+        if (progress != _progress)
+            (_progress, _progressAt) = (progress, now);
+        var isAwaited = session is { IsEstablished: false } || now - _progressAt < MaxSilence;
+        return gate.Circuit.State == CircuitState.Closed && isAwaited;
+    }
+
+    /// <summary>Lets the shutdown continue, if it is waiting.</summary>
+    public void Complete()
+    {
+        _timer?.Cancel();
+        _asker?.Tell(ShutdownFlush.Done.Instance);
+        (_asker, _timer) = (null, null);
+    }
+
+    private sealed class CheckDue : ChannelProtocol.IChannelMessage
+    {
+        public static readonly CheckDue Instance = new();
+    }
+}
