@@ -7,8 +7,8 @@ using CretoAkka.Sessions;
 namespace CretoAkka.Circuits;
 
 /// <summary>
-/// The sender of a message that the actor of a circuit gets as it is, and not inside a
-/// <see cref="CircuitProtocol.Send"/>. So most messages to actors of this node need no object of their own.
+/// A sender that marks a message to a circuit's actor as a payload without a <see cref="CircuitProtocol.Send"/>
+/// around it. This saves one allocation for most messages to actors of this node.
 /// </summary>
 [SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders this one.")]
 internal sealed class BarePayload : DirectActorRef

@@ -22,15 +22,15 @@ namespace CretoAkka.Peers;
 /// <remarks>A command for an unknown peer adds that peer, up to <c>max-peers</c>. A question does not.</remarks>
 internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
 {
-    private const int LooksPerWindow = 8;
+    private const int TicksPerWindow = 8;
 
     // Peers' names come from the network, so their number needs a bound.
-    private const int MostStrangers = 1000;
+    private const int MaxLoggedUnknownPeers = 1000;
 
     // If the actor of a circuit stops again within this time, the next replacement waits until it has passed.
     private static readonly TimeSpan ReplacementPause = TimeSpan.FromSeconds(1);
 
-    private readonly HashSet<PeerId> _strangers = [];
+    private readonly HashSet<PeerId> _loggedUnknownPeers = [];
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly IPeerCommands _commands;
     private readonly PeerTable _peers;
@@ -50,11 +50,11 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         Receive<EvidenceStands>(_ => quorum.QuarantineCharged());
         Receive<BudgetFreed>(_ => quorum.QuarantineCharged());
         Receive<IsolationChanged>(Announce);
-        Receive<Look>(_ => quorum.LookAtOurselves());
+        Receive<Tick>(_ => quorum.LookAtOurselves());
         Receive<ActorStopped>(Replace);
         Receive<PauseOver>(static _ => { });
         Receive<ShutdownFlush.Begin>(m => Context.ActorOf(
-            ShutdownFlush.Props([.. peers.Gates.Select(gate => gate.Peer.Actor), peers.Router], m.Most, Sender)));
+            ShutdownFlush.Props([.. peers.Gates.Select(gate => gate.Peer.Actor), peers.Router], m.Timeout, Sender)));
         Receive<CircuitActor.WithoutAddress>(Return);
         Receive<Broadcast>(m => commands.Broadcast(m.Payload, m.Traits, Route.Of(Sender)));
         Receive<AdvanceWatermark>(peers.AdvanceWatermark);
@@ -63,7 +63,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         Receive<IPeerCommand>(Handle);
         Receive<ICommand>(Handle);
         var window = node.Settings.Quorum.LocalIsolationWindow;
-        Timers.StartPeriodicTimer(Look.Instance, Look.Instance, window / LooksPerWindow);
+        Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, window / TicksPerWindow);
     }
 
     /// <inheritdoc/>
@@ -132,7 +132,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     private void Refuse(ICommand command, object payload, bool isReceiptWanted)
     {
         var reason = _peers.Full(command.Peer).Message;
-        _node.MessageLog.RefuseStranger(command.Peer, payload, reason, Self);
+        _node.MessageLog.RefuseUnknownPeer(command.Peer, payload, reason, Self);
         (command as Send)?.Request?.Refuse(reason);
         if (isReceiptWanted)
             Answer(new Rejected(command.Peer, reason, null));
@@ -162,12 +162,12 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         if (_peers.Find(peer) is { } known)
             known.Peer.Actor.Forward(message);
         else if (peer.Value == _node.Name)
-            _node.MessageLog.Namesake(peer, Sender.Path.Address, known: null);
+            _node.MessageLog.DuplicateNodeName(peer, Sender.Path.Address, known: null);
         else if (!_node.Authentication.Knows(peer))
             _node.Authentication.Drop(peer, AuthenticationFailure.NoKey);
         else if (_peers.TryGetOrAddInbound(peer) is { } added)
             added.Peer.Actor.Forward(message);
-        else if (_strangers.Count < MostStrangers && _strangers.Add(peer))
+        else if (_loggedUnknownPeers.Count < MaxLoggedUnknownPeers && _loggedUnknownPeers.Add(peer))
             _log.Warning(
                 "Messages from {Peer} are dropped: it is no member, and the limit on unknown peers is reached. Add "
                 + "it as a peer, or raise creto.quorum.max-unknown-peers or creto.circuit-breaker.max-peers",
@@ -212,7 +212,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     {
         try
         {
-            return Do(command);
+            return Execute(command);
         }
         catch (Exception e) when (e is ArgumentException or PeerLimitException or CretoConfigurationException)
         {
@@ -220,7 +220,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         }
     }
 
-    private IReply Do(IPeerCommand command)
+    private IReply Execute(IPeerCommand command)
     {
         switch (command)
         {
@@ -255,7 +255,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         _ => e.Message,
     };
 
-    /// <summary>A peer no longer takes a place in the isolation budget.</summary>
+    /// <summary>A peer no longer holds a slot in the isolation budget.</summary>
     internal sealed class BudgetFreed : ILocalMessage
     {
         public static readonly BudgetFreed Instance = new();
@@ -272,9 +272,9 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         public static readonly PauseOver Instance = new();
     }
 
-    private sealed class Look : ILocalMessage
+    private sealed class Tick : ILocalMessage
     {
-        public static readonly Look Instance = new();
+        public static readonly Tick Instance = new();
     }
 }
 

@@ -39,12 +39,12 @@ internal sealed class PeerTable
     private readonly Dictionary<IActorRef, CircuitGate> _byActor = []; // Asked once for each peer that is removed.
     private readonly FirstUsePeers _unnamed = new();
     private readonly HashSet<PeerId> _ownSettings = [];
-    private readonly HashSet<PeerId> _namedInCodeFirst = []; // And by the settings later.
-    private readonly HashSet<PeerId> _removedInCode = []; // Although the settings name them.
+    private readonly HashSet<PeerId> _namedInCodeFirst = []; // Added in code before the settings named them.
+    private readonly HashSet<PeerId> _removedInCode = []; // Removed in code, but still in the settings.
     private readonly Dictionary<string, long> _watermarks = new(StringComparer.Ordinal); // For peers that come later.
     private readonly PeerRecords _records;
     private long _actors;
-    private bool _hasSaidWhoGivesWay;
+    private bool _hasLoggedEviction;
 
     // ConcurrentDictionary.Count takes all its locks, so the peers are counted here.
     private volatile int _count;
@@ -117,21 +117,21 @@ internal sealed class PeerTable
 
     /// <summary>
     /// Returns the gate of a peer, and adds the peer if it is unknown; null if no more peers can be added. At the
-    /// limit, an idle peer that was added on first use gives way.
+    /// limit, an idle peer that was added on first use is evicted.
     /// </summary>
     public CircuitGate? TryGetOrAdd(PeerId peer, Func<PeerSettings, PeerSettings>? named = null) =>
-        named is null && _gates.TryGetValue(peer, out var gate) ? gate : TryAdd(peer, named, mayReplace: true);
+        named is null && _gates.TryGetValue(peer, out var gate) ? gate : TryAdd(peer, named, mayEvict: true);
 
     /// <summary>
-    /// Does the same for a peer that another node names. None gives way to it, so that names which somebody makes up
-    /// replace no peer of this node.
+    /// Does the same for a peer that another node names. No peer is evicted for it, so made-up names cannot replace
+    /// the peers of this node.
     /// </summary>
     public CircuitGate? TryGetOrAddInbound(PeerId peer) =>
-        _gates.TryGetValue(peer, out var gate) ? gate : TryAdd(peer, named: null, mayReplace: false);
+        _gates.TryGetValue(peer, out var gate) ? gate : TryAdd(peer, named: null, mayEvict: false);
 
     /// <summary>
     /// Returns the gate of a peer, without adding an unknown one. For an unknown peer, returns a new gate that is not
-    /// stored and has no actor, no metrics and no place in the budget; null if no more peers can be added.
+    /// stored and has no actor, no metrics and no budget slot; null if no more peers can be added.
     /// </summary>
     public CircuitGate? Peek(PeerId peer)
     {
@@ -331,7 +331,7 @@ internal sealed class PeerTable
                     $"These settings change the address or the session of '{peer}'. Remove the peer, and add it again.",
                     nameof(settings));
             (_settings with { Peers = ImmutableDictionary<PeerId, PeerSettings>.Empty.Add(peer, settings) }).Validate();
-            _unnamed.Remove(peer); // A peer with settings of its own does not give way to others.
+            _unnamed.Remove(peer); // A peer with settings of its own is never evicted.
             if (!Apply(gate, settings))
                 return false;
             _ownSettings.Add(peer);
@@ -370,7 +370,7 @@ internal sealed class PeerTable
     /// Applies other settings of the node. Adds the peers that are new in them, and removes those that are gone, except
     /// peers that the application had added before the settings named them.
     /// </summary>
-    /// <param name="settings">Valid settings. They may differ only in what a running node can follow.</param>
+    /// <param name="settings">Valid settings. They may differ only in what a running node can apply.</param>
     public void Replace(CretoSettings settings)
     {
         lock (_changing)
@@ -388,7 +388,7 @@ internal sealed class PeerTable
                     Remove(peer);
             }
             foreach (var gate in Gates)
-                Follow(gate, before);
+                ApplyNodeSettings(gate, before);
             foreach (var (peer, own) in settings.Peers)
             {
                 if (IsConfigured(peer) && (own.Address is null || !IsSelf(peer)))
@@ -397,7 +397,7 @@ internal sealed class PeerTable
         }
     }
 
-    private void Follow(CircuitGate gate, CretoSettings before)
+    private void ApplyNodeSettings(CircuitGate gate, CretoSettings before)
     {
         var (now, next) = (gate.Peer.Settings, SettingsOf(gate.Peer.Id));
         var isMoved = next.Address is not null && next.Address != before.For(gate.Peer.Id).Address;
@@ -424,7 +424,7 @@ internal sealed class PeerTable
         return true;
     }
 
-    private CircuitGate? TryAdd(PeerId peer, Func<PeerSettings, PeerSettings>? named, bool mayReplace)
+    private CircuitGate? TryAdd(PeerId peer, Func<PeerSettings, PeerSettings>? named, bool mayEvict)
     {
         ArgumentException.ThrowIfNullOrEmpty(peer.Value, nameof(peer));
         lock (_changing)
@@ -438,7 +438,7 @@ internal sealed class PeerTable
             var isConfigured = IsConfigured(peer);
             var isNamed = named is not null;
             if (!isConfigured && !HasRoomFor(peer, isNamed)
-                && !(mayReplace && HasRoomFor(peer, isNamed, leaving: 1) && MakeRoom()))
+                && !(mayEvict && HasRoomFor(peer, isNamed, leaving: 1) && TryEvict()))
                 return null;
             var settings = SettingsOf(peer);
             gate = new CircuitGate(
@@ -486,7 +486,7 @@ internal sealed class PeerTable
 
     private void Remember(CircuitGate gate)
     {
-        if (_records.Take(gate.Peer.Id, _clock.Now) is { } record)
+        if (_records.Remove(gate.Peer.Id, _clock.Now) is { } record)
             gate.Recall(record);
         if (_budget.Charges.Contains(gate.Peer.Id.Value))
             gate.Quarantine();
@@ -497,38 +497,38 @@ internal sealed class PeerTable
         (notice is EvidenceStands ? _context.Supervisor : gate.Peer.Actor).Tell(notice, ActorRefs.NoSender);
 
     // If members are declared, peers that are not members and were added on first use have a limit of their own. The
-    // answer is for the time after so many of them have left.
+    // answer assumes that "leaving" of them are evicted first.
     private bool HasRoomFor(PeerId peer, bool isNamed, int leaving = 0)
     {
         if (_count - leaving >= _settings.MaxPeers)
             return false;
         if (isNamed || _budget.Now.Membership is not { } membership || membership.WeightOf(peer.Value) > 0)
             return true;
-        var strangers = _unnamed.Names.Count(p => membership.WeightOf(p.Value) == 0);
-        return strangers - leaving < _settings.Quorum.MaxUnknownPeers;
+        var unknown = _unnamed.Names.Count(p => membership.WeightOf(p.Value) == 0);
+        return unknown - leaving < _settings.Quorum.MaxUnknownPeers;
     }
 
     private CircuitGate? FindIdle() => _unnamed.FindIdle(
         peer => _budget.Now.Membership is { } membership && membership.WeightOf(peer.Value) > 0, _calls.Called());
 
-    private bool MakeRoom()
+    private bool TryEvict()
     {
         if (FindIdle() is not { } idle)
             return false;
-        if (!_hasSaidWhoGivesWay)
+        if (!_hasLoggedEviction)
             _log.Warning(
                 "The limit on peers is reached. From now on, a new peer replaces an idle one that was added on first "
                 + "use, such as {Peer} (creto.circuit-breaker.max-peers, creto.quorum.max-unknown-peers)",
                 idle.Peer.Id);
-        _hasSaidWhoGivesWay = true;
+        _hasLoggedEviction = true;
         return Remove(idle.Peer.Id);
     }
 }
 
 /// <summary>Keeps the records of removed peers for a limited time. Not thread-safe.</summary>
 /// <param name="retain">How long a record is kept.</param>
-/// <param name="most">The maximum number of records. The oldest are removed first.</param>
-internal sealed class PeerRecords(TimeSpan retain, int most)
+/// <param name="maxCount">The maximum number of records. The oldest are removed first.</param>
+internal sealed class PeerRecords(TimeSpan retain, int maxCount)
 {
     private readonly Dictionary<PeerId, Kept> _records = [];
     private readonly Queue<(PeerId Peer, Kept Kept)> _oldest = [];
@@ -542,7 +542,7 @@ internal sealed class PeerRecords(TimeSpan retain, int most)
         var kept = new Kept(record, now + retain);
         _records[peer] = kept;
         _oldest.Enqueue((peer, kept));
-        while (_oldest.TryPeek(out var oldest) && (oldest.Kept.Until <= now || _oldest.Count > most))
+        while (_oldest.TryPeek(out var oldest) && (oldest.Kept.Until <= now || _oldest.Count > maxCount))
         {
             _oldest.Dequeue();
             if (ReferenceEquals(_records.GetValueOrDefault(oldest.Peer), oldest.Kept))
@@ -557,7 +557,7 @@ internal sealed class PeerRecords(TimeSpan retain, int most)
         select (pair.Key, pair.Value.Record.Circuit);
 
     /// <summary>Removes and returns the record of a peer that comes back; null if it has expired.</summary>
-    public CircuitRecord? Take(PeerId peer, TimeSpan now) =>
+    public CircuitRecord? Remove(PeerId peer, TimeSpan now) =>
         _records.Remove(peer, out var kept) && now < kept.Until ? kept.Record : null;
 
     private sealed class Kept(CircuitRecord record, TimeSpan until)

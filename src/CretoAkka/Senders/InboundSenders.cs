@@ -14,7 +14,7 @@ internal sealed class InboundSenders(Peer peer, bool isProven)
 
     private (string? Address, ulong Hash) _targetPath;
 
-    // An actor often sends many messages of one type.
+    // The last envelope is cached: an actor often sends many messages of one type.
     private (string? Enveloped, RouteEnvelope Envelope, string Manifest, IActorRef? Sender) _last;
 
     /// <summary>Takes a message out of its envelope, if it has one.</summary>

@@ -74,7 +74,7 @@ internal sealed class PeerRef : StandInRef
 
 /// <summary>
 /// The sender of a message that another peer has relayed. It equals no <see cref="PeerRef"/>, because otherwise the
-/// author could vote as the carrier. Commands go to the circuit of the carrier.
+/// author could vote as the relay. Commands go to the circuit of the relay.
 /// </summary>
 /// <param name="carrier">The peer that has relayed the message.</param>
 /// <param name="refuse">Reports a reply, which has no way to the author.</param>

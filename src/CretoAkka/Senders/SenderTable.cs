@@ -12,7 +12,7 @@ namespace CretoAkka.Senders;
 /// </summary>
 /// <remarks>
 /// An actor or <c>Ask</c> of this process is watched, and removed when it ends. The senders of forwarded messages are
-/// on other nodes and cannot be watched: an <c>Ask</c> is removed with its reply, and of the rest the latest stay.
+/// on other nodes and cannot be watched: an <c>Ask</c> is removed with its reply, and only the latest others are kept.
 /// </remarks>
 internal sealed class SenderTable
 {
@@ -53,7 +53,7 @@ internal sealed class SenderTable
         (Add(ask, isAsk: true).Questions ??= []).Add(message);
 
     /// <summary>Returns the recipient of a reply; null if it has ended, or if the token is made up.</summary>
-    public IActorRef? TakeRecipient(ulong token)
+    public IActorRef? ResolveRecipient(ulong token)
     {
         if (!_byToken.TryGetValue(token, out var entry))
             return null;
@@ -88,7 +88,7 @@ internal sealed class SenderTable
         _abandoned.RemoveAll(static question => question.State == PendingState.Ended);
     }
 
-    /// <summary>Removes all senders, so that those that live on do not keep this table.</summary>
+    /// <summary>Removes all senders, so that living actors do not keep this table in memory.</summary>
     public void Clear()
     {
         foreach (var entry in _byToken.Values.Where(entry => entry.Unwatched is null))
@@ -139,7 +139,7 @@ internal sealed class SenderTable
 
         public List<Pending<Outgoing>>? Questions { get; set; }
 
-        // An actor often sends many messages of one type.
+        // The last envelope is cached: an actor often sends many messages of one type.
         public string Write(RouteEnvelope envelope, string manifest)
         {
             if (_last.Envelope != envelope || _last.Manifest != manifest)

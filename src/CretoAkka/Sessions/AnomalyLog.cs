@@ -17,5 +17,5 @@ internal sealed class AnomalyLog
     public long Unauthenticated => Counts[SessionAnomaly.Unauthenticated];
 
     /// <summary>Counts one message.</summary>
-    public void Note(SessionAnomaly kind) => Counts = Counts.Plus(kind);
+    public void Increment(SessionAnomaly kind) => Counts = Counts.Plus(kind);
 }

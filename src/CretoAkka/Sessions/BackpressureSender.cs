@@ -58,7 +58,7 @@ internal sealed class BackpressureSender(LinkNode node, NodeClock clock)
             request.Refuse(Stopped);
     }
 
-    // A message that the actor might refuse, or give to another peer, takes the other path.
+    // A message that the actor might refuse, or give to another peer, uses no credit and asks the actor.
     private static bool TryUseCredit(Send message, SendCredit credit, IActorRef circuit) =>
         message.Traits is { Substitutable: false } traits
         && !(traits.Expiry <= TimeSpan.Zero)

@@ -175,7 +175,7 @@ internal sealed class ConnectionTransport : IPeerTransport
         }
     }
 
-    /// <summary>The sender of what the peer sent: answers to it go over the connection that is in use then.</summary>
+    /// <summary>The sender of the peer's frames. Answers to it go over the current connection.</summary>
     [System.Diagnostics.CodeAnalysis.SuppressMessage(
         "Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
     private sealed class AnswerRef(ConnectionTransport transport, IActorRefProvider provider)

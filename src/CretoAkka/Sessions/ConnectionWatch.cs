@@ -24,7 +24,7 @@ internal sealed class ConnectionWatch(CircuitGate gate, IPeerTransport transport
 
     public TimeSpan? NextDue => Times.Earliest(_lostAt + ReplacementTime, SilentAt);
 
-    // Only a peer that owes an answer is silent.
+    // Silence counts only while this node waits for an answer.
     private TimeSpan? SilentAt => transport is ConnectionTransport { IsUp: true }
         && gate.Peer.Signs.SilentSince is { } asked
             ? Times.Max(asked, _activeAt) + MaxSilence

@@ -66,7 +66,7 @@ internal sealed class InboundAuthenticator(CircuitGate gate, LinkNode node, Inbo
     {
         if (Sealing.Frame(verified) is { } frame && frame.To == node.Incarnation)
             return frame;
-        anomalies.Note(SessionAnomaly.Contradiction);
+        anomalies.Increment(SessionAnomaly.Contradiction);
         if (!_isCharged)
         {
             _isCharged = true;
@@ -81,20 +81,20 @@ internal sealed class InboundAuthenticator(CircuitGate gate, LinkNode node, Inbo
     {
         if (Handshake.Open(message) is { } report)
             return new(gate.Peer.Id, report.Primary, report.View, report.IsWithdrawn, report.Failing);
-        anomalies.Note(SessionAnomaly.WrongNonce);
+        anomalies.Increment(SessionAnomaly.WrongNonce);
         return null;
     }
 
     /// <summary>Counts and reports a message that failed authentication.</summary>
     public void Drop(AuthenticationFailure failure)
     {
-        anomalies.Note(SessionAnomaly.Unauthenticated);
+        anomalies.Increment(SessionAnomaly.Unauthenticated);
         node.Authentication.Drop(gate.Peer.Id, failure);
     }
 
     private void Deny(ulong nonce, IActorRef sender, TimeSpan now)
     {
-        anomalies.Note(SessionAnomaly.WrongNonce);
+        anomalies.Increment(SessionAnomaly.WrongNonce);
         if (now < _nextDenial || state.IsPast(nonce))
             return;
         _nextDenial = now + MinDenialInterval;

@@ -13,7 +13,7 @@ namespace CretoAkka.Sessions;
 /// </summary>
 /// <remarks>
 /// The fields are those of Akka's WireFormats.proto and ContainerFormats.proto. A field that is there twice is refused:
-/// Akka would join the two, and read something else than was looked at here.
+/// Akka would join the two, and read other bytes than this class has checked.
 /// </remarks>
 internal sealed class InboundRules(ExtendedActorSystem system)
 {
@@ -21,20 +21,20 @@ internal sealed class InboundRules(ExtendedActorSystem system)
     private const int Cluster = 5;
     private const int Selection = 6;
 
-    private const int MostReasons = 100;
+    private const int MaxReasons = 100;
 
     private readonly HashSet<string> _trusted =
         [.. system.Settings.Config.GetStringList("akka.remote.trusted-selection-paths", [])];
 
     private readonly AdmittedSerializers _serializers = new(system);
-    private readonly ConcurrentDictionary<string, bool> _said = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, bool> _logged = new(StringComparer.Ordinal);
 
     /// <summary>Whether a message may come in. If not, the log says why, once for each reason.</summary>
     public bool Admit(ReadOnlySpan<byte> message, Address from)
     {
         if (WhyRefused(message) is not { } reason)
             return true;
-        if (_said.Count < MostReasons && _said.TryAdd(reason, true))
+        if (_logged.Count < MaxReasons && _logged.TryAdd(reason, true))
             Logging.GetLogger(system, typeof(RemoteFilter)).Warning(
                 "Refused a message from {Address}. Others like it are refused without a log entry: {Reason}",
                 Printable.Line($"{from}"),
@@ -47,12 +47,12 @@ internal sealed class InboundRules(ExtendedActorSystem system)
     {
         const string malformed = "it is not a message of Akka.Remote.";
         Span<Range> fields = stackalloc Range[6];
-        // AkkaProtocolMessage: 1 payload. Without one it is about the connection.
+        // AkkaProtocolMessage: 1 payload. Without a payload, it is a control message.
         if (!TryFind(message, fields))
             return malformed;
         if (IsAbsent(fields[1]))
             return null;
-        // AckAndEnvelopeContainer: 2 envelope. Without one it acknowledges.
+        // AckAndEnvelopeContainer: 2 envelope. Without an envelope, it is an acknowledgement.
         var container = message[fields[1]];
         if (!TryFind(container, fields))
             return malformed;
@@ -97,7 +97,7 @@ internal sealed class InboundRules(ExtendedActorSystem system)
         }
     }
 
-    // SelectionEnvelope: 1 payload. Where it may go is what Akka checks in untrusted mode.
+    // SelectionEnvelope: 1 payload. Akka checks the destination in untrusted mode.
     private string? WhySelectionRefused(ReadOnlySpan<byte> selection)
     {
         Span<Range> fields = stackalloc Range[2];
@@ -136,7 +136,7 @@ internal sealed class InboundRules(ExtendedActorSystem system)
 
     private static bool IsAbsent(Range field) => field.Equals(default);
 
-    // Where each field is that has a place in the list. False: the message is cut off, or has one of them twice.
+    // Locates the listed fields. Returns false if the message is truncated, or has one of them twice.
     private static bool TryFind(ReadOnlySpan<byte> message, Span<Range> fields)
     {
         fields.Clear();

@@ -94,17 +94,17 @@ internal sealed class InboundSession(
                 Welcome(m, sender);
                 break;
             case Hello or Unknown:
-                anomalies.Note(KindOf(message));
+                anomalies.Increment(KindOf(message));
                 break;
             case Frame m when m.Payloads.Length > policy.FrameMessages:
-                anomalies.Note(SessionAnomaly.OversizedFrame);
+                anomalies.Increment(SessionAnomaly.OversizedFrame);
                 break;
             case Frame m when m.To == node.Incarnation && _state.Knows(m.Nonce):
                 _sender = sender;
                 return Deliver(m, now) ? PeerActivity.NewData : PeerActivity.Alive;
             case Frame m when _state.IsActive(m.Nonce):
                 // Not answered: the peer would begin a new session, and send messages again that have arrived.
-                anomalies.Note(SessionAnomaly.WrongNonce);
+                anomalies.Increment(SessionAnomaly.WrongNonce);
                 node.MessageLog.NotRead(gate.Peer.Id, "frame", "it is cut off or damaged");
                 break;
             case Frame m:
@@ -117,7 +117,7 @@ internal sealed class InboundSession(
     private bool IsAcceptable(Hello m) =>
         CommonVersion(m.LowestVersion, m.HighestVersion) is not null && !_state.IsPast(m.Nonce);
 
-    // Such a hello has an unsupported version, or belongs to an earlier session.
+    // An unacceptable hello has an unsupported version, or belongs to an earlier session.
     private SessionAnomaly KindOf(IInbound message) => message is Hello m && _state.IsPast(m.Nonce)
         ? SessionAnomaly.WrongNonce
         : SessionAnomaly.UnknownMessage;
@@ -143,7 +143,7 @@ internal sealed class InboundSession(
         var known = RemoteTransport.Parse(gate.Peer.Address).Address;
         var isSame = string.Equals(from.HostPort(), known.HostPort(), StringComparison.OrdinalIgnoreCase);
         if (known.Host is not null && !isSame)
-            node.MessageLog.Namesake(gate.Peer.Id, from, known);
+            node.MessageLog.DuplicateNodeName(gate.Peer.Id, from, known);
     }
 
     // The first frame of a session shows which wire version its sender uses. Returns whether anything was new.
@@ -158,7 +158,7 @@ internal sealed class InboundSession(
         }
         if (_state.Inbox!.CanRead(frame))
             return _state.Inbox.Deliver(frame, dispatcher, Timeout, now);
-        anomalies.Note(SessionAnomaly.UnknownMessage);
+        anomalies.Increment(SessionAnomaly.UnknownMessage);
         return false;
     }
 
@@ -169,7 +169,7 @@ internal sealed class InboundSession(
         {
             case Hello m when !IsAcceptable(m):
             case Unknown:
-                anomalies.Note(KindOf(message));
+                anomalies.Increment(KindOf(message));
                 return PeerActivity.None;
             case Hello { Proof: not null } m:
                 if (Authenticator.Answer(m) is not { } welcome)
@@ -202,7 +202,7 @@ internal sealed class InboundSession(
             return PeerActivity.Alive;
         if (frame.Payloads.Length > policy.FrameMessages)
         {
-            anomalies.Note(SessionAnomaly.OversizedFrame);
+            anomalies.Increment(SessionAnomaly.OversizedFrame);
             return PeerActivity.Alive;
         }
         var hasNewData = Deliver(frame, now);

@@ -6,7 +6,7 @@ using CretoAkka.Wire;
 
 namespace CretoAkka.Sessions;
 
-/// <summary>Everything that the links of one node share. Thread-safe.</summary>
+/// <summary>Everything that the channels of one node share. Thread-safe.</summary>
 /// <param name="Name">The name of this node.</param>
 /// <param name="Incarnation">Identifies this process. Every process at this address has another number.</param>
 /// <param name="Settings">The settings of the node.</param>
@@ -64,7 +64,7 @@ internal sealed record LinkNode(
 /// peer its messages. Then at least one queue is above its share, and drops messages when it is next checked; until
 /// then at most twice the limit is queued.
 /// </remarks>
-internal sealed class QueueBudget(long most)
+internal sealed class QueueBudget(long maxBytes)
 {
     private long _bytes;
     private int _queues;
@@ -74,11 +74,12 @@ internal sealed class QueueBudget(long most)
 
     /// <summary>Returns whether the limit is exceeded and a queue of this size must drop messages.</summary>
     public bool IsExceededBy(long queue) =>
-        Bytes > most && queue > most / Math.Max(1, Volatile.Read(ref _queues));
+        Bytes > maxBytes && queue > maxBytes / Math.Max(1, Volatile.Read(ref _queues));
 
     /// <summary>Returns by how many bytes a queue of this size may grow before it must drop messages.</summary>
     public long RoomFor(long queue) =>
-        Math.Max(most - Bytes, (most / Math.Max(1, Volatile.Read(ref _queues) + (queue == 0 ? 1 : 0))) - queue);
+        Math.Max(
+            maxBytes - Bytes, (maxBytes / Math.Max(1, Volatile.Read(ref _queues) + (queue == 0 ? 1 : 0))) - queue);
 
     /// <summary>Counts the bytes of a broadcast once, however many queues hold them.</summary>
     /// <param name="message">A message that begins or ceases to wait in one queue.</param>

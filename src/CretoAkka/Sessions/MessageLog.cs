@@ -16,9 +16,9 @@ namespace CretoAkka.Sessions;
 internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<object> publish)
 {
     // The entries need a bound, because reasons may contain sizes, and a peer chooses the names of its messages.
-    private const int MostPeers = 1000;
-    private const int MostKinds = 32;
-    private const int LongestQuote = 200;
+    private const int MaxPeers = 1000;
+    private const int MaxKinds = 32;
+    private const int MaxQuoteLength = 200;
 
     /// <summary>
     /// The maximum number of <see cref="Dropped"/> events per second. The next event tells how many were left out.
@@ -30,17 +30,17 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
 
     private readonly ILoggingAdapter _log = Logging.GetLogger(system, typeof(MessageLog));
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, Dictionary<(string What, string Why), Said>> _refused =
+    private readonly Dictionary<string, Dictionary<(string What, string Why), LogThrottle>> _refused =
         new(StringComparer.Ordinal);
 
     // A table of its own, because its keys come from peers, which may be malicious.
-    private readonly Dictionary<string, Dictionary<(string What, string Why), Said>> _unread =
+    private readonly Dictionary<string, Dictionary<(string What, string Why), LogThrottle>> _unread =
         new(StringComparer.Ordinal);
 
     private TimeSpan _secondEnds;
     private int _announced;
     private long _unannounced;
-    private long _strangers;
+    private long _unknownPeerRefusals;
 
     /// <summary>Reports a message of this node that was refused here or not accepted by its peer.</summary>
     /// <param name="peer">The peer that the message was for.</param>
@@ -50,7 +50,7 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
     public void Refuse(PeerId peer, object message, string reason, IActorRef circuit)
     {
         var type = message.GetType().Name;
-        if (MaySay(_refused, peer.Value, type, reason, out var more))
+        if (ShouldLog(_refused, peer.Value, type, reason, out var more))
         {
             if (more == 0)
                 _log.Warning("A {Message} does not reach {Peer}: {Reason}", type, peer, reason);
@@ -62,12 +62,12 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
     }
 
     /// <summary>The number of messages that were refused because their peer is unknown and cannot be added.</summary>
-    public long Strangers => Volatile.Read(ref _strangers);
+    public long Strangers => Volatile.Read(ref _unknownPeerRefusals);
 
     /// <summary>Reports a message that was refused because its peer is unknown and cannot be added.</summary>
-    public void RefuseStranger(PeerId peer, object message, string reason, IActorRef supervisor)
+    public void RefuseUnknownPeer(PeerId peer, object message, string reason, IActorRef supervisor)
     {
-        Interlocked.Increment(ref _strangers);
+        Interlocked.Increment(ref _unknownPeerRefusals);
         Refuse(peer, message, reason, supervisor);
     }
 
@@ -75,7 +75,7 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
     public void BroadcastToNobody(object message, IActorRef supervisor)
     {
         const string Reason = "It was broadcast, but no peer has an address. Add one with AddPeer(peer, address).";
-        if (MaySay(_refused, "", message.GetType().Name, Reason, out _))
+        if (ShouldLog(_refused, "", message.GetType().Name, Reason, out _))
             _log.Warning("A {Message} does not reach any peer: {Reason}", message.GetType().Name, Reason);
         Drop(message, Reason, supervisor);
     }
@@ -106,7 +106,7 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
     /// <summary>Reports a message that was dropped because its queue was full.</summary>
     public void Overflow(PeerId peer, object message, string reason, IActorRef circuit)
     {
-        if (MaySay(_refused, peer.Value, "", reason, out var more))
+        if (ShouldLog(_refused, peer.Value, "", reason, out var more))
             _log.Warning("{Count} messages for {Peer} were dropped: {Reason}", more + 1, peer, reason);
         Drop(message, reason, circuit);
     }
@@ -114,14 +114,14 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
     /// <summary>Reports that messages stay with this node, because their peer cannot take them yet.</summary>
     public void Deferred(PeerId peer, string reason)
     {
-        if (MaySay(_refused, peer.Value, "", reason, out _))
+        if (ShouldLog(_refused, peer.Value, "", reason, out _))
             _log.Warning("Messages for {Peer} wait: {Reason}", peer, reason);
     }
 
     /// <summary>Reports deliveries of a peer that their target did not confirm in time.</summary>
     public void Unconfirmed(PeerId peer, int count)
     {
-        if (MaySay(_unread, peer.Value, "", nameof(Unconfirmed), out _))
+        if (ShouldLog(_unread, peer.Value, "", nameof(Unconfirmed), out _))
             _log.Warning(
                 "{Count} messages of {Peer} were not confirmed within creto.circuit-breaker.timeout. The target must "
                 + "answer each Delivery with Processed, also after an exception",
@@ -132,7 +132,7 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
     public void Stuck(ActorPath target)
     {
         var path = target.ToStringWithoutAddress();
-        if (MaySay(_unread, "", path, nameof(Stuck), out _))
+        if (ShouldLog(_unread, "", path, nameof(Stuck), out _))
             _log.Warning(
                 "{Actor} has taken no message within creto.session.stuck-timeout, although messages wait. The circuits "
                 + "of its senders are open until it goes on. Find what it waits for",
@@ -142,7 +142,7 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
     /// <summary>Reports that the application is asked to replace a connection.</summary>
     public void SilentConnection(PeerId peer)
     {
-        if (MaySay(_unread, peer.Value, "", nameof(SilentConnection), out _))
+        if (ShouldLog(_unread, peer.Value, "", nameof(SilentConnection), out _))
             _log.Warning(
                 "The connection to {Peer} is silent. The application is asked to close it and to connect again "
                 + "(IPeerConnection.RequestClose)",
@@ -168,14 +168,14 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
     public void NotRead(PeerId peer, string message, string reason)
     {
         var name = Quote(message);
-        if (MaySay(_unread, peer.Value, name, "", out _))
+        if (ShouldLog(_unread, peer.Value, name, "", out _))
             _log.Warning("A message of {Peer} is not read, {Message}: {Reason}", peer, name, Quote(reason));
     }
 
     /// <summary>Reports that a connection of the application failed while it sent.</summary>
     public void Disconnected(PeerId peer, string reason)
     {
-        if (MaySay(_refused, peer.Value, "", nameof(Disconnected), out _))
+        if (ShouldLog(_refused, peer.Value, "", nameof(Disconnected), out _))
             _log.Warning(
                 "A connection to {Peer} failed. Without another one, messages wait until you call Connect again: "
                 + "{Reason}",
@@ -186,10 +186,10 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
     /// <param name="peer">The name.</param>
     /// <param name="from">The address of the node that sends under this name.</param>
     /// <param name="known">The address of the peer as this node knows it; null: the name is that of this node.</param>
-    public void Namesake(PeerId peer, Address from, Address? known)
+    public void DuplicateNodeName(PeerId peer, Address from, Address? known)
     {
         var address = Quote(from.HostPort());
-        if (!MaySay(_unread, peer.Value, "", address, out _))
+        if (!ShouldLog(_unread, peer.Value, "", address, out _))
             return;
         if (known is null)
             _log.Warning(
@@ -213,43 +213,43 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
     }
 
     // Peers and kinds beyond the limit share one entry.
-    private bool MaySay(
-        Dictionary<string, Dictionary<(string What, string Why), Said>> table,
-        string peer, string what, string why, out long heldBack)
+    private bool ShouldLog(
+        Dictionary<string, Dictionary<(string What, string Why), LogThrottle>> table,
+        string peer, string what, string why, out long suppressed)
     {
         lock (_lock)
         {
             if (!table.TryGetValue(peer, out var kinds))
             {
-                peer = table.Count < MostPeers ? peer : "";
+                peer = table.Count < MaxPeers ? peer : "";
                 if (!table.TryGetValue(peer, out kinds))
                     table[peer] = kinds = [];
             }
-            if (!kinds.TryGetValue((what, why), out var said))
+            if (!kinds.TryGetValue((what, why), out var throttle))
             {
-                var kind = kinds.Count < MostKinds ? (what, why) : default;
-                if (!kinds.TryGetValue(kind, out said))
-                    kinds[kind] = said = new();
+                var kind = kinds.Count < MaxKinds ? (what, why) : default;
+                if (!kinds.TryGetValue(kind, out throttle))
+                    kinds[kind] = throttle = new();
             }
             var now = clock.Now;
-            heldBack = said.HeldBack;
-            if (now < said.Next)
+            suppressed = throttle.Suppressed;
+            if (now < throttle.Next)
             {
-                said.HeldBack++;
+                throttle.Suppressed++;
                 return false;
             }
-            (said.Next, said.HeldBack) = (now + Pause, 0);
+            (throttle.Next, throttle.Suppressed) = (now + Pause, 0);
             return true;
         }
     }
 
     private static string Quote(string text) =>
-        Printable.Line(text.Length > LongestQuote ? text[..LongestQuote] : text);
+        Printable.Line(text.Length > MaxQuoteLength ? text[..MaxQuoteLength] : text);
 
-    private sealed class Said
+    private sealed class LogThrottle
     {
         public TimeSpan Next { get; set; }
 
-        public long HeldBack { get; set; }
+        public long Suppressed { get; set; }
     }
 }

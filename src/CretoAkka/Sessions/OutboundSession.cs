@@ -95,7 +95,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
     public void Advance(TimeSpan now)
     {
         if (_transport.Connection != _connection)
-            Reconnected(now); // An earlier connection has taken the place of one that failed.
+            Reconnected(now); // The transport fell back to an earlier connection.
         _link.Elapse(now);
         _link.Advance(now);
         _watch.Advance(IsEstablished, now);
@@ -113,7 +113,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
     /// <summary>Forgets earlier trips, because an operator has reset the circuit.</summary>
     public void ForgetTrips() => _link.ForgetTrips();
 
-    /// <summary>Handles a sign of life from the peer itself.</summary>
+    /// <summary>Handles a message from the peer, which shows that it is alive.</summary>
     public void OnPeerActivity(PeerActivity activity, TimeSpan now)
     {
         _watch.OnReceived(now);
@@ -315,7 +315,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
                 _link.BeginForgotten(m.Incarnation, now);
                 break;
             default:
-                _anomalies.Note(SessionAnomaly.WrongNonce);
+                _anomalies.Increment(SessionAnomaly.WrongNonce);
                 break;
         }
     }
@@ -329,7 +329,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
             ApplyPolicy(_policy);
         }
         if (!_link.Welcome(m.Ping, m.Incarnation, fits, now))
-            _anomalies.Note(SessionAnomaly.WrongNonce);
+            _anomalies.Increment(SessionAnomaly.WrongNonce);
     }
 
     // Frames grow only to what both nodes can carry. Over the application's own connections only chunks grow. The size
@@ -362,7 +362,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
         var isProven = _handshake is not null;
         var verdict = _link.Take(acknowledgement, isProven, now);
         if (verdict == AckVerdict.WrongNonce)
-            _anomalies.Note(SessionAnomaly.WrongNonce);
+            _anomalies.Increment(SessionAnomaly.WrongNonce);
         else if (verdict is AckVerdict.BeyondSent or AckVerdict.Malformed)
             OnContradiction(isProven);
     }
@@ -370,7 +370,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
     // If the peer is authenticated, nobody else can have sent the contradiction.
     private void OnContradiction(bool isProven)
     {
-        _anomalies.Note(SessionAnomaly.Contradiction);
+        _anomalies.Increment(SessionAnomaly.Contradiction);
         if (isProven)
             _node.Authentication.Charge(_gate.Peer.Id, "It acknowledged unsent messages, or contradicted itself.");
     }
@@ -382,11 +382,11 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
 
     private long _reports;
 
-    /// <summary>Tells the peer which others this node cannot reach, past the queue and the circuit.</summary>
+    /// <summary>Tells the peer which others this node cannot reach, bypassing the queue and the circuit.</summary>
     public void Report(MemberReports.SendReport report)
     {
         if (!IsEstablished || _handshake?.Keys is not { } keys)
-            return; // It is repeated as long as it matters.
+            return; // The report is repeated as long as it matters.
         var written = new PrimaryReport(
             _node.Name, _link.Nonce, ++_reports, report.Primary, report.View, report.IsWithdrawn);
         _transport.Tell(written with { Failing = report.Failing, Key = keys.Reports }, _gate.Peer.Actor);
@@ -426,7 +426,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
                 Drop(AuthenticationFailure.NoProof);
                 break;
             default:
-                _anomalies.Note(SessionAnomaly.WrongNonce); // of a session that is past
+                _anomalies.Increment(SessionAnomaly.WrongNonce); // It belongs to an earlier session.
                 break;
         }
     }
@@ -449,7 +449,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
 
     private void Drop(AuthenticationFailure failure)
     {
-        _anomalies.Note(SessionAnomaly.Unauthenticated);
+        _anomalies.Increment(SessionAnomaly.Unauthenticated);
         _node.Authentication.Drop(_gate.Peer.Id, failure);
     }
 }

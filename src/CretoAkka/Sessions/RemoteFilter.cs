@@ -31,7 +31,7 @@ public sealed class RemoteFilter : ITransportAdapterProvider
     public Transport Create(Transport wrappedTransport, ExtendedActorSystem system) =>
         new FilteredTransport(wrappedTransport, new InboundRules(system));
 
-    /// <summary>The transport as it was, but for what comes in. Addresses stay the same.</summary>
+    /// <summary>Wraps a transport, and filters only incoming messages. Addresses stay the same.</summary>
     private sealed class FilteredTransport : Transport
     {
         private readonly Transport _transport;
@@ -101,7 +101,7 @@ public sealed class RemoteFilter : ITransportAdapterProvider
         }
     }
 
-    // Who listens above is known later than the transport below asks for a listener.
+    // The wrapped transport asks for a listener before Akka.Remote has registered its own.
     private static void Connect<T>(Task<T> above, TaskCompletionSource<T> below, Func<T, T> wrap) =>
         _ = above.ContinueWith(
             listening => below.TrySetResult(wrap(listening.Result)),

@@ -13,11 +13,11 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
 {
     private int _left;
 
-    public static Props Props(IReadOnlyCollection<IActorRef> circuits, TimeSpan most, IActorRef asker) =>
-        Akka.Actor.Props.Create(() => new ShutdownFlush(circuits, most, asker));
+    public static Props Props(IReadOnlyCollection<IActorRef> circuits, TimeSpan timeout, IActorRef asker) =>
+        Akka.Actor.Props.Create(() => new ShutdownFlush(circuits, timeout, asker));
 
     /// <summary>For <see cref="Props"/> only.</summary>
-    public ShutdownFlush(IReadOnlyCollection<IActorRef> circuits, TimeSpan most, IActorRef asker)
+    public ShutdownFlush(IReadOnlyCollection<IActorRef> circuits, TimeSpan timeout, IActorRef asker)
     {
         _left = circuits.Count;
         Receive<Done>(_ =>
@@ -31,8 +31,8 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
             EndIfDone(asker);
         });
         foreach (var circuit in circuits)
-            circuit.Tell(new Begin(most));
-        Timers.StartSingleTimer(TimeOver.Instance, TimeOver.Instance, most);
+            circuit.Tell(new Begin(timeout));
+        Timers.StartSingleTimer(TimeOver.Instance, TimeOver.Instance, timeout);
         EndIfDone(asker);
     }
 
@@ -42,22 +42,22 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
     /// <summary>Makes the circuits of a supervisor flush during a coordinated shutdown.</summary>
     /// <param name="system">The actor system.</param>
     /// <param name="supervisor">The supervisor, which handles <see cref="Begin"/>.</param>
-    /// <param name="most">The maximum duration; zero: no flush.</param>
+    /// <param name="timeout">The maximum duration; zero: no flush.</param>
     /// <param name="log">Receives a warning if the phase is shorter than that.</param>
-    public static void Register(ExtendedActorSystem system, IActorRef supervisor, TimeSpan most, ILoggingAdapter log)
+    public static void Register(ExtendedActorSystem system, IActorRef supervisor, TimeSpan timeout, ILoggingAdapter log)
     {
-        if (most == TimeSpan.Zero)
+        if (timeout == TimeSpan.Zero)
             return;
         ShutdownTasks.Get(system).Add(phase =>
         {
-            if (most > phase.Timeout)
+            if (timeout > phase.Timeout)
             {
                 log.Warning(
                     "creto.session.flush-timeout = {Most} is longer than the shutdown phase {Phase} allows. Raise "
                     + "{Key}",
-                    most, phase.Name, $"{AkkaDefaults.Phases}.{phase.Name}.timeout");
+                    timeout, phase.Name, $"{AkkaDefaults.Phases}.{phase.Name}.timeout");
             }
-            var time = most < phase.Room ? most : phase.Room;
+            var time = timeout < phase.Room ? timeout : phase.Room;
             phase.Ask(supervisor, new Begin(time));
         });
     }
@@ -71,8 +71,8 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
     }
 
     /// <summary>The node is stopping: send queued messages now, and end those that cannot be sent.</summary>
-    /// <param name="Most">The maximum duration.</param>
-    internal sealed record Begin(TimeSpan Most) : ChannelProtocol.IChannelMessage;
+    /// <param name="Timeout">The maximum duration.</param>
+    internal sealed record Begin(TimeSpan Timeout) : ChannelProtocol.IChannelMessage;
 
     /// <summary>The flush is complete.</summary>
     internal sealed class Done : ILocalMessage

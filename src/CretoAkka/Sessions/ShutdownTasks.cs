@@ -83,7 +83,7 @@ internal sealed class ShutdownPhase
 
     private readonly CoordinatedShutdown _shutdown;
 
-    /// <summary>Finds the phase, and gives it its place if the configuration does not.</summary>
+    /// <summary>Finds the phase, and orders it among the others if the configuration does not.</summary>
     public ShutdownPhase(CoordinatedShutdown shutdown)
     {
         _shutdown = shutdown;

@@ -45,7 +45,7 @@ internal sealed class TargetDispatcher(
     /// <summary>Counts and logs a message that this node cannot read. The reason is a clause.</summary>
     public void ReportUnreadable(string manifest, string reason)
     {
-        anomalies.Note(SessionAnomaly.UnreadablePayload);
+        anomalies.Increment(SessionAnomaly.UnreadablePayload);
         node.MessageLog.NotRead(gate.Peer.Id, manifest, reason);
     }
 
@@ -53,7 +53,7 @@ internal sealed class TargetDispatcher(
     public void ReportUnconfirmed(int count) => node.MessageLog.Unconfirmed(gate.Peer.Id, count);
 
     // Returns null if this node cannot read the message, or the peer may not send it. A relayed message proves nothing
-    // against its carrier, so its sender names no peer.
+    // against its relay, so its sender names no peer.
     private object? Read(in Payload payload, ref IActorRef sender)
     {
         var message = node.Codec.Read(payload, out var refusal);
@@ -90,7 +90,7 @@ internal sealed class TargetDispatcher(
     // As a dead letter in Akka, this is usual after an Ask has timed out.
     private Dispatched Reply(object message, IActorRef sender, ulong token)
     {
-        if (senders()?.TakeRecipient(token) is { } recipient)
+        if (senders()?.ResolveRecipient(token) is { } recipient)
             recipient.Tell(message, sender);
         else
             node.MessageLog.Drop(

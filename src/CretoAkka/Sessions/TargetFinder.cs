@@ -7,7 +7,7 @@ namespace CretoAkka.Sessions;
 /// <summary>Finds the local actors that a peer sends messages to. Used by the actor of one circuit only.</summary>
 internal sealed class TargetFinder(ExtendedActorSystem system)
 {
-    private const int LongestPath = 2048;
+    private const int MaxPathLength = 2048;
     private const string Users = "user";
 
     private string? _path;
@@ -31,7 +31,7 @@ internal sealed class TargetFinder(ExtendedActorSystem system)
     // empty elements and interpret a number after "#".
     private IActorRef? Resolve(string path)
     {
-        if (path.Length > LongestPath || path.Split('/') is not ["", Users, var first, ..] elements
+        if (path.Length > MaxPathLength || path.Split('/') is not ["", Users, var first, ..] elements
             || SupervisorName.Is(first) || !elements.Skip(1).All(IsName))
             return null;
         var full = elements.Skip(1).Aggregate<string, ActorPath>(

@@ -24,7 +24,7 @@ internal sealed class TargetWatch(LinkNode node, SessionPolicy policy)
     /// <returns>Whether <see cref="State"/> has changed.</returns>
     public bool Update(TimeSpan now) => Update(_target, now);
 
-    /// <summary>Reads the mailbox of a target. One that has no mailbox in this process always keeps up.</summary>
+    /// <summary>Reads the mailbox of a target. A target without a local mailbox never counts as slow.</summary>
     /// <returns>Whether <see cref="State"/> has changed.</returns>
     public bool Update(IActorRef? target, TimeSpan now)
     {

@@ -36,7 +36,7 @@ internal sealed class UnorderedInbox : Inbox
         if (_unprocessed.Remove(delivery) is not var (number, bytes))
             return;
         _receiver.Accept(number, bytes, now);
-        _receiver.Mark(_unprocessed.TakeMarker(), now);
+        _receiver.Mark(_unprocessed.RemoveAnswerableMarker(), now);
     }
 
     protected override Acknowledgement OnAckDue() => _receiver.TakeAck();
@@ -61,7 +61,7 @@ internal sealed class UnorderedInbox : Inbox
         if (frame.Marker != 0)
         {
             _unprocessed.Mark(frame.Marker);
-            _receiver.Mark(_unprocessed.TakeMarker(), now);
+            _receiver.Mark(_unprocessed.RemoveAnswerableMarker(), now);
         }
         if (frame.IsBulk)
             _receiver.DueBy(now); // The sender waits for this ack before its next bulk frame.

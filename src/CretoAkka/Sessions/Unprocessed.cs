@@ -9,11 +9,11 @@ namespace CretoAkka.Sessions;
 /// of this one. The number of messages and markers is bounded, whatever window the sender claims.
 /// </remarks>
 /// <param name="first">The number of the first delivery.</param>
-/// <param name="most">The maximum number of open messages.</param>
-internal sealed class Unprocessed(long first, int most)
+/// <param name="maxOpen">The maximum number of open messages.</param>
+internal sealed class Unprocessed(long first, int maxOpen)
 {
     // Markers come from the network, so their number needs a bound. A later marker also covers the earlier ones.
-    private const int MostMarkers = 64;
+    private const int MaxMarkers = 64;
 
     private readonly Dictionary<long, (long Number, int Bytes)> _deliveries = [];
     private readonly SortedSet<long> _open = [];
@@ -29,7 +29,7 @@ internal sealed class Unprocessed(long first, int most)
     /// <returns>The number that the target must confirm.</returns>
     public long? Add(long number, int bytes)
     {
-        if (_open.Count >= most || !_open.Add(number))
+        if (_open.Count >= maxOpen || !_open.Add(number))
             return null;
         _highest = Math.Max(_highest, number);
         _deliveries[Next] = (number, bytes);
@@ -55,13 +55,13 @@ internal sealed class Unprocessed(long first, int most)
     /// <summary>Adds a marker that covers all messages delivered so far.</summary>
     public void Mark(long marker)
     {
-        if (_markers.Count == MostMarkers)
+        if (_markers.Count == MaxMarkers)
             _markers.Dequeue();
         _markers.Enqueue((marker, _highest));
     }
 
     /// <summary>Removes and returns the highest marker with no open message before it; 0 if there is none.</summary>
-    public long TakeMarker()
+    public long RemoveAnswerableMarker()
     {
         var ready = 0L;
         while (_markers.TryPeek(out var next) && (_open.Count == 0 || _open.Min > next.Through))

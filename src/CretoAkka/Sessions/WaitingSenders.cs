@@ -26,7 +26,7 @@ internal sealed class WaitingSenders(CircuitGate gate, LinkNode node, QueueLimit
 
     private int Count => _classes[0].Count + _classes[1].Count + _classes[2].Count + _unmeasured.Count;
 
-    /// <summary>Adds a message. One without a size does not wait, because it will be refused.</summary>
+    /// <summary>Adds a message. A message without a size does not wait, because it will be refused.</summary>
     public void Add(Send message, int? bytes, TimeSpan now)
     {
         var isRefused = bytes is null || message.Traits!.Expiry <= TimeSpan.Zero;
@@ -90,7 +90,7 @@ internal sealed class WaitingSenders(CircuitGate gate, LinkNode node, QueueLimit
         ? node.HeldMessages() < node.Settings.Fallback.MaxQueueSize
         : limits.HasRoomFor(waiter.Message.Traits.Class, waiter.Bytes);
 
-    // Callers that gave up behind one that still waits would otherwise pile up.
+    // Cancelled requests would otherwise pile up behind a request that still waits.
     private void Purge()
     {
         for (var i = 0; i < _classes.Length; i++)

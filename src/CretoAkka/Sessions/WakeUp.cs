@@ -13,7 +13,7 @@ namespace CretoAkka.Sessions;
 internal struct WakeUp
 {
     // Schedulers limit the length of a timer.
-    private static readonly TimeSpan LongestSleep = TimeSpan.FromHours(1);
+    private static readonly TimeSpan MaxDelay = TimeSpan.FromHours(1);
 
     private ICancelable? _scheduled;
     private TimeSpan _at;
@@ -31,8 +31,8 @@ internal struct WakeUp
         if (at is not { } due)
             return;
         var wait = due > now ? due - now : TimeSpan.Zero;
-        if (wait > LongestSleep)
-            wait = LongestSleep;
+        if (wait > MaxDelay)
+            wait = MaxDelay;
         _at = now + wait;
         _scheduled = context.System.Scheduler.ScheduleTellOnceCancelable(wait, context.Self, message, context.Self);
     }

@@ -27,12 +27,12 @@ public sealed class SenderTableTests : TestKit
     {
         var actor = Sys.ActorOf(Props.Empty);
         var token = TokenOf(actor);
-        Assert.Equal((token, actor), (TokenOf(actor), _table.TakeRecipient(token)));
+        Assert.Equal((token, actor), (TokenOf(actor), _table.ResolveRecipient(token)));
 
         Sys.Stop(actor);
         _table.Remove(ExpectMsg<SenderEnded>(TimeSpan.FromSeconds(20)).Sender);
 
-        Assert.Equal((0, null), (_table.Count, _table.TakeRecipient(token)));
+        Assert.Equal((0, null), (_table.Count, _table.ResolveRecipient(token)));
     }
 
     [Fact]
@@ -40,7 +40,7 @@ public sealed class SenderTableTests : TestKit
     {
         var ask = TestActor.Ask("question");
         ExpectMsg("question");
-        _table.TakeRecipient(TokenOf(LastSender)).Tell("answer");
+        _table.ResolveRecipient(TokenOf(LastSender)).Tell("answer");
 
         await ask;
         _table.Remove(ExpectMsg<SenderEnded>(TimeSpan.FromSeconds(20)).Sender);
@@ -53,7 +53,7 @@ public sealed class SenderTableTests : TestKit
     {
         var token = TokenOf(PeerRef.SenderOf(_peer, 7, isAsk: true, isProven: false));
 
-        Assert.NotNull(_table.TakeRecipient(token));
+        Assert.NotNull(_table.ResolveRecipient(token));
         Assert.Equal(0, _table.Count);
     }
 
@@ -66,7 +66,7 @@ public sealed class SenderTableTests : TestKit
             TokenOf(PeerRef.SenderOf(_peer, token, isAsk: false, isProven: false));
 
         Assert.Equal(SenderTable.MaxUnwatched + 1, _table.Count);
-        Assert.Equal(TestActor, _table.TakeRecipient(own));
+        Assert.Equal(TestActor, _table.ResolveRecipient(own));
     }
 
     [Fact]

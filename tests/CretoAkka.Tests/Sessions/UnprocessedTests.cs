@@ -8,7 +8,7 @@ public class UnprocessedTests
     [Fact]
     public void No_more_messages_are_open_than_the_bound_whatever_numbers_a_sender_gives_them()
     {
-        var unprocessed = new Unprocessed(first: 1, most: 3);
+        var unprocessed = new Unprocessed(first: 1, maxOpen: 3);
         long?[] deliveries = [.. Enumerable.Range(1, 5).Select(number => unprocessed.Add(number * 1000, bytes: 7))];
         Assert.Equal([1, 2, 3, null, null], deliveries);
 
