@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics;
 
 namespace CretoAkka.Core.Circuits;
@@ -27,6 +28,7 @@ namespace CretoAkka.Core.Circuits;
 /// Console.WriteLine(step.Next.State); // Open
 /// </code>
 /// </example>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Circuit
 {
     // Doubled so often, a single tick is longer than any TimeSpan.
@@ -632,6 +634,7 @@ public enum CircuitMode
 /// <param name="Calls">Consecutive failures of calls and of what the application reports.</param>
 /// <param name="Session">Consecutive failures of the session.</param>
 /// <param name="Bulk">Consecutive failures of bulk messages.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct FailureRuns(int Calls, int Session, int Bulk = 0)
 {
     /// <summary>
@@ -677,5 +680,6 @@ public readonly record struct FailureRuns(int Calls, int Session, int Bulk = 0)
 /// <param name="TripCause">See <see cref="Circuit.TripCause"/>.</param>
 /// <param name="LastFailure">See <see cref="Circuit.LastFailure"/>.</param>
 /// <param name="IsSessionSilent">Whether the silence of the peer's session opened the circuit.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RememberedCircuit(
     TimeSpan Left, int BackoffExponent, TransitionCause TripCause, FailureCause LastFailure, bool IsSessionSilent);

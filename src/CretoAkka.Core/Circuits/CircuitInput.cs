@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace CretoAkka.Core.Circuits;
 
 /// <summary>
 /// Something that happens to a circuit: the argument of <see cref="Circuit.Step"/>. Create it with the static methods.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct CircuitInput
 {
     internal enum What
@@ -255,6 +258,7 @@ public enum FailureCause
 }
 
 /// <summary>Where an outcome comes from. A circuit counts the consecutive failures of each source separately.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum OutcomeSource
 {
     /// <summary>Calls, and outcomes that the application reports.</summary>
@@ -270,6 +274,7 @@ public enum OutcomeSource
 }
 
 /// <summary>The reply of a circuit to an input.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum CircuitReply
 {
     /// <summary>The input asked for nothing.</summary>
@@ -312,6 +317,7 @@ public enum CircuitReply
 /// <see cref="TransitionCause.None"/>. The circuit then counts failures from 0 again, as after a real trip, so the
 /// owner of the window of outcomes must clear it.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct CircuitStep(
     Circuit Next,
     CircuitReply Reply,

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using CretoAkka.Core.Circuits;
 
@@ -8,6 +9,7 @@ namespace CretoAkka.Core.Links;
 /// reports outcomes to it. Implement it to connect a link to your own circuit.
 /// </summary>
 /// <typeparam name="TPermit">The permit that an outcome returns to the circuit.</typeparam>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface ICircuitDoor<TPermit>
 {
     /// <summary>The current circuit.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
 
@@ -8,6 +9,7 @@ namespace CretoAkka.Core.Links;
 /// messages end. Implement it to use a link with your own network code.
 /// </summary>
 /// <typeparam name="TItem">The type of the messages.</typeparam>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IPeerWay<TItem>
 {
     /// <summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using CretoAkka.Core.Sessions;
 
 namespace CretoAkka.Core.Links;
@@ -13,6 +14,7 @@ namespace CretoAkka.Core.Links;
 /// <param name="Marker">The number of the marker; 0 if there is none.</param>
 /// <param name="IsBulk">Whether the frame contains a bulk message, which is then its only message.</param>
 /// <param name="Messages">The messages, in the order in which they are sent.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LinkFrame<TItem>(
     ulong Nonce, long To, long Lowest, long Marker, bool IsBulk, ImmutableArray<Numbered<TItem>> Messages)
 {
@@ -35,4 +37,5 @@ public sealed record LinkFrame<TItem>(
 /// <summary>A message with its number in the session.</summary>
 /// <param name="Number">The number of the message.</param>
 /// <param name="Item">The message.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Numbered<TItem>(long Number, TItem Item);

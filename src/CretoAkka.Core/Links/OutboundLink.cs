@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
@@ -21,6 +22,7 @@ namespace CretoAkka.Core.Links;
 /// </remarks>
 /// <typeparam name="TItem">The type of the messages.</typeparam>
 /// <typeparam name="TPermit">The permit that the outcome of a probe returns to the circuit.</typeparam>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OutboundLink<TItem, TPermit>
 {
     // If a wake-up is later than this, this process was paused, and its peers are not the cause of missed deadlines.
@@ -472,4 +474,5 @@ public sealed class OutboundLink<TItem, TPermit>
 /// The first interval between pings to a peer whose circuit is open. It doubles with each failed probe, up to the open
 /// timeout.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LinkPolicy(SessionPolicy Session, QueuePolicy Bounds, TimeSpan ProbeInterval);

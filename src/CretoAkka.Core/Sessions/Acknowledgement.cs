@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 
 namespace CretoAkka.Core.Sessions;
 
@@ -15,6 +16,7 @@ namespace CretoAkka.Core.Sessions;
 /// <param name="Highest">The highest message number that this acknowledgement covers; 0 if there is none.</param>
 /// <param name="Missing">The covered numbers that did not arrive, in ascending order.</param>
 /// <param name="Undeliverable">The covered numbers that arrived but had no target, in ascending order.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Acknowledgement(
     ulong Nonce,
     long Incarnation,
@@ -76,6 +78,7 @@ public readonly record struct Acknowledgement(
 /// <summary>The message numbers from <paramref name="First"/> to <paramref name="Last"/>, including both.</summary>
 /// <param name="First">The lowest number.</param>
 /// <param name="Last">The highest number.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct NumberRange(long First, long Last)
 {
     /// <summary>The number of message numbers in the range.</summary>
