@@ -13,7 +13,7 @@ namespace CretoAkka.Core.Sessions;
 /// </param>
 /// <param name="Incarnation">Identifies the receiver's process. A restarted process has another one.</param>
 /// <param name="Marker">The highest marker that arrived; 0 if none did.</param>
-/// <param name="Highest">The highest message number that this acknowledgement covers; 0 if there is none.</param>
+/// <param name="Highest">The highest sequence number that this acknowledgement covers; 0 if there is none.</param>
 /// <param name="Missing">The covered numbers that did not arrive, in ascending order.</param>
 /// <param name="Undeliverable">The covered numbers that arrived but had no target, in ascending order.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -46,7 +46,7 @@ public readonly record struct Acknowledgement(
     /// <summary>From wire version 4 on, whether the target keeps up.</summary>
     internal MailboxState Mailbox { get; init; }
 
-    /// <summary>Returns whether the content is possible. Checks no more ranges than the policy allows.</summary>
+    /// <summary>Returns whether the content is valid. Checks no more ranges than the policy allows.</summary>
     internal bool IsWellFormed(SessionPolicy policy) =>
         Marker >= 0
         && Highest >= 0
@@ -57,7 +57,7 @@ public readonly record struct Acknowledgement(
         && NumberRange.AreOrdered(Undeliverable, Highest)
         && NumberRange.AreOrdered(Unreadable, Highest);
 
-    /// <summary>Returns whether the receiver may have had more to report than there was room for.</summary>
+    /// <summary>Returns whether a list of ranges may have been truncated.</summary>
     internal bool MayBeCutShort(SessionPolicy policy) =>
         Missing.Length >= policy.MaxMissingRanges || Undeliverable.Length >= policy.MaxMissingRanges;
 
@@ -75,13 +75,13 @@ public readonly record struct Acknowledgement(
     }
 }
 
-/// <summary>The message numbers from <paramref name="First"/> to <paramref name="Last"/>, including both.</summary>
+/// <summary>The sequence numbers from <paramref name="First"/> to <paramref name="Last"/>, including both.</summary>
 /// <param name="First">The lowest number.</param>
 /// <param name="Last">The highest number.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct NumberRange(long First, long Last)
 {
-    /// <summary>The number of message numbers in the range.</summary>
+    /// <summary>The number of sequence numbers in the range.</summary>
     public long Count => Last - First + 1;
 
     /// <summary>

@@ -15,7 +15,7 @@ namespace CretoAkka.Core.Sessions;
 internal readonly record struct StreamReport(
     MessageClass Class, long Received, long Through, Deferral Deferral, ImmutableArray<StatusRange> Exceptions)
 {
-    /// <summary>The most ranges in a report. It is part of the wire format.</summary>
+    /// <summary>The maximum number of ranges in a report. It is part of the wire format.</summary>
     public const int MaxRanges = 256;
 
     /// <summary>Whether a correct receiver can have written this report.</summary>
@@ -61,7 +61,7 @@ internal enum DeliveryStatus
     TooLarge = 5,
 }
 
-/// <summary>Why a receiver leaves a message with its sender for now. The values are part of the wire format.</summary>
+/// <summary>Why a receiver does not accept a message yet. The values are part of the wire format.</summary>
 internal enum Deferral
 {
     None = 0,
@@ -98,7 +98,7 @@ internal sealed record StreamPosition(MessageClass Class, long After, PerClass<l
     public Chunk? Chunk { get; init; }
 
     /// <summary>
-    /// What the frame counts for in the share of lost messages. The receiver adds up the weights that arrive. Segments
+    /// The frame's weight in the loss rate. The receiver adds up the weights that arrive. Segments
     /// that are sent again count as one, or each loss would dilute itself. Bulk segments do not count.
     /// </summary>
     public int Weight { get; init; }

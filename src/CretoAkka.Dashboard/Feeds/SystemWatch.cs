@@ -72,7 +72,7 @@ internal sealed class TimelineWatcher : UntypedActor, IWithTimers
     protected override void OnReceive(object message)
     {
         if (message is not Tick)
-            _timelines.Take(message);
+            _timelines.Record(message);
         else
             KeepCounters();
     }

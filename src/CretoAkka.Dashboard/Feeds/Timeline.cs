@@ -43,7 +43,7 @@ internal sealed class Timeline(TimeProvider time)
         _evidence.TryGetValue(peer, out var kind) ? kind : null;
 
     /// <summary>Adds an event of the circuits or the quorum.</summary>
-    public void Take(object happened)
+    public void Record(object happened)
     {
         if (happened is QuorumProtocol.EvidenceReported evidence)
             _evidence[evidence.Peer] = evidence.Kind;
@@ -137,12 +137,12 @@ internal sealed class Timelines(TimeProvider time)
         IsMain(instance) ? Main : _others.GetOrAdd(instance, static (_, clock) => new Timeline(clock), time);
 
     /// <summary>Adds an event to the timeline of its instance.</summary>
-    public void Take(object happened)
+    public void Record(object happened)
     {
         if (happened is InstanceEvent { Instance: var instance, Event: var inner })
-            Of(instance).Take(inner);
+            Of(instance).Record(inner);
         else
-            Of("").Take(happened);
+            Of("").Record(happened);
     }
 }
 
