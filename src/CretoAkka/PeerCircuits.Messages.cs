@@ -115,7 +115,7 @@ public sealed partial class PeerCircuits
     private void SendToAll(object payload, MessageTraits? traits, Route? route)
     {
         ArgumentNullException.ThrowIfNull(payload);
-        var writing = new SharedWriting(_node.Codec, payload);
+        var writing = new SerializeOnce(_node.Codec, payload);
         var isForNobody = true;
         // Tell open circuits first. A pool thread continues with the actor that was told last, and that should be one
         // that can send at once.
@@ -123,7 +123,7 @@ public sealed partial class PeerCircuits
         {
             isForNobody = false;
             gate.Peer.Credit?.Revoke();
-            var message = new Send(gate.Peer.Id, payload, traits) { Writing = writing, Route = route };
+            var message = new Send(gate.Peer.Id, payload, traits) { SerializeOnce = writing, Route = route };
             gate.Peer.Actor.Tell(message, ActorRefs.NoSender);
         }
         if (isForNobody)

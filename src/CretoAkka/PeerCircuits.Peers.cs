@@ -196,11 +196,11 @@ public sealed partial class PeerCircuits
     // An idle peer with no outstanding request does not count as silent.
     private TimeSpan? SilenceOf(CircuitGate gate)
     {
-        var (signs, now) = (gate.Peer.Signs, gate.Now);
-        var heard = new[] { signs.HeardAt, gate.Latency.LastAnswer }.Max();
-        var waited = now - signs.SilentSince;
+        var (liveness, now) = (gate.Peer.Liveness, gate.Now);
+        var heard = new[] { liveness.LastAckAt, gate.Latency.LastAnswer }.Max();
+        var waited = now - liveness.SilentSince;
         var isOverdue = waited > gate.Latency.Timeout && waited > Settings.Session.MinTimeout;
-        var hasTripped = heard <= signs.TrippedAt && gate.Circuit is
+        var hasTripped = heard <= liveness.TrippedAt && gate.Circuit is
         {
             State: not CircuitState.Closed,
             Mode: CircuitMode.Automatic,

@@ -80,7 +80,8 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
             peer => _peers!.Find(peer),
             isolation,
             () => Supervisor?.Tell(PeerSupervisor.BudgetFreed.Instance));
-        var meter = settings.Metrics.Enabled ? new CircuitMeter(_node.Name, instance, settings.Metrics, Facts) : null;
+        var meter =
+            settings.Metrics.Enabled ? new CircuitMeter(_node.Name, instance, settings.Metrics, MetricsSnapshot) : null;
         _peers = new PeerTable(settings, clock, _budget, new MetricsExport(meter, _log), _slots, _log);
         _sender = new BackpressureSender(_node, clock);
         _calls = new CallRunner(_peers, clock, _slots, _log);
@@ -203,11 +204,11 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
     public void ExportTo(ICircuitMetrics metrics)
     {
         ArgumentNullException.ThrowIfNull(metrics);
-        _peers.ExportTo(metrics, Facts);
+        _peers.ExportTo(metrics, MetricsSnapshot);
     }
 
     /// <summary>Returns the numbers that belong to the node, not to a single peer.</summary>
-    internal NodeFacts Facts() => new()
+    internal NodeFacts MetricsSnapshot() => new()
     {
         Quorum = GetQuorum(),
         Peers = _peers.Gates.Aggregate(

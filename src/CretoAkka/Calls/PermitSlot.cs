@@ -81,7 +81,7 @@ internal abstract class PermitSlot(SlotTable table)
     /// <summary>The table that sweeps this slot.</summary>
     protected SlotTable Table => table;
 
-    private TimeSpan FirstDeadline => NodeClock.Later(_startedAt, _timeout);
+    private TimeSpan FirstDeadline => NodeClock.SaturatingAdd(_startedAt, _timeout);
 
     /// <summary>
     /// Starts a new permit in this slot. Only the owner, who took the slot from the pool, may call it.
@@ -202,7 +202,7 @@ internal abstract class PermitSlot(SlotTable table)
         ReportBare(Outcome.Neutral, default, now);
         _voided = true;
         (_seen, _seenSince) = (word, now);
-        Volatile.Write(ref _deadline, NodeClock.Later(now, _timeout).Ticks);
+        Volatile.Write(ref _deadline, NodeClock.SaturatingAdd(now, _timeout).Ticks);
         Volatile.Write(ref _word, word);
     }
 
@@ -232,7 +232,7 @@ internal abstract class PermitSlot(SlotTable table)
     protected void StartDeadline()
     {
         if (_timing == CallTiming.Untimed)
-            Volatile.Write(ref _deadline, NodeClock.Later(Gate.Now, _timeout).Ticks);
+            Volatile.Write(ref _deadline, NodeClock.SaturatingAdd(Gate.Now, _timeout).Ticks);
     }
 
     /// <summary>Handles a deadline that has passed.</summary>
@@ -270,7 +270,7 @@ internal abstract class PermitSlot(SlotTable table)
             return false;
         if (word != _seen)
             (_seen, _seenSince) = (word, Gate.Now);
-        return now >= NodeClock.Later(_seenSince, _timeout);
+        return now >= NodeClock.SaturatingAdd(_seenSince, _timeout);
     }
 
     private static long Word(int version) => ((long)version << VersionShift) | Running;

@@ -29,7 +29,7 @@ internal sealed class BarePayload : DirectActorRef
     /// <returns>Whether it was sent.</returns>
     public static bool TryTell(IActorRef circuit, LocalTransport transport, object? payload)
     {
-        if (payload is null || PayloadCodec.IsForActorsThemselves(payload))
+        if (payload is null || PayloadCodec.IsControlMessage(payload))
             return false;
         var sender = WithoutSender;
         if (ActorCell.GetCurrentSelfOrNoSender() is { } origin)

@@ -275,7 +275,7 @@ public static class CircuitProtocol
         /// <summary>
         /// Serializes the message once for all receivers of a broadcast; null: the message is not a broadcast.
         /// </summary>
-        internal SharedWriting? Writing { get; init; }
+        internal SerializeOnce? SerializeOnce { get; init; }
 
         /// <summary>The sender and the recipient; null: the sender of this command, and the target actor.</summary>
         internal Route? Route { get; init; }

@@ -88,6 +88,6 @@ public sealed record MessageTraits
         };
 
     /// <summary>Returns how long such a message waits at most.</summary>
-    /// <param name="maxWait">The limit of the queue.</param>
-    internal TimeSpan Patience(TimeSpan maxWait) => Expiry < maxWait ? Expiry.Value : maxWait;
+    /// <param name="maxQueueTime">The limit of the queue.</param>
+    internal TimeSpan MaxWait(TimeSpan maxQueueTime) => Expiry < maxQueueTime ? Expiry.Value : maxQueueTime;
 }

@@ -137,7 +137,7 @@ internal sealed class MeteredPeers(MetricsSettings settings)
             _members[(int)left.Share]--;
             if (left.Share == Share.Nothing)
                 return;
-            var last = left.Facts();
+            var last = left.MetricsSnapshot();
             foreach (var (i, metric) in Catalogue.Index())
             {
                 if (metric.Kind == MetricKind.Counter && left.Shares(metric))
@@ -157,7 +157,7 @@ internal sealed class MeteredPeers(MetricsSettings settings)
         var shared = new double?[lines.Length];
         foreach (var peer in peers)
         {
-            var now = peer.Facts();
+            var now = peer.MetricsSnapshot();
             foreach (var (i, line) in lines.Index())
             {
                 var metric = Catalogue[line];
@@ -186,7 +186,7 @@ internal sealed class MeteredPeers(MetricsSettings settings)
     private static Measurement<double> Of(int line, string peer, double value) => new(
         value, Catalogue[line].Tags().Prepend(KeyValuePair.Create(PeerCatalogue.PeerLabel, (object?)peer)));
 
-    private sealed record MeteredPeer(string Name, Func<PeerFacts> Facts, Share Share)
+    private sealed record MeteredPeer(string Name, Func<PeerFacts> MetricsSnapshot, Share Share)
     {
         public bool Shares(CircuitMetric<PeerFacts> metric) =>
             Share == Share.Everything || (Share == Share.Details && metric.IsDetail);

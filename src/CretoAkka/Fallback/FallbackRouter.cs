@@ -40,7 +40,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         (_forAnswers, _forRelays) = (peers.ForAnswers(), peers.ForRelays());
         Receive<HeldMessage>(Route);
         Receive<AskEnded>(m => _held.Withdraw(m.Question, clock.Now));
-        Receive<Look>(_ => DispatchHeld());
+        Receive<Retry>(_ => DispatchHeld());
         Receive<AdvanceWatermark>(mark => _held.AdvanceWatermark(mark, clock.Now));
         Receive<ShutdownFlush.Begin>(_ =>
         {
@@ -77,7 +77,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         message.Gate.Peer.Counters.Increment(FallbackKind.Queued);
         if (message.Message.Receipt)
             message.Sender.Tell(reply, message.Gate.Peer.Actor);
-        if (!Timers.IsTimerActive(Look.Instance))
+        if (!Timers.IsTimerActive(Retry.Instance))
             ScheduleRetry();
     }
 
@@ -114,9 +114,9 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
     {
         var delay = _forAnswers.WasReused || _forRelays.WasReused ? Ranking.MaxAge : Interval;
         if (_held.IsEmpty)
-            Timers.Cancel(Look.Instance);
+            Timers.Cancel(Retry.Instance);
         else
-            Timers.StartSingleTimer(Look.Instance, Look.Instance, delay);
+            Timers.StartSingleTimer(Retry.Instance, Retry.Instance, delay);
     }
 
     private static void ReturnToCircuit(HeldMessage held, bool isReceiptWanted) => Context.Parent.Tell(
@@ -150,8 +150,8 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
     private sealed record AskEnded(Pending<HeldMessage> Question) : ILocalMessage, Akka.Event.IDeadLetterSuppression;
 
     /// <summary>Retry the held messages: a peer may be healthy again.</summary>
-    internal sealed class Look : ILocalMessage
+    internal sealed class Retry : ILocalMessage
     {
-        public static readonly Look Instance = new();
+        public static readonly Retry Instance = new();
     }
 }

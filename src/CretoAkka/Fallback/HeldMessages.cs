@@ -66,7 +66,7 @@ internal sealed class HeldMessages
             asked(ask, result.Message);
         return _enteringEnded switch
         {
-            null => new Queued(message.Peer, result.Position, traits.Patience(_node.Settings.Fallback.MaxQueueTime)),
+            null => new Queued(message.Peer, result.Position, traits.MaxWait(_node.Settings.Fallback.MaxQueueTime)),
             PendingOutcome.Superseded => new Superseded(message.Peer),
             { } outcome => new Rejected(message.Peer, WhyLost(outcome), null),
         };

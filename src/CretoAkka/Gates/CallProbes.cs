@@ -29,7 +29,7 @@ internal sealed class CallProbes(TimeSpan interval)
     public void Add(TimeSpan now, TimeSpan timeout)
     {
         _lastStart = now;
-        _deadlines.Add(NodeClock.Later(now, timeout)); // The same deadline as in the call's slot.
+        _deadlines.Add(NodeClock.SaturatingAdd(now, timeout)); // The same deadline as in the call's slot.
     }
 
     /// <summary>Removes a probe that has ended.</summary>

@@ -82,7 +82,7 @@ internal sealed class CircuitGate
     {
         { State: not CircuitState.Closed } => PeerReach.CutOff,
         { IsSuspected: true } => PeerReach.Suspected,
-        _ when Peer is { IsPinged: true, Signs.HeardAt: null } => PeerReach.NotHeard,
+        _ when Peer is { IsPinged: true, Liveness.LastAckAt: null } => PeerReach.NotHeard,
         _ => PeerReach.Reached,
     };
 
@@ -420,7 +420,7 @@ internal sealed class CircuitGate
                 return CompletionReply.Stale;
             }
             if (isBusy)
-                counter.Spread();
+                counter.Stripe();
             if (_circuit.IsSuspected)
                 AdvanceTime(); // Other gates read without a lock whether this peer is trusted again.
         }
@@ -672,7 +672,7 @@ internal sealed class CircuitGate
             (Peer.Settings, _policy) = (settings, settings.Circuit);
             if (_policy.Mode != before.Circuit.Mode)
                 Commit(_circuit.Step(CircuitInput.SetMode(_policy.Mode), now, _policy), now);
-            Tell(new SettingsFollowed(this, before, settings, isOneOfMany));
+            Tell(new SettingsApplied(this, before, settings, isOneOfMany));
             return true;
         }
     }
@@ -724,10 +724,10 @@ internal sealed class CircuitGate
     }
 
     /// <summary>Returns a snapshot of the peer's state and counters, for metrics.</summary>
-    public PeerFacts Facts()
+    public PeerFacts MetricsSnapshot()
     {
         lock (_lock)
-            return _counters.Facts(StatsLocked(AdvanceTime()), Latency.Timeout);
+            return _counters.MetricsSnapshot(StatsLocked(AdvanceTime()), Latency.Timeout);
     }
 
     /// <summary>Counts a piece of evidence against the peer.</summary>
@@ -795,7 +795,7 @@ internal sealed class CircuitGate
         _probes = null;
         _windows.StartGeneration(keepOutcomes: renewed);
         if (after is { State: CircuitState.Open, Mode: CircuitMode.Automatic } && before.State != CircuitState.Open)
-            Peer.Signs.Tripped(now);
+            Peer.Liveness.OnTripped(now);
         if (after is { State: CircuitState.Closed, IsSuspected: false } && before.State != CircuitState.Closed)
             BeginRecovery();
 

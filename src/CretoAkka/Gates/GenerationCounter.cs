@@ -36,7 +36,7 @@ internal sealed class GenerationCounter
 
     /// <summary>Counts one success. Returns false if the counter is sealed.</summary>
     /// <remarks>A seal may be temporary, so a caller that gets false must retry under the gate's lock.</remarks>
-    /// <param name="isBusy">Whether it is time to call <see cref="Spread"/>.</param>
+    /// <param name="isBusy">Whether it is time to call <see cref="Stripe"/>.</param>
     /// <param name="stripe">
     /// The stripe to increment, see <see cref="Stripes"/>; null: that of the current processor.
     /// </param>
@@ -51,7 +51,7 @@ internal sealed class GenerationCounter
     }
 
     /// <summary>Gives each processor its own stripe from now on.</summary>
-    public void Spread()
+    public void Stripe()
     {
         if (!_isSealed && Stripes.Count > 1)
             _stripes ??= new Padded[Stripes.Count];

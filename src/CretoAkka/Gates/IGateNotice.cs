@@ -42,7 +42,7 @@ internal sealed record TripRefused(PeerId Peer, TransitionCause Cause, Isolation
 }
 
 /// <summary>The gate has applied new settings.</summary>
-internal sealed record SettingsFollowed(
+internal sealed record SettingsApplied(
     CircuitGate Gate, PeerSettings Before, PeerSettings After, bool IsOneOfMany) : IGateNotice
 {
     /// <inheritdoc/>

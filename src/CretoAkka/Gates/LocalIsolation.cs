@@ -46,7 +46,7 @@ internal sealed class LocalIsolation(Func<IEnumerable<CircuitGate>> gates, TimeS
         lock (_lock)
             (began, _pending) = (_pending, null);
         foreach (var gate in gates())
-            if (gate.Peer.Signs.TrippedAt >= began - window)
+            if (gate.Peer.Liveness.TrippedAt >= began - window)
                 gate.Apply(CircuitInput.Reconsider());
     }
 
@@ -54,38 +54,39 @@ internal sealed class LocalIsolation(Func<IEnumerable<CircuitGate>> gates, TimeS
         from gate in gates()
         let weight = membership.WeightOf(gate.Peer.Id.Value)
         where weight > 0
-        let signs = gate.Peer.Signs
+        let liveness = gate.Peer.Liveness
         select new MemberSigns(
-            weight, gate.Circuit.State == CircuitState.Closed, signs.TrippedAt, signs.SilentSince, signs.HeardAt);
+            weight, gate.Circuit.State == CircuitState.Closed, liveness.TrippedAt, liveness.SilentSince,
+            liveness.LastAckAt);
 }
 
 /// <summary>
 /// The liveness of one peer: when it was last asked for an acknowledgement, and when it last sent one. Thread-safe.
 /// </summary>
-internal sealed class PeerSigns
+internal sealed class PeerLiveness
 {
     private const long Never = -1;
 
     private long _silentSince = Never;
-    private long _heardAt = Never;
+    private long _lastAckAt = Never;
     private long _trippedAt = Never;
 
     /// <summary>When the oldest unanswered request was sent; null: no answer is outstanding.</summary>
     public TimeSpan? SilentSince => Read(ref _silentSince);
 
     /// <summary>When the peer last acknowledged anything; null: never.</summary>
-    public TimeSpan? HeardAt => Read(ref _heardAt);
+    public TimeSpan? LastAckAt => Read(ref _lastAckAt);
 
     /// <summary>When the peer's circuit last opened automatically; null: never.</summary>
     public TimeSpan? TrippedAt => Read(ref _trippedAt);
 
     /// <summary>Records that a message was sent that the peer must acknowledge.</summary>
-    public void Asked(TimeSpan now) => Interlocked.CompareExchange(ref _silentSince, now.Ticks, Never);
+    public void OnRequestSent(TimeSpan now) => Interlocked.CompareExchange(ref _silentSince, now.Ticks, Never);
 
     /// <summary>Records an acknowledgement.</summary>
-    public void Heard(TimeSpan now)
+    public void OnAck(TimeSpan now)
     {
-        Volatile.Write(ref _heardAt, now.Ticks);
+        Volatile.Write(ref _lastAckAt, now.Ticks);
         Forget();
     }
 
@@ -93,7 +94,7 @@ internal sealed class PeerSigns
     public void Forget() => Volatile.Write(ref _silentSince, Never);
 
     /// <summary>Records that the peer's circuit opened automatically.</summary>
-    public void Tripped(TimeSpan now) => Volatile.Write(ref _trippedAt, now.Ticks);
+    public void OnTripped(TimeSpan now) => Volatile.Write(ref _trippedAt, now.Ticks);
 
     private static TimeSpan? Read(ref long ticks) =>
         Volatile.Read(ref ticks) is var read and >= 0 ? TimeSpan.FromTicks(read) : null;

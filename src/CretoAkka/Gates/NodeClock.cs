@@ -29,7 +29,7 @@ internal sealed class NodeClock(TimeProvider time)
     public TimeProvider Provider => time;
 
     /// <summary>Adds a duration to a time, and returns the largest time on overflow. Neither may be negative.</summary>
-    public static TimeSpan Later(TimeSpan at, TimeSpan by) =>
+    public static TimeSpan SaturatingAdd(TimeSpan at, TimeSpan by) =>
         new(at.Ticks > long.MaxValue - by.Ticks ? long.MaxValue : at.Ticks + by.Ticks);
 
     /// <summary>Returns the time left until a deadline; zero if it has passed.</summary>

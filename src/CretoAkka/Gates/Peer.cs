@@ -55,7 +55,7 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     public bool NeedsRestart { get => _needsRestart; set => _needsRestart = value; }
 
     /// <summary>When the peer was last asked for an acknowledgement, and when it last sent one.</summary>
-    public PeerSigns Signs { get; } = new();
+    public PeerLiveness Liveness { get; } = new();
 
     /// <summary>The counters of the peer's calls and messages.</summary>
     public PeerCounters Counters { get; } = new();

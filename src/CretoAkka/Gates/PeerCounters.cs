@@ -126,7 +126,7 @@ internal sealed class PeerCounters
     };
 
     /// <summary>Returns a snapshot of the peer for metrics.</summary>
-    public PeerFacts Facts(in CircuitStats circuit, TimeSpan timeout)
+    public PeerFacts MetricsSnapshot(in CircuitStats circuit, TimeSpan timeout)
     {
         var messages = MessageStats;
         return new()

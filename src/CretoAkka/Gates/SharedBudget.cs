@@ -48,7 +48,7 @@ internal sealed class SharedBudget(
     public IsolationRefusal TryAcquire(in IsolationRequest request, TimeSpan now)
     {
         if (request.Rank == IsolationRank.Open && IsCheckDue())
-            LookAtOurselves(now);
+            CheckLocalIsolation(now);
         while (true)
         {
             var budget = Now;
@@ -124,7 +124,7 @@ internal sealed class SharedBudget(
     }
 
     /// <summary>Applies new limits.</summary>
-    public void Follow(IsolationPolicy changed) =>
+    public void ApplyPolicy(IsolationPolicy changed) =>
         ImmutableInterlocked.Update(ref _budget, static (budget, to) => budget.Under(to), changed);
 
     /// <summary>Records that a peer is proven faulty.</summary>
@@ -139,7 +139,7 @@ internal sealed class SharedBudget(
         ImmutableInterlocked.Update(ref _charges, static (charges, peer) => charges.Forgive(peer), peer);
 
     /// <summary>Checks whether this node itself is cut off. While it is, no circuit opens automatically.</summary>
-    public void LookAtOurselves(TimeSpan now)
+    public void CheckLocalIsolation(TimeSpan now)
     {
         if (isolation is null || Now.Membership is not { } membership)
             return;

@@ -29,7 +29,7 @@ internal record Outgoing(int Serializer, string Manifest, ReadOnlyMemory<byte> D
     /// <summary>
     /// Wraps a message that is not serialized, because it need not wait or stays on this node.
     /// </summary>
-    public static Outgoing Unwritten(object payload, int size) => new(0, "", default, payload) { Bytes = size };
+    public static Outgoing Unserialized(object payload, int size) => new(0, "", default, payload) { Bytes = size };
 }
 
 /// <summary>Marks the library's own messages, which neither the application nor a peer may send as a payload.</summary>

@@ -66,7 +66,7 @@ internal sealed class PayloadCodec(
     public bool TryWrite(object payload, bool isPlain, out Outgoing? written, out string? refusal)
     {
         (written, refusal) = (null, null);
-        if (IsForActorsThemselves(payload))
+        if (IsControlMessage(payload))
         {
             refusal = $"A {payload.GetType().Name} controls an actor, and is not sent to other nodes.";
             return false;
@@ -164,7 +164,7 @@ internal sealed class PayloadCodec(
             var message = payload.Serializer == JsonMessage
                 ? ReadJson(payload, out refusal)
                 : ReadBySerializer(payload, out refusal);
-            if (message is not null && !IsForActorsThemselves(message))
+            if (message is not null && !IsControlMessage(message))
                 return message;
             refusal ??= "it controls actors, or is empty";
         }
@@ -252,7 +252,7 @@ internal sealed class PayloadCodec(
     /// Returns whether a message controls actors instead of carrying data. Such messages are never sent.
     /// </summary>
     // A peer must not be able to stop an actor, or to reach others through it.
-    public static bool IsForActorsThemselves(object message) =>
+    public static bool IsControlMessage(object message) =>
         message is IPossiblyHarmful or IAutoReceivedMessage or ISystemMessage or INotAPayload;
 
     private sealed record KnownTypes(MessageJson Json, ConcurrentDictionary<Type, Format> Formats);

@@ -29,10 +29,10 @@ internal sealed class MetricsExport(CircuitMeter? meter, ILoggingAdapter log)
     /// <summary>Starts the export of a peer.</summary>
     public void Add(CircuitGate gate)
     {
-        gate.Latency.Meter ??= meter?.Add(gate.Peer.Id, gate.Facts);
+        gate.Latency.Meter ??= meter?.Add(gate.Peer.Id, gate.MetricsSnapshot);
         try
         {
-            gate.Latency.Metrics = _metrics?.Add(gate.Peer.Id, gate.Facts);
+            gate.Latency.Metrics = _metrics?.Add(gate.Peer.Id, gate.MetricsSnapshot);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {

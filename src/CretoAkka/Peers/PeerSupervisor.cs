@@ -50,7 +50,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         Receive<EvidenceStands>(_ => quorum.QuarantineCharged());
         Receive<BudgetFreed>(_ => quorum.QuarantineCharged());
         Receive<IsolationChanged>(Announce);
-        Receive<Tick>(_ => quorum.LookAtOurselves());
+        Receive<Tick>(_ => quorum.CheckLocalIsolation());
         Receive<ActorStopped>(Replace);
         Receive<PauseOver>(static _ => { });
         Receive<ShutdownFlush.Begin>(m => Context.ActorOf(

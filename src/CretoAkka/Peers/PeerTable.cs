@@ -350,7 +350,7 @@ internal sealed class PeerTable
                     "The settings for all peers must not have an address, and must not change session.",
                     nameof(settings));
             _settings = (_settings with { Default = settings }).Validate();
-            _budget.Follow(_settings.Isolation);
+            _budget.ApplyPolicy(_settings.Isolation);
             if (settings != before)
                 _log.Warning("Settings of all circuits {Before} -> {After}", before, settings);
             foreach (var gate in Gates)
@@ -377,7 +377,7 @@ internal sealed class PeerTable
         {
             var before = _settings;
             _settings = settings;
-            _budget.Follow(settings.Isolation);
+            _budget.ApplyPolicy(settings.Isolation);
             _removedInCode.RemoveWhere(
                 peer => !settings.Peers.TryGetValue(peer, out var own) || own.Address != before.For(peer).Address);
             _namedInCodeFirst.UnionWith(settings.Peers.Keys.Where(

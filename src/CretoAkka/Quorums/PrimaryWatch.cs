@@ -79,7 +79,7 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
 
     private void OnReported(Reported m)
     {
-        var (now, until) = (_clock.Now, NodeClock.Later(_clock.Now, ReportLifetime));
+        var (now, until) = (_clock.Now, NodeClock.SaturatingAdd(_clock.Now, ReportLifetime));
         if (_budget.Now.Membership is { } members)
         {
             var step = _reports.Under(members).Take(m.Author.Value, m.Failing, until, now);
@@ -127,7 +127,7 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
     // If more peers fail than a report may name, all nodes choose the same ones, so that each gets enough reports.
     private ImmutableArray<string> Failing() => _budget.Now.Membership is not { } members
         ? []
-        : [.. members.Weights.Keys.Where(IsFailing).Order(StringComparer.Ordinal).Take(MostFailing)];
+        : [.. members.Weights.Keys.Where(IsFailing).Order(StringComparer.Ordinal).Take(MaxFailing)];
 
     private void Repeat()
     {
@@ -172,7 +172,7 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
                 continue;
             var own = _failing.Contains(member) ? report.Without(member) : report;
             if (own.Failing.Length > 0)
-                _informedUntil[member] = NodeClock.Later(now, ReportLifetime);
+                _informedUntil[member] = NodeClock.SaturatingAdd(now, ReportLifetime);
             if (_informedUntil.TryGetValue(member, out var until) && now < until)
                 _find(member)?.Peer.Actor.Tell(own);
         }

@@ -20,7 +20,7 @@ internal sealed class QuorumWatch(
     }
 
     /// <summary>Checks whether this node itself is cut off.</summary>
-    public void LookAtOurselves() => budget.LookAtOurselves(clock.Now);
+    public void CheckLocalIsolation() => budget.CheckLocalIsolation(clock.Now);
 
     /// <summary>Lets the circuits that opened while this node was cut off probe their peers at once.</summary>
     public void Reconsider() => isolation.Reconsider();

@@ -55,7 +55,7 @@ internal sealed class PeerRef : StandInRef
 
     /// <summary>Returns whether a message is for the actor of a circuit, and is never sent to its peer.</summary>
     public static bool IsForCircuit(object? message) => message is null
-        || PayloadCodec.IsForActorsThemselves(message)
+        || PayloadCodec.IsControlMessage(message)
         || message is IReply or ActorIdentity or ListenerMessage
             or FSMBase.SubscribeTransitionCallBack or FSMBase.UnsubscribeTransitionCallBack;
 

@@ -42,7 +42,7 @@ internal sealed class BackpressureSender(LinkNode node, NodeClock clock)
             Traits = ReferenceEquals(traits, MessageTraits.Default)
                 ? DefaultReserved
                 : traits with { IsReserved = true },
-            Writing = new SharedWriting(node.Codec, message.Payload),
+            SerializeOnce = new SerializeOnce(node.Codec, message.Payload),
         };
         var credit = gate?.Peer.EnsureCredit();
         return credit is { IsGranted: true } && TryUseCredit(message, credit, circuit)
@@ -62,7 +62,7 @@ internal sealed class BackpressureSender(LinkNode node, NodeClock clock)
     private static bool TryUseCredit(Send message, SendCredit credit, IActorRef circuit) =>
         message.Traits is { Substitutable: false } traits
         && !(traits.Expiry <= TimeSpan.Zero)
-        && message.Writing!.TryWrite(isPlain: false, out var written, out _)
+        && message.SerializeOnce!.TryWrite(isPlain: false, out var written, out _)
         && credit.TryTell(
             circuit, message, traits.Class,
             written!.Bytes + RouteEnvelope.SizeFor(message.Route) + FallbackSettings.MessageOverhead);
@@ -80,7 +80,7 @@ internal sealed class BackpressureSender(LinkNode node, NodeClock clock)
             using var timer = clock.Provider.CreateTimer(
                 _ => request.Fail(NoRoom(peer)),
                 null,
-                traits.Expiry > TimeSpan.Zero ? traits.Patience(maxWait) : maxWait,
+                traits.Expiry > TimeSpan.Zero ? traits.MaxWait(maxWait) : maxWait,
                 Timeout.InfiniteTimeSpan);
             if (_isClosed)
                 request.Refuse(Stopped);

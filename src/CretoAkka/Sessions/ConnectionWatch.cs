@@ -26,7 +26,7 @@ internal sealed class ConnectionWatch(CircuitGate gate, IPeerTransport transport
 
     // Silence counts only while this node waits for an answer.
     private TimeSpan? SilentAt => transport is ConnectionTransport { IsUp: true }
-        && gate.Peer.Signs.SilentSince is { } asked
+        && gate.Peer.Liveness.SilentSince is { } asked
             ? Times.Max(asked, _activeAt) + MaxSilence
             : null;
 

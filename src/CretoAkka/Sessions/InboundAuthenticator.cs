@@ -64,7 +64,7 @@ internal sealed class InboundAuthenticator(CircuitGate gate, LinkNode node, Inbo
     /// <summary>Reads a verified frame; null if it is invalid, which is evidence against the peer.</summary>
     public Frame? Read(SealedFrame verified)
     {
-        if (Sealing.Frame(verified) is { } frame && frame.To == node.Incarnation)
+        if (Mac.Frame(verified) is { } frame && frame.To == node.Incarnation)
             return frame;
         anomalies.Increment(SessionAnomaly.Contradiction);
         if (!_isCharged)

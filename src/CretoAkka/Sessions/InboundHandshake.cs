@@ -26,17 +26,17 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, LinkN
     /// <returns>The answer; null if the peer did not sign the hello, or if it cannot open a session.</returns>
     public Welcome? Answer(Hello m)
     {
-        var opening = new Opening(
+        var handshake = new HandshakeData(
             peer.Value, node.Name, m.Nonce, m.Incarnation, m.LowestVersion, m.HighestVersion, m.Proof!.Key);
         var known = Find(m.Nonce);
-        if (known is not null && !known.Opening.IsSame(opening))
+        if (known is not null && !known.HandshakeData.IsSame(handshake))
             return null;
-        if (!by.Verify(peer, opening.Hello(m.Ping), m.Proof.Signature.Span))
+        if (!by.Verify(peer, handshake.Hello(m.Ping), m.Proof.Signature.Span))
             return null;
-        if ((known ?? Propose(opening)) is not { } session)
+        if ((known ?? Propose(handshake)) is not { } session)
             return null;
         session.Hello = m;
-        var text = opening.Welcome(m.Ping, node.Incarnation, session.Version, session.OwnKey.Span);
+        var text = handshake.Welcome(m.Ping, node.Incarnation, session.Version, session.OwnKey.Span);
         return new(node.Name, m.Nonce, node.Incarnation, m.Ping, session.Version)
         {
             Proof = new(session.OwnKey, by.Sign(text)),
@@ -45,7 +45,7 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, LinkN
 
     /// <summary>Returns whether the peer's present key is the one that opened the active session.</summary>
     public bool IsStillValid() => _live is { Hello: { } hello } session
-        && by.Verify(peer, session.Opening.Hello(hello.Ping), hello.Proof!.Signature.Span);
+        && by.Verify(peer, session.HandshakeData.Hello(hello.Ping), hello.Proof!.Signature.Span);
 
     /// <summary>Returns whether a session with this number is active or proposed.</summary>
     public bool Knows(ulong nonce) => Find(nonce) is not null;
@@ -56,7 +56,7 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, LinkN
     /// </summary>
     public bool IsSealed(SealedFrame m)
     {
-        if (Find(m.Nonce) is not { } session || !Sealing.IsUnder(session.Keys.Frames, m.Bytes))
+        if (Find(m.Nonce) is not { } session || !Mac.Verify(session.Keys.Frames, m.Bytes))
             return false;
         if (session == _pending)
         {
@@ -74,11 +74,11 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, LinkN
     public PrimaryReport? Open(SealedPrimaryReport m)
     {
         if (Find(m.Nonce) is not { } session
-            || !Sealing.IsUnder(session.Keys.Reports, m.Bytes)
-            || Sealing.PrimaryReport(m) is not
+            || !Mac.Verify(session.Keys.Reports, m.Bytes)
+            || Mac.PrimaryReport(m) is not
             {
                 Primary.Length: <= PeerId.MaxLength,
-                Failing.Length: <= PrimaryReport.MostFailing,
+                Failing.Length: <= PrimaryReport.MaxFailing,
             } report
             || report.Number <= session.LastReport)
             return null;
@@ -87,25 +87,26 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, LinkN
     }
 
     /// <summary>Creates the signed answer that this node does not know a session.</summary>
-    public Stranger Deny(ulong nonce) => new(node.Name, nonce, node.Incarnation)
+    public UnknownSession Deny(ulong nonce) => new(node.Name, nonce, node.Incarnation)
     {
-        Proof = new(default, by.Sign(Opening.Stranger(node.Name, peer.Value, nonce, node.Incarnation))),
+        Proof = new(default, by.Sign(HandshakeData.UnknownSession(node.Name, peer.Value, nonce, node.Incarnation))),
     };
 
     private Proposal? Find(ulong nonce) =>
-        _live?.Opening.Nonce == nonce ? _live : _pending?.Opening.Nonce == nonce ? _pending : null;
+        _live?.HandshakeData.Nonce == nonce ? _live : _pending?.HandshakeData.Nonce == nonce ? _pending : null;
 
-    private Proposal? Propose(Opening opening)
+    private Proposal? Propose(HandshakeData handshake)
     {
         _own ??= by.BeginExchange();
         var key = _own.PublicKey;
-        if (CommonVersion(opening.LowestVersion, opening.HighestVersion) is not { } version
-            || _own.Agree(opening.Key.Span) is not { } secret)
+        if (CommonVersion(handshake.LowestVersion, handshake.HighestVersion) is not { } version
+            || _own.Agree(handshake.Key.Span) is not { } secret)
             return null;
-        return _pending = new(opening, version, key, opening.Keys(secret, node.Incarnation, version, key.Span));
+        return _pending = new(handshake, version, key, handshake.Keys(secret, node.Incarnation, version, key.Span));
     }
 
-    private sealed record Proposal(Opening Opening, int Version, ReadOnlyMemory<byte> OwnKey, SessionKeys Keys)
+    private sealed record Proposal(
+        HandshakeData HandshakeData, int Version, ReadOnlyMemory<byte> OwnKey, SessionKeys Keys)
     {
         /// <summary>The number of the latest report about other peers; 0: none has come.</summary>
         public long LastReport { get; set; }

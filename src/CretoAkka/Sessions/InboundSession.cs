@@ -108,7 +108,7 @@ internal sealed class InboundSession(
                 node.MessageLog.NotRead(gate.Peer.Id, "frame", "it is cut off or damaged");
                 break;
             case Frame m:
-                sender.Tell(new Stranger(node.Name, m.Nonce, node.Incarnation), gate.Peer.Actor);
+                sender.Tell(new UnknownSession(node.Name, m.Nonce, node.Incarnation), gate.Peer.Actor);
                 break;
         }
         return PeerActivity.Alive;

@@ -10,13 +10,13 @@ internal sealed class OutboundHandshake : IDisposable
     private readonly IPeerAuthenticator _by;
     private readonly PeerId _peer;
     private readonly IKeyExchange _own;
-    private readonly Opening _opening;
+    private readonly HandshakeData _handshake;
     private ReadOnlyMemory<byte> _theirs;
 
     public OutboundHandshake(IPeerAuthenticator by, PeerId peer, LinkNode node, ulong nonce)
     {
         (_by, _peer, _own) = (by, peer, by.BeginExchange());
-        _opening = new(
+        _handshake = new(
             node.Name, peer.Value, nonce, node.Incarnation, LowestVersion, node.HighestVersion, _own.PublicKey);
     }
 
@@ -25,18 +25,18 @@ internal sealed class OutboundHandshake : IDisposable
 
     /// <summary>Adds this node's signature to a hello.</summary>
     public Hello Sign(Hello hello) =>
-        hello with { Proof = new(_opening.Key, _by.Sign(_opening.Hello(hello.Ping))) };
+        hello with { Proof = new(_handshake.Key, _by.Sign(_handshake.Hello(hello.Ping))) };
 
     /// <summary>Returns whether the peer has signed this answer to a hello of this session.</summary>
     public bool IsSigned(Welcome m) => m.Proof is { } proof
         && _by.Verify(
-            _peer, _opening.Welcome(m.Ping, m.Incarnation, m.Version, proof.Key.Span), proof.Signature.Span);
+            _peer, _handshake.Welcome(m.Ping, m.Incarnation, m.Version, proof.Key.Span), proof.Signature.Span);
 
     /// <summary>Returns whether the peer has signed that it does not know this session.</summary>
-    public bool IsSigned(Stranger m) => m.Proof is { } proof
+    public bool IsSigned(UnknownSession m) => m.Proof is { } proof
         && _by.Verify(
             _peer,
-            Opening.Stranger(_peer.Value, _opening.From, m.Nonce, m.Incarnation),
+            HandshakeData.UnknownSession(_peer.Value, _handshake.From, m.Nonce, m.Incarnation),
             proof.Signature.Span);
 
     /// <summary>
@@ -47,7 +47,7 @@ internal sealed class OutboundHandshake : IDisposable
         var theirs = m.Proof!.Key;
         if (_own.Agree(theirs.Span) is not { } secret)
             return false;
-        (Keys, _theirs) = (_opening.Keys(secret, m.Incarnation, m.Version, theirs.Span), theirs);
+        (Keys, _theirs) = (_handshake.Keys(secret, m.Incarnation, m.Version, theirs.Span), theirs);
         _own.Dispose();
         return true;
     }
@@ -56,7 +56,7 @@ internal sealed class OutboundHandshake : IDisposable
     public bool Fits(Welcome m) => m.Proof!.Key.Span.SequenceEqual(_theirs.Span);
 
     /// <summary>Returns whether the authentication code of an acknowledgement is valid.</summary>
-    public bool IsSealed(SealedAcknowledged m) => Keys is { } keys && Sealing.IsUnder(keys.Acknowledgements, m.Bytes);
+    public bool IsSealed(SealedAcknowledged m) => Keys is { } keys && Mac.Verify(keys.Acknowledgements, m.Bytes);
 
     /// <inheritdoc/>
     public void Dispose() => _own.Dispose();

@@ -311,7 +311,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
             case Acknowledged m when IsEstablished:
                 OnAck(m.Acknowledgement, now);
                 break;
-            case Stranger m when m.Nonce == _link.Nonce && IsEstablished:
+            case UnknownSession m when m.Nonce == _link.Nonce && IsEstablished:
                 _link.BeginForgotten(m.Incarnation, now);
                 break;
             default:
@@ -410,7 +410,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
                 else
                     Drop(AuthenticationFailure.Forged);
                 break;
-            case Stranger { Proof: not null } m when m.Nonce == _link.Nonce && IsEstablished:
+            case UnknownSession { Proof: not null } m when m.Nonce == _link.Nonce && IsEstablished:
                 if (_handshake!.IsSigned(m))
                     _link.BeginForgotten(m.Incarnation, now);
                 else
@@ -422,7 +422,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
                 else
                     Drop(AuthenticationFailure.Forged);
                 break;
-            case Welcome { Proof: null } or Stranger { Proof: null } or Acknowledged:
+            case Welcome { Proof: null } or UnknownSession { Proof: null } or Acknowledged:
                 Drop(AuthenticationFailure.NoProof);
                 break;
             default:
@@ -438,7 +438,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
 
     private void OnVerifiedAck(SealedAcknowledged message, TimeSpan now)
     {
-        if (Sealing.Acknowledged(message) is { } acknowledged)
+        if (Mac.Acknowledged(message) is { } acknowledged)
             OnAck(acknowledged.Acknowledgement, now);
         else
         {

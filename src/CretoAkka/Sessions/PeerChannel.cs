@@ -403,7 +403,7 @@ internal sealed class PeerChannel
     /// <returns>Whether it was sent. If not, call <see cref="Send"/>.</returns>
     public bool TrySendDirectly(object payload, MessageTraits traits, Route? route) =>
         _plain is not null
-        && !PayloadCodec.IsForActorsThemselves(payload)
+        && !PayloadCodec.IsControlMessage(payload)
         && _plain.TrySendDirectly(payload, traits, route?.Origin);
 
     /// <summary>Accepts a message into the queue. The next flush sends it.</summary>
@@ -417,7 +417,8 @@ internal sealed class PeerChannel
         if (message.Route is { To: not 0 } && !_gate.Peer.TakesMessages)
             ConnectForReplies();
         ScheduleFlush();
-        return Accept(message.Payload, traits, message.Writing, sender, needsReply: message.Receipt, message.Route);
+        return Accept(
+            message.Payload, traits, message.SerializeOnce, sender, needsReply: message.Receipt, message.Route);
     }
 
     /// <summary>Accepts a message that this node relays for another peer, if there is a session with room.</summary>
@@ -431,7 +432,7 @@ internal sealed class PeerChannel
     }
 
     private IReply? Accept(
-        object payload, MessageTraits traits, SharedWriting? writing, IActorRef? sender, bool needsReply, Route? route)
+        object payload, MessageTraits traits, SerializeOnce? writing, IActorRef? sender, bool needsReply, Route? route)
     {
         var now = _gate.Now;
         if (_transport is null || (!_gate.Peer.TakesMessages && route is not { To: not 0 }))
@@ -442,10 +443,10 @@ internal sealed class PeerChannel
             return Refuse(payload, traits, $"The {type} expired before it was sent: its Expiry is not above zero.");
         }
 
-        var isTold = _plain is { IsIdle: true } && !PayloadCodec.IsForActorsThemselves(payload);
-        var isUnwritten = isTold || (_transport is LocalTransport && !PayloadCodec.IsForActorsThemselves(payload));
+        var isTold = _plain is { IsIdle: true } && !PayloadCodec.IsControlMessage(payload);
+        var isUnwritten = isTold || (_transport is LocalTransport && !PayloadCodec.IsControlMessage(payload));
         string? refusal = null;
-        if ((isUnwritten ? Outgoing.Unwritten(payload, traits.Size) : Write(payload, writing, out refusal))
+        if ((isUnwritten ? Outgoing.Unserialized(payload, traits.Size) : Write(payload, writing, out refusal))
             is not { } message)
             return Refuse(payload, traits, refusal!);
         if (_session?.WhyNotFor(message) is { } unreadable)
@@ -488,7 +489,8 @@ internal sealed class PeerChannel
         null => null,
         LocalTransport => message.Traits!.Size,
         _ when _plain is { IsIdle: true } => 0,
-        _ => Write(message.Payload, message.Writing, out _)?.Bytes + RouteEnvelope.SizeFor(message.Route) is var bytes
+        _ => Write(message.Payload, message.SerializeOnce,
+        out _)?.Bytes + RouteEnvelope.SizeFor(message.Route) is var bytes
             && bytes <= _node.Settings.Fallback.QueueBytes ? bytes : null,
     };
 
@@ -524,7 +526,7 @@ internal sealed class PeerChannel
     {
         if (sender is not null)
             (_receipts ??= []).Add(result.Message!, sender);
-        return new Queued(_gate.Peer.Id, result.Position, traits.Patience(_node.Settings.Fallback.MaxQueueTime));
+        return new Queued(_gate.Peer.Id, result.Position, traits.MaxWait(_node.Settings.Fallback.MaxQueueTime));
     }
 
     // Messages that arrive together share frames, so they leave with the next Advance. In a long burst that comes only
@@ -572,7 +574,7 @@ internal sealed class PeerChannel
         && bulk.Waiting < _node.Settings.Fallback.MaxQueueSize / RelayShare
         && bulk.WaitingBytes < _node.Settings.Fallback.QueueBytes / RelayShare;
 
-    private Outgoing? Write(object payload, SharedWriting? writing, out string? refusal)
+    private Outgoing? Write(object payload, SerializeOnce? writing, out string? refusal)
     {
         var isPlain = _plain is not null;
         Outgoing? written;

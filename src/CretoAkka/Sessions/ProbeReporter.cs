@@ -25,7 +25,7 @@ internal sealed class ProbeReporter(CircuitGate gate, Action newIncarnation) : I
     {
         if (!gate.TryAdmitProbe(now, patience, out permit))
             return false;
-        gate.Peer.Signs.Asked(now);
+        gate.Peer.Liveness.OnRequestSent(now);
         return true;
     }
 
@@ -34,7 +34,7 @@ internal sealed class ProbeReporter(CircuitGate gate, Action newIncarnation) : I
     {
         if (latency is { } measured)
             gate.Latency.Record(measured, LatencyStatus.Success, now);
-        gate.Peer.Signs.Heard(now);
+        gate.Peer.Liveness.OnAck(now);
         gate.CompleteProbe(permit, Outcome.Success, FailureCause.Unspecified);
     }
 
@@ -52,7 +52,7 @@ internal sealed class ProbeReporter(CircuitGate gate, Action newIncarnation) : I
     /// </summary>
     public void Pass(Admission permit)
     {
-        gate.Peer.Signs.Forget();
+        gate.Peer.Liveness.Forget();
         gate.CompleteProbe(permit, Outcome.Success, FailureCause.Unspecified);
     }
 
@@ -68,7 +68,7 @@ internal sealed class ProbeReporter(CircuitGate gate, Action newIncarnation) : I
         if (latency is { } measured)
         {
             gate.Latency.Record(measured, LatencyStatus.Failure, now);
-            gate.Peer.Signs.Heard(now);
+            gate.Peer.Liveness.OnAck(now);
         }
         gate.CompleteProbe(permit, Outcome.Failure, cause);
     }
@@ -89,13 +89,13 @@ internal sealed class ProbeReporter(CircuitGate gate, Action newIncarnation) : I
     {
         if (latency is { } measured)
             gate.Latency.Sample(measured, now);
-        gate.Peer.Signs.Heard(now);
+        gate.Peer.Liveness.OnAck(now);
     }
 
     /// <summary>Reports that the probe shows nothing about the peer.</summary>
     public void Ignore(Admission permit, TimeSpan now)
     {
-        gate.Peer.Signs.Forget();
+        gate.Peer.Liveness.Forget();
         gate.CompleteProbe(permit, Outcome.Neutral, FailureCause.Unspecified);
     }
 

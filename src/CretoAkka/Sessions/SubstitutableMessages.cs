@@ -39,7 +39,7 @@ internal sealed class SubstitutableMessages(CircuitGate gate, LinkNode node, Out
         for (var room = node.RoomAtOtherPeers(); taken.Count < room && _waiting.TryDequeue(out var next);)
         {
             var (message, traits) = next;
-            var left = traits.Patience(node.Settings.Fallback.MaxQueueTime) - (now - message.EnqueuedAt);
+            var left = traits.MaxWait(node.Settings.Fallback.MaxQueueTime) - (now - message.EnqueuedAt);
             if (message.State != PendingState.Queued || left <= TimeSpan.Zero)
                 continue;
             queue.End(message, PendingOutcome.Forwarded);

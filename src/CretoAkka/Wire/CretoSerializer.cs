@@ -22,7 +22,7 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
     private const string WelcomeManifest = "W";
     private const string FrameManifest = "F";
     private const string AcknowledgedManifest = "A";
-    private const string StrangerManifest = "S";
+    private const string UnknownSessionManifest = "S";
     private const string RelayManifest = "R";
     private const string SealedFrameManifest = "FC";
     private const string SealedAcknowledgedManifest = "AC";
@@ -44,7 +44,7 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
         PrimaryReport { Key: not null } or SealedPrimaryReport => SealedPrimaryReportManifest,
         Hello => HelloManifest,
         Welcome => WelcomeManifest,
-        Stranger => StrangerManifest,
+        UnknownSession => UnknownSessionManifest,
         RelayedMessage => RelayManifest,
         Unknown when IsNext => NextVersion.Manifest,
         _ => throw new ArgumentException($"{o.GetType()} is not a message of a session.", nameof(o)),
@@ -60,7 +60,7 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
         Acknowledged m => Encode(WireMapping.ToWire(m), room, m.Key),
         Hello m => Encode(WireMapping.ToWire(m), room),
         Welcome m => Encode(WireMapping.ToWire(m), room),
-        Stranger m => Encode(WireMapping.ToWire(m), room),
+        UnknownSession m => Encode(WireMapping.ToWire(m), room),
         RelayedMessage m => Encode(WireMapping.ToWire(m), room),
         Unknown m when IsNext => Encode(NextVersion.HeaderOf(m), room),
         SealedFrame m => [.. new byte[room], .. m.Bytes.Span],
@@ -110,13 +110,13 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
     }
 
     private static int TrailerSize(ReadOnlySpan<byte> extra, SessionKey? key) =>
-        extra.Length + (key is null ? 0 : Sealing.Trailer);
+        extra.Length + (key is null ? 0 : Mac.Trailer);
 
     private static byte[] Finish(byte[] bytes, int room, ReadOnlySpan<byte> extra, SessionKey? key)
     {
         extra.CopyTo(bytes.AsSpan(^TrailerSize(extra, key)));
         if (key is not null)
-            Sealing.Seal(bytes.AsSpan(room), key);
+            Mac.Seal(bytes.AsSpan(room), key);
         return bytes;
     }
 
@@ -126,7 +126,7 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
         AcknowledgedManifest => WireMapping.FromWire(Proto.Acknowledgement.Parser.ParseFrom(bytes)),
         HelloManifest => WireMapping.FromWire(Proto.Hello.Parser.ParseFrom(bytes)),
         WelcomeManifest => WireMapping.FromWire(Proto.Welcome.Parser.ParseFrom(bytes)),
-        StrangerManifest => WireMapping.FromWire(Proto.Stranger.Parser.ParseFrom(bytes)),
+        UnknownSessionManifest => WireMapping.FromWire(Proto.Stranger.Parser.ParseFrom(bytes)),
         RelayManifest => WireMapping.FromWire(Proto.Relay.Parser.ParseFrom(bytes)),
         SealedFrameManifest => Sealed(bytes, static (from, nonce, all) => new SealedFrame(from, nonce, all)),
         SealedAcknowledgedManifest =>
@@ -138,7 +138,7 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
 
     private static ISessionMessage Sealed(byte[] bytes, Func<string, ulong, byte[], ISessionMessage> make)
     {
-        var (from, nonce) = Sealing.Header(bytes);
+        var (from, nonce) = Mac.Header(bytes);
         return make(from, nonce, bytes);
     }
 }

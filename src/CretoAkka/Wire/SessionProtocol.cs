@@ -124,7 +124,7 @@ internal static class SessionProtocol
         string From, ulong Nonce, long Number, string Primary, long View, bool IsWithdrawn) : IInbound
     {
         /// <summary>How many peers a report may name. A receiver refuses one with more.</summary>
-        public const int MostFailing = 64;
+        public const int MaxFailing = 64;
 
         /// <summary>The peers whose circuits are open at the sender.</summary>
         public ImmutableArray<string> Failing { get; init; } = [];
@@ -142,7 +142,8 @@ internal static class SessionProtocol
     public sealed record Unknown(string From) : IInbound;
 
     /// <summary>The answer to a frame of a session that the receiver does not know.</summary>
-    public sealed record Stranger(string From, ulong Nonce, long Incarnation) : IAnswer
+    /// <remarks>Its name in creto.proto is <c>Stranger</c>.</remarks>
+    public sealed record UnknownSession(string From, ulong Nonce, long Incarnation) : IAnswer
     {
         /// <summary>The receiver's signature; null: the message is not authenticated.</summary>
         public Proof? Proof { get; init; }

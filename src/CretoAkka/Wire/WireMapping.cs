@@ -139,7 +139,7 @@ internal static class WireMapping
         Failing = { m.Failing },
     };
 
-    public static Proto.Stranger ToWire(SessionProtocol.Stranger m) => new()
+    public static Proto.Stranger ToWire(SessionProtocol.UnknownSession m) => new()
     {
         Version = Version,
         From = m.From,
@@ -209,7 +209,7 @@ internal static class WireMapping
     private static Payload FromWire(Proto.Payload p) =>
         new(p.Number, p.Serializer, p.Manifest, p.Data.Memory) { IsUnshared = true };
 
-    public static SessionProtocol.Stranger FromWire(Proto.Stranger m) =>
+    public static SessionProtocol.UnknownSession FromWire(Proto.Stranger m) =>
         new(m.From, m.Nonce, m.Incarnation) { Proof = ProofOf(ByteString.Empty, m.Signature) };
 
     // A version that is too large for an int must not become negative.

@@ -37,8 +37,8 @@ public sealed class FalseAnswerTests : VirtualNetworkTest
         var incarnation = 1L;
         Network.Wire("b", "a").Carries = m => m switch
         {
-            Acknowledged k => [new Stranger("b", k.Acknowledgement.Nonce, ++incarnation)],
-            Stranger k => [k with { Incarnation = ++incarnation }],
+            Acknowledged k => [new UnknownSession("b", k.Acknowledgement.Nonce, ++incarnation)],
+            UnknownSession k => [k with { Incarnation = ++incarnation }],
             Welcome w => [w with { Incarnation = incarnation }],
             _ => [m],
         };
@@ -68,7 +68,7 @@ public sealed class FalseAnswerTests : VirtualNetworkTest
         [
             last with { Acknowledgement = last.Acknowledgement with { Nonce = ~hello.Nonce, Highest = 1 << 30 } },
             last with { Acknowledgement = last.Acknowledgement with { Nonce = ~hello.Nonce, Incarnation = -5 } },
-            new Stranger("b", ~hello.Nonce, -5),
+            new UnknownSession("b", ~hello.Nonce, -5),
             new Welcome("b", ~hello.Nonce, -5, hello.Ping, 1),
         ];
         for (var i = 0; i < 100; i++)

@@ -36,7 +36,7 @@ public sealed class ForgetfulPeerTests : VirtualNetworkTest
         {
             if (m is Welcome welcome)
                 incarnation = welcome.Incarnation;
-            return m is Acknowledged k ? [new Stranger("b", k.Acknowledgement.Nonce, incarnation)] : [m];
+            return m is Acknowledged k ? [new UnknownSession("b", k.Acknowledgement.Nonce, incarnation)] : [m];
         });
     }
 
@@ -49,8 +49,8 @@ public sealed class ForgetfulPeerTests : VirtualNetworkTest
         var incarnation = 1L;
         AssertCutOff(delay, m => m switch
         {
-            Acknowledged k => [new Stranger("b", k.Acknowledgement.Nonce, ++incarnation)],
-            Stranger k => [k with { Incarnation = ++incarnation }],
+            Acknowledged k => [new UnknownSession("b", k.Acknowledgement.Nonce, ++incarnation)],
+            UnknownSession k => [k with { Incarnation = ++incarnation }],
             Welcome w => [w with { Incarnation = incarnation }],
             _ => [m],
         });

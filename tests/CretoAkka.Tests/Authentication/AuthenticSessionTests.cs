@@ -41,7 +41,7 @@ public sealed class AuthenticSessionTests : AuthenticNetworkTest
         Network.Pass(Ms(1000));
 
         Assert.Equal(Enumerable.Range(1, 51), after.Received.Messages.Cast<int>());
-        Assert.NotNull(Last<Stranger>("b").Proof);
+        Assert.NotNull(Last<UnknownSession>("b").Proof);
         Assert.Equal(0, a.Circuits.GetStats(B).Failures);
     }
 
@@ -53,7 +53,7 @@ public sealed class AuthenticSessionTests : AuthenticNetworkTest
             Network.Tell("a", Read(Last<Frame>("b") with { Nonce = (ulong)i }));
         Network.Settle();
 
-        Assert.Single(Network.LogOf<Stranger>("a"));
+        Assert.Single(Network.LogOf<UnknownSession>("a"));
         Assert.Equal(100, a.Circuits.GetMessages(B).Ignored);
     }
 

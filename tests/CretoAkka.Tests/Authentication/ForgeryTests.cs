@@ -59,7 +59,7 @@ public sealed class ForgeryTests : AuthenticNetworkTest
         var hello = Last<Hello>("a");
         using var exchange = Of("c").BeginExchange();
         var key = exchange.PublicKey;
-        var opening = OpeningOf(hello, "a", "b");
+        var opening = HandshakeOf(hello, "a", "b");
         var before = Picture(a, B);
         Network.Tell("a", new Welcome("b", hello.Nonce, 5, hello.Ping, 1)
         {
@@ -110,10 +110,10 @@ public sealed class ForgeryTests : AuthenticNetworkTest
             "acknowledgement without a code" => new Acknowledged("b", beyond),
             "acknowledgement under another key" => Read(new Acknowledged("b", beyond) { Key = Guessed }),
             "welcome without a proof" => new Welcome("b", own.Nonce, 5, own.Ping, 1),
-            "stranger without a proof" => new Stranger("b", own.Nonce, 5),
-            _ => new Stranger("b", own.Nonce, 5)
+            "stranger without a proof" => new UnknownSession("b", own.Nonce, 5),
+            _ => new UnknownSession("b", own.Nonce, 5)
             {
-                Proof = ProofBy("c", default, Opening.Stranger("b", "a", own.Nonce, 5)),
+                Proof = ProofBy("c", default, HandshakeData.UnknownSession("b", "a", own.Nonce, 5)),
             },
         };
     }
@@ -126,9 +126,9 @@ public sealed class ForgeryTests : AuthenticNetworkTest
     }
 
     private static Proof Resigned(Hello hello, string by, string to) =>
-        ProofBy(by, hello.Proof!.Key, OpeningOf(hello, "b", to).Hello(hello.Ping));
+        ProofBy(by, hello.Proof!.Key, HandshakeOf(hello, "b", to).Hello(hello.Ping));
 
-    private static Opening OpeningOf(Hello m, string from, string to) =>
+    private static HandshakeData HandshakeOf(Hello m, string from, string to) =>
         new(from, to, m.Nonce, m.Incarnation, m.LowestVersion, m.HighestVersion, m.Proof!.Key);
 
     private static long Delivered(VirtualNode node, PeerId peer) =>

@@ -48,7 +48,7 @@ public sealed class GateMessageTests
         gate.Peer.Counters.Passed(MessageClass.Bulk);
         gate.Peer.Counters.Passed(MessageClass.Bulk);
 
-        Assert.Equal(2, gate.Facts().Messages.Bulk.Ledger.Accepted);
-        Assert.Equal(5, gate.Facts().Fallbacks[FallbackKind.Trickled]);
+        Assert.Equal(2, gate.MetricsSnapshot().Messages.Bulk.Ledger.Accepted);
+        Assert.Equal(5, gate.MetricsSnapshot().Fallbacks[FallbackKind.Trickled]);
     }
 }

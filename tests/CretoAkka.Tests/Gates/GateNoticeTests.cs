@@ -339,7 +339,7 @@ public class GateNoticeTests
         world["n1"].Peer.Counters.Increment(FallbackKind.Forwarded);
         world["n1"].Peer.Counters.Increment(FallbackKind.Forwarded);
 
-        var (facts, refused) = (world["n1"].Facts(), world["n2"].Facts());
+        var (facts, refused) = (world["n1"].MetricsSnapshot(), world["n2"].MetricsSnapshot());
         Assert.Equal(
             (1L, 1L, 1L, 0L),
             (facts.Transitions[TransitionKind.ClosedToOpen], facts.Transitions[TransitionKind.OpenToHalfOpen],
@@ -401,11 +401,11 @@ public class GateNoticeTests
         var world = new GateWorld();
         world.Time.Advance(Timeout);
         world["n1"].ForceOpen(null, isOverride: false);
-        Assert.Null(world["n1"].Peer.Signs.TrippedAt);
+        Assert.Null(world["n1"].Peer.Liveness.TrippedAt);
         Assert.Equal(1, world["n1"].Stats().Trips);
 
         world.Fail("n2");
-        Assert.Equal(world["n2"].Now, world["n2"].Peer.Signs.TrippedAt);
+        Assert.Equal(world["n2"].Now, world["n2"].Peer.Liveness.TrippedAt);
     }
 
     [Fact]

@@ -85,7 +85,7 @@ internal sealed class GateWorld
         TripNotTaken t => $"{t.Peer}: would have opened, {t.Cause}",
         TripRefused t => $"{t.Peer}: may not open, {t.Cause}, {t.Refusal}",
         EvidenceStands => $"{notice.Peer}: evidence stands",
-        SettingsFollowed => $"{notice.Peer}: other settings",
+        SettingsApplied => $"{notice.Peer}: other settings",
         DeadlineMoved => $"{notice.Peer}: deadline",
         TripsForgotten => $"{notice.Peer}: trips forgotten",
         SuccessWhileOpen => $"{notice.Peer}: success while open",

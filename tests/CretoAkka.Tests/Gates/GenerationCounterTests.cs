@@ -40,12 +40,12 @@ public class GenerationCounterTests
     {
         var counter = new GenerationCounter();
         Assert.True(counter.TryCount(out _));
-        counter.Spread();
+        counter.Stripe();
         Assert.True(counter.TryCount(out _));
-        counter.Spread();
+        counter.Stripe();
         Assert.Equal(2, counter.Count);
         Assert.True(counter.TrySeal(2));
-        counter.Spread();
+        counter.Stripe();
         Assert.False(counter.TryCount(out _));
     }
 
@@ -67,7 +67,7 @@ public class GenerationCounterTests
     {
         var counter = new GenerationCounter();
         if (isSpread)
-            counter.Spread();
+            counter.Stripe();
         return counter;
     }
 }

@@ -20,7 +20,7 @@ public sealed class InboundEntryPointTests : CircuitTestKit
 
         Door.Tell(FrameFrom("node-2"), TestActor);
 
-        Assert.Equal("test", ExpectMsg<SessionProtocol.Stranger>().From);
+        Assert.Equal("test", ExpectMsg<SessionProtocol.UnknownSession>().From);
     }
 
     [Fact]
@@ -28,7 +28,7 @@ public sealed class InboundEntryPointTests : CircuitTestKit
     {
         Door.Tell(FrameFrom("node-7"), TestActor);
 
-        ExpectMsg<SessionProtocol.Stranger>();
+        ExpectMsg<SessionProtocol.UnknownSession>();
         Assert.NotNull(Circuits.FindPeer("node-7"));
     }
 

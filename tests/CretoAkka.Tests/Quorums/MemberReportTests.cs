@@ -93,7 +93,7 @@ public sealed class MemberReportTests : FourMembersTest
     {
         BeIdle();
         Report("c", "a", "b");
-        Report("d", "a", [.. Enumerable.Range(0, PrimaryReport.MostFailing).Select(i => $"x{i}"), "b"]);
+        Report("d", "a", [.. Enumerable.Range(0, PrimaryReport.MaxFailing).Select(i => $"x{i}"), "b"]);
         Network.Pass(Ms(20));
         Assert.Empty(_asked);
     }

@@ -77,7 +77,7 @@ public sealed class ReconsiderTests
     private void Isolate()
     {
         foreach (var gate in _gates.Skip(1))
-            gate.Peer.Signs.Asked(_clock.Now);
+            gate.Peer.Liveness.OnRequestSent(_clock.Now);
         _time.Advance(Window * 2);
         Assert.True(_isolation.Check(_members, _clock.Now));
     }
@@ -85,7 +85,7 @@ public sealed class ReconsiderTests
     private void End()
     {
         foreach (var gate in _gates.Skip(1))
-            gate.Peer.Signs.Heard(_clock.Now);
+            gate.Peer.Liveness.OnAck(_clock.Now);
         Assert.False(_isolation.Check(_members, _clock.Now));
     }
 }

@@ -60,16 +60,16 @@ public class SilentMembersTests
     [Fact]
     public void Silence_begins_with_the_first_request_and_ends_with_an_answer_or_when_it_is_forgotten()
     {
-        var signs = new PeerSigns();
-        Assert.Equal((null, null, null), (signs.SilentSince, signs.HeardAt, signs.TrippedAt));
-        signs.Asked(TimeSpan.Zero);
-        signs.Asked(Window);
-        Assert.Equal(TimeSpan.Zero, signs.SilentSince);
-        signs.Heard(2 * Window);
-        Assert.Equal((null, 2 * Window), (signs.SilentSince, signs.HeardAt));
-        signs.Asked(3 * Window);
-        signs.Forget();
-        Assert.Null(signs.SilentSince);
+        var liveness = new PeerLiveness();
+        Assert.Equal((null, null, null), (liveness.SilentSince, liveness.LastAckAt, liveness.TrippedAt));
+        liveness.OnRequestSent(TimeSpan.Zero);
+        liveness.OnRequestSent(Window);
+        Assert.Equal(TimeSpan.Zero, liveness.SilentSince);
+        liveness.OnAck(2 * Window);
+        Assert.Equal((null, 2 * Window), (liveness.SilentSince, liveness.LastAckAt));
+        liveness.OnRequestSent(3 * Window);
+        liveness.Forget();
+        Assert.Null(liveness.SilentSince);
     }
 
     [Fact]
@@ -103,7 +103,7 @@ public class SilentMembersTests
 
     private bool Check() => _isolation.Check(GateWorld.Members, _world["n1"].Now);
 
-    private void Ask(string peer) => _world[peer].Peer.Signs.Asked(_world[peer].Now);
+    private void Ask(string peer) => _world[peer].Peer.Liveness.OnRequestSent(_world[peer].Now);
 
-    private void Hear(string peer) => _world[peer].Peer.Signs.Heard(_world[peer].Now);
+    private void Hear(string peer) => _world[peer].Peer.Liveness.OnAck(_world[peer].Now);
 }

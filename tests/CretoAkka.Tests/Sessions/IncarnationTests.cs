@@ -96,7 +96,7 @@ public sealed class IncarnationTests : VirtualNetworkTest
         a.Circuits.Send(B, 1);
         Network.Pass(Ms(100));
 
-        var stranger = Assert.Single(Network.LogOf<Stranger>("b"));
+        var stranger = Assert.Single(Network.LogOf<UnknownSession>("b"));
         var hello = Network.LogOf<Hello>("a")[^1];
         Assert.True(hello.At >= stranger.At);
         Assert.NotEqual(stranger.What.Nonce, hello.What.Nonce);

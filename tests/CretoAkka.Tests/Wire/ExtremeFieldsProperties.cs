@@ -107,11 +107,11 @@ public sealed class ExtremeFieldsProperties : AuthenticNetworkTest
         var key = message.GetType().GetProperty(nameof(Frame.Key))?.GetValue(message) as SessionKey;
         for (var i = 0; i < CopiesOfEach; i++)
         {
-            var copy = DescriptorOf(message).Parser.ParseFrom(bytes.AsSpan(..^(key is null ? 0 : Sealing.Trailer)));
+            var copy = DescriptorOf(message).Parser.ParseFrom(bytes.AsSpan(..^(key is null ? 0 : Mac.Trailer)));
             Change(copy, random);
-            byte[] written = [.. copy.ToByteArray(), .. new byte[key is null ? 0 : Sealing.Trailer]];
+            byte[] written = [.. copy.ToByteArray(), .. new byte[key is null ? 0 : Mac.Trailer]];
             if (key is not null)
-                Sealing.Seal(written, key);
+                Mac.Seal(written, key);
             if (TryRead(written, manifest) is { } read)
                 yield return read;
         }
@@ -119,6 +119,7 @@ public sealed class ExtremeFieldsProperties : AuthenticNetworkTest
 
     private static MessageDescriptor DescriptorOf(object message) => message is Acknowledged
         ? Proto.Acknowledgement.Descriptor
+        : message is UnknownSession ? Proto.Stranger.Descriptor
         : Proto.CretoReflection.Descriptor.FindTypeByName<MessageDescriptor>(message.GetType().Name);
 
     private static object? TryRead(byte[] bytes, string manifest)

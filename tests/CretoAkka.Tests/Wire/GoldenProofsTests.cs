@@ -24,7 +24,7 @@ public class GoldenProofsTests
 
     private static readonly CretoSerializer Serializer = new(null);
     private static readonly SessionKey Key = new([.. Enumerable.Range(0, 32).Select(i => (byte)i)]);
-    private static readonly Opening Opening = new("a", "b", 5, -2, 1, 1, new byte[] { 1, 2, 3 });
+    private static readonly HandshakeData HandshakeData = new("a", "b", 5, -2, 1, 1, new byte[] { 1, 2, 3 });
 
     private static readonly Frame PlainFrame = new(
         "a", 5, 3, 9, 4, "/user/r", [new(9, 17, "M", new byte[] { 0xAB, 0xCD }), new(10, 1, "", default)]);
@@ -39,8 +39,8 @@ public class GoldenProofsTests
         Assert.Equal(("FC", Frame + "7A10" + "48A925364184DCF65ED5B94BD6419689"), Written(sealedFrame));
         var read = (SealedFrame)Serializer.FromBinary(Serializer.ToBinary(sealedFrame), "FC");
         Assert.Equal(("a", 5UL), (read.From, read.Nonce));
-        Assert.True(Sealing.IsUnder(Key, read.Bytes));
-        Assert.Equal(Frame, Written(Sealing.Frame(read)!).Bytes);
+        Assert.True(Mac.Verify(Key, read.Bytes));
+        Assert.Equal(Frame, Written(Mac.Frame(read)!).Bytes);
         Assert.Equal(Written(sealedFrame), Written(read));
     }
 
@@ -51,8 +51,8 @@ public class GoldenProofsTests
         Assert.Equal(("AC", Acknowledgement + "7A10" + "B291A6565254808512A4834197E5D4BE"), Written(acknowledged));
         var read = (SealedAcknowledged)Serializer.FromBinary(Serializer.ToBinary(acknowledged), "AC");
         Assert.Equal(("b", 5UL), (read.From, read.Nonce));
-        Assert.True(Sealing.IsUnder(Key, read.Bytes));
-        Assert.Equal(Acknowledgement, Written(Sealing.Acknowledged(read)!).Bytes);
+        Assert.True(Mac.Verify(Key, read.Bytes));
+        Assert.Equal(Acknowledgement, Written(Mac.Acknowledged(read)!).Bytes);
         Assert.Equal(Written(acknowledged), Written(read));
     }
 
@@ -66,8 +66,8 @@ public class GoldenProofsTests
         Assert.Equal(("PC", Report + "7A10"), (manifest, bytes[..^(2 * SessionKey.CodeLength)]));
         var read = (SealedPrimaryReport)Serializer.FromBinary(Serializer.ToBinary(report), "PC");
         Assert.Equal(("a", 5UL), (read.From, read.Nonce));
-        Assert.True(Sealing.IsUnder(Key, read.Bytes));
-        var opened = Sealing.PrimaryReport(read)!;
+        Assert.True(Mac.Verify(Key, read.Bytes));
+        var opened = Mac.PrimaryReport(read)!;
         Assert.Equal("c d", string.Join(' ', opened.Failing));
         Assert.Equal(report with { Key = null }, opened with { Failing = report.Failing });
         Assert.Equal(Written(report), Written(read));
@@ -90,7 +90,7 @@ public class GoldenProofsTests
     {
         var proof = new Proof(new byte[] { 1, 2 }, new byte[] { 3 });
         var (hello, welcome) = (new Hello("a", 5, -2, 7, 1, 1), new Welcome("b", 5, 3, 7, 1));
-        var stranger = new Stranger("b", 5, 3);
+        var stranger = new UnknownSession("b", 5, 3);
         Assert.Equal(Written(hello).Bytes + "72020102" + "7A0103", Written(hello with { Proof = proof }).Bytes);
         Assert.Equal(Written(welcome).Bytes + "72020102" + "7A0103", Written(welcome with { Proof = proof }).Bytes);
         Assert.Equal(Written(stranger).Bytes + "7A0103", Written(stranger with { Proof = proof }).Bytes);
@@ -112,21 +112,21 @@ public class GoldenProofsTests
     {
         Assert.Equal(
             Label + "00000005" + Hex("hello") + Opened + "000000080000000000000007",
-            Convert.ToHexString(Opening.Hello(7)));
+            Convert.ToHexString(HandshakeData.Hello(7)));
         Assert.Equal(
             Label + "00000007" + Hex("welcome") + Opened + "000000080000000000000003" + "000000080000000000000001"
                 + "000000020405" + "000000080000000000000007",
-            Convert.ToHexString(Opening.Welcome(7, 3, 1, [4, 5])));
+            Convert.ToHexString(HandshakeData.Welcome(7, 3, 1, [4, 5])));
         Assert.Equal(
             Label + "00000008" + Hex("stranger") + "00000001" + "62" + "00000001" + "61"
                 + "000000080000000000000005" + "000000080000000000000003",
-            Convert.ToHexString(Opening.Stranger("b", "a", 5, 3)));
+            Convert.ToHexString(HandshakeData.UnknownSession("b", "a", 5, 3)));
     }
 
     [Fact]
     public void The_keys_of_a_session_match_their_golden_values_and_differ()
     {
-        var keys = Opening.Keys([.. Enumerable.Range(32, 32).Select(i => (byte)i)], 3, 1, [4, 5]);
+        var keys = HandshakeData.Keys([.. Enumerable.Range(32, 32).Select(i => (byte)i)], 3, 1, [4, 5]);
         Assert.Equal("BEA3DA0A913CFC86887D3D245BFC4C24", Code(keys.Frames));
         Assert.Equal("F734442BA906A67B4F26C5CC298782AA", Code(keys.Acknowledgements));
         Assert.Equal(3, new[] { keys.Frames, keys.Acknowledgements, keys.Reports }.Select(Code).Distinct().Count());

@@ -155,7 +155,7 @@ public sealed class HostileBytesProperties : VirtualNetworkTest
                 (f, k) => (ISessionMessage)new Acknowledged(
                     f.Item1,
                     new Acknowledgement(0, f.Item2, k.Item1, k.Item2, k.Item3, k.Item4) { Unreadable = k.Item5 })),
-            Gen.Select(Senders, nonces, processes, (f, n, i) => (ISessionMessage)new Stranger(f, n, i)));
+            Gen.Select(Senders, nonces, processes, (f, n, i) => (ISessionMessage)new UnknownSession(f, n, i)));
     }
 
     private static void ReadOrRefuse(byte[] bytes, string manifest)

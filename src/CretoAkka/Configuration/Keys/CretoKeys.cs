@@ -57,7 +57,7 @@ internal static class CretoKeys
     [
         Key("circuit-breaker.fallback.max-queue-size", LargeCount,
             d => d.Fallback.MaxQueueSize, (d, v) => d.With(d.Fallback with { MaxQueueSize = v })),
-        Key("circuit-breaker.fallback.grace-period", new Duration(TimeSpan.Zero, Ranges.LongestTime),
+        Key("circuit-breaker.fallback.grace-period", new Duration(TimeSpan.Zero, Ranges.MaxTime),
             d => d.Fallback.GracePeriod, (d, v) => d.With(d.Fallback with { GracePeriod = v })),
         MaxQueueBytes,
         MaxTotalBytes,
@@ -84,9 +84,9 @@ internal static class CretoKeys
         ProbeInterval,
         Key("session.ack", new Choice<bool>(("handed-over", false), ("processed", true)),
             d => d.Session.AcknowledgeProcessed, (d, v) => d.With(d.Session with { AcknowledgeProcessed = v })),
-        Key("session.stuck-timeout", new Duration(TimeSpan.Zero, Ranges.LongestTime),
+        Key("session.stuck-timeout", new Duration(TimeSpan.Zero, Ranges.MaxTime),
             d => d.Session.StuckTimeout, (d, v) => d.With(d.Session with { StuckTimeout = v })),
-        Key("session.flush-timeout", new Duration(TimeSpan.Zero, Ranges.LongestTime),
+        Key("session.flush-timeout", new Duration(TimeSpan.Zero, Ranges.MaxTime),
             d => d.Session.FlushTimeout, (d, v) => d.With(d.Session with { FlushTimeout = v })),
         Messages,
         Key("session.trusted-peers", Choices.Switch,
@@ -122,7 +122,7 @@ internal static class CretoKeys
             d => d.Memory.Directory, (d, v) => d.With(d.Memory with { Directory = v })),
         Key("memory.snapshot-store", new ShortText(256),
             d => d.Memory.SnapshotStore, (d, v) => d.With(d.Memory with { SnapshotStore = v })),
-        Key("memory.restore-timeout", new Duration(TimeSpan.FromMilliseconds(1), Ranges.LongestTime),
+        Key("memory.restore-timeout", new Duration(TimeSpan.FromMilliseconds(1), Ranges.MaxTime),
             d => d.Memory.RestoreTimeout, (d, v) => d.With(d.Memory with { RestoreTimeout = v })),
     ];
 
@@ -234,7 +234,7 @@ internal static class PeerKeys
 
     // If periods do not grow, the maximum has no effect, and settings built in code may leave it unlimited.
     private static TimeSpan MaxPeriod(PeerDraft draft) =>
-        draft.Backoff.Grows ? draft.Backoff.Maximum : Ranges.LongestTime;
+        draft.Backoff.Grows ? draft.Backoff.Maximum : Ranges.MaxTime;
 
     private static SettingKey<PeerDraft> Key<T>(
         string path, ValueKind<T> kind, Func<PeerDraft, T> get, Func<PeerDraft, T, PeerDraft> set) =>
@@ -315,9 +315,9 @@ internal static class DashboardKeys
 /// </summary>
 internal static class Ranges
 {
-    public static readonly TimeSpan LongestTime = TimeSpan.FromDays(1);
+    public static readonly TimeSpan MaxTime = TimeSpan.FromDays(1);
 
-    public static readonly Duration Time = new(TimeSpan.FromMilliseconds(1), LongestTime);
+    public static readonly Duration Time = new(TimeSpan.FromMilliseconds(1), MaxTime);
 
     public static readonly WholeNumber<int> Count = new(1, 1_000_000);
 

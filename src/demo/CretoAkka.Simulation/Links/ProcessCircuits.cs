@@ -67,7 +67,7 @@ internal sealed class ProcessCircuits
     public void Tick()
     {
         _timeouts.Recompute();
-        _quorum.LookAtOurselves();
+        _quorum.CheckLocalIsolation();
     }
 
     /// <summary>

@@ -7,7 +7,7 @@ namespace CretoAkka.Tests.Sessions;
 
 /// <summary>Two nodes with one name, over real Akka.Remote on loopback.</summary>
 [Trait("Decision", "D19")]
-public sealed class NamesakeTests : RemoteNetworkTest
+public sealed class DuplicateNodeNameTests : RemoteNetworkTest
 {
     [Theory]
     [InlineData(true)]

@@ -4,7 +4,7 @@ namespace CretoAkka.Payloads;
 /// Serializes a message for several peers once, when the first of them needs it. A refusal is kept too. Thread-safe:
 /// other callers wait for the result.
 /// </summary>
-internal sealed class SharedWriting(PayloadCodec codec, object payload)
+internal sealed class SerializeOnce(PayloadCodec codec, object payload)
 {
     private readonly Lock _writing = new();
     private Written? _forSessions;

@@ -13,7 +13,7 @@ namespace CretoAkka.Authentication;
 /// <param name="LowestVersion">The lowest wire version that the opener supports.</param>
 /// <param name="HighestVersion">The highest wire version that the opener supports.</param>
 /// <param name="Key">The opener's public key for this session.</param>
-internal sealed record Opening(
+internal sealed record HandshakeData(
     string From,
     string To,
     ulong Nonce,
@@ -30,7 +30,7 @@ internal sealed record Opening(
         Answered("welcome", incarnation, version, key).Add(ping).ToArray();
 
     /// <summary>Returns the bytes that a receiver signs when it does not know a session.</summary>
-    public static byte[] Stranger(string from, string to, ulong nonce, long incarnation) =>
+    public static byte[] UnknownSession(string from, string to, ulong nonce, long incarnation) =>
         new Transcript("stranger").Add(from).Add(to).Add((long)nonce).Add(incarnation).ToArray();
 
     /// <summary>Derives the session's keys. All inputs but the secret are public.</summary>
@@ -45,7 +45,7 @@ internal sealed record Opening(
     }
 
     /// <summary>Returns whether another handshake is for the same session.</summary>
-    public bool IsSame(Opening other) =>
+    public bool IsSame(HandshakeData other) =>
         this with { Key = default } == other with { Key = default } && Key.Span.SequenceEqual(other.Key.Span);
 
     private Transcript Answered(string kind, long incarnation, int version, ReadOnlySpan<byte> key) =>

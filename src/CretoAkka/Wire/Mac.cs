@@ -9,7 +9,7 @@ namespace CretoAkka.Wire;
 /// Writes and reads messages with an authentication code. The code covers all bytes before it and is appended as field
 /// 15.
 /// </summary>
-internal static class Sealing
+internal static class Mac
 {
     // The tag of field 15 with a value of bytes. One byte with the length follows.
     private const byte Field = (15 << 3) | 2;
@@ -40,7 +40,7 @@ internal static class Sealing
     }
 
     /// <summary>Returns whether the code of a message is valid.</summary>
-    public static bool IsUnder(SessionKey key, ReadOnlyMemory<byte> bytes) =>
+    public static bool Verify(SessionKey key, ReadOnlyMemory<byte> bytes) =>
         key.Matches(bytes.Span[..^Trailer], bytes.Span[^SessionKey.CodeLength..]);
 
     /// <summary>Decodes a frame whose code is valid.</summary>

@@ -6,7 +6,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Tests.Sessions;
 
 /// <summary>What is for several peers is written once.</summary>
-public sealed class SharedWritingTests : VirtualNetworkTest
+public sealed class SerializeOnceTests : VirtualNetworkTest
 {
     [Fact]
     public void A_broadcast_is_written_once_however_many_peers_it_is_for()
@@ -43,10 +43,10 @@ public sealed class SharedWritingTests : VirtualNetworkTest
     public void What_is_made_from_a_broadcast_is_written_for_itself()
     {
         var (a, b) = Joined();
-        var writing = new SharedWriting(new PayloadCodec((ExtendedActorSystem)a.System, 1_000), "of all");
+        var writing = new SerializeOnce(new PayloadCodec((ExtendedActorSystem)a.System, 1_000), "of all");
 
         a.Circuits.Supervisor.Tell(
-            new Send(B, "of all") { Writing = writing } with { Payload = "of one" }, ActorRefs.NoSender);
+            new Send(B, "of all") { SerializeOnce = writing } with { Payload = "of one" }, ActorRefs.NoSender);
         Network.PassUntil(() => b.Received.Messages.Count == 1, OpenTimeout);
 
         Assert.Equal("of one", b.Received.Messages.Single());
