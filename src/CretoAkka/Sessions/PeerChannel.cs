@@ -172,8 +172,8 @@ internal sealed class PeerChannel
             case Hinted or SuccessWhileOpen:
                 var hint = (message as Hinted)?.Hint ?? PeerHint.MayBeBack;
                 _session?.Hint(hint, now);
-                if (hint == PeerHint.MayBeBack)
-                    _plain?.MayBeBack(now);
+                if (hint == PeerHint.MayBeBack && _plain is not null)
+                    _gate.MayBeBack();
                 break;
         }
     }
@@ -222,7 +222,7 @@ internal sealed class PeerChannel
             };
         }
         else
-            _plain = new(_gate, transport, _queue, _pace, _node.Settings.Session.ProbeInterval);
+            _plain = new(_gate, transport, _queue, _pace);
         if (_gate.Peer.Announced != CircuitState.Closed)
             Enter(_gate.Peer.Announced);
         ScheduleFlush();
@@ -294,7 +294,7 @@ internal sealed class PeerChannel
         _limits.Entered(state, now);
         _gate.Peer.Credit?.Revoke();
         _session?.Entered(state, now);
-        _plain?.Entered(state, now);
+        _plain?.Entered(state);
         ScheduleFlush();
     }
 

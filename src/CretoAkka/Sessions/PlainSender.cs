@@ -18,18 +18,12 @@ namespace CretoAkka.Sessions;
 /// passed.
 /// </remarks>
 internal sealed class PlainSender(
-    CircuitGate gate,
-    IPeerTransport transport,
-    OutboundQueue<Outgoing> queue,
-    DrainPace pace,
-    TimeSpan probeInterval)
+    CircuitGate gate, IPeerTransport transport, OutboundQueue<Outgoing> queue, DrainPace pace)
 {
     private readonly ProbeReporter _report = new(gate, static () => { });
     private CircuitState _state = CircuitState.Closed;
     private Admission? _probe;
     private TimeSpan _probeEnds;
-    private TimeSpan _openedAt;
-    private TimeSpan? _halfOpensAt;
     private bool _resolve;
     private LocalSender? _sender;
 
@@ -61,8 +55,6 @@ internal sealed class PlainSender(
             var next = queue.NextExpiry;
             if (queue.Count > 0 && _state == CircuitState.Closed && transport.IsUp && !(next < pace.NextAt))
                 next = pace.NextAt;
-            if (_halfOpensAt is { } soon && !(next < soon))
-                next = soon;
             return _probe is not null && !(next < _probeEnds) ? _probeEnds : next;
         }
     }
@@ -71,11 +63,6 @@ internal sealed class PlainSender(
     public void Advance(TimeSpan now)
     {
         queue.Expire(now);
-        if (_halfOpensAt <= now)
-        {
-            _halfOpensAt = null;
-            gate.Apply(CircuitInput.Answer(gate.Circuit.Generation));
-        }
         if (gate.Circuit.State != _state)
             return;
         if (_resolve)
@@ -88,21 +75,10 @@ internal sealed class PlainSender(
     }
 
     /// <summary>Handles a new state of the circuit. Sends nothing.</summary>
-    public void Entered(CircuitState state, TimeSpan now)
+    public void Entered(CircuitState state)
     {
-        (_state, _openedAt) = (state, now);
-        (_probe, _halfOpensAt) = (null, null);
+        (_state, _probe) = (state, null);
         _resolve |= state == CircuitState.HalfOpen;
-    }
-
-    /// <summary>
-    /// Handles a sign that the peer may be back. It ends the open period early, but not before one probe interval has
-    /// passed. Otherwise a peer that fails again and again would never be left alone.
-    /// </summary>
-    public void MayBeBack(TimeSpan now)
-    {
-        if (_state == CircuitState.Open)
-            _halfOpensAt ??= _openedAt + probeInterval > now ? _openedAt + probeInterval : now;
     }
 
     private void Probe(TimeSpan now)

@@ -97,8 +97,9 @@ public sealed class ReceiptTests : VirtualNetworkTest
     {
         var settings = TestSettings.Of(Peer);
         var (a, _) = Joined(settings: settings with { Fallback = settings.Fallback with { MaxQueueBytes = 1000 } });
+        // The envelope that names the sender takes 40 bytes.
         Assert.Equal(
-            "A Byte[] of 1500 bytes is larger than the peer's queue, which has 1000: raise"
+            "A Byte[] of 1540 bytes is larger than the peer's queue, which has 1000: raise"
             + " creto.circuit-breaker.fallback.max-queue-bytes.",
             Refusal(a, new byte[1500]));
         Assert.Equal(new Sent(B), Receipt(a, new byte[500]));
