@@ -127,6 +127,10 @@ internal static class CommandExamples
               creto simulate --seeds 7 --replicas 7 --mode liveness
               creto simulate --replay 12                      prints every event of one run
             """,
+        ["simulate detection"] = """
+              creto simulate detection --quick                a table, after a minute
+              creto simulate detection --out results          longer traces, with a CSV file and a plot
+            """,
         ["simulate return"] = """
               creto simulate return                           a table, after some seconds
             """,

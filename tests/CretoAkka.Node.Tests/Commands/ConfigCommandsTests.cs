@@ -33,7 +33,7 @@ public sealed class ConfigCommandsTests : IDisposable
     [InlineData("circuit-breaker.timeout = 3s", "is 3s; expected this key inside the section creto")]
     [InlineData("akka.cluster.seed-node = []", "did you mean akka.cluster.seed-nodes?")]
     [InlineData("creto.quorum.members { a = 1 }", "the demo cannot use this file: ")]
-    [InlineData("creto.quorum.members { node-1 = 1, node-2 = 1 }", "expected node-3 too")]
+    [InlineData("creto.quorum.members { node-1 = 2, node-2 = 2 }", "expected node-3 too")]
     [InlineData("creto.circuit-breaker.adaptive-timeout.base-timeout = 6s", "the demo cannot use this file: ")]
     public void What_is_right_elsewhere_is_a_warning_in_one_sentence(string text, string sentence)
     {
@@ -49,7 +49,7 @@ public sealed class ConfigCommandsTests : IDisposable
     [Theory]
     [InlineData("")]
     [InlineData("creto.circuit-breaker.timeout = 7s")]
-    [InlineData("creto { node = a, quorum.members { a = 1, b = 1 } }")]
+    [InlineData("creto { node = a, quorum.members { a = 1, b = 1, c = 1, d = 1 } }")]
     [InlineData("demo.tour.before = 1s\nakka.loglevel = debug")]
     [InlineData("creto.quorum.members { node-1 = 1, node-2 = 1, node-3 = 1, node-4 = 1 }")]
     public void What_is_right_has_no_problems_and_no_warnings(string text)

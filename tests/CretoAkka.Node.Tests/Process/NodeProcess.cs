@@ -11,7 +11,7 @@ internal sealed class NodeProcess : IAsyncDisposable
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
 
-    private static readonly string Executable = Path.Combine(AppContext.BaseDirectory, "CretoAkka.Node.dll");
+    private static readonly string Executable = BuildOutput.Of("CretoAkka.Node");
 
     private readonly System.Diagnostics.Process _process;
     private readonly ConcurrentQueue<string> _output = new();
