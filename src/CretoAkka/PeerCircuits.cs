@@ -80,8 +80,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
             peer => _peers!.Find(peer),
             isolation,
             () => Supervisor?.Tell(PeerSupervisor.BudgetFreed.Instance));
-        var meter =
-            settings.Metrics.Enabled ? new CircuitMeter(_node.Name, instance, settings.Metrics, MetricsSnapshot) : null;
+        var meter = CreateMeter(settings.Metrics);
         _peers = new PeerTable(settings, clock, _budget, new MetricsExport(meter, _log), _slots, _log);
         _sender = new BackpressureSender(_node, clock);
         _calls = new CallRunner(_peers, clock, _slots, _log);
@@ -108,6 +107,9 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
 
         Begin(settings, setup);
     }
+
+    private CircuitMeter? CreateMeter(MetricsSettings metrics) =>
+        metrics.Enabled ? new(_node.Name, Instance, metrics, MetricsSnapshot) : null;
 
     private void Begin(CretoSettings settings, PeerCircuitsSetup setup)
     {
