@@ -46,8 +46,8 @@ public sealed class SessionOptions
     public TimeSpan? StuckTimeout { get; set; }
 
     /// <summary>
-    /// Names of assemblies and types whose messages need no serializer, beside the records of the application: at most
-    /// 64. Use the same names on every node. If empty, the value of the layer below stays. Key <c>messages</c>.
+    /// Assemblies and types that need no serializer, in addition to the application's records: at most 64 names, the
+    /// same on every node. An empty list keeps the value from the HOCON settings. Key <c>messages</c>.
     /// </summary>
     public IList<string> Messages { get; } = [];
 

@@ -228,7 +228,8 @@ internal sealed class MemoryActor : ReceiveActor, IWithTimers
             SaveNext();
             return;
         }
-        // Keep the previous good snapshot, in case the latest is damaged. Some stores treat 0 as unbounded.
+        // Keep the previous good snapshot, in case the latest is damaged. Never delete "up to number 0":
+        // some stores then delete all snapshots.
         if (_saved.Number > 1)
             _store.Tell(new DeleteSnapshots(_id, new SnapshotSelectionCriteria(_saved.Number - 1)));
         _saved = (metadata.SequenceNr, key);

@@ -100,7 +100,7 @@ public sealed record Circuit
 
     /// <summary>
     /// The number of earlier trips that lengthen the next open period. It stops growing where the longest period is
-    /// reached. The time without failures since the last one is not subtracted yet.
+    /// reached. Each open timeout without a failure removes one trip, but only at the next failure.
     /// </summary>
     public int BackoffExponent { get; private set; }
 

@@ -26,7 +26,10 @@ internal sealed class RestartGuard<TPermit>(LinkCircuit<TPermit> circuit, Health
         IsDistrusted = true;
     }
 
-    /// <summary>Counts a failure if the same process forgot a session before, and acknowledged nothing since.</summary>
+    /// <summary>
+    /// Counts a failure if the same process forgets a second session within the open timeout, and has acknowledged no
+    /// marker in between.
+    /// </summary>
     public void OnSessionForgotten(long incarnation, TimeSpan now)
     {
         if (incarnation != Incarnation)

@@ -3,11 +3,11 @@ using System.Runtime.InteropServices;
 namespace CretoAkka.Gates;
 
 /// <summary>
-/// Counts the successes of one closed generation without a lock, until it is sealed. Thread-safe.
+/// Counts successes without a lock during one generation of a closed circuit. Thread-safe.
 /// </summary>
 /// <remarks>
-/// Sealing at an exact count lets the gate base a trip on that count: no success can be added after the decision.
-/// Sealing, striping and reading require the gate's lock.
+/// Before a trip, the gate seals the counter, so that no success can be added after its decision. Hold the gate's lock
+/// to seal the counter, to read it, or to split it by processor.
 /// </remarks>
 internal sealed class GenerationCounter
 {

@@ -154,7 +154,7 @@ internal sealed class TrackedPeer(
     /// <summary>The latencies that the timeout follows.</summary>
     public LatencyRecorder Recorder => recorder;
 
-    /// <summary>Its timeout. Only for the one reader.</summary>
+    /// <summary>The adaptive timeout. Not thread-safe: only <see cref="PeerTimeouts"/> may use it.</summary>
     public PeerTimeout Timeout => timeout;
 
     /// <inheritdoc/>

@@ -130,8 +130,8 @@ internal sealed class PeerTable
         _gates.TryGetValue(peer, out var gate) ? gate : TryAdd(peer, named: null, mayEvict: false);
 
     /// <summary>
-    /// Returns the gate of a peer, without adding an unknown one. For an unknown peer, returns a new gate that is not
-    /// stored and has no actor, no metrics and no budget slot; null if no more peers can be added.
+    /// Returns a peer's gate, and never adds the peer. An unknown peer gets a temporary gate without an actor, metrics
+    /// or a budget slot, or null if there would be no room to add it.
     /// </summary>
     public CircuitGate? Peek(PeerId peer)
     {

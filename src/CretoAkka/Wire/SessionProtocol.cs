@@ -116,9 +116,8 @@ internal static class SessionProtocol
     public sealed record SealedAcknowledged(string From, ulong Nonce, ReadOnlyMemory<byte> Bytes) : IAnswer;
 
     /// <summary>
-    /// Says which peers the sender cannot reach, and whether it suspects the primary of a view. It always has an
-    /// authentication code, because without one anybody could forge it. Later reports of the same session have higher
-    /// numbers.
+    /// Reports which peers the sender cannot reach, and whether the sender suspects the primary of a view. Every report
+    /// has an authentication code, so that nobody can forge one. Numbers grow within a session.
     /// </summary>
     public sealed record PrimaryReport(
         string From, ulong Nonce, long Number, string Primary, long View, bool IsWithdrawn) : IInbound
