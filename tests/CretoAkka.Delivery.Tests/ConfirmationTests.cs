@@ -30,6 +30,16 @@ public sealed class ConfirmationTests : TwoNodes
     }
 
     [Fact]
+    public void A_confirmed_bulk_message_overtakes_an_unconfirmed_delivery()
+    {
+        Send(0, 1);
+        Send(1, 1, Bulk);
+        Pass(5, () => Confirm(number => number == 1));
+
+        Assert.Empty(A.EventsOf<CircuitOpened>());
+    }
+
+    [Fact]
     public void A_late_confirmation_of_an_overtaken_delivery_still_counts()
     {
         Send(0, 2);

@@ -55,6 +55,21 @@ public sealed class LargeMessageTests : TwoNodes
     }
 
     [Fact]
+    public void A_message_that_waits_for_memory_does_not_hold_back_the_lower_class_that_has_it()
+    {
+        Network.Start("a");
+        Network.Start("b", hocon: "creto.circuit-breaker.fallback.max-total-bytes = 3MiB\ncreto.session.max-message-size = 3MiB");
+        Network.Introduce();
+        Pass(1);
+        A.Circuits.Send("b", Block(2_000_000), Bulk);
+        Pass(0.03);
+        A.Circuits.Send("b", Block(2_000_001));
+        Pass(5);
+
+        Assert.Equal([2_000_000, 2_000_001], B.Received.Messages.Cast<byte[]>().Select(message => message.Length));
+    }
+
+    [Fact]
     public void Large_messages_of_many_peers_take_turns_in_the_memory_of_their_receiver()
     {
         Network.Start("b", hocon: "creto.circuit-breaker.fallback.max-total-bytes = 3MiB\ncreto.session.max-message-size = 3MiB");

@@ -104,6 +104,24 @@ public sealed class StuckActorTests : TwoNodes
     }
 
     [Fact]
+    public void A_circuit_that_is_forced_open_learns_of_room_in_the_mailbox_although_that_notice_was_lost()
+    {
+        StartWithSlowTarget();
+        Fill();
+        A.Circuits.Supervisor.Tell(new ForceOpen("b"));
+        Pass(0.1);
+        Network.Wire("b", "a").IsCut = true;
+        _handler.Free();
+        Network.PassUntil(() => _handler.Taken.Count == Stats.Ledger.Delivered, Seconds(5));
+        Pass(1);
+        Network.Wire("b", "a").IsCut = false;
+        A.Circuits.Send("b", "vote", new() { SupersedeKey = "vote" });
+
+        Network.PassUntil(() => _handler.Taken.Contains("vote"), Seconds(15));
+        Assert.Equal(CircuitState.Open, State);
+    }
+
+    [Fact]
     public void A_timeout_of_zero_turns_both_rules_off()
     {
         StartWithSlowTarget("creto.session.stuck-timeout = 0s");

@@ -60,5 +60,6 @@ internal sealed class OpenCircuitSender<TItem>(LinkCircuit circuit, IPeerWay<TIt
     // marker, lost messages or the target's recovery would never be noticed.
     private bool NeedsMarker(FrameBuilder<TItem> session) => session.Markers.Log.Waiting == 0
         && (session.Mailbox == MailboxState.Stuck
-            || (circuit.Mode == CircuitMode.ForcedOpen && session.HasUnacknowledged));
+            || (circuit.Mode == CircuitMode.ForcedOpen
+                && (session.HasUnacknowledged || session.Mailbox == MailboxState.Full)));
 }

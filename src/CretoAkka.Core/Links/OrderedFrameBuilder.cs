@@ -41,11 +41,11 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     public override bool HasRoomForAll => Array.TrueForAll(_streams, HasRoomForWaiting);
 
-    public override bool CanSendNew => Array.Find(_streams, IsBacklogged) is { IsRewound: false, Partial: null } stream
+    public override bool CanSendNew => Array.Find(_streams, IsNext) is { IsRewound: false, Partial: null } stream
         && HasRoomForNext(stream)
         && !IsHeldBack(stream);
 
-    public override bool HasBatch => Array.Find(_streams, IsBacklogged) is { } stream && HasRoomForNext(stream);
+    public override bool HasBatch => Array.Find(_streams, IsNext) is { } stream && HasRoomForNext(stream);
 
     protected override int FramesPerAck =>
         Policy.FramesPerAck(_streams[1].Window.Messages(Policy), _streams[1].Window.Bytes(Policy));
@@ -96,7 +96,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
             while ((frames?.Count ?? 0) < maxFrames && Outbox.Transport.IsUp && !IsHeldBack(stream)
                 && BuildFrame(stream, maxBytes, isFirst: true, now, out _) is { } frame)
                 (frames ??= new(1)).Add(frame);
-            if (!IsBacklogged(stream))
+            if (!BlocksLowerClasses(stream))
                 continue;
             if (IsClosed && !isPaced)
                 MeasureIfDue(stream, now);
@@ -116,7 +116,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
                 frames.Add(frame);
                 bytes += more;
             }
-            if (IsBacklogged(stream))
+            if (BlocksLowerClasses(stream))
                 break;
         }
         return frames;
@@ -171,6 +171,13 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     private bool IsBacklogged(OutboundStream<TItem> stream) => MaySend(stream)
         && (stream.IsRewound || stream.Partial is not null || Queue.HeadOf(stream.Class) is not null);
+
+    // A stream may wait for memory of the receiver that an unfinished message of a lower class holds.
+    private bool BlocksLowerClasses(OutboundStream<TItem> stream) =>
+        stream.Deferral != Deferral.NoRoom && IsBacklogged(stream);
+
+    private bool IsNext(OutboundStream<TItem> stream) =>
+        BlocksLowerClasses(stream) || (IsBacklogged(stream) && HasRoomForNext(stream));
 
     private bool HasRoomForNext(OutboundStream<TItem> stream) => stream.HasRoom(
         stream.IsRewound ? stream.Next.Bytes : stream.NextBytes(NextMessage(stream)!, ChunkBytes(stream)), Policy);

@@ -57,6 +57,13 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
         }
     }
 
+    /// <summary>Removes a stream that has ended from those that wait.</summary>
+    public void StopWaiting(object stream)
+    {
+        lock (_lock)
+            _waiting.RemoveAll(other => other.Stream == stream);
+    }
+
     /// <summary>Adds the next chunk.</summary>
     /// <param name="message">The unfinished message.</param>
     /// <param name="chunk">The bytes, which must not exceed the rest of the message.</param>

@@ -78,6 +78,9 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
         _lastDelivery = delivery.Delivery;
     }
 
+    /// <summary>Records a delivery that nothing waits for. Its confirmation still overtakes earlier ones.</summary>
+    public void Skip(long delivery) => _lastDelivery = delivery;
+
     /// <summary>Records a confirmation of the target. One for a delivery that is not open changes nothing.</summary>
     public void Confirm(long delivery, TimeSpan now)
     {

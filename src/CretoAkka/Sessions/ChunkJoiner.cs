@@ -61,7 +61,14 @@ internal sealed class ChunkJoiner(LinkNode node)
             Release();
     }
 
-    public void Release()
+    /// <summary>Frees everything, because the session has ended.</summary>
+    public void Close()
+    {
+        Release();
+        node.Reassemblies.StopWaiting(this);
+    }
+
+    private void Release()
     {
         if (_message is not null)
             node.Reassemblies.Release(_message);

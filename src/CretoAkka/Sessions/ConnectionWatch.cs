@@ -32,7 +32,7 @@ internal sealed class ConnectionWatch(CircuitGate gate, IPeerTransport transport
 
     public void OnEnded(TimeSpan now) => _lostAt ??= now;
 
-    public void OnConnected(TimeSpan now) => (_lostAt, _activeAt) = (null, now);
+    public void OnConnected(TimeSpan now) => (_lostAt, _activeAt, _wasUp) = (null, now, true);
 
     public void OnReceived(TimeSpan now) => _activeAt = now;
 

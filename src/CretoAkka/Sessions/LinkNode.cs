@@ -2,6 +2,7 @@ using CretoAkka.Authentication;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Streams;
 using CretoAkka.Payloads;
+using CretoAkka.Senders;
 using CretoAkka.Wire;
 
 namespace CretoAkka.Sessions;
@@ -51,8 +52,9 @@ internal sealed record LinkNode(
     public Func<int> HeldMessages { get; init; } = static () => 0;
 
     /// <summary>The memory for large messages of all peers that have not arrived whole yet.</summary>
-    public ReassemblyBudget Reassemblies { get; } =
-        new(Math.Max(Settings.Fallback.MaxTotalBytes, Codec.MaxMessageBytes), Settings.Default.Circuit.OpenTimeout);
+    public ReassemblyBudget Reassemblies { get; } = new(
+        Math.Max(Settings.Fallback.MaxTotalBytes, (long)Codec.MaxMessageBytes + RouteEnvelope.Characters),
+        Settings.Default.Circuit.OpenTimeout);
 
     /// <summary>What this node has received in the sessions of its peers.</summary>
     public InboundStates InboundStates { get; } = new(Settings.Quorum.RetainRecord, Settings.MaxPeers);

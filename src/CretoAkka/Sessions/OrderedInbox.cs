@@ -55,7 +55,7 @@ internal sealed class OrderedInbox : Inbox
     public override void Close()
     {
         foreach (var joiner in _joiners)
-            joiner?.Release();
+            joiner?.Close();
     }
 
     protected override Acknowledgement OnAckDue() =>
@@ -67,6 +67,8 @@ internal sealed class OrderedInbox : Inbox
         _receiver.OnFrame(position);
         var before = _receiver[position.Class].Received;
         var target = dispatcher.Find(frame.Target);
+        if (target is not null)
+            _targetMissingSince = null;
         if (!frame.Payloads.IsEmpty && _receiver[position.Class].IsInOrder(position.After))
             DeliverAll(frame, new(dispatcher, target, now), timeout);
         if (_watch?.Update(target, now) == true)
@@ -83,7 +85,8 @@ internal sealed class OrderedInbox : Inbox
     private void DeliverAll(Frame frame, in Arrival arrival, TimeSpan timeout)
     {
         var (position, stream) = (frame.Position!, _receiver[frame.Position!.Class]);
-        _targetMissingSince = arrival.Target is null ? _targetMissingSince ?? arrival.Now : null;
+        if (arrival.Target is null)
+            _targetMissingSince ??= arrival.Now;
         foreach (var payload in frame.Payloads)
         {
             if (!stream.IsNew(payload.Number))
@@ -138,8 +141,13 @@ internal sealed class OrderedInbox : Inbox
             return DeliveryStatus.Unreadable;
         if (dispatched == Dispatched.ToTarget)
             _watch?.Add(message.Bytes);
-        if (dispatched != Dispatched.ToTarget || delivery is null || of == MessageClass.Bulk)
+        if (dispatched != Dispatched.ToTarget || delivery is null)
             return DeliveryStatus.Delivered;
+        if (of == MessageClass.Bulk)
+        {
+            _receiver.Skip(delivery.Value);
+            return DeliveryStatus.Delivered;
+        }
         _receiver.Open(new(delivery.Value, of, message.Number, message.Bytes, arrival.Now));
         return DeliveryStatus.Open;
     }

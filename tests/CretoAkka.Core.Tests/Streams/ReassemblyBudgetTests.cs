@@ -21,6 +21,17 @@ public sealed class ReassemblyBudgetTests
     }
 
     [Fact]
+    public void A_stream_that_has_ended_no_longer_waits_ahead_of_others()
+    {
+        var holder = _budget.TryBegin("a", MiB, default)!;
+        Assert.Null(_budget.TryBegin("ended", 4 * MiB, default));
+        _budget.Release(holder);
+        _budget.StopWaiting("ended");
+
+        Assert.NotNull(_budget.TryBegin("b", MiB, default));
+    }
+
+    [Fact]
     public void The_chunks_are_joined_and_the_reservation_ends_with_the_last()
     {
         var data = new byte[MiB + 1];
