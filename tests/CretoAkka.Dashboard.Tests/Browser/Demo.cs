@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net.Http.Headers;
+using System.Net.NetworkInformation;
 using System.Text.Json;
 using CretoAkka.Node.Tests;
 using CretoAkka.Node.Tests.Process;
@@ -26,6 +27,15 @@ internal sealed class Demo : IAsyncDisposable
     public Uri Link => new(_process.Output.Single(line => line.StartsWith("control:", StringComparison.Ordinal))[9..].Trim());
 
     public string Token => Link.Fragment["#token=".Length..];
+
+    /// <summary>
+    /// Returns the first of four free ports that no other test's demo takes while this one restarts, as it would the default ones.
+    /// </summary>
+    public static int UnusualPort()
+    {
+        var taken = IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Select(listener => listener.Port).ToHashSet();
+        return Enumerable.Range(14_080, 1000).First(first => !taken.Overlaps(Enumerable.Range(first, 4)));
+    }
 
     /// <summary>Starts it; a circuit stays open long enough for a slow machine to look at it.</summary>
     public static async Task<Demo> StartAsync(bool control, int? port = null)

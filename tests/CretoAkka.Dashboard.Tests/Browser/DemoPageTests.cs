@@ -88,7 +88,7 @@ public sealed class DemoPageTests(Chromium chromium)
     [ChromiumFact]
     public async Task The_page_says_that_it_is_stale_and_comes_back_by_itself_when_its_server_does()
     {
-        var demo = await Demo.StartAsync(control: false);
+        var demo = await Demo.StartAsync(control: false, Demo.UnusualPort());
         await using var page = await chromium.OpenAsync(demo.Page);
         await page.QuorumSaysAsync("4 of 4 reachable");
         await Expect(page.Page.Locator("#nodes .live")).ToHaveCountAsync(4);
