@@ -70,7 +70,10 @@ internal static class PatchedSources
     private static byte[] Emit(CSharpCompilation compilation)
     {
         using var stream = new MemoryStream();
-        var result = compilation.Emit(stream);
+        var built = Assembly.Load(compilation.AssemblyName!);
+        var resources = built.GetManifestResourceNames()
+            .Select(name => new ResourceDescription(name, () => built.GetManifestResourceStream(name)!, isPublic: true));
+        var result = compilation.Emit(stream, manifestResources: resources);
         Assert.True(
             result.Success, string.Join('\n', result.Diagnostics.Where(d => d.Severity == DiagnosticSeverity.Error)));
         return stream.ToArray();
