@@ -40,6 +40,15 @@ public sealed class ConfirmationTests : TwoNodes
     }
 
     [Fact]
+    public void A_few_unconfirmed_deliveries_that_nothing_follows_end_together()
+    {
+        Send(0, 5);
+        Pass(35);
+
+        Assert.Equal((5, CircuitState.Closed), (Stats.Ledger.Exhausted, State));
+    }
+
+    [Fact]
     public void A_late_confirmation_of_an_overtaken_delivery_still_counts()
     {
         Send(0, 2);

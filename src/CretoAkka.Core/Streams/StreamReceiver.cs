@@ -14,6 +14,8 @@ namespace CretoAkka.Core.Streams;
 /// </remarks>
 internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long incarnation)
 {
+    private const int MaxExpiredPerTimeout = 32;
+
     // Markers come from the network, so their number needs a bound. A later marker also covers the earlier ones.
     private const int MaxWaitingMarkers = 64;
     private const int MinStored = 16_384;
@@ -26,6 +28,7 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     private TimeSpan? _overtakenSince;
     private TimeSpan _lastExpiry;
     private long _lastDelivery;
+    private long _expired;
 
     // The weight of the frames that arrived, in any order. The sender compares this with what it sent.
     private long _arrived;
@@ -112,7 +115,8 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
         for (; OldestOpen() is { } oldest && WaitsSince(oldest) + timeout <= now; count++)
         {
             End(this[oldest.Class].Open.Dequeue(), DeliveryStatus.Unconfirmed, now);
-            _lastExpiry = now;
+            if (++_expired % MaxExpiredPerTimeout == 0)
+                _lastExpiry = now;
         }
         AnswerWaitingMarkers(now);
         return count;
@@ -136,7 +140,7 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     }
 
     // A target that confirms nothing may be stuck. If all its deliveries ended together, its sender would fill its
-    // mailbox with another window. So they end one at a time, unless the sender has given them up.
+    // mailbox with another window. So only a few end in each timeout, unless the sender has given them up.
     private TimeSpan WaitsSince(in OpenDelivery oldest) =>
         oldest.Number < this[oldest.Class].Lowest ? oldest.At : Times.Max(oldest.At, _lastExpiry);
 
