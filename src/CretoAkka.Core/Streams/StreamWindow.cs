@@ -18,6 +18,10 @@ internal sealed class StreamWindow(bool isBulk)
     private const int MaxShortLinkBytes = 768 * 1024;
     private const int BulkShareOfPeriod = 5;
     private const int BucketsPerPeriod = 16;
+
+    // In bytes a second. A long link need not grow its bulk window from the smallest size: even at this rate, a window
+    // of one period delays other messages by no more than two round trips.
+    private const int SlowLinkRate = 125_000;
     private static readonly TimeSpan MinPeriod = TimeSpan.FromMilliseconds(100);
 
     private readonly Queue<(TimeSpan Start, long Bytes)> _earlier = [];
@@ -44,6 +48,7 @@ internal sealed class StreamWindow(bool isBulk)
         _wanted = Math.Max(
             (long)(acknowledged * (2 * roundTrip / period)),
             Math.Min(MaxShortLinkBytes, isBulk ? acknowledged / BulkShareOfPeriod : acknowledged));
+        _wanted = Math.Max(_wanted, (long)Math.Min(policy.WindowBytes, SlowLinkRate * period.TotalSeconds));
     }
 
     // Returns the bytes that were acknowledged within the period.
