@@ -7,16 +7,20 @@ namespace CretoAkka.Core.Links;
 /// <remarks>Both times decay exponentially, with the open timeout as their time constant.</remarks>
 internal sealed class RecentSilence(LinkCircuit circuit)
 {
-    // An outage counts for at most this many probe intervals. Its rest may be the penalty itself, and one long outage
-    // does not make a peer unstable.
+    // An outage counts for at most this many probe intervals. Otherwise a penalty would count as silence and
+    // cause the next penalty, and a single long outage would make a peer look unstable.
     private const int MaxIntervalsPerOutage = 2;
+
+    // The penalty is the recent silence times the ratio of silent to responsive time. This limits that ratio.
     private const double MaxOdds = 2;
 
     // A long healthy past counts for at most this many times the silence, or it would hide a peer that begins to flap.
     private const double MaxCredit = 10;
 
+    // An unstable peer's timeout is at most this many times its shortest latency.
     private const double TimeoutPerLatency = 4;
 
+    // Both in seconds.
     private double _silent;
     private double _responsive;
     private TimeSpan _closedAt;

@@ -11,13 +11,15 @@ internal sealed class StallMemory
     // longer one is an outage.
     private const double MinFactor = 1.25;
     private const double MaxFactor = 4;
+
+    // On a link that stalls, the timeout stays between this and MaxFactor times the usual timeout.
     private const double MinGrowth = 2;
 
     // Late answers that are closer together belong to one stall, or to a peer that flaps.
     private static readonly TimeSpan MinGap = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan Retention = TimeSpan.FromMinutes(30);
 
-    // Longer than the adaptive timeout remembers a stall.
+    // The adaptive timeout forgets a stall within this time, so its shortest value in a period is the usual one.
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(30);
 
     // The shortest timeouts of this period and of the one before.

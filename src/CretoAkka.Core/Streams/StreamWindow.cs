@@ -19,9 +19,10 @@ internal sealed class StreamWindow(bool isBulk)
     private const int BulkShareOfPeriod = 5;
     private const int BucketsPerPeriod = 16;
 
-    // In bytes a second. A long link need not grow its bulk window from the smallest size: even at this rate, a window
-    // of one period delays other messages by no more than two round trips.
+    // 1 Mbit/s in bytes. The window is at least what such a link carries in one period, so that bulk messages speed up
+    // sooner on a long link. If the link is that slow, other messages wait behind them for two round trips.
     private const int SlowLinkRate = 125_000;
+
     private static readonly TimeSpan MinPeriod = TimeSpan.FromMilliseconds(100);
 
     private readonly Queue<(TimeSpan Start, long Bytes)> _earlier = [];

@@ -489,17 +489,17 @@ internal sealed class PeerChannel
         null => null,
         LocalTransport => message.Traits!.Size,
         _ when _plain is { IsIdle: true } => 0,
-        _ => Write(message.Payload, message.SerializeOnce,
-        out _)?.Bytes + RouteEnvelope.SizeFor(message.Route) is var bytes
-            && bytes <= _node.Settings.Fallback.QueueBytes ? bytes : null,
+        _ => Write(message.Payload, message.SerializeOnce, out _)?.Bytes + RouteEnvelope.SizeFor(message.Route)
+            is var bytes && bytes <= _node.Settings.Fallback.QueueBytes ? bytes : null,
     };
 
     private EnqueueResult<Outgoing> Enqueue(Outgoing message, MessageTraits traits, Route? route, TimeSpan now)
     {
         if (route is { To: not 0 })
             traits = traits.ForReplyTo(route.To);
+        // Only critical messages leave while the target's mailbox is full, and the target may be awaiting this reply.
         if (route is { AnswersAsk: true } && traits.Class == MessageClass.Normal)
-            traits = traits with { Class = MessageClass.Critical }; // The target may be waiting for it.
+            traits = traits with { Class = MessageClass.Critical };
         if (!traits.IsReserved)
             _gate.Peer.Credit?.Revoke();
         _limits.LimitCount(IsCutOffActor, now);
