@@ -18,6 +18,8 @@ internal sealed class ConnectionWatch(CircuitGate gate, IPeerTransport transport
     // The same as the pause of Akka.Remote's transport failure detector in reference.conf.
     private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(15);
 
+    // Null for Akka.Remote, which replaces its silent connections itself.
+    private readonly ConnectionTransport? _own = transport as ConnectionTransport;
     private bool _wasUp = true;
     private TimeSpan? _lostAt;
     private TimeSpan _activeAt = gate.Now;
@@ -25,10 +27,9 @@ internal sealed class ConnectionWatch(CircuitGate gate, IPeerTransport transport
     public TimeSpan? NextDue => Times.Earliest(_lostAt + ReplacementTime, SilentAt);
 
     // Silence counts only while this node waits for an answer.
-    private TimeSpan? SilentAt => transport is ConnectionTransport { IsUp: true }
-        && gate.Peer.Liveness.SilentSince is { } asked
-            ? Times.Max(asked, _activeAt) + MaxSilence
-            : null;
+    private TimeSpan? SilentAt => _own is { IsUp: true } && gate.Peer.Liveness.SilentSince is { } asked
+        ? Times.Max(asked, _activeAt) + MaxSilence
+        : null;
 
     public void OnEnded(TimeSpan now) => _lostAt ??= now;
 
@@ -53,7 +54,7 @@ internal sealed class ConnectionWatch(CircuitGate gate, IPeerTransport transport
         if (SilentAt <= now)
         {
             _activeAt = now;
-            ((ConnectionTransport)transport).RequestClose();
+            _own!.RequestClose();
         }
     }
 }
