@@ -2,7 +2,9 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Dispatch;
+using CretoAkka.Authentication;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Quorums;
 using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Delivery.Tests;
@@ -119,6 +121,44 @@ public sealed class StuckActorTests : TwoNodes
 
         Network.PassUntil(() => _handler.Taken.Contains("vote"), Seconds(15));
         Assert.Equal(CircuitState.Open, State);
+    }
+
+    [Fact]
+    public void A_primary_whose_actor_is_stuck_is_suspected_by_the_other_members()
+    {
+        string[] names = ["a", "b", "c", "d"];
+        var keys = names.ToDictionary(name => name, _ => Ed25519PeerAuthenticator.CreateKeyPair());
+        Network.Authenticators = name => new Ed25519PeerAuthenticator(
+            keys[name].PrivateKey, keys.ToDictionary(key => (PeerId)key.Key, key => key.Value.PublicKey));
+        foreach (var name in names)
+            Network.Start(name).System.ActorOf(name == "b" ? Props.Create(() => new Slow(_handler)) : Props.Empty, "slow");
+        foreach (var node in Network.Nodes.Values)
+        {
+            node.Circuits.SetMembership(1, names.Select(name => (PeerId)name));
+            foreach (var other in names.Where(other => other != node.Name))
+                node.Circuits.AddPeer(other, AddressOf(other));
+            node.Circuits.SetPrimary("b", view: 1);
+        }
+        Pass(3);
+        Send(0, 2);
+        Pass(9);
+        Assert.Empty(A.EventsOf<QuorumProtocol.PrimarySuspected>());
+        Pass(5);
+
+        Assert.All("acd", name => Assert.Single(Network.Nodes[$"{name}"].EventsOf<QuorumProtocol.PrimarySuspected>()));
+    }
+
+    [Fact]
+    public void Messages_that_wait_too_long_for_a_slow_actor_expire_at_their_sender_and_are_reported()
+    {
+        StartWithSlowTarget("creto.circuit-breaker.fallback.max-queue-time = 3s");
+        var dropped = new RecordingRef(A.System);
+        A.System.EventStream.Subscribe(dropped, typeof(Akka.Event.Dropped));
+        Fill();
+        Send(0, 5);
+        Pass(4);
+
+        Assert.Equal((CircuitState.Closed, 5, 5), (State, Stats.Ledger.Expired, dropped.Messages.Count));
     }
 
     [Fact]
