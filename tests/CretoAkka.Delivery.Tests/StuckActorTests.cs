@@ -132,8 +132,10 @@ public sealed class StuckActorTests : TwoNodes
             keys[name].PrivateKey, keys.ToDictionary(key => (PeerId)key.Key, key => key.Value.PublicKey));
         foreach (var name in names)
             Network.Start(name).System.ActorOf(name == "b" ? Props.Create(() => new Slow(_handler)) : Props.Empty, "slow");
+        var advice = Network.Nodes.ToDictionary(node => node.Key, node => new RecordingRef(node.Value.System));
         foreach (var node in Network.Nodes.Values)
         {
+            node.System.EventStream.Subscribe(advice[node.Name], typeof(QuorumProtocol.PrimarySuspected));
             node.Circuits.SetMembership(1, names.Select(name => (PeerId)name));
             foreach (var other in names.Where(other => other != node.Name))
                 node.Circuits.AddPeer(other, AddressOf(other));
@@ -142,10 +144,10 @@ public sealed class StuckActorTests : TwoNodes
         Pass(3);
         Send(0, 2);
         Pass(9);
-        Assert.Empty(A.EventsOf<QuorumProtocol.PrimarySuspected>());
+        Assert.Empty(advice["a"].Messages);
         Pass(5);
 
-        Assert.All("acd", name => Assert.Single(Network.Nodes[$"{name}"].EventsOf<QuorumProtocol.PrimarySuspected>()));
+        Assert.All("acd", name => Assert.Equal([new QuorumProtocol.PrimarySuspected("b", 1)], advice[$"{name}"].Messages));
     }
 
     [Fact]
