@@ -7,8 +7,8 @@ namespace CretoAkka;
 
 /// <summary>A handle for the circuit of one peer, for code that uses the same peer often. Thread-safe.</summary>
 /// <remarks>
-/// <see cref="PeerCircuits.For"/> returns it. It holds only the peer's name, so it stays valid if the peer is removed
-/// and added again. <c>default</c> belongs to no actor system and cannot be used.
+/// Get a handle from <see cref="PeerCircuits.For"/>. The handle refers to the peer by name, so it stays valid if the
+/// peer is removed and added again. A <c>default</c> handle belongs to no actor system and cannot be used.
 /// </remarks>
 public readonly record struct PeerCircuit
 {
@@ -28,7 +28,7 @@ public readonly record struct PeerCircuit
     /// <summary>The latest latencies of the peer, and the timeout that applies to its calls now.</summary>
     public LatencyStats Latency => _circuits.GetLatencyStats(Peer);
 
-    /// <summary>The messages that wait for the peer, and how the others ended.</summary>
+    /// <summary>The number of messages that wait for the peer, and the outcomes of earlier messages.</summary>
     public MessageStats Messages => _circuits.GetMessages(Peer);
 
     /// <summary>Calls the peer if its circuit admits the call. See <c>PeerCircuits.ExecuteAsync</c>.</summary>

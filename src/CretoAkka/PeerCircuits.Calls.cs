@@ -6,7 +6,9 @@ using CretoAkka.Latency;
 
 namespace CretoAkka;
 
-/// <content>Calls to peers. Await each returned value task once: it carries refusals and exceptions.</content>
+/// <content>
+/// Calls to peers. Await each returned value task exactly once, because it carries refusals and exceptions.
+/// </content>
 public sealed partial class PeerCircuits
 {
     private readonly IActorRef _checks;
@@ -18,18 +20,18 @@ public sealed partial class PeerCircuits
     /// <typeparam name="T">The type of the result.</typeparam>
     /// <param name="peer">The peer to call. It is added if it is unknown.</param>
     /// <param name="operation">
-    /// The work to do. Its token is cancelled at the deadline, and when the caller cancels. The call ends then, even if
-    /// the operation ignores the token.
+    /// The work to do. Its token is cancelled at the deadline, or when the caller cancels. In both cases the call ends
+    /// at once, even if the operation ignores the token.
     /// </param>
     /// <param name="cancellationToken">
     /// Cancels the call. By default, a cancelled call counts as neither success nor failure of the peer.
     /// </param>
     /// <param name="options">
-    /// Settings for this call; null: the peer's timeout applies, every exception counts as a failure, and there is no
-    /// fallback.
+    /// Settings for this call. If null, the peer's timeout applies, every exception counts as a failure, and there is
+    /// no fallback.
     /// </param>
     /// <returns>The result of the operation, or of the fallback in <paramref name="options"/>.</returns>
-    /// <exception cref="ArgumentNullException">There is no operation. Thrown at once, not through the task.</exception>
+    /// <exception cref="ArgumentNullException">The operation is null. Thrown at once, not through the task.</exception>
     /// <exception cref="CircuitOpenException">The circuit refused the call. The operation was not started.</exception>
     /// <exception cref="CircuitTimeoutException">The operation did not end before the deadline.</exception>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
@@ -49,7 +51,7 @@ public sealed partial class PeerCircuits
         Func<CancellationToken, ValueTask<T>> operation,
         CancellationToken cancellationToken = default,
         CallOptions? options = null) =>
-        _calls.Run(peer, static (op, ct) => op(ct), Given(operation), options, cancellationToken);
+        _calls.Run(peer, static (op, ct) => op(ct), NotNull(operation), options, cancellationToken);
 
     /// <inheritdoc cref="ExecuteAsync{T}(PeerId, Func{CancellationToken, ValueTask{T}}, CancellationToken,
     /// CallOptions?)"/>
@@ -59,7 +61,8 @@ public sealed partial class PeerCircuits
         Func<CancellationToken, ValueTask> operation,
         CancellationToken cancellationToken = default,
         CallOptions? options = null) =>
-        Forget(_calls.Run(peer, static (op, ct) => Nothing.Of(op(ct)), Given(operation), options, cancellationToken));
+        DiscardResult(_calls.Run(
+            peer, static (op, ct) => Nothing.Of(op(ct)), NotNull(operation), options, cancellationToken));
 
     /// <inheritdoc cref="ExecuteAsync{T}(PeerId, Func{CancellationToken, ValueTask{T}}, CancellationToken,
     /// CallOptions?)"/>
@@ -68,7 +71,7 @@ public sealed partial class PeerCircuits
         Func<CancellationToken, Task<T>> operation,
         CancellationToken cancellationToken = default,
         CallOptions? options = null) =>
-        _calls.Run(peer, static (op, ct) => new ValueTask<T>(op(ct)), Given(operation), options, cancellationToken);
+        _calls.Run(peer, static (op, ct) => new ValueTask<T>(op(ct)), NotNull(operation), options, cancellationToken);
 
     /// <inheritdoc cref="ExecuteAsync{T}(PeerId, Func{CancellationToken, ValueTask{T}}, CancellationToken,
     /// CallOptions?)"/>
@@ -77,8 +80,9 @@ public sealed partial class PeerCircuits
         Func<CancellationToken, Task> operation,
         CancellationToken cancellationToken = default,
         CallOptions? options = null) =>
-        Forget(_calls.Run(
-            peer, static (op, ct) => Nothing.Of(new ValueTask(op(ct))), Given(operation), options, cancellationToken));
+        DiscardResult(_calls.Run(
+            peer, static (op, ct) => Nothing.Of(new ValueTask(op(ct))),
+            NotNull(operation), options, cancellationToken));
 
     /// <inheritdoc cref="ExecuteAsync{T}(PeerId, Func{CancellationToken, ValueTask{T}}, CancellationToken,
     /// CallOptions?)"/>
@@ -89,7 +93,7 @@ public sealed partial class PeerCircuits
         TState state,
         CancellationToken cancellationToken = default,
         CallOptions? options = null) =>
-        _calls.Run(peer, Given(operation), state, options, cancellationToken);
+        _calls.Run(peer, NotNull(operation), state, options, cancellationToken);
 
     /// <inheritdoc cref="ExecuteAsync{T}(PeerId, Func{CancellationToken, ValueTask{T}}, CancellationToken,
     /// CallOptions?)"/>
@@ -100,9 +104,9 @@ public sealed partial class PeerCircuits
         TState state,
         CancellationToken cancellationToken = default,
         CallOptions? options = null) =>
-        Forget(_calls.Run(
+        DiscardResult(_calls.Run(
             peer, static (s, ct) => Nothing.Of(s.operation(s.state, ct)),
-            (operation: Given(operation), state), options, cancellationToken));
+            (operation: NotNull(operation), state), options, cancellationToken));
 
     /// <inheritdoc cref="ExecuteAsync{T}(PeerId, Func{CancellationToken, ValueTask{T}}, CancellationToken,
     /// CallOptions?)"/>
@@ -114,7 +118,7 @@ public sealed partial class PeerCircuits
         CallOptions? options = null) =>
         _calls.Run(
             peer, static (s, ct) => new ValueTask<T>(s.operation(s.state, ct)),
-            (operation: Given(operation), state), options, cancellationToken);
+            (operation: NotNull(operation), state), options, cancellationToken);
 
     /// <inheritdoc cref="ExecuteAsync{T}(PeerId, Func{CancellationToken, ValueTask{T}}, CancellationToken,
     /// CallOptions?)"/>
@@ -124,9 +128,9 @@ public sealed partial class PeerCircuits
         TState state,
         CancellationToken cancellationToken = default,
         CallOptions? options = null) =>
-        Forget(_calls.Run(
+        DiscardResult(_calls.Run(
             peer, static (s, ct) => Nothing.Of(new ValueTask(s.operation(s.state, ct))),
-            (operation: Given(operation), state), options, cancellationToken));
+            (operation: NotNull(operation), state), options, cancellationToken));
 
     /// <summary>
     /// Calls a peer like <c>ExecuteAsync</c>, but returns refusals, timeouts and exceptions as a value. A refusal
@@ -141,16 +145,16 @@ public sealed partial class PeerCircuits
     /// Cancels the call. By default, a cancelled call counts as neither success nor failure of the peer.
     /// </param>
     /// <param name="options">
-    /// Settings for this call. Its fallbacks are not used: the result carries the refusal instead.
+    /// Settings for this call. Fallbacks in them are not used: the result carries the refusal instead.
     /// </param>
     /// <returns>The result, the error or the refusal.</returns>
-    /// <exception cref="ArgumentNullException">There is no operation. Thrown at once, not through the task.</exception>
+    /// <exception cref="ArgumentNullException">The operation is null. Thrown at once, not through the task.</exception>
     public ValueTask<CallResult<T>> TryExecuteAsync<T>(
         PeerId peer,
         Func<CancellationToken, ValueTask<T>> operation,
         CancellationToken cancellationToken = default,
         CallOptions? options = null) =>
-        _calls.TryRun(peer, static (op, ct) => op(ct), Given(operation), options, cancellationToken);
+        _calls.TryRun(peer, static (op, ct) => op(ct), NotNull(operation), options, cancellationToken);
 
     /// <summary>
     /// Calls a peer like the other overload, and passes <paramref name="state"/> to the operation. A static operation
@@ -162,20 +166,20 @@ public sealed partial class PeerCircuits
     /// <param name="operation">The work to do.</param>
     /// <param name="state">The first argument of the operation.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <param name="options">Settings for this call. Its fallbacks are not used.</param>
+    /// <param name="options">Settings for this call. Fallbacks in them are not used.</param>
     /// <returns>The result, the error or the refusal.</returns>
-    /// <exception cref="ArgumentNullException">There is no operation. Thrown at once, not through the task.</exception>
+    /// <exception cref="ArgumentNullException">The operation is null. Thrown at once, not through the task.</exception>
     public ValueTask<CallResult<T>> TryExecuteAsync<TState, T>(
         PeerId peer,
         Func<TState, CancellationToken, ValueTask<T>> operation,
         TState state,
         CancellationToken cancellationToken = default,
         CallOptions? options = null) =>
-        _calls.TryRun(peer, Given(operation), state, options, cancellationToken);
+        _calls.TryRun(peer, NotNull(operation), state, options, cancellationToken);
 
     /// <summary>
-    /// Asks for a permit to use a peer once. For work that is not an asynchronous operation; otherwise use
-    /// <c>ExecuteAsync</c>.
+    /// Asks for a permit to use a peer once. Use this method for work that is not a single asynchronous operation;
+    /// otherwise prefer <c>ExecuteAsync</c>.
     /// </summary>
     /// <param name="peer">The peer to use. It is added if it is unknown.</param>
     /// <param name="permit">
@@ -199,23 +203,23 @@ public sealed partial class PeerCircuits
     /// <param name="permit">The permit from <see cref="TryAcquire"/>.</param>
     /// <param name="outcome">How the use ended.</param>
     /// <returns>
-    /// Whether the outcome counted; <see cref="CompletionReply.Stale"/> after the deadline, or if the circuit has
-    /// changed since.
+    /// Whether the outcome was counted. The reply is <see cref="CompletionReply.Stale"/> if the deadline has passed, or
+    /// if the circuit has changed since the permit was granted.
     /// </returns>
     public CompletionReply Complete(Permit permit, Outcome outcome) => _calls.Complete(permit, outcome);
 
     /// <summary>
-    /// Gives a peer without a session a health check, so that its circuit knows of a fault before a call comes.
+    /// Sets a health check for a peer without a session, so that its circuit detects a fault before the next call.
     /// </summary>
     /// <remarks>
-    /// The check runs in each <c>session.keep-alive</c> in which the peer answered no call, and in each
-    /// <c>session.probe-interval</c> while the circuit is not closed. It fails if it returns false, throws, or takes
-    /// longer than <c>session.min-timeout</c>. If checks opened the circuit, only checks probe it. The check ends when
-    /// the peer is removed.
+    /// The check runs once per <c>session.keep-alive</c> if the peer answered no call in that time, and once per
+    /// <c>session.probe-interval</c> while the circuit is not closed. A check fails if it returns false, throws, or
+    /// takes longer than <c>session.min-timeout</c>. If failed checks opened the circuit, only checks are admitted as
+    /// probes. Checking stops when the peer is removed.
     /// </remarks>
     /// <param name="peer">The peer to check. It is added if it is unknown.</param>
-    /// <param name="check">Checks whether the peer is alive. It must not block. Null: no more checks.</param>
-    /// <exception cref="ArgumentException">The peer has a session, whose pings do this work.</exception>
+    /// <param name="check">Checks whether the peer is alive. It must not block. Pass null to stop checking.</param>
+    /// <exception cref="ArgumentException">The peer has a session, so the library already pings it.</exception>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
     /// <example>
     /// <code>
@@ -237,8 +241,8 @@ public sealed partial class PeerCircuits
     }
 
     /// <summary>
-    /// Returns the latest latencies of one kind of call to a peer, and their timeout. Without such calls, returns no
-    /// samples and the timeout that the first would get.
+    /// Returns the latest latencies and the timeout for one kind of call to a peer. If there was no such call yet, the
+    /// result has no samples, and has the timeout that the first call would get.
     /// </summary>
     /// <param name="peer">The name of the peer.</param>
     /// <param name="kind">The <see cref="CallOptions.Kind"/> of the calls.</param>
@@ -252,7 +256,8 @@ public sealed partial class PeerCircuits
     }
 
     /// <summary>
-    /// Sets the health check of a known peer. A peer that was added on first use can still be evicted.
+    /// Sets the health check of a known peer. Unlike the public overload, this one does not protect a peer that was
+    /// added on first use from eviction.
     /// </summary>
     internal void SetHealthCheck(CircuitGate gate, Func<CancellationToken, Task<bool>>? check)
     {
@@ -262,13 +267,13 @@ public sealed partial class PeerCircuits
     }
 
     // Thrown to the caller at once: a missing operation is the caller's mistake, not a failure of the peer.
-    private static TOperation Given<TOperation>(TOperation operation) where TOperation : Delegate
+    private static TOperation NotNull<TOperation>(TOperation operation) where TOperation : Delegate
     {
         ArgumentNullException.ThrowIfNull(operation);
         return operation;
     }
 
-    private static ValueTask Forget(ValueTask<Nothing> task) =>
+    private static ValueTask DiscardResult(ValueTask<Nothing> task) =>
         task.IsCompletedSuccessfully ? Done(task.Result) : new ValueTask(task.AsTask());
 
     private static ValueTask Done(Nothing _) => default;

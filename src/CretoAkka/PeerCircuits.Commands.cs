@@ -13,11 +13,12 @@ public sealed partial class PeerCircuits
     /// </summary>
     /// <param name="peer">The peer to isolate. It is added if it is unknown.</param>
     /// <param name="duration">
-    /// How long, longer than zero; then the circuit becomes half-open. Null: until <see cref="Reset"/>.
+    /// How long the circuit stays open before it becomes half-open. Must be longer than zero. If null, the circuit
+    /// stays open until <see cref="Reset"/>.
     /// </param>
     /// <param name="overrideBudget">
-    /// Whether to open the circuit even if that costs the quorum. If false, the command is refused if this node reaches
-    /// the peer, and would reach less than a quorum without it.
+    /// Whether to open the circuit even if this node loses its quorum. If false, the command is refused when the peer
+    /// is reachable and this node needs it for a quorum.
     /// </param>
     /// <returns>Whether the command was applied. It is refused for a quarantined peer.</returns>
     /// <exception cref="ArgumentOutOfRangeException">The duration is not longer than zero.</exception>
@@ -28,7 +29,8 @@ public sealed partial class PeerCircuits
     /// <summary>Closes a circuit and keeps it closed. Failures are counted, but do not open it.</summary>
     /// <param name="peer">The peer. It is added if it is unknown.</param>
     /// <param name="duration">
-    /// How long, longer than zero; then outcomes decide again. Null: until <see cref="Reset"/>.
+    /// How long the circuit stays closed before failures can open it again. Must be longer than zero. If null, the
+    /// circuit stays closed until <see cref="Reset"/>.
     /// </param>
     /// <returns>Whether the command was applied. It is refused for a quarantined peer.</returns>
     /// <exception cref="ArgumentOutOfRangeException">The duration is not longer than zero.</exception>
@@ -37,10 +39,11 @@ public sealed partial class PeerCircuits
         _peers.GetOrAdd(peer).Apply(CircuitInput.ForceClose(duration)).ToCommandReply();
 
     /// <summary>
-    /// Closes a circuit, ends a forced state, and forgets earlier failures, trips, back-off, their cause and suspicion.
+    /// Closes a circuit and ends a forced state. Also clears the recent failures and trips, the last cause of failure,
+    /// the back-off and any suspicion.
     /// </summary>
     /// <remarks>
-    /// The totals in <see cref="GetStats(PeerId)"/>, the latencies, the timeout and the waiting messages stay.
+    /// The totals in <see cref="GetStats(PeerId)"/>, the latencies, the timeout and the waiting messages are kept.
     /// </remarks>
     /// <param name="peer">The peer. It is added if it is unknown.</param>
     /// <returns>Whether the command was applied. It is refused for a quarantined peer.</returns>
@@ -49,8 +52,9 @@ public sealed partial class PeerCircuits
 
     /// <summary>Reports that the peer succeeded, for work that had no permit.</summary>
     /// <remarks>
-    /// While the circuit is half-open, the success counts only once the peer's timeout has passed in that state: before
-    /// that, it may belong to older work. Use the overload with a latency where you can.
+    /// A half-open circuit counts the success only if it has been half-open for at least the peer's timeout. An earlier
+    /// success may come from work that began before the circuit became half-open. Prefer the overload with a latency,
+    /// which knows when the work began.
     /// </remarks>
     /// <param name="peer">The peer. It is added if it is unknown.</param>
     /// <returns>
@@ -64,7 +68,7 @@ public sealed partial class PeerCircuits
     /// counts for the adaptive timeout.
     /// </summary>
     /// <param name="peer">The peer. It is added if it is unknown.</param>
-    /// <param name="latency">How long the work took, at least zero. It tells when the work began.</param>
+    /// <param name="latency">How long the work took, at least zero. Also used to calculate when the work began.</param>
     /// <returns><see cref="CompletionReply.Stale"/> if the work began before the circuit became half-open.</returns>
     /// <exception cref="ArgumentOutOfRangeException">The latency is less than zero. Nothing is recorded.</exception>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
@@ -76,7 +80,7 @@ public sealed partial class PeerCircuits
 
     /// <summary>Reports that the peer failed, for work that had no permit.</summary>
     /// <param name="peer">The peer. It is added if it is unknown.</param>
-    /// <param name="age">How long ago the failed work began; null: just now.</param>
+    /// <param name="age">How long ago the failed work began. Null means just now.</param>
     /// <param name="cause">The kind of failure.</param>
     /// <returns><see cref="CompletionReply.Stale"/> if the work began before the circuit became half-open.</returns>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>

@@ -4,19 +4,20 @@ using CretoAkka.Sessions;
 
 namespace CretoAkka;
 
-/// <content>Peers behind connections of the application, without Akka.Remote.</content>
+/// <content>Peers that are reached over the application's own connections, without Akka.Remote.</content>
 public sealed partial class PeerCircuits
 {
     /// <summary>
-    /// Gives a peer a connection of the application. It replaces an earlier connection. Waiting messages are sent over
-    /// it in order, and messages that were lost with the earlier one are sent again. Adds the peer if it is unknown.
+    /// Sends a peer's messages over a connection that the application provides, replacing any earlier connection.
+    /// Waiting messages are sent in order, and messages that were lost with the earlier connection are sent again. Adds
+    /// the peer if it is unknown.
     /// </summary>
     /// <remarks>
-    /// Both nodes call this for each other, and pass each frame that arrives to
+    /// Both nodes call this method for each other, and pass each frame that arrives to
     /// <see cref="Receive(PeerId, ReadOnlySpan{byte})"/>. The application must know who is at the other end of a
-    /// connection, for example by a certificate or a handshake of its own.
+    /// connection, for example from a certificate or from its own handshake.
     /// </remarks>
-    /// <param name="peer">The name of the peer: <c>creto.node</c> there.</param>
+    /// <param name="peer">The name of the peer, as set in the peer's own <c>creto.node</c>.</param>
     /// <param name="target">
     /// The path of the actor that receives the messages on the peer's node, such as <c>/user/replica</c>.
     /// </param>
@@ -41,13 +42,13 @@ public sealed partial class PeerCircuits
     }
 
     /// <summary>
-    /// Ends the use of a connection, because it was closed. If it had replaced one that is still open, that one is
-    /// used again. Otherwise the circuit opens after 100 ms, and messages wait for the next connection as long as
-    /// <c>creto.circuit-breaker.fallback</c> lets them.
+    /// Stops using a connection that was closed. If an earlier connection to the peer is still open, that connection is
+    /// used again. Otherwise the circuit opens after 100 ms, and messages wait for the next connection within the
+    /// limits of <c>creto.circuit-breaker.fallback</c>.
     /// </summary>
     /// <param name="peer">The name of the peer.</param>
     /// <param name="connection">The connection.</param>
-    /// <returns>Whether it was in use. Another connection may have replaced it already.</returns>
+    /// <returns>Whether the connection was in use. Another connection may have replaced it already.</returns>
     public bool Disconnect(PeerId peer, IPeerConnection connection)
     {
         ArgumentNullException.ThrowIfNull(connection);
@@ -63,10 +64,10 @@ public sealed partial class PeerCircuits
 
     /// <summary>Handles a frame that came from a peer over a connection of the application. Thread-safe.</summary>
     /// <param name="peer">The peer at the other end of the connection.</param>
-    /// <param name="frame">The frame, as its <see cref="IPeerConnection"/> got it.</param>
+    /// <param name="frame">The frame, exactly as the peer passed it to its <see cref="IPeerConnection"/>.</param>
     /// <returns>
-    /// False if the frame was dropped, because it is damaged or was written in the name of another peer, or because
-    /// <paramref name="peer"/> has no connection. The log says why. Close the connection then.
+    /// False if the frame was dropped: it is damaged, it names another peer as its sender, or <paramref name="peer"/>
+    /// has no connection. The log gives the reason, and the caller should close the connection.
     /// </returns>
     public bool Receive(PeerId peer, ReadOnlySpan<byte> frame)
     {

@@ -5,7 +5,7 @@ namespace CretoAkka;
 /// <content>The instances of one actor system: one without a name, and any number with a name.</content>
 public sealed partial class PeerCircuits
 {
-    /// <summary>The name of this instance in <c>creto.instances</c>; empty for the instance without a name.</summary>
+    /// <summary>The name of this instance in <c>creto.instances</c>. Empty for the unnamed instance.</summary>
     public string Instance { get; }
 
     /// <summary>
@@ -27,11 +27,11 @@ public sealed partial class PeerCircuits
     /// traffic does not affect the rest.
     /// </summary>
     /// <remarks>
-    /// The first call creates the instance from the section <c>creto</c>, with <c>creto.instances."name"</c> laid over
-    /// it. Its sessions connect to the instance of the same name on other nodes: create it there too.
+    /// The first call creates the instance from the section <c>creto</c>, overridden by <c>creto.instances."name"</c>.
+    /// Its sessions connect to the instance of the same name on other nodes, so create the instance there too.
     /// </remarks>
     /// <param name="system">The actor system of this node.</param>
-    /// <param name="instance">The name of the instance; empty: the instance without a name.</param>
+    /// <param name="instance">The name of the instance. Empty for the unnamed instance.</param>
     /// <exception cref="Configuration.CretoConfigurationException">
     /// The settings are invalid. The exception lists every problem.
     /// </exception>
@@ -46,20 +46,22 @@ public sealed partial class PeerCircuits
     }
 
     /// <summary>
-    /// Returns the instances of an actor system that were created so far: first the one without a name, then the others
-    /// by name. Creates none.
+    /// Returns the existing instances of an actor system: first the unnamed instance, then the others ordered by name.
+    /// Does not create an instance.
     /// </summary>
     /// <param name="system">The actor system of this node.</param>
     public static IReadOnlyList<PeerCircuits> FindAll(ActorSystem system)
     {
         ArgumentNullException.ThrowIfNull(system);
-        var named = system.HasExtension<NamedCircuits>() ? system.GetExtension<NamedCircuits>().Made() : [];
+        var named = system.HasExtension<NamedCircuits>() ? system.GetExtension<NamedCircuits>().Existing() : [];
         return Find(system) is { } unnamed ? [unnamed, .. named] : [.. named];
     }
 
-    /// <summary>Returns an instance if it was created already, otherwise null. Creates none.</summary>
+    /// <summary>
+    /// Returns an existing instance, or null if it has not been created. Does not create an instance.
+    /// </summary>
     /// <param name="system">The actor system of this node.</param>
-    /// <param name="instance">The name of the instance; empty: the instance without a name.</param>
+    /// <param name="instance">The name of the instance. Empty for the unnamed instance.</param>
     public static PeerCircuits? Find(ActorSystem system, string instance = "")
     {
         ArgumentNullException.ThrowIfNull(system);
@@ -74,7 +76,7 @@ public sealed partial class PeerCircuits
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            return null; // Akka rethrows the error of an extension that failed.
+            return null; // Creating the extension failed earlier, and Akka rethrows that error.
         }
     }
 }

@@ -16,29 +16,30 @@ public sealed partial class PeerCircuits
     /// or goes to another peer, as its traits allow.
     /// </summary>
     /// <param name="peer">
-    /// The peer. It is added if it is unknown, but messages need an address: see <see cref="AddPeer(PeerId, string)"/>.
+    /// The peer. It is added if it is unknown, but it can receive messages only if it has an address: see
+    /// <see cref="AddPeer(PeerId, string)"/>.
     /// </param>
     /// <param name="payload">
     /// The message. It must be immutable. A record of the application needs no serializer: see
     /// <see cref="RegisterMessages"/>.
     /// </param>
     /// <param name="traits">
-    /// How the message may be treated while the peer is unreachable; null: the traits declared for its type, or
-    /// <see cref="MessageTraits.Default"/>.
+    /// How the message may be treated while the peer is unreachable. If null, the traits declared for the message's
+    /// type apply, or else <see cref="MessageTraits.Default"/>.
     /// </param>
     /// <remarks>
     /// <para>
-    /// Messages of one class that one thread sends to a peer arrive in this order, broadcasts included. Order is not
-    /// kept between this method and messages told to <see cref="Supervisor"/>. An actor that calls it is the
-    /// sender of the message, and gets the replies.
+    /// Messages of one class that one thread sends to a peer arrive in the order of sending, broadcasts included. Order
+    /// is not kept between this method and messages told to <see cref="Supervisor"/>. If an actor calls this method,
+    /// that actor is the sender of the message and gets the replies.
     /// </para>
     /// <para>
-    /// A message that cannot be sent throws nothing: the log and
+    /// This method does not throw if a message cannot be sent. Instead, the log and
     /// <see cref="Circuits.CircuitProtocol.MessageRefused"/> give the reason. To get a reply for each message, tell
-    /// <see cref="Supervisor"/> a <see cref="Circuits.CircuitProtocol.Send"/> with a receipt.
+    /// <see cref="Supervisor"/> a <see cref="Circuits.CircuitProtocol.Send"/> that asks for a receipt.
     /// </para>
     /// </remarks>
-    /// <exception cref="ArgumentNullException">There is no message.</exception>
+    /// <exception cref="ArgumentNullException">The message is null.</exception>
     public void Send(PeerId peer, object payload, MessageTraits? traits = null)
     {
         var gate = _slots.IsClosed ? null : _peers.Find(peer);
@@ -51,23 +52,23 @@ public sealed partial class PeerCircuits
     }
 
     /// <summary>
-    /// Waits until the peer's queue has room, and sends a message as <see cref="Send"/> does. Await it to produce
-    /// messages no faster than the peer takes them.
+    /// Waits until the peer's queue has room, and then sends a message as <see cref="Send"/> does. Await the result to
+    /// produce messages no faster than the peer accepts them.
     /// </summary>
     /// <remarks>
-    /// There is room while the message's class is below <c>max-queue-size</c> and the limits in bytes, whatever the
-    /// state of the circuit. The task completes when the message is queued, not when it is delivered. It is then never
-    /// dropped to make room for another. Callers that wait get room in the order of their calls; a <see cref="Send"/>
-    /// does not wait for them.
+    /// The queue has room while the message's class is below <c>max-queue-size</c> and the byte limits, whatever the
+    /// state of the circuit. The task completes when the message is queued, not when it is delivered. A message queued
+    /// this way is never dropped to make room for another message. Waiting callers are served in the order of their
+    /// calls, but <see cref="Send"/> does not wait for them.
     /// </remarks>
     /// <param name="peer">As in <see cref="Send"/>.</param>
     /// <param name="payload">As in <see cref="Send"/>.</param>
     /// <param name="traits">As in <see cref="Send"/>.</param>
     /// <param name="cancellationToken">Ends the wait. The message is then not sent.</param>
-    /// <exception cref="ArgumentNullException">There is no message.</exception>
+    /// <exception cref="ArgumentNullException">The message is null.</exception>
     /// <exception cref="MessageRefusedException">The message cannot be sent, or the peer was removed.</exception>
     /// <exception cref="TimeoutException">
-    /// There was no room within <c>max-queue-time</c>, or the message's expiry.
+    /// The queue had no room within <c>max-queue-time</c>, or before the message expired.
     /// </exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public ValueTask SendAsync(
@@ -84,29 +85,29 @@ public sealed partial class PeerCircuits
         SendAsync(peer, payload, null, cancellationToken);
 
     /// <summary>
-    /// Sends a message to a peer through another peer if its own circuit is open, or if it is suspected. Otherwise
-    /// sends it directly.
+    /// Sends a message through another peer if the addressee's circuit is open or the addressee is suspected. Otherwise
+    /// sends the message directly.
     /// </summary>
     /// <remarks>
-    /// A message is relayed at most once. If no peer can relay it, it waits until one can, or until its own peer is
-    /// reachable again.
+    /// A message passes through at most one other peer. If no peer can relay it, the message waits until a peer can, or
+    /// until the addressee is reachable again.
     /// </remarks>
     /// <param name="peer">The peer that receives the message.</param>
     /// <param name="payload">
     /// The message. It must be immutable, and signed by its author, because the relaying peer may change it.
     /// </param>
     /// <param name="traits">As in <see cref="Send"/>.</param>
-    /// <exception cref="ArgumentNullException">There is no message.</exception>
+    /// <exception cref="ArgumentNullException">The message is null.</exception>
     public void Relay(PeerId peer, object payload, MessageTraits? traits = null) =>
         Tell(peer, new Relay(peer, payload, traits));
 
     /// <summary>
-    /// Sends a message to every peer that takes messages: those with an address, and those that are actors of this
-    /// node.
+    /// Sends a message to every peer that can receive messages: peers with an address or a connection, and peers that
+    /// are actors of this node.
     /// </summary>
     /// <param name="payload">The message. It must be immutable.</param>
     /// <param name="traits">As in <see cref="Send"/>.</param>
-    /// <exception cref="ArgumentNullException">There is no message.</exception>
+    /// <exception cref="ArgumentNullException">The message is null.</exception>
     public void Broadcast(object payload, MessageTraits? traits = null) => SendToAll(payload, traits, Route.OfCaller());
 
     void IPeerCommands.Broadcast(object payload, MessageTraits? traits, Route? route) =>
@@ -115,15 +116,15 @@ public sealed partial class PeerCircuits
     private void SendToAll(object payload, MessageTraits? traits, Route? route)
     {
         ArgumentNullException.ThrowIfNull(payload);
-        var writing = new SerializeOnce(_node.Codec, payload);
+        var serializeOnce = new SerializeOnce(_node.Codec, payload);
         var isForNobody = true;
-        // Tell open circuits first. A pool thread continues with the actor that was told last, and that should be one
-        // that can send at once.
+        // Tell the open circuits first. The current pool thread next runs the actor that was told last, so that actor
+        // should belong to a circuit that can send at once.
         foreach (var gate in _peers.Gates.Where(g => g.Peer.TakesMessages).OrderBy(g => g.Circuit.AdmitsFreely))
         {
             isForNobody = false;
             gate.Peer.Credit?.Revoke();
-            var message = new Send(gate.Peer.Id, payload, traits) { SerializeOnce = writing, Route = route };
+            var message = new Send(gate.Peer.Id, payload, traits) { SerializeOnce = serializeOnce, Route = route };
             gate.Peer.Actor.Tell(message, ActorRefs.NoSender);
         }
         if (isForNobody)
@@ -131,18 +132,18 @@ public sealed partial class PeerCircuits
     }
 
     /// <summary>
-    /// Declares that the protocol no longer needs the instances of a lane up to <paramref name="instance"/>. Messages
-    /// for them that wait for any peer end as superseded, and so do those that are sent later. Messages that were
-    /// already sent are not recalled.
+    /// Declares that the protocol no longer needs the instances of a lane up to <paramref name="instance"/>. Waiting
+    /// messages of these instances end as superseded, in the queues of all peers. Messages of these instances that are
+    /// sent later end the same way. Messages that have already left this node are not recalled.
     /// </summary>
     /// <param name="lane">
-    /// The lane: see <see cref="MessageTraits.Lane"/>. Each peer's queue knows the first 16 lanes that it meets, and
-    /// ignores marks for others.
+    /// The lane: see <see cref="MessageTraits.Lane"/>. Each peer's queue tracks only the first 16 lanes that it sees,
+    /// and ignores watermarks for other lanes.
     /// </param>
     /// <param name="instance">
-    /// The last instance that is no longer needed. A number that is not higher than the last one changes nothing.
+    /// The last instance that is no longer needed. A number at or below the current watermark changes nothing.
     /// </param>
-    /// <exception cref="ArgumentNullException">There is no lane.</exception>
+    /// <exception cref="ArgumentNullException">The lane is null.</exception>
     public void AdvanceWatermark(string lane, long instance)
     {
         ArgumentNullException.ThrowIfNull(lane);
@@ -150,29 +151,29 @@ public sealed partial class PeerCircuits
     }
 
     /// <summary>
-    /// Declares the traits of all messages of class <typeparamref name="T"/>, from now on. Derived classes have them
-    /// too, unless they have a declaration of their own. Traits that are given to <see cref="Send"/> take precedence.
+    /// Declares the traits of all messages of class <typeparamref name="T"/>, from now on. Derived classes inherit the
+    /// traits, unless they have their own declaration. Traits that are passed to <see cref="Send"/> take precedence.
     /// </summary>
     /// <typeparam name="T">A class or struct. A declaration for an interface has no effect.</typeparam>
     /// <param name="traits">
-    /// Returns the traits of a message. Several threads call it, and it must not block. If it throws, the message is
-    /// refused.
+    /// Returns the traits of a message. The function must be thread-safe and must not block. If it throws, the message
+    /// is refused.
     /// </param>
-    /// <exception cref="ArgumentNullException">There is no function.</exception>
+    /// <exception cref="ArgumentNullException">The function is null.</exception>
     public void DeclareTraits<T>(Func<T, MessageTraits> traits)
         where T : notnull =>
         _node.Traits.Declare(traits);
 
     /// <summary>
-    /// Allows the records of an assembly as messages, sent or received, without a serializer for them. Register them on
+    /// Allows the records of an assembly to be sent and received without a serializer of their own. Register them on
     /// every node.
     /// </summary>
     /// <remarks>
-    /// Applies from now on; messages may arrive before this call. To accept those too, use
-    /// <see cref="PeerCircuitsSetup"/> or the setting <c>creto.session.messages</c>.
+    /// Takes effect from this call on, so a message that arrives earlier cannot be read. To register types before any
+    /// message arrives, use <see cref="PeerCircuitsSetup"/> or the setting <c>creto.session.messages</c>.
     /// </remarks>
     /// <param name="assembly">The assembly that declares the records.</param>
-    /// <exception cref="ArgumentNullException">There is no assembly.</exception>
+    /// <exception cref="ArgumentNullException">The assembly is null.</exception>
     public void RegisterMessages(Assembly assembly)
     {
         ArgumentNullException.ThrowIfNull(assembly);
@@ -181,8 +182,7 @@ public sealed partial class PeerCircuits
     }
 
     /// <summary>
-    /// Allows one type as a message, sent or received, without a serializer for it, from now on. Register it on every
-    /// node.
+    /// Allows one type to be sent and received without a serializer of its own, from now on. Register it on every node.
     /// </summary>
     /// <typeparam name="T">A concrete type. It does not have to be a record.</typeparam>
     public void RegisterMessage<T>()
@@ -193,15 +193,15 @@ public sealed partial class PeerCircuits
     }
 
     /// <summary>
-    /// Returns how many messages wait for a peer, and how the others ended, as of its last message. For an unknown peer
-    /// all numbers are zero.
+    /// Returns the number of messages that wait for a peer, and the outcomes of earlier messages. The numbers are
+    /// updated as the peer's circuit handles messages. For an unknown peer, all numbers are zero.
     /// </summary>
     public MessageStats GetMessages(PeerId peer) =>
         _peers.Find(peer)?.Peer.Counters.MessageStats ?? MessageStats.Nothing;
 
     /// <summary>
-    /// Returns the numbers of messages that wait until any peer can answer or relay them. There,
-    /// <see cref="Core.Queues.PendingLedger.Forwarded"/> counts the messages that were given to a peer.
+    /// Returns the statistics of the messages that are held until any peer can answer or relay them. In the result,
+    /// <see cref="Core.Queues.PendingLedger.Forwarded"/> counts the messages that were passed to a peer.
     /// </summary>
     public MessageStats GetHeldMessages() => _held.Stats;
 
@@ -214,7 +214,8 @@ public sealed partial class PeerCircuits
     }
 
     /// <summary>
-    /// The number of messages from other nodes that failed authentication and were dropped, whichever peer they named.
+    /// The number of messages from other nodes that failed authentication and were dropped, summed over all claimed
+    /// senders.
     /// </summary>
     public long UnauthenticatedMessages => _node.Authentication.Dropped;
 }

@@ -11,14 +11,14 @@ namespace CretoAkka;
 public sealed partial class PeerCircuits
 {
     /// <summary>
-    /// Adds a peer that takes calls, but no messages unless the settings have its address. Changes nothing if the peer
-    /// is known.
+    /// Adds a peer for calls. The peer can receive messages only if the settings have its address. Changes nothing if
+    /// the peer is known.
     /// </summary>
     /// <param name="peer">The name of the peer.</param>
     /// <exception cref="PeerLimitException">The limit on peers is reached.</exception>
     public void AddPeer(PeerId peer) => _peers.Add(peer);
 
-    /// <summary>Adds a peer that takes messages, or changes the address of a known peer.</summary>
+    /// <summary>Adds a peer that receives messages at an address, or changes the address of a known peer.</summary>
     /// <param name="peer">The name of the peer.</param>
     /// <param name="address">
     /// The full path of the actor that receives the peer's messages, such as
@@ -56,17 +56,17 @@ public sealed partial class PeerCircuits
     }
 
     /// <summary>
-    /// Adds a peer whose messages go directly to an actor, without a session, or gives a known one another actor.
-    /// Nothing acknowledges these messages: report the peer's health with <see cref="RecordSuccess(PeerId)"/> and
+    /// Adds a peer whose messages go directly to an actor, without a session. For a known peer, replaces the actor.
+    /// These messages are not acknowledged, so report the peer's health with <see cref="RecordSuccess(PeerId)"/> and
     /// <see cref="RecordFailure"/>.
     /// </summary>
     /// <remarks>
-    /// While the actor is stopped, messages wait, and leave in their order once the peer has another one. They are
-    /// never serialized: <see cref="MessageTraits.Size"/> says how large they are.
+    /// If the actor has stopped, messages wait until the peer gets a new actor, and are then delivered in order. The
+    /// messages are never serialized, so their size is taken from <see cref="MessageTraits.Size"/>.
     /// </remarks>
     /// <param name="peer">The name of the peer.</param>
     /// <param name="target">The actor that receives the peer's messages.</param>
-    /// <exception cref="ArgumentException">The peer is known, and its messages go elsewhere.</exception>
+    /// <exception cref="ArgumentException">The peer already has an address or a connection.</exception>
     /// <exception cref="PeerLimitException">The limit on peers is reached.</exception>
     public void AddPeer(PeerId peer, IActorRef target) => AddPeer(peer, target, onlyReportsCount: false);
 
@@ -91,11 +91,13 @@ public sealed partial class PeerCircuits
     }
 
     /// <summary>
-    /// Removes a peer with its circuit, latencies and metrics. Messages that wait for it end as removed.
+    /// Removes a peer with its circuit, latencies and metrics. Its waiting messages are dropped with the outcome
+    /// "removed".
     /// </summary>
     /// <remarks>
-    /// If the peer is added again within <c>creto.quorum.retain-record</c>, its circuit continues where it stopped. A
-    /// peer that the settings name gets no messages until it is added again, or its address in the settings changes.
+    /// If the peer is added again within <c>creto.quorum.retain-record</c>, its circuit continues where it stopped. If
+    /// the settings list the removed peer, it gets no messages until it is added again or its address in the settings
+    /// changes.
     /// </remarks>
     /// <param name="peer">The name of the peer.</param>
     /// <returns>Whether the peer was known.</returns>
@@ -107,8 +109,8 @@ public sealed partial class PeerCircuits
     /// Changes nothing if the peer is unknown.
     /// </summary>
     /// <remarks>
-    /// A hint never counts as success or failure. Only one hint of each kind has an effect in one open period. Without
-    /// a session, that period lasts at least <c>session.probe-interval</c>.
+    /// A hint never counts as success or failure. In each open period, only the first hint of each kind has an effect.
+    /// For a peer without a session, a hint cannot shorten the open period below <c>session.probe-interval</c>.
     /// </remarks>
     /// <param name="peer">The name of the peer.</param>
     /// <param name="hint">The hint.</param>
@@ -126,7 +128,7 @@ public sealed partial class PeerCircuits
     public IReadOnlyList<PeerReport> GetPeers() =>
         [.. _peers.Gates.Select(Report).OrderBy(report => report.Peer.Value, StringComparer.Ordinal)];
 
-    /// <summary>Returns a report on one peer; null if the peer is unknown.</summary>
+    /// <summary>Returns a report on one peer, or null if the peer is unknown.</summary>
     public PeerReport? FindPeer(PeerId peer) => _peers.Find(peer) is { } gate ? Report(gate) : null;
 
     /// <summary>Returns the state and the counters of every circuit.</summary>
@@ -148,8 +150,8 @@ public sealed partial class PeerCircuits
     public CircuitState GetState(PeerId peer) => GateForQuery(peer).Stats().State;
 
     /// <summary>
-    /// Returns how long a call to a peer may take now. Probes and the first calls after an outage may get longer. For
-    /// an unknown peer, see <see cref="GetStats(PeerId)"/>.
+    /// Returns the current timeout for calls to a peer. Probes and the first calls after an outage may get a longer
+    /// timeout. For an unknown peer, see <see cref="GetStats(PeerId)"/>.
     /// </summary>
     /// <param name="peer">The name of the peer.</param>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
@@ -176,7 +178,8 @@ public sealed partial class PeerCircuits
     }
 
     /// <summary>
-    /// The names of all peers. Unlike the other methods that read, this does not apply elapsed time to the circuits.
+    /// The names of all peers. Unlike the other queries, this property does not advance the circuits to the current
+    /// time.
     /// </summary>
     internal IReadOnlyCollection<PeerId> PeerNames => _peers.Names;
 
@@ -197,15 +200,15 @@ public sealed partial class PeerCircuits
     private TimeSpan? SilenceOf(CircuitGate gate)
     {
         var (liveness, now) = (gate.Peer.Liveness, gate.Now);
-        var heard = new[] { liveness.LastAckAt, gate.Latency.LastAnswer }.Max();
+        var lastAnswerAt = new[] { liveness.LastAckAt, gate.Latency.LastAnswer }.Max();
         var waited = now - liveness.SilentSince;
         var isOverdue = waited > gate.Latency.Timeout && waited > Settings.Session.MinTimeout;
-        var hasTripped = heard <= liveness.TrippedAt && gate.Circuit is
+        var hasTripped = lastAnswerAt <= liveness.TrippedAt && gate.Circuit is
         {
             State: not CircuitState.Closed,
             Mode: CircuitMode.Automatic,
             LastFailure: FailureCause.Unacknowledged or FailureCause.Timeout or FailureCause.Disconnected,
         };
-        return isOverdue || hasTripped ? now - heard : null;
+        return isOverdue || hasTripped ? now - lastAnswerAt : null;
     }
 }

@@ -27,7 +27,8 @@ public sealed partial class PeerCircuits
     }
 
     /// <summary>
-    /// Declares the members of an epoch. Calls and probes that began before it no longer count as success or failure.
+    /// Declares the members of an epoch. Calls and probes that began in an earlier epoch no longer count as success or
+    /// failure.
     /// </summary>
     /// <param name="epoch">The number of the epoch. It must be higher than every earlier one.</param>
     /// <param name="weights">All members with their weights, this node included. Each weight is at least 1.</param>
@@ -44,7 +45,7 @@ public sealed partial class PeerCircuits
             Declare(membership);
     }
 
-    // Called under a lock, so that epochs, and the events about them, follow one after the other.
+    // The caller holds _declaring, so that epochs are declared and published in order.
     private void Declare(Membership membership)
     {
         var before = WarningAbout(_budget.Now.Membership);
@@ -61,13 +62,13 @@ public sealed partial class PeerCircuits
     }
 
     /// <summary>
-    /// Names the member that leads the protocol in a new view, term or round. From then on the nodes tell each other
-    /// whether they suspect it. If enough do, <see cref="PrimarySuspected"/> is published, and the protocol can replace
-    /// its primary at once, instead of when a timer ends.
+    /// Names the member that leads the protocol in a new view, term or round. From then on, the nodes tell each other
+    /// whether they suspect this primary. If enough nodes suspect it, <see cref="PrimarySuspected"/> is published. The
+    /// protocol can then replace its primary at once, without waiting for its own timeout.
     /// </summary>
     /// <remarks>
-    /// There is no such advice unless members are declared and the nodes have authenticators. Call this on every node,
-    /// as soon as it enters the view.
+    /// <see cref="PrimarySuspected"/> is published only if members are declared and the nodes have authenticators. Call
+    /// this method on every node, as soon as the node enters the view.
     /// </remarks>
     /// <param name="primary">The name of the primary. It may be this node.</param>
     /// <param name="view">
@@ -109,15 +110,17 @@ public sealed partial class PeerCircuits
     /// Reports a proof that a peer is faulty. The peer is quarantined at once, until <see cref="ReleaseQuarantine"/>.
     /// </summary>
     /// <remarks>
-    /// If the protocol tolerates no more isolated peers, the peer is only suspected, until another one is readmitted.
+    /// If the protocol tolerates no more isolated peers, the peer is only suspected. It is quarantined as soon as
+    /// another peer is readmitted.
     /// </remarks>
     /// <param name="peer">
     /// The peer that signed the proof. Report only a peer whose identity was authenticated: anybody can write another
     /// name into a message.
     /// </param>
-    /// <param name="kind">What the peer did.</param>
+    /// <param name="kind">The kind of misbehaviour.</param>
     /// <param name="proof">
-    /// Anything that proves the fault to others; null: nothing. It is published with the event, and not checked.
+    /// Anything that proves the fault to others, or null. The library publishes it with the event, and does not check
+    /// it.
     /// </param>
     /// <returns>
     /// <see cref="CommandReply.Done"/>, or <see cref="CommandReply.BudgetSpent"/> if the peer is only suspected.
@@ -146,13 +149,13 @@ public sealed partial class PeerCircuits
 
     /// <summary>Returns the peer whose authenticated session delivered a message.</summary>
     /// <remarks>
-    /// Use it to find the peer at fault. If a message carries an invalid signature in the name of another peer, then
-    /// the peer that sent it is faulty, not the peer that it names.
+    /// Use this method to find the peer at fault. If a message carries an invalid signature in the name of another
+    /// peer, then the peer that sent the message is faulty, not the peer that it names.
     /// </remarks>
     /// <param name="sender">The <c>Sender</c> that the target actor sees while it handles the message.</param>
     /// <returns>
-    /// The peer; null if nothing proves it: this node has no authenticator, another peer relayed the message, or it
-    /// arrived outside a session.
+    /// The peer, or null if the sender is not proven: this node has no authenticator, another peer relayed the message,
+    /// or the message arrived outside a session.
     /// </returns>
     public static PeerId? ProvenSender(IActorRef? sender) =>
         sender is PeerRef { IsProven: true } proven ? proven.Peer : (PeerId?)null;

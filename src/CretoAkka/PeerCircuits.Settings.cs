@@ -19,11 +19,11 @@ public sealed partial class PeerCircuits
     public PeerSettings GetSettings(PeerId peer) => _peers.Known(peer).Peer.Settings;
 
     /// <summary>
-    /// Changes the settings of one circuit, until its peer is removed. If one setting is invalid, none changes.
+    /// Changes the settings of one circuit, until its peer is removed. If any setting is invalid, nothing changes.
     /// </summary>
     /// <remarks>
-    /// Running deadlines and counters stay. Only if the failure-rate rule changes does its window of outcomes start
-    /// empty. A change is logged, and published as <see cref="CircuitProtocol.SettingsChanged"/>.
+    /// Running deadlines and counters are kept. The window of outcomes is cleared only if the failure-rate rule
+    /// changes. A change is logged, and published as <see cref="CircuitProtocol.SettingsChanged"/>.
     /// </remarks>
     /// <param name="peer">The name of the peer.</param>
     /// <param name="settings">
@@ -42,8 +42,8 @@ public sealed partial class PeerCircuits
     }
 
     /// <summary>
-    /// Changes the settings of all circuits, also of peers that are added later. Peers that have their own section or
-    /// settings keep them.
+    /// Changes the default settings of all circuits, including those of peers that are added later. Peers with their
+    /// own configuration section or their own settings are not affected.
     /// </summary>
     /// <remarks>Each circuit changes as in <see cref="UpdateSettings(PeerId, PeerSettings)"/>.</remarks>
     /// <param name="settings">
@@ -61,19 +61,19 @@ public sealed partial class PeerCircuits
     }
 
     /// <summary>
-    /// Replaces the settings of this node, with those of all peers. Peers that are new in them are added, and peers
-    /// that are gone from them are removed. A peer that was added in code before the settings named it stays. If one
-    /// setting cannot change, none does.
+    /// Replaces all settings of this node, including those of its peers. Peers that appear in the new settings are
+    /// added. Peers that are no longer listed are removed, unless they were added in code before the settings listed
+    /// them. If any change is refused, nothing changes.
     /// </summary>
     /// <remarks>
     /// <para>
-    /// These can change while the node runs: the section <c>creto.circuit-breaker</c> without <c>fallback</c>; the
-    /// section <c>creto.dashboard</c>; <c>epoch</c>, <c>members</c>, <c>max-open</c>, <c>margin</c> and
-    /// <c>max-unknown-peers</c> of <c>creto.quorum</c>. Other members need a higher epoch.
+    /// These settings can change while the node runs: the section <c>creto.circuit-breaker</c> except <c>fallback</c>;
+    /// the section <c>creto.dashboard</c>; and <c>epoch</c>, <c>members</c>, <c>max-open</c>, <c>margin</c> and
+    /// <c>max-unknown-peers</c> of <c>creto.quorum</c>. A change of the members needs a higher epoch.
     /// </para>
     /// <para>
-    /// Peers that have settings by <see cref="UpdateSettings(PeerId, PeerSettings)"/> keep them. The log gets one entry
-    /// that names every change.
+    /// Settings that a peer got from <see cref="UpdateSettings(PeerId, PeerSettings)"/> are kept. One log entry lists
+    /// all changes.
     /// </para>
     /// </remarks>
     /// <param name="settings">The new settings.</param>
@@ -97,8 +97,8 @@ public sealed partial class PeerCircuits
     /// </summary>
     /// <returns>Whether anything changed.</returns>
     /// <exception cref="CretoConfigurationException">
-    /// The configuration is invalid, or a setting in it can change only when the node starts. The settings in force
-    /// stay.
+    /// The configuration is invalid, or it changes a setting that is read only when the node starts. The current
+    /// settings are kept.
     /// </exception>
     public bool ReloadSettings()
     {
@@ -132,7 +132,7 @@ public sealed partial class PeerCircuits
         ConfigurationOrigin.Code, change.Key, change.After,
         $"{change.Before} until this node restarts, because it reads this setting only when it starts");
 
-    // Returns the membership to declare; null: it stays.
+    // Returns the new membership to declare, or null if the membership stays the same.
     private Membership? MembershipOf(CretoSettings settings)
     {
         var (before, after) = (Settings.Quorum, settings.Quorum);

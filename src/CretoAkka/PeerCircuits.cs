@@ -102,7 +102,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
         _checks = ActorCreation.Create(Supervisor, HealthCheckActor.Props(_peers, _calls), "checks");
         InboundEntryPoint.Open(system, _peers, _node, Supervisor);
         Schedule(system, meter);
-        if (setup.Time == TimeProvider.System) // A virtual clock may stand still during the wait.
+        if (setup.Time == TimeProvider.System) // A virtual clock may stand still, so that the flush never times out.
             ShutdownFlush.Register(system, Supervisor, settings.Session.FlushTimeout, _log);
 
         Begin(settings, setup);
@@ -122,7 +122,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
         NodeMemory.Keep(this, settings.Memory);
     }
 
-    // All nodes may share one file that lists all of them.
+    // Returns whether a configured peer is this node. All nodes may share one configuration file that lists every node.
     private bool IsSelf(PeerId peer, PeerSettings settings)
     {
         if (settings.Address is not { } address)
@@ -156,7 +156,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
     /// <summary>The state that must survive a restart of the process.</summary>
     internal NodeMemory Memory => new(_peers, _budget);
 
-    /// <summary>The number of slots for calls, in use or kept for the next calls.</summary>
+    /// <summary>The number of call slots, both in use and pooled.</summary>
     internal int SlotCount => _slots.Count;
 
     /// <summary>
@@ -174,8 +174,8 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
     public PeerCircuit For(PeerId peer) => new(this, _peers.GetOrAdd(peer).Peer.Id);
 
     /// <summary>
-    /// Returns the reference that stands in for a peer's target actor. Messages that are told to it are sent as by
-    /// <see cref="Send"/>, and replies come back to their sender or <c>Ask</c>. Adds the peer if it is unknown.
+    /// Returns a reference that stands in for a peer's target actor. A message told to this reference is sent as by
+    /// <see cref="Send"/>, and replies come back to its sender or <c>Ask</c>. Adds the peer if it is unknown.
     /// </summary>
     /// <remarks>
     /// <para>
@@ -184,22 +184,26 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
     /// <see cref="CircuitOpenException"/>, unless its message is critical or substitutable.
     /// </para>
     /// <para>
-    /// The commands of <see cref="CircuitProtocol"/> and Akka's control messages go to the actor of the circuit. That
-    /// is an Akka FSM: actors of this node can follow its state with <c>SubscribeTransitionCallBack</c>.
+    /// The commands of <see cref="CircuitProtocol"/> and Akka's control messages go to the actor of the circuit
+    /// instead. That actor is an Akka FSM, so local actors can follow its state with
+    /// <c>SubscribeTransitionCallBack</c>.
     /// </para>
     /// </remarks>
     /// <param name="peer">The name of the peer.</param>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
     public IActorRef GetActor(PeerId peer) => PeerRef.Of(_peers.GetOrAdd(peer).Peer);
 
-    /// <summary>Returns the peer that a message came from, whichever of its actors has sent it.</summary>
-    /// <remarks>Without keys the name is not proven: see <see cref="ProvenSender"/>.</remarks>
+    /// <summary>Returns the peer that a message came from, whichever actor of that peer sent it.</summary>
+    /// <remarks>Without an authenticator, the peer's name may be forged: see <see cref="ProvenSender"/>.</remarks>
     /// <param name="sender">The <c>Sender</c> of the message, or a reference from <see cref="GetActor"/>.</param>
-    /// <returns>The peer; null if another peer has relayed the message, or if it passed no circuit.</returns>
+    /// <returns>
+    /// The peer, or null if another peer relayed the message or the message did not come through a circuit.
+    /// </returns>
     public static PeerId? PeerOf(IActorRef? sender) => (sender as PeerRef)?.Peer;
 
     /// <summary>
-    /// Exports the counters and states of all circuits to a metrics system, also those of peers that are added later.
+    /// Exports the counters and states of all circuits to a metrics system, including the circuits of peers that are
+    /// added later.
     /// </summary>
     /// <param name="metrics">The metrics system. Only one can be set.</param>
     /// <exception cref="InvalidOperationException">The circuits are exported already.</exception>
@@ -209,7 +213,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
         _peers.ExportTo(metrics, MetricsSnapshot);
     }
 
-    /// <summary>Returns the numbers that belong to the node, not to a single peer.</summary>
+    /// <summary>Returns the metrics of the node as a whole.</summary>
     internal NodeFacts MetricsSnapshot() => new()
     {
         Quorum = GetQuorum(),

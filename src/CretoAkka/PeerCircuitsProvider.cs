@@ -4,8 +4,8 @@ using CretoAkka.Configuration;
 namespace CretoAkka;
 
 /// <summary>
-/// Creates the <see cref="PeerCircuits"/> of an actor system. Needed only to start them together with the system;
-/// otherwise call <see cref="PeerCircuits.Get(ActorSystem)"/>.
+/// Creates the <see cref="PeerCircuits"/> of an actor system. You need this class only to start the circuits together
+/// with the system; otherwise call <see cref="PeerCircuits.Get(ActorSystem)"/>.
 /// </summary>
 /// <remarks>
 /// Add <c>"CretoAkka.PeerCircuitsProvider, CretoAkka"</c> to <c>akka.extensions</c>. The circuits then start with the
@@ -28,32 +28,32 @@ public sealed class PeerCircuitsProvider : ExtensionIdProvider<PeerCircuits>
 /// <summary>The named instances of circuits in one actor system. Thread-safe.</summary>
 internal sealed class NamedCircuits(ExtendedActorSystem system) : IExtension
 {
-    private readonly Lock _making = new();
-    private readonly Dictionary<string, PeerCircuits> _made = new(StringComparer.Ordinal);
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, PeerCircuits> _instances = new(StringComparer.Ordinal);
 
     /// <summary>Returns the instance of that name. Creates it on the first call.</summary>
     public PeerCircuits Get(string instance)
     {
-        lock (_making)
+        lock (_lock)
         {
-            if (!_made.TryGetValue(instance, out var circuits))
-                _made[instance] = circuits = PeerCircuitsProvider.Make(system, instance);
+            if (!_instances.TryGetValue(instance, out var circuits))
+                _instances[instance] = circuits = PeerCircuitsProvider.Make(system, instance);
             return circuits;
         }
     }
 
-    /// <summary>Returns the instances that were created so far, by name.</summary>
-    public IReadOnlyList<PeerCircuits> Made()
+    /// <summary>Returns the instances that were created so far, ordered by name.</summary>
+    public IReadOnlyList<PeerCircuits> Existing()
     {
-        lock (_making)
-            return [.. _made.Values.OrderBy(circuits => circuits.Instance, StringComparer.Ordinal)];
+        lock (_lock)
+            return [.. _instances.Values.OrderBy(circuits => circuits.Instance, StringComparer.Ordinal)];
     }
 
-    /// <summary>Returns the instance of that name; null if it was not created.</summary>
+    /// <summary>Returns the instance of that name, or null if it has not been created.</summary>
     public PeerCircuits? Find(string instance)
     {
-        lock (_making)
-            return _made.GetValueOrDefault(instance);
+        lock (_lock)
+            return _instances.GetValueOrDefault(instance);
     }
 }
 

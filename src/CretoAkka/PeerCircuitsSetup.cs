@@ -23,27 +23,28 @@ namespace CretoAkka;
 public sealed class PeerCircuitsSetup : Setup
 {
     /// <summary>
-    /// The settings; null: the section <c>creto</c> of the system's configuration. Named instances always take theirs
-    /// from the configuration.
+    /// The settings. If null, they are read from the section <c>creto</c> of the system's configuration. Named
+    /// instances always read their settings from the configuration.
     /// </summary>
     public CretoSettings? Settings { get; init; }
 
-    /// <summary>The clock. The default is the system's; tests can give a virtual one.</summary>
+    /// <summary>The clock. The default is the system clock; tests can pass a virtual clock.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>
-    /// Signs for this node, and checks the signatures of its peers; null: sessions are protected only by secret
-    /// numbers. Set it on all nodes or on none: a node with an authenticator has no session with a node without one.
+    /// Signs for this node, and verifies the signatures of its peers. If null, sessions are protected only by their
+    /// random nonces. Set it on all nodes or on none: a node with an authenticator cannot open a session with a node
+    /// that has none.
     /// </summary>
     public IPeerAuthenticator? Authenticator { get; init; }
 
     /// <summary>
-    /// Whether this node behaves like one of the next version of the wire protocol. Use it to rehearse a rolling
-    /// upgrade; the default is false.
+    /// Whether this node imitates the next version of the wire protocol. Use it to rehearse a rolling upgrade. The
+    /// default is false.
     /// </summary>
     /// <remarks>
-    /// The node then offers the next version beside the present one, adds a field to every message, and sends messages
-    /// of unknown kinds. Its peers ignore what they do not know.
+    /// The node then offers the next version in addition to the current version, adds a field to every message, and
+    /// sends messages of an unknown kind. Its peers ignore the unknown field and messages.
     /// </remarks>
     public bool RehearsesUpgrade { get; init; }
 
@@ -51,16 +52,17 @@ public sealed class PeerCircuitsSetup : Setup
     internal TraitsTable Traits { get; } = new();
 
     /// <summary>
-    /// Declares the traits of all messages of class <typeparamref name="T"/>. Derived classes have them too, unless
-    /// they have a declaration of their own. Traits that are given to <see cref="PeerCircuits.Send"/> take precedence.
+    /// Declares the traits of all messages of class <typeparamref name="T"/>. Derived classes inherit the traits,
+    /// unless they have their own declaration. Traits that are passed to <see cref="PeerCircuits.Send"/> take
+    /// precedence.
     /// </summary>
     /// <typeparam name="T">A class or struct. A declaration for an interface has no effect.</typeparam>
     /// <param name="traits">
-    /// Returns the traits of a message. Several threads call it, and it must not block. If it throws, the message is
-    /// refused.
+    /// Returns the traits of a message. The function must be thread-safe and must not block. If it throws, the message
+    /// is refused.
     /// </param>
     /// <returns>This object.</returns>
-    /// <exception cref="ArgumentNullException">There is no function.</exception>
+    /// <exception cref="ArgumentNullException">The function is null.</exception>
     public PeerCircuitsSetup DeclareTraits<T>(Func<T, MessageTraits> traits)
         where T : notnull
     {
@@ -69,22 +71,22 @@ public sealed class PeerCircuitsSetup : Setup
     }
 
     /// <summary>
-    /// The assembly whose records can be sent and received without a serializer for them; null: only registered types
-    /// can. The default is the program that was started. A test is started by its test runner, so it must set its own
-    /// assembly here.
+    /// The assembly whose records can be sent and received without a serializer of their own. If null, only registered
+    /// types can. The default is the entry assembly. In a test, the entry assembly is the test runner, so set the
+    /// test's assembly here.
     /// </summary>
     public Assembly? Application { get; init; } = Assembly.GetEntryAssembly();
 
-    /// <summary>The message types that are accepted beside the records of <see cref="Application"/>.</summary>
+    /// <summary>The message types that are accepted in addition to the records of <see cref="Application"/>.</summary>
     internal MessageTable Messages { get; private set; } = MessageTable.Empty;
 
     /// <summary>
-    /// Allows the records of an assembly as messages, sent or received, without a serializer for them. Register them on
+    /// Allows the records of an assembly to be sent and received without a serializer of their own. Register them on
     /// every node.
     /// </summary>
     /// <param name="assembly">The assembly that declares the records.</param>
     /// <returns>This object.</returns>
-    /// <exception cref="ArgumentNullException">There is no assembly.</exception>
+    /// <exception cref="ArgumentNullException">The assembly is null.</exception>
     public PeerCircuitsSetup RegisterMessages(Assembly assembly)
     {
         ArgumentNullException.ThrowIfNull(assembly);
@@ -93,7 +95,7 @@ public sealed class PeerCircuitsSetup : Setup
     }
 
     /// <summary>
-    /// Allows one type as a message, sent or received, without a serializer for it. Register it on every node.
+    /// Allows one type to be sent and received without a serializer of its own. Register it on every node.
     /// </summary>
     /// <typeparam name="T">A concrete type. It does not have to be a record.</typeparam>
     /// <returns>This object.</returns>
@@ -104,9 +106,11 @@ public sealed class PeerCircuitsSetup : Setup
         return this;
     }
 
-    /// <summary>Creates the transport to a peer's address; null: Akka.Remote. Tests give a virtual network.</summary>
+    /// <summary>
+    /// Creates the transport to a peer's address. If null, Akka.Remote is used. Tests pass a virtual network.
+    /// </summary>
     internal Func<ActorSystem, string, IPeerTransport>? Connect { get; init; }
 
-    /// <summary>The highest wire version that this node offers. Tests lower it to speak like an older node.</summary>
+    /// <summary>The highest wire version that this node offers. Tests lower it to imitate an older node.</summary>
     internal int WireVersion { get; init; } = SessionProtocol.WireVersion;
 }

@@ -12,24 +12,26 @@ namespace CretoAkka.Fallback;
 internal sealed class Alternatives(
     IEnumerable<CircuitGate> gates, PeerId self, NodeClock clock, FallbackSettings bounds)
 {
-    // Messages of other peers may fill one part in this many of a peer's queue. The rest is for its own messages.
-    private const int PartForOthers = 4;
+    // Messages for other peers may fill at most a quarter of a peer's queue. The rest is reserved for the peer's own
+    // messages.
+    private const int RedirectDivisor = 4;
 
     /// <summary>
-    /// How many messages of other peers one peer gets at once. A peer with as many waiting messages gets none.
+    /// The maximum number of redirected messages that a peer gets in one batch. A peer whose queue already holds this
+    /// many messages gets no redirected messages.
     /// </summary>
-    public int Room { get; } = Math.Max(1, bounds.MaxQueueSize / PartForOthers);
+    public int Room { get; } = Math.Max(1, bounds.MaxQueueSize / RedirectDivisor);
 
-    /// <summary>The same limit in bytes.</summary>
-    public long RoomInBytes { get; } = bounds.QueueBytes / PartForOthers;
+    /// <summary>The limit of <see cref="Room"/>, in bytes.</summary>
+    public long RoomInBytes { get; } = bounds.QueueBytes / RedirectDivisor;
 
-    /// <summary>Returns a ranking of the healthy peers that take messages and have room for more.</summary>
+    /// <summary>Returns a ranking of the healthy peers that accept messages and have room in their queue.</summary>
     public Ranking ForAnswers() => new(gates, clock, MayAnswer);
 
-    /// <summary>Returns a ranking of the healthy peers that can relay a message, and have room for more.</summary>
+    /// <summary>Returns a ranking of the healthy peers that can relay a message and have room in their queue.</summary>
     public Ranking ForRelays() => new(gates, clock, gate => gate.Peer.HasSession && MayAnswer(gate));
 
-    /// <summary>Returns whether any healthy peer takes messages and has room for more.</summary>
+    /// <summary>Returns whether any healthy peer accepts messages and has room in its queue.</summary>
     public bool CanAnswer() => gates.Any(MayAnswer);
 
     /// <summary>Returns the candidates that can replace a peer, healthiest first.</summary>
@@ -52,7 +54,8 @@ internal sealed class Alternatives(
 /// <summary>Orders peers by their <see cref="HealthScore"/>, which is based on recent outcomes and latencies.</summary>
 internal static class PeerHealth
 {
-    // Scores that differ by less than a hundredth are equal, because an old failure never leaves an average completely.
+    // Scores are rounded to two decimals. An old failure never leaves a moving average completely, and without rounding
+    // it would still decide the order.
     private const int Digits = 2;
 
     /// <summary>

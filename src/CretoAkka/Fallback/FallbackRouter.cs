@@ -10,14 +10,14 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Fallback;
 
 /// <summary>
-/// Routes messages to the healthiest other peer while the circuit of their addressee is open. It handles messages that
-/// any peer may answer or relay. If no peer is healthy, it holds them for the first peer that becomes healthy, which
-/// may be the addressee.
+/// Routes messages to the healthiest other peer while the circuit of their addressee is open. Only messages that any
+/// peer may answer or relay come here. If no peer is healthy, the router holds the messages until a peer becomes
+/// healthy. That peer may be the addressee.
 /// </summary>
 internal sealed class FallbackRouter : ReceiveActor, IWithTimers
 {
-    // A circuit that closes notifies this actor. A peer that is added or is no longer suspected does not, so this actor
-    // also polls at this interval.
+    // The router is notified when a circuit closes, but not when a peer is added or is no longer suspected. So it also
+    // retries the held messages at this interval.
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     private readonly Alternatives _peers;
@@ -28,7 +28,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
 
     /// <summary>Creates the actor.</summary>
     /// <param name="peers">Finds the peers that can answer or relay a message.</param>
-    /// <param name="held">Keeps the messages that no peer can take now.</param>
+    /// <param name="held">Holds the messages for which no peer is available now.</param>
     /// <param name="clock">The clock of this node.</param>
     public static Props Props(Alternatives peers, HeldMessages held, NodeClock clock) =>
         Akka.Actor.Props.Create(() => new FallbackRouter(peers, held, clock));
@@ -67,7 +67,9 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
             Dispatch(message, ranking, healthiest, isAnswered: false);
             return;
         }
-        // A suspected peer is still reachable. If a message cannot be held, the peer's own circuit reports the reason.
+        // The message goes back to the addressee's circuit in two cases. If no peer can relay it and the addressee is
+        // only suspected, the circuit can still send it directly. If it cannot be held, the circuit tells the sender
+        // why.
         if ((message.Relayed is not null && message.Gate.Circuit.AdmitsFreely)
             || _held.Hold(message, _clock.Now, Watch) is not { } reply)
         {
@@ -123,33 +125,33 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         held.Message with { Traits = held.Message.Traits! with { Substitutable = false }, Receipt = isReceiptWanted },
         held.Sender);
 
-    // Prefers the addressee if it is healthy again, otherwise the healthiest other peer.
+    // Sends the message to its addressee if that peer is healthy again, otherwise to the healthiest other peer.
     private static void Dispatch(HeldMessage held, Ranking ranking, CircuitGate healthiest, bool isAnswered)
     {
-        var (message, own) = (held.Message, held.Message.Peer);
-        var best = ranking.IsEligible(held.Gate) ? own : healthiest.Peer.Id;
-        var tellsMore = message.Receipt && (!isAnswered || held.Sender.TakesSeveral());
-        if (best == own)
+        var (message, addressee) = (held.Message, held.Message.Peer);
+        var best = ranking.IsEligible(held.Gate) ? addressee : healthiest.Peer.Id;
+        var sendsReceipt = message.Receipt && (!isAnswered || held.Sender.TakesSeveral());
+        if (best == addressee)
         {
-            Context.Parent.Tell(message with { Receipt = tellsMore }, held.Sender);
+            Context.Parent.Tell(message with { Receipt = sendsReceipt }, held.Sender);
             return;
         }
         // A message is given to another peer only once, so it is not substitutable from now on.
         var traits = message.Traits! with { Substitutable = false };
-        // The name of the addressee is part of the key. So a newer version replaces only messages for the same
-        // addressee, and none of the relaying peer's own.
+        // Prefix the key with the addressee's name. A newer version then supersedes only relayed messages for the same
+        // addressee, and never a message for the relaying peer itself.
         if (held.Relayed is not null && traits.SupersedeKey is { } key)
-            traits = traits with { SupersedeKey = $"{own.Value}\n{key}" };
+            traits = traits with { SupersedeKey = $"{addressee.Value}\n{key}" };
         Context.Parent.Tell(
             new Send(best, held.Relayed ?? message.Payload, traits) { Route = message.Route }, held.Sender);
         held.Gate.Peer.Counters.Increment(held.Relayed is null ? FallbackKind.Forwarded : FallbackKind.Relayed);
-        if (tellsMore)
-            held.Sender.Tell(new Forwarded(own, best), held.Gate.Peer.Actor);
+        if (sendsReceipt)
+            held.Sender.Tell(new Forwarded(addressee, best), held.Gate.Peer.Actor);
     }
 
     private sealed record AskEnded(Pending<HeldMessage> Question) : ILocalMessage, Akka.Event.IDeadLetterSuppression;
 
-    /// <summary>Retry the held messages: a peer may be healthy again.</summary>
+    /// <summary>Tells the router to retry the held messages, because a peer may be healthy again.</summary>
     internal sealed class Retry : ILocalMessage
     {
         public static readonly Retry Instance = new();

@@ -9,8 +9,9 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Fallback;
 
 /// <summary>
-/// Messages that wait for the first healthy peer. Their number, bytes and age have the limits of one peer's queue, and
-/// they count for the limit over all queues. Only the router uses this object; any thread may read <see cref="Stats"/>.
+/// The messages that wait until any peer is healthy. The limits of a peer's queue (count, bytes and age) apply here
+/// too, and the bytes count toward the node's limit for all queues. Only the router uses this object, but any thread
+/// may read <see cref="Stats"/>.
 /// </summary>
 internal sealed class HeldMessages
 {
@@ -19,8 +20,8 @@ internal sealed class HeldMessages
     // Two queues, because not every peer that can answer a message can also relay one.
     private readonly OutboundQueue<HeldMessage> _forAnswers;
     private readonly OutboundQueue<HeldMessage> _forRelays;
-    // The message that is being added. If it ends at once, its sender learns that from the reply, not from a separate
-    // notice.
+    // The message that Hold is adding. If the queue drops or supersedes this message immediately, the reply of Hold
+    // tells the sender, so no separate MessageEnded is sent.
     private HeldMessage? _entering;
     private PendingOutcome? _enteringEnded;
     private long _counted;
@@ -35,7 +36,8 @@ internal sealed class HeldMessages
     }
 
     /// <summary>
-    /// The number of waiting messages, and how the others ended. "Forwarded" means that a peer got the message.
+    /// The number of waiting messages, and the outcomes of those that have left. Here "forwarded" means that the
+    /// message was passed to a peer's circuit.
     /// </summary>
     public MessageStats Stats => _stats;
 
@@ -45,15 +47,20 @@ internal sealed class HeldMessages
     /// <summary>Adds a message.</summary>
     /// <param name="held">The message.</param>
     /// <param name="now">The current time.</param>
-    /// <param name="asked">Called if its sender is an <c>Ask</c>: see <see cref="Withdraw"/>.</param>
-    /// <returns>The reply to its sender; null: the message cannot be serialized, or is larger than a queue.</returns>
-    public IReply? Hold(HeldMessage held, TimeSpan now, Action<IActorRef, Pending<HeldMessage>> asked)
+    /// <param name="onAsk">
+    /// Called if the sender is an <c>Ask</c>, so that the caller can <see cref="Withdraw"/> the message when the
+    /// <c>Ask</c> ends.
+    /// </param>
+    /// <returns>
+    /// The reply for the sender, or null if the message cannot be serialized or is larger than the queue.
+    /// </returns>
+    public IReply? Hold(HeldMessage held, TimeSpan now, Action<IActorRef, Pending<HeldMessage>> onAsk)
     {
         var (message, traits) = (held.Message, held.Message.Traits!);
         var queue = held.Relayed is null ? _forAnswers : _forRelays;
         if (!TryMeasure(held, out var bytes))
             return null;
-        // Versions replace each other only among messages for the same peer.
+        // Prefix the key with the addressee's name, so that a newer version supersedes only messages for that peer.
         var label = traits.ToLabel(now);
         label = label with { Key = label.Key is { } key ? $"{message.Peer.Value}\n{key}" : null };
         (_entering, _enteringEnded) = (held, null);
@@ -63,7 +70,7 @@ internal sealed class HeldMessages
         if (result.Message is null)
             return null;
         if (message.Route?.Ask is { } ask)
-            asked(ask, result.Message);
+            onAsk(ask, result.Message);
         return _enteringEnded switch
         {
             null => new Queued(message.Peer, result.Position, traits.MaxWait(_node.Settings.Fallback.MaxQueueTime)),
@@ -73,7 +80,7 @@ internal sealed class HeldMessages
     }
 
     /// <summary>
-    /// Removes the next message that another peer can answer, or relay: the oldest of the highest class.
+    /// Removes the oldest message of the highest class, from the messages to relay or from the messages to answer.
     /// </summary>
     public bool TryDequeue(bool isRelay, TimeSpan now, [NotNullWhen(true)] out HeldMessage? held)
     {
@@ -96,14 +103,14 @@ internal sealed class HeldMessages
         return true;
     }
 
-    /// <summary>Ends the message of an <c>Ask</c> that has ended, if it still waits.</summary>
+    /// <summary>Drops the message of a finished <c>Ask</c>, if the message is still waiting.</summary>
     public void Withdraw(Pending<HeldMessage> question, TimeSpan now)
     {
         _forAnswers.End(question, PendingOutcome.Expired);
         PublishStats(now);
     }
 
-    /// <summary>Ends the messages that are too old.</summary>
+    /// <summary>Drops the messages that have expired.</summary>
     public void Expire(TimeSpan now)
     {
         _forAnswers.Expire(now);
@@ -111,7 +118,7 @@ internal sealed class HeldMessages
         PublishStats(now);
     }
 
-    /// <summary>Ends the messages that the protocol no longer needs.</summary>
+    /// <summary>Drops the messages that the watermark has made obsolete.</summary>
     public void AdvanceWatermark(AdvanceWatermark mark, TimeSpan now)
     {
         _forAnswers.AdvanceWatermark(mark.Lane, mark.Instance);
@@ -119,7 +126,7 @@ internal sealed class HeldMessages
         PublishStats(now);
     }
 
-    /// <summary>Ends all messages, because the node stops.</summary>
+    /// <summary>Drops all messages, because the node is stopping.</summary>
     public void End(TimeSpan now)
     {
         var ended = _forAnswers.EndAll(PendingOutcome.ShutDown).Concat(_forRelays.EndAll(PendingOutcome.ShutDown));
@@ -133,7 +140,8 @@ internal sealed class HeldMessages
         bytes = held.Relayed?.Payload.Bytes ?? 0;
         if (held.Relayed is not null)
             return true;
-        // A peer without a session accepts more types than one with a session.
+        // The message may go to a peer with or without a session. More types can be sent without a session, so try that
+        // format second.
         if (!_node.Codec.TryWrite(held.Message.Payload, isPlain: false, out var written, out _)
             && !_node.Codec.TryWrite(held.Message.Payload, isPlain: true, out written, out _))
             return false;
@@ -187,7 +195,7 @@ internal sealed class HeldMessages
 /// <summary>A message that any peer may answer or relay while the circuit of its addressee is open.</summary>
 /// <param name="Gate">The circuit of the addressee.</param>
 /// <param name="Message">The message, with its traits.</param>
-/// <param name="Relayed">The message wrapped for relaying; null: another peer may answer it.</param>
-/// <param name="Sender">Gets the replies about the message, if it asked for a receipt.</param>
+/// <param name="Relayed">The message wrapped for relaying, or null if another peer is to answer it instead.</param>
+/// <param name="Sender">The sender, which gets the receipts if it asked for them.</param>
 internal sealed record HeldMessage(CircuitGate Gate, Send Message, RelayedMessage? Relayed, IActorRef Sender)
     : ILocalMessage;

@@ -2,33 +2,39 @@ using CretoAkka.Gates;
 
 namespace CretoAkka.Fallback;
 
-/// <summary>Finds the healthiest eligible peer, at a cost that hardly grows with the peers. Not thread-safe.</summary>
+/// <summary>
+/// Finds the healthiest eligible peer. The cost per message hardly grows with the number of peers. Not thread-safe.
+/// </summary>
 /// <remarks>
-/// Ranking reads all peers, so a node with many peers reuses one order for several messages, for a short time. Only the
-/// order may be out of date: eligibility is checked each time.
+/// Sorting reads all peers, so a node with many peers reuses the sorted order for several messages, for a short time.
+/// Only the order may be out of date: eligibility is checked each time.
 /// </remarks>
 /// <param name="gates">All peers.</param>
 /// <param name="clock">The clock of this node.</param>
 /// <param name="isEligible">Whether a peer may be chosen now.</param>
 internal sealed class Ranking(IEnumerable<CircuitGate> gates, NodeClock clock, Func<CircuitGate, bool> isEligible)
 {
-    /// <summary>How long an order is used at most.</summary>
+    /// <summary>The maximum time for which a sorted order is reused.</summary>
     public static readonly TimeSpan MaxAge = TimeSpan.FromMilliseconds(100);
 
-    // An order is reused once for every this many peers. A node with fewer peers ranks them for every message.
+    // A sorted order is reused (number of peers / PeersPerUse) times. So a node with fewer peers than this sorts them
+    // for every message.
     private const int PeersPerUse = 16;
 
     private Queue<CircuitGate> _order = [];
     private TimeSpan _rankedAt;
     private int _usesLeft;
 
-    /// <summary>Whether the last answer came from an earlier order, which may lack an eligible peer.</summary>
+    /// <summary>
+    /// Whether the last call of <see cref="Best"/> reused an earlier order. Such an order lacks peers that have become
+    /// eligible since.
+    /// </summary>
     public bool WasReused { get; private set; }
 
     /// <summary>Returns whether a peer may be chosen now.</summary>
     public bool IsEligible(CircuitGate gate) => isEligible(gate);
 
-    /// <summary>Returns the healthiest eligible peer; null if there is none.</summary>
+    /// <summary>Returns the healthiest eligible peer, or null if there is none.</summary>
     public CircuitGate? Best()
     {
         WasReused = _usesLeft-- > 0 && clock.Now - _rankedAt < MaxAge;

@@ -7,7 +7,8 @@ namespace CretoAkka.Latency;
 
 /// <summary>Reads the new latencies of all peers at each tick, and updates their timeouts.</summary>
 /// <remarks>
-/// A tick without new latencies sends no message: waking a thread would be the main cost of an idle node.
+/// If there is nothing to recompute, the timer sends no tick to the actor. Waking a thread for each tick would be the
+/// main cost of an idle node.
 /// </remarks>
 internal sealed class LatencyActor : ReceiveActor
 {
@@ -28,7 +29,7 @@ internal sealed class LatencyActor : ReceiveActor
         Schedule(tick);
     }
 
-    /// <summary>Returns the tick interval that the shortest timeout of these settings needs.</summary>
+    /// <summary>Returns the tick interval for these settings: a fraction of their shortest timeout.</summary>
     public static TimeSpan TickOf(PeerSettings settings) =>
         (settings.AdaptiveTimeout?.MinTimeout ?? settings.RequestTimeout) / NodeClock.TicksPerTimeout;
 

@@ -8,24 +8,24 @@ namespace CretoAkka.Latency;
 /// The adaptive timeouts of all peers, one for each kind of call. <see cref="Recompute"/> reads the latencies that the
 /// gates have recorded, and updates each timeout. Not thread-safe, except <see cref="IsDue"/>.
 /// </summary>
-/// <remarks>Peers without new samples cost nothing, because most peers are idle most of the time.</remarks>
+/// <remarks>Most peers are idle most of the time, so only peers with new samples are read.</remarks>
 internal sealed class PeerTimeouts
 {
     private readonly Dictionary<PeerId, TrackedPeer[]> _peers = [];
-    private readonly ConcurrentQueue<TrackedPeer> _news = [];
+    private readonly ConcurrentQueue<TrackedPeer> _withNewSamples = [];
     private readonly List<TrackedPeer> _read = [];
 
-    // The timeouts that depend on those of the other peers, and the median of each of their kinds.
+    // The timeouts that are limited by the median over all peers, and that median for each kind of call.
     private readonly HashSet<TrackedPeer> _limited = [];
     private readonly Dictionary<string, TimeSpan> _medians = new(StringComparer.Ordinal);
-    private volatile bool _moved;
+    private volatile bool _hasChanged;
 
-    /// <summary>Whether <see cref="Recompute"/> would do anything. Any thread may ask.</summary>
-    public bool IsDue => _moved || !_news.IsEmpty;
+    /// <summary>Whether <see cref="Recompute"/> has work to do. Thread-safe.</summary>
+    public bool IsDue => _hasChanged || !_withNewSamples.IsEmpty;
 
     /// <summary>
-    /// Adds a peer, or applies its changed settings and new kinds. A peer whose settings have no adaptive timeout keeps
-    /// its request timeout.
+    /// Starts tracking a peer, or picks up its changed settings and new kinds of call. If its settings have no adaptive
+    /// timeout, the peer gets its fixed request timeout.
     /// </summary>
     public void Track(CircuitGate gate)
     {
@@ -54,12 +54,11 @@ internal sealed class PeerTimeouts
             kind.Recorder.Reader = null;
             _limited.Remove(kind);
         }
-        _moved = true;
+        _hasChanged = true;
     }
 
     /// <summary>
-    /// A new process runs at the peer's address, or the peer has recovered from an outage: older samples no longer
-    /// count.
+    /// Discards the earlier samples of a peer, because the peer has restarted or has recovered from an outage.
     /// </summary>
     public void BeginIncarnation(PeerId peer)
     {
@@ -84,7 +83,7 @@ internal sealed class PeerTimeouts
             if (!_medians.ContainsKey(peer.Recorder.Kind))
                 _medians[peer.Recorder.Kind] = MedianOf(peer.Recorder.Kind);
         }
-        _moved = false;
+        _hasChanged = false;
         foreach (var peer in _read)
             Apply(peer);
         foreach (var peer in _limited)
@@ -96,7 +95,7 @@ internal sealed class PeerTimeouts
         if (recorder.Reader is TrackedPeer tracked)
             tracked.Timeout.Follow(policy);
         else
-            recorder.Reader = tracked = new(gate, recorder, new PeerTimeout(policy), _news);
+            recorder.Reader = tracked = new(gate, recorder, new PeerTimeout(policy), _withNewSamples);
         tracked.HasNews(); // Samples may have arrived before tracking began.
         return tracked;
     }
@@ -107,13 +106,13 @@ internal sealed class PeerTimeouts
     private void Read()
     {
         _read.Clear();
-        for (var left = _news.Count; left > 0 && _news.TryDequeue(out var peer); left--)
+        for (var left = _withNewSamples.Count; left > 0 && _withNewSamples.TryDequeue(out var peer); left--)
         {
             peer.BeginReading();
             if (peer.Recorder.Reader != peer)
-                continue; // It was removed.
+                continue; // The peer was removed after this timeout was enqueued.
             if (_peers[peer.Gate.Peer.Id].Length <= peer.Gate.Kinds.All.Length)
-                Track(peer.Gate); // A call has named a new kind.
+                Track(peer.Gate); // A call has used a new kind, which is not tracked yet.
             var (latency, timeout) = (peer.Recorder, peer.Timeout);
             if (latency.Drain(timeout) > 0)
             {
@@ -134,24 +133,25 @@ internal sealed class PeerTimeouts
     {
         var before = peer.Timeout.InForce;
         peer.Recorder.Timeout = peer.Timeout.Recompute(_medians.GetValueOrDefault(peer.Recorder.Kind));
-        _moved |= peer.Timeout.InForce != before;
+        _hasChanged |= peer.Timeout.InForce != before;
     }
 }
 
-/// <summary>One adaptive timeout of a peer. It enqueues itself when it has new samples.</summary>
+/// <summary>The adaptive timeout for one kind of call to a peer. Enqueues itself when it has new samples.</summary>
 /// <param name="gate">The gate of the peer.</param>
-/// <param name="recorder">The latencies of one kind of its calls.</param>
-/// <param name="timeout">Its timeout.</param>
-/// <param name="news">The queue of timeouts with new samples.</param>
+/// <param name="recorder">Records the latencies of this kind of call.</param>
+/// <param name="timeout">The adaptive timeout.</param>
+/// <param name="withNewSamples">The queue of timeouts with new samples.</param>
 internal sealed class TrackedPeer(
-    CircuitGate gate, LatencyRecorder recorder, PeerTimeout timeout, ConcurrentQueue<TrackedPeer> news) : ISampleReader
+    CircuitGate gate, LatencyRecorder recorder, PeerTimeout timeout, ConcurrentQueue<TrackedPeer> withNewSamples)
+    : ISampleReader
 {
     private int _isQueued;
 
     /// <summary>The gate of the peer.</summary>
     public CircuitGate Gate => gate;
 
-    /// <summary>The latencies that the timeout follows.</summary>
+    /// <summary>The recorder of the latencies from which the timeout is computed.</summary>
     public LatencyRecorder Recorder => recorder;
 
     /// <summary>The adaptive timeout. Not thread-safe: only <see cref="PeerTimeouts"/> may use it.</summary>
@@ -161,9 +161,11 @@ internal sealed class TrackedPeer(
     public void HasNews()
     {
         if (Volatile.Read(ref _isQueued) == 0 && Interlocked.Exchange(ref _isQueued, 1) == 0)
-            news.Enqueue(this);
+            withNewSamples.Enqueue(this);
     }
 
-    /// <summary>Lets the next sample enqueue this timeout again. Only for the one reader.</summary>
+    /// <summary>
+    /// Lets the next sample enqueue this timeout again. Only <see cref="PeerTimeouts"/> may call this method.
+    /// </summary>
     public void BeginReading() => Interlocked.Exchange(ref _isQueued, 0);
 }

@@ -12,12 +12,12 @@ using Google.Protobuf;
 namespace CretoAkka.Payloads;
 
 /// <summary>
-/// The serializers that may read the bytes of a peer: Akka's for bytes, text, numbers and Protobuf, and every one that
-/// the application has bound to its own types. Thread-safe.
+/// The serializers that may deserialize data from a peer: Akka's serializers for bytes, strings, numbers and Protobuf,
+/// and every serializer that the application has bound to its own types. Thread-safe.
 /// </summary>
 /// <remarks>
-/// Akka's other serializers write messages that control actors. Its default serializer, and any other that is bound to
-/// <see cref="object"/>, creates whatever type the bytes name.
+/// Akka's other serializers are excluded because they create messages that control actors. Akka's default serializer,
+/// and any serializer bound to <see cref="object"/>, is excluded because it creates whatever type the data names.
 /// </remarks>
 internal sealed class AdmittedSerializers(ExtendedActorSystem system)
 {
@@ -27,14 +27,14 @@ internal sealed class AdmittedSerializers(ExtendedActorSystem system)
     private const int Bytes = 4;
     private const int Primitives = 17;
 
-    // A peer can spell the name of one type in many ways.
+    // Limits the cache of type names, because a peer can spell the name of one type in many ways.
     private const int MaxNames = 4096;
 
     private static readonly Type[] ProtobufTypes = [typeof(IMessage)];
     private static readonly string? AkkaCompany = CompanyOf(typeof(Serializer).Assembly);
 
-    // Only the configuration of Akka.Remote binds the serializers for primitives and Protobuf. Binding them for the
-    // whole actor system would change how the application stores its data.
+    // Without Akka.Remote, the serializers for primitives and Protobuf are not bound, so this class creates its own.
+    // Binding them for the whole actor system would change how the application stores its data.
     private readonly ByteArraySerializer _bytes = new(system);
     private readonly PrimitiveSerializers _primitives = new(system, Config.Empty);
     private readonly ProtobufSerializer _protobuf = new(system);
@@ -42,14 +42,14 @@ internal sealed class AdmittedSerializers(ExtendedActorSystem system)
     private readonly ConcurrentDictionary<(int Number, string Manifest), Type> _named = [];
     private volatile Bindings? _bindings;
 
-    /// <summary>Returns the admitted serializer that writes a type, and its number; null if there is none.</summary>
+    /// <summary>Returns the admitted serializer for a type and its identifier, or null if there is none.</summary>
     public (Serializer Serializer, int Number)? WriterOf(Type type) => AkkaSerializerOf(type) switch
     {
         { } found when found is PrimitiveSerializers || IsOfApplication(found) => (found, found.Identifier),
         _ => BuiltInWriterOf(type),
     };
 
-    /// <summary>Returns the serializer that Akka.Remote would use for a type; null if there is none.</summary>
+    /// <summary>Returns the serializer that Akka.Remote would use for a type, or null if there is none.</summary>
     public Serializer? AkkaSerializerOf(Type type)
     {
         try
@@ -58,13 +58,13 @@ internal sealed class AdmittedSerializers(ExtendedActorSystem system)
         }
         catch (SerializationException)
         {
-            return null; // Where akka.actor.serialization-settings.allow-unregistered-types is off.
+            return null; // Akka throws if akka.actor.serialization-settings.allow-unregistered-types is off.
         }
     }
 
     /// <summary>
-    /// Returns whether an admitted serializer writes a type. It does not ask Akka, which would remember the answer and
-    /// ignore a later binding.
+    /// Returns whether an admitted serializer can write a type. Avoids Akka's own lookup, because Akka would cache the
+    /// result and ignore a binding that is added later.
     /// </summary>
     public bool CanWrite(Type type) => BuiltInWriterOf(type) is not null
         || Refresh().ByNumber.Values.Any(bound => bound.Types.Any(type.IsAssignableTo));
@@ -73,7 +73,7 @@ internal sealed class AdmittedSerializers(ExtendedActorSystem system)
     /// <param name="number">The number of the serializer, as the peer gives it.</param>
     /// <param name="manifest">The manifest, as the peer gives it.</param>
     /// <param name="reader">Reads the message.</param>
-    /// <param name="refusal">The reason as a clause; null if the message may be read.</param>
+    /// <param name="refusal">Why the message may not be read, as a clause for the log. Null if it may be read.</param>
     public bool TryAdmit(int number, string manifest, out Reader reader, [NotNullWhen(false)] out string? refusal)
     {
         (reader, refusal) = (default, null);
@@ -128,8 +128,8 @@ internal sealed class AdmittedSerializers(ExtendedActorSystem system)
         return type;
     }
 
-    // If two serializers have the same number, Akka reads with only one of them. The bindings of the other must not
-    // admit that number.
+    // If two serializers have the same identifier, Akka deserializes with only one of them. So an identifier is
+    // admitted only if that serializer belongs to the application.
     private Bindings Refresh()
     {
         var serialization = system.Serialization;
@@ -146,7 +146,8 @@ internal sealed class AdmittedSerializers(ExtendedActorSystem system)
         && SerializerTables.BindingsOf(system.Serialization).GetValueOrDefault(typeof(object))?.Identifier
             != serializer.Identifier;
 
-    // Akka's modules bind their serializers themselves. Only an application binds those of Akka.Serialization.*.
+    // Akka's modules bind their own serializers. The Akka.Serialization.* packages are an exception: only an
+    // application binds their serializers, so they count as the application's.
     private static bool IsOfAkka(Assembly assembly) =>
         assembly.GetName().Name?.Split('.') is ["Akka"] or ["Akka", not "Serialization", ..]
         && CompanyOf(assembly) == AkkaCompany;
@@ -154,7 +155,9 @@ internal sealed class AdmittedSerializers(ExtendedActorSystem system)
     private static string? CompanyOf(Assembly assembly) =>
         assembly.GetCustomAttribute<AssemblyCompanyAttribute>()?.Company;
 
-    /// <summary>An admitted serializer, and the checked type of one message if the serializer needs it.</summary>
+    /// <summary>
+    /// An admitted serializer and, if the serializer needs it, the verified type of the message to read.
+    /// </summary>
     internal readonly record struct Reader(Serializer Serializer, Type? Type)
     {
         /// <summary>Reads the message. Exceptions of the serializer are passed on.</summary>

@@ -6,8 +6,8 @@ using Akka.Util;
 namespace CretoAkka.Payloads;
 
 /// <summary>
-/// Finds the type that a manifest names, among those that a serializer is bound to. The name comes from a peer, so it
-/// is looked up only in the assemblies of this program, and no code of the type runs.
+/// Finds the type that a manifest names, among the types that a serializer is bound to. The name comes from a peer, so
+/// it is looked up only in the assemblies of this program, and the lookup runs no code of the type.
 /// </summary>
 internal static class BoundTypes
 {
@@ -16,12 +16,13 @@ internal static class BoundTypes
         .Select(path => Path.GetFileNameWithoutExtension(path))
         .ToFrozenSet(StringComparer.Ordinal);
 
-    /// <summary>Returns the type; null if it is none of the bound types and derives from none.</summary>
+    /// <summary>Returns the named type, or null unless it is a bound type or derives from one.</summary>
     public static Type? Find(string manifest, Type[] bound)
     {
         if (bound.Length == 0 || !TypeName.TryParse(manifest, out var name))
             return null;
-        // The runtime keeps each generic or array type that it has created, so the definition is checked first.
+        // The runtime never frees a generic or array type that it has constructed, so a peer could fill the memory with
+        // them. Check the generic definition before constructing anything.
         var definition = name.IsConstructedGenericType ? name.GetGenericTypeDefinition() : name;
         if (!definition.IsSimple || !IsBound(Load(definition.AssemblyQualifiedName), bound))
             return Array.Find(bound, type => type.TypeQualifiedName() == manifest);

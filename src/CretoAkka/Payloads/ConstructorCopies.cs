@@ -5,15 +5,16 @@ using System.Reflection.Metadata;
 namespace CretoAkka.Payloads;
 
 /// <summary>
-/// Proves from its instructions that a constructor only copies parameters into fields, as that of a positional record
-/// does. Messages with such a constructor need not be read back by their sender.
+/// Inspects the IL of a constructor to prove that it only copies parameters into fields, like the constructor of a
+/// positional record. The sender of such a message need not deserialize a copy to check that it arrives unchanged.
 /// </summary>
 internal static class ConstructorCopies
 {
     private const int This = -1;
 
     /// <summary>
-    /// Returns the position of the parameter that each field gets; null if the constructor does anything else.
+    /// Maps each field to the position of the parameter that is copied into it. Returns null if the constructor does
+    /// anything else.
     /// </summary>
     public static IReadOnlyDictionary<FieldInfo, int>? Of(ConstructorInfo constructor)
     {
@@ -22,7 +23,8 @@ internal static class ConstructorCopies
         return TryInterpret(constructor, arguments, copies) ? copies : null;
     }
 
-    // The stack holds the positions of the outermost constructor's parameters in place of their values.
+    // Interprets the IL symbolically. Instead of a value, each stack entry is the position of a parameter of the
+    // outermost constructor.
     private static bool TryInterpret(MethodBase constructor, int[] arguments, Dictionary<FieldInfo, int> copies)
     {
         if (constructor.GetMethodBody()?.GetILAsByteArray() is not { } code)

@@ -6,8 +6,9 @@ using System.Text.Json.Serialization.Metadata;
 namespace CretoAkka.Payloads;
 
 /// <summary>
-/// Checks what JSON does not preserve: a list of non-null texts must not hold null, and the value of a member must have
-/// the declared type. With a derived type, some of its members would be lost.
+/// Enforces two rules that System.Text.Json does not check. A collection of non-nullable elements must not contain
+/// null. The value of a member must have exactly the declared type, because the additional members of a derived type
+/// would be lost.
 /// </summary>
 internal static class MemberCheck
 {
@@ -15,7 +16,7 @@ internal static class MemberCheck
     private static readonly MethodInfo EachValueOf = MethodOf(nameof(EachValue));
 
     /// <summary>
-    /// Returns a check that throws a <see cref="JsonException"/> if a message is not valid; null if nothing needs a
+    /// Returns a check that throws a <see cref="JsonException"/> for an invalid message, or null if the type needs no
     /// check.
     /// </summary>
     public static Action<object>? Of(JsonTypeInfo type)

@@ -33,8 +33,8 @@ internal static class MemberContract
     }
 
     /// <summary>
-    /// Returns whether each field of a type is known to arrive as it was sent, provided that the values of its members
-    /// do.
+    /// Returns whether every field of a type is certain to survive serialization unchanged, assuming that the values of
+    /// its members survive it.
     /// </summary>
     public static bool CarriesAllFields(JsonTypeInfo type)
     {
@@ -62,7 +62,8 @@ internal static class MemberContract
     private static bool IsAutomatic(JsonPropertyInfo member) => member.AttributeProvider is not PropertyInfo property
         || property.GetAccessors(nonPublic: true).All(one => one.IsDefined(typeof(CompilerGeneratedAttribute)));
 
-    // JSON cannot hold a default ImmutableArray. It is left out where a missing member is read as that value.
+    // JSON cannot represent a default ImmutableArray. Such a member may be omitted if the receiver reads the missing
+    // member as a default array again.
     private static bool MayOmitDefaultArray(JsonTypeInfo type, JsonPropertyInfo member) =>
         MemberTypes.IsImmutableArray(member.PropertyType)
         && !member.IsRequired

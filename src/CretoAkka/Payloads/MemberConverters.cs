@@ -4,7 +4,7 @@ using System.Text.Json.Serialization;
 
 namespace CretoAkka.Payloads;
 
-/// <summary>Writes the peers in a message by their names.</summary>
+/// <summary>Writes a <see cref="PeerId"/> as its name.</summary>
 internal sealed class PeerIdConverter : JsonConverter<PeerId>
 {
     public override PeerId Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
@@ -22,8 +22,8 @@ internal sealed class PeerIdConverter : JsonConverter<PeerId>
 }
 
 /// <summary>
-/// Writes a <see cref="BigInteger"/> as its bytes in Base64. Parsing digits takes more than linear time, and a peer
-/// chooses how many there are.
+/// Writes a <see cref="BigInteger"/> as its bytes in Base64. Parsing decimal digits takes more than linear time, so a
+/// peer could stall this node with a very long number.
 /// </summary>
 internal sealed class BigIntegerConverter : JsonConverter<BigInteger>
 {
@@ -42,8 +42,8 @@ internal sealed class BigIntegerConverter : JsonConverter<BigInteger>
 }
 
 /// <summary>
-/// Writes a member of an abstract type as <c>{"Name.Of.Subtype": {...}}</c>. The name is only looked up in the table of
-/// messages.
+/// Writes a member of an abstract type as <c>{"Name.Of.Subtype": {...}}</c>. The reader looks the name up only in the
+/// <see cref="MessageTable"/>, so a peer cannot name any other type.
 /// </summary>
 internal sealed class SubtypeConverters(MessageJson json) : JsonConverterFactory
 {

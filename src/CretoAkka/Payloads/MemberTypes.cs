@@ -40,7 +40,7 @@ internal static class MemberTypes
     /// <summary>Returns whether a type is a simple value, without members of its own.</summary>
     public static bool IsSimple(Type type) => Simple.Contains(type) || type.IsEnum;
 
-    /// <summary>Returns the element type of a list or set; null if the type is neither.</summary>
+    /// <summary>Returns the element type of a list or set, or null if the type is neither.</summary>
     public static Type? ElementOf(Type type) => type switch
     {
         _ when IsSimple(type) => null,
@@ -52,17 +52,19 @@ internal static class MemberTypes
     /// <summary>Returns whether a type is a set, which finds its elements by hash code.</summary>
     public static bool IsSet(Type type) => Is(type, Sets);
 
-    /// <summary>Returns the key and value types of a dictionary; null if the type is not a dictionary.</summary>
+    /// <summary>Returns the key and value types of a dictionary, or null if the type is not a dictionary.</summary>
     public static (Type Key, Type Value)? EntryOf(Type type) => Is(type, Dictionaries)
         ? (type.GenericTypeArguments[0], type.GenericTypeArguments[1])
         : null;
 
-    /// <summary>Returns whether a type is a tuple of the runtime, or a key with a value.</summary>
+    /// <summary>Returns whether a type is a .NET tuple or a <see cref="KeyValuePair{TKey, TValue}"/>.</summary>
     public static bool IsTuple(Type type) => type.IsConstructedGenericType
         && type.Assembly == typeof(ITuple).Assembly
         && (type.IsAssignableTo(typeof(ITuple)) || type.GetGenericTypeDefinition() == typeof(KeyValuePair<,>));
 
-    /// <summary>Returns whether the values of a member have subtypes of its type, which is abstract.</summary>
+    /// <summary>
+    /// Returns whether a type is abstract and not a collection, so that its values are serialized as subtypes.
+    /// </summary>
     public static bool HasSubtypes(Type type) => type.IsAbstract && !type.IsAssignableTo(typeof(IEnumerable));
 
     /// <summary>Returns whether a type is an <see cref="ImmutableArray{T}"/>.</summary>

@@ -7,8 +7,8 @@ using System.Text.Json.Serialization.Metadata;
 namespace CretoAkka.Payloads;
 
 /// <summary>
-/// Writes and reads the messages of one table as JSON, which holds their members by name. The input may come from a
-/// malicious peer, and can select no type outside the table. Thread-safe.
+/// Writes and reads the types of a <see cref="MessageTable"/> as JSON objects. The input may come from a malicious
+/// peer, so it can never select a type outside the table. Thread-safe.
 /// </summary>
 internal sealed class MessageJson(MessageTable table)
 {
@@ -32,7 +32,7 @@ internal sealed class MessageJson(MessageTable table)
     // Created on first use, because many nodes have serializers for all their messages.
     private JsonSerializerOptions Options => LazyInitializer.EnsureInitialized(ref field, MakeOptions);
 
-    /// <summary>Returns how messages of a type travel; null if the type is not in the table.</summary>
+    /// <summary>Returns how messages of a type are serialized, or null if the type is not in the table.</summary>
     public MessageShape? ShapeOf(Type type) => _shapes.GetOrAdd(
         type, static (one, json) => json.Table.Contains(one) ? MessageRules.ShapeOf(one, json) : null, this);
 
@@ -49,7 +49,7 @@ internal sealed class MessageJson(MessageTable table)
     {
         var written = JsonSerializer.SerializeToUtf8Bytes(message, shape.Json!);
         CheckEntries(written);
-        // The JSON writer emits this escape for an unpaired surrogate.
+        // The JSON writer replaces an unpaired surrogate with this escape, so the text may have been changed.
         var mayHaveBrokenText = written.AsSpan().IndexOf("\\uFFFD"u8) >= 0;
         if (shape.NeedsReadBack || mayHaveBrokenText)
             ReadBack(message, JsonSerializer.Deserialize(written, shape.Json!)!, mayHaveBrokenText);
@@ -110,9 +110,13 @@ internal sealed class MessageJson(MessageTable table)
     }
 }
 
-/// <summary>How the messages of one type travel as JSON.</summary>
-/// <param name="Name">The name of the type between nodes.</param>
-/// <param name="Json">How its members are written and read; null if it has a flaw.</param>
-/// <param name="Flaw">Why the type needs a serializer of its own, as a clause; null if it needs none.</param>
-/// <param name="NeedsReadBack">Whether only reading a message back can show that it arrives unchanged.</param>
+/// <summary>Describes how the messages of one type are serialized as JSON.</summary>
+/// <param name="Name">The name of the type on the wire.</param>
+/// <param name="Json">The JSON contract of the type. Null if <paramref name="Flaw"/> is set.</param>
+/// <param name="Flaw">
+/// Why the type needs its own serializer, as a clause for an error message. Null if JSON works.
+/// </param>
+/// <param name="NeedsReadBack">
+/// Whether the sender must deserialize each message again to check that it would arrive unchanged.
+/// </param>
 internal sealed record MessageShape(string Name, JsonTypeInfo? Json, string? Flaw, bool NeedsReadBack);

@@ -4,8 +4,8 @@ using System.Text.Json.Serialization.Metadata;
 namespace CretoAkka.Payloads;
 
 /// <summary>
-/// Checks a type and the types of all its members. It finds out whether its messages need a serializer of their own,
-/// and whether they have fields that may not arrive.
+/// Inspects a message type and the types of all its members. Determines whether the type needs its own serializer, and
+/// whether JSON might lose some of its fields.
 /// </summary>
 internal sealed class MessageRules
 {
@@ -16,12 +16,13 @@ internal sealed class MessageRules
 
     private MessageRules(MessageJson json) => _json = json;
 
-    /// <summary>Returns how messages of a type travel.</summary>
+    /// <summary>Returns how messages of a type are serialized.</summary>
     public static MessageShape ShapeOf(Type type, MessageJson json)
     {
         var rules = new MessageRules(json);
         var flaw = rules.FlawOf(type);
-        // A subtype with a flaw stops only the messages that contain it.
+        // Subtypes are inspected only to set _needsReadBack. A flaw in a subtype is ignored here, because it affects
+        // only the messages that contain that subtype.
         while (flaw is null && rules._subtypes.TryDequeue(out var subtype))
             rules.FlawOf(subtype);
         return new(MessageTable.NameOf(type), flaw is null ? json.TypeOf(type) : null, flaw, rules._needsReadBack);
@@ -104,6 +105,6 @@ internal sealed class MessageRules
         _ => $"is of type {type.Name}, which is neither a simple value nor a known message",
     };
 
-    // The hash codes of texts differ from process to process, so a peer cannot predict them.
+    // String hash codes are randomized for each process, so a peer cannot make them collide.
     private static bool HasSafeHash(Type type) => type == typeof(string) || type == typeof(PeerId);
 }

@@ -6,8 +6,7 @@ using Akka.Actor;
 namespace CretoAkka.Payloads;
 
 /// <summary>
-/// The types of messages that need no serializer of their own, by name. Data from a peer can create no other type.
-/// Immutable.
+/// The message types that are sent as JSON, indexed by name. JSON from a peer can create only these types. Immutable.
 /// </summary>
 internal sealed class MessageTable
 {
@@ -25,12 +24,14 @@ internal sealed class MessageTable
     public IEnumerable<Type> Types => _types.Values;
 
     /// <summary>
-    /// Returns this table with the concrete records of an assembly, except those that never leave a node.
+    /// Returns a table that also has the concrete records of an assembly, except those that never leave a node.
     /// </summary>
     public MessageTable With(Assembly assembly) =>
         With(Records.GetValue(assembly, static all => [.. TypesOf(all).Where(IsRecord).Where(Travels)]));
 
-    /// <summary>Returns this table with more types. If two have the same name, the first stays.</summary>
+    /// <summary>
+    /// Returns a table that also has these types. If two types have the same name, the first is kept.
+    /// </summary>
     public MessageTable With(params IEnumerable<Type> types)
     {
         var all = _types.ToBuilder();
@@ -39,15 +40,15 @@ internal sealed class MessageTable
         return new(all.ToImmutable());
     }
 
-    /// <summary>Returns the type with a name; null if there is none.</summary>
+    /// <summary>Returns the type with this name, or null if there is none.</summary>
     public Type? Find(string name) => _types.GetValueOrDefault(name);
 
     /// <summary>Returns whether a type is in the table.</summary>
     public bool Contains(Type type) => Find(NameOf(type)) == type;
 
     /// <summary>
-    /// Returns the name of a type between nodes: its full name without the assembly and its version, so that nodes with
-    /// different builds agree.
+    /// Returns the name of a type on the wire: its full name without the assembly, so that nodes with different builds
+    /// agree on it.
     /// </summary>
     public static string NameOf(Type type) => type.ToString();
 
@@ -70,7 +71,7 @@ internal sealed class MessageTable
         }
     }
 
-    // Only the compiler generates the == operator of a record, and marks it.
+    // A record is recognized by its == operator, which the compiler generates and marks as generated.
     private static bool IsRecord(Type type) =>
         type is { IsAbstract: false, ContainsGenericParameters: false }
         && type.GetMethod(

@@ -6,10 +6,14 @@ namespace CretoAkka.Payloads;
 /// <summary>One message, serialized.</summary>
 internal readonly record struct Payload(long Number, int Serializer, string Manifest, ReadOnlyMemory<byte> Data)
 {
-    /// <summary>Whether nobody else uses the array, so that a serializer may keep it.</summary>
+    /// <summary>
+    /// Whether nothing else uses the array behind <see cref="Data"/>, so that a serializer may keep it.
+    /// </summary>
     public bool IsUnshared { get; init; }
 
-    /// <summary>The size that counts for windows. The sender calculates it in the same way.</summary>
+    /// <summary>
+    /// The size that counts toward flow-control windows. Equals <see cref="Outgoing.Bytes"/> at the sender.
+    /// </summary>
     public int Bytes => Data.Length + Manifest.Length;
 }
 
@@ -17,13 +21,15 @@ internal readonly record struct Payload(long Number, int Serializer, string Mani
 /// <param name="Serializer">The number of its serializer.</param>
 /// <param name="Manifest">The manifest, which names its type.</param>
 /// <param name="Data">The serialized message.</param>
-/// <param name="Message">The message itself, for peers without a session and for reports about its outcome.</param>
+/// <param name="Message">The original message, for peers without a session and for reports of its outcome.</param>
 internal record Outgoing(int Serializer, string Manifest, ReadOnlyMemory<byte> Data, object Message)
 {
     /// <summary>The size that counts for queues, windows and frames.</summary>
     public int Bytes { get; protected init; } = Data.Length + Manifest.Length;
 
-    /// <summary>In how many queues the same bytes wait; null if they belong to one message only.</summary>
+    /// <summary>
+    /// The number of queues that share these bytes, as in a broadcast. Null if the bytes are not shared.
+    /// </summary>
     public StrongBox<int>? Holders { get; init; }
 
     /// <summary>
@@ -36,7 +42,7 @@ internal record Outgoing(int Serializer, string Manifest, ReadOnlyMemory<byte> D
 internal interface INotAPayload : INoSerializationVerificationNeeded;
 
 /// <summary>
-/// Marks a message between the library's actors on one node. Akka's untrusted mode refuses it from other nodes, and
-/// <c>serialize-messages = on</c> leaves it alone.
+/// Marks a message between the library's actors on one node. In untrusted mode, Akka refuses such a message from other
+/// nodes. With <c>serialize-messages = on</c>, Akka does not serialize it.
 /// </summary>
 internal interface ILocalMessage : IPossiblyHarmful, INoSerializationVerificationNeeded;

@@ -9,13 +9,17 @@ using Akka.Serialization;
 namespace CretoAkka.Payloads;
 
 /// <summary>
-/// Writes and reads the application's messages: by the serializer that the actor system binds to their type, or as JSON
-/// if there is none and the type is in the table of known messages. Thread-safe.
+/// Serializes and deserializes the application's messages. Uses the serializer that is bound to a message's type.
+/// Without such a binding, uses JSON if the type is in the table of known messages. Thread-safe.
 /// </summary>
 /// <param name="system">The actor system with the serializers.</param>
-/// <param name="maxBytes">The maximum size of a message with its manifest, which the transport sets.</param>
-/// <param name="messages">The types that need no serializer of their own; null: none.</param>
-/// <param name="trustsPeers">Whether all other messages travel too, by the serializers that Akka.Remote uses.</param>
+/// <param name="maxBytes">
+/// The maximum size of a message with its manifest that the transport allows in one frame.
+/// </param>
+/// <param name="messages">The types that may be sent as JSON. Null means no types.</param>
+/// <param name="trustsPeers">
+/// Whether all other types may be sent too, with the serializers that Akka.Remote uses.
+/// </param>
 internal sealed class PayloadCodec(
     ExtendedActorSystem system, int maxBytes, MessageTable? messages = null, bool trustsPeers = false)
 {
@@ -42,7 +46,7 @@ internal sealed class PayloadCodec(
     /// <summary>The maximum size in bytes of a message with its manifest that fits into one frame.</summary>
     public int MaxFrameBytes { get; } = maxBytes;
 
-    /// <summary>The same for a message in a session, which may take many frames.</summary>
+    /// <summary>The maximum size in bytes of a message in a session, where a message may span many frames.</summary>
     public int MaxMessageBytes { get; init; } = maxBytes;
 
     /// <summary>Adds types that need no serializer of their own.</summary>
@@ -52,7 +56,9 @@ internal sealed class PayloadCodec(
             _known = new(new(more(_known.Json.Table)), []);
     }
 
-    /// <summary>Returns why no value of a registered type can be sent, as a clause; null if values can.</summary>
+    /// <summary>
+    /// Returns why a registered type cannot be sent, as a clause for the log, or null if it can be sent.
+    /// </summary>
     public string? FlawOf(Type type) =>
         trustsPeers || type.IsAbstract || MemberTypes.IsSimple(type) || _serializers.CanWrite(type)
             ? null
@@ -60,9 +66,11 @@ internal sealed class PayloadCodec(
 
     /// <summary>Writes a message, or returns the reason why it cannot be sent.</summary>
     /// <param name="payload">The message.</param>
-    /// <param name="isPlain">Whether it is sent without a session. Then its type needs no registration.</param>
-    /// <param name="written">The written message; null if it cannot be sent.</param>
-    /// <param name="refusal">The reason as a sentence; null if it can be sent.</param>
+    /// <param name="isPlain">
+    /// Whether the message is sent without a session. Then its type needs no registration.
+    /// </param>
+    /// <param name="written">The serialized message, or null if it cannot be sent.</param>
+    /// <param name="refusal">A sentence that says why the message cannot be sent, or null if it can be sent.</param>
     public bool TryWrite(object payload, bool isPlain, out Outgoing? written, out string? refusal)
     {
         (written, refusal) = (null, null);
@@ -114,7 +122,8 @@ internal sealed class PayloadCodec(
         return WriteForTrusted(payload, ref refusal);
     }
 
-    // Try JSON first, so that trusted-peers can be turned on one node at a time.
+    // The last resort, used only if JSON has failed. Because JSON comes first, nodes that do not trust their peers yet
+    // can still read the JSON messages, and trusted-peers can be turned on one node at a time.
     private Outgoing? WriteForTrusted(object payload, ref string? refusal)
     {
         if (!MessageTable.Travels(payload.GetType()))
@@ -150,11 +159,12 @@ internal sealed class PayloadCodec(
         return new(number, Serialization.ManifestFor(serializer, payload), data, payload);
     }
 
-    /// <summary>Reads a message; null if this node cannot read it, or if no peer may send it.</summary>
+    /// <summary>Reads a message. Returns null if this node cannot read it, or if peers may not send it.</summary>
     public object? Read(in Payload payload) => Read(payload, out _);
 
     /// <summary>
-    /// Reads a message, or returns the reason as a clause. The reason may quote text from a malicious peer.
+    /// Reads a message, or returns null and gives the reason as a clause for the log. The reason may quote text from a
+    /// malicious peer.
     /// </summary>
     public object? Read(in Payload payload, out string? refusal)
     {
@@ -251,7 +261,7 @@ internal sealed class PayloadCodec(
     /// <summary>
     /// Returns whether a message controls actors instead of carrying data. Such messages are never sent.
     /// </summary>
-    // A peer must not be able to stop an actor, or to reach others through it.
+    // Otherwise a peer could stop an actor, or use it to reach other actors.
     public static bool IsControlMessage(object message) =>
         message is IPossiblyHarmful or IAutoReceivedMessage or ISystemMessage or INotAPayload;
 

@@ -4,11 +4,13 @@ using Akka.Event;
 namespace CretoAkka.Payloads;
 
 /// <summary>
-/// Warns once of each type that the application has registered explicitly, but that cannot be sent. Thread-safe.
+/// Logs a warning, once for each type, if the application has explicitly registered a type that cannot be sent.
+/// Thread-safe.
 /// </summary>
 internal sealed class RegistrationCheck(PayloadCodec codec, IScheduler scheduler, ILoggingAdapter log)
 {
-    // An assembly may have hundreds of records that were never meant as messages.
+    // The warning lists at most this many types, because an assembly may have hundreds of records that were never meant
+    // as messages.
     private const int MaxListed = 20;
 
     private static readonly TimeSpan Delay = TimeSpan.FromSeconds(1);
@@ -24,7 +26,9 @@ internal sealed class RegistrationCheck(PayloadCodec codec, IScheduler scheduler
         Check();
     }
 
-    /// <summary>Checks types a moment later, because the next call may register the types of their members.</summary>
+    /// <summary>
+    /// Checks types after a short delay, because the application may be about to register the types of their members.
+    /// </summary>
     public void CheckSoon(IEnumerable<Type> types)
     {
         if (!Add(types))
@@ -39,7 +43,8 @@ internal sealed class RegistrationCheck(PayloadCodec codec, IScheduler scheduler
         }
     }
 
-    // Returns whether no other types were waiting for a check.
+    // Adds the types that are new. Returns true if a check must be scheduled: some types are new, and no other types
+    // were waiting.
     private bool Add(IEnumerable<Type> types)
     {
         lock (_lock)

@@ -2,12 +2,16 @@ using Akka.Actor;
 
 namespace CretoAkka.Payloads;
 
-/// <summary>Who has sent a message to a peer, and which actor of the peer gets it.</summary>
-/// <param name="Origin">The actor or <c>Ask</c> that gets the replies; null: there is none.</param>
-/// <param name="To">The token of the peer's actor that gets the message; 0: its target actor.</param>
+/// <summary>The local sender of a message to a peer, and the actor on the peer's node that receives it.</summary>
+/// <param name="Origin">The actor or <c>Ask</c> that gets the replies. Null if the message has no sender.</param>
+/// <param name="To">
+/// The token that identifies the receiving actor on the peer's node. 0 means the peer's target actor.
+/// </param>
 internal sealed record Route(IActorRef? Origin, ulong To = 0)
 {
-    /// <summary>The route of a message that has no sender, whoever tells it to a circuit.</summary>
+    /// <summary>
+    /// The route of a message without a sender. Replies do not go to the actor that told the message to the circuit.
+    /// </summary>
     public static readonly Route None = new(Origin: null);
 
     /// <summary>Whether <see cref="To"/> is an <c>Ask</c>.</summary>
@@ -16,16 +20,21 @@ internal sealed record Route(IActorRef? Origin, ulong To = 0)
     /// <summary>The sender if it is an <c>Ask</c>, of this node or of another; otherwise null.</summary>
     public IActorRef? Ask => Origin is { Path.Parent.Name: "temp" } ? Origin : null;
 
-    /// <summary>Returns the route of a message; null if it has no sender and is for the target actor.</summary>
+    /// <summary>
+    /// Returns the route of a message, or null if the message has no sender and is for the target actor.
+    /// </summary>
     public static Route? Of(IActorRef? sender, ulong to = 0, bool answersAsk = false) =>
         sender.IsNobody() && to == 0 ? null : new(sender.IsNobody() ? null : sender, to) { AnswersAsk = answersAsk };
 
-    /// <summary>Returns the route of a message that the running actor sends; null outside an actor.</summary>
+    /// <summary>Returns a route whose sender is the current actor, or null if called outside an actor.</summary>
     public static Route? OfCaller() => Of(ActorCell.GetCurrentSelfOrNoSender());
 
     /// <summary>Returns the route of a command that sends a message.</summary>
     /// <param name="sender">The sender of the command.</param>
-    /// <param name="wantsReceipt">Whether it wants a receipt. That ends an <c>Ask</c> before a peer can answer.</param>
+    /// <param name="wantsReceipt">
+    /// Whether the sender wants a receipt. A receipt completes an <c>Ask</c>, so such an <c>Ask</c> cannot get the
+    /// peer's reply too.
+    /// </param>
     public static Route OfCommand(IActorRef sender, bool wantsReceipt) =>
         Of(sender) is { } route && !(wantsReceipt && route.Ask is not null) ? route : None;
 }

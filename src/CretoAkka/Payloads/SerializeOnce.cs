@@ -1,12 +1,12 @@
 namespace CretoAkka.Payloads;
 
 /// <summary>
-/// Serializes a message for several peers once, when the first of them needs it. A refusal is kept too. Thread-safe:
-/// other callers wait for the result.
+/// Serializes a message once for several peers, when the first peer needs it. A failure to serialize is cached too.
+/// Thread-safe: concurrent callers wait for the result.
 /// </summary>
 internal sealed class SerializeOnce(PayloadCodec codec, object payload)
 {
-    private readonly Lock _writing = new();
+    private readonly Lock _lock = new();
     private Written? _forSessions;
     private Written? _plain;
 
@@ -16,11 +16,11 @@ internal sealed class SerializeOnce(PayloadCodec codec, object payload)
     /// <inheritdoc cref="PayloadCodec.TryWrite"/>
     public bool TryWrite(bool isPlain, out Outgoing? written, out string? refusal)
     {
-        lock (_writing)
+        lock (_lock)
         {
-            ref var kept = ref isPlain ? ref _plain : ref _forSessions;
-            kept ??= Write(isPlain);
-            (written, refusal) = (kept.Message, kept.Refusal);
+            ref var cached = ref isPlain ? ref _plain : ref _forSessions;
+            cached ??= Write(isPlain);
+            (written, refusal) = (cached.Message, cached.Refusal);
         }
         return written is not null;
     }

@@ -4,20 +4,22 @@ using System.Reflection;
 namespace CretoAkka.Payloads;
 
 /// <summary>
-/// Compares a message with the copy that its receiver would read, field by field. <see cref="object.Equals(object)"/>
-/// cannot do that: it compares lists by reference, and may leave fields out. Create one instance for each comparison.
+/// Compares a message field by field with the copy that its receiver would read. <see cref="object.Equals(object)"/> is
+/// not enough: it compares lists by reference, and may skip fields. Create one instance for each comparison.
 /// </summary>
 internal sealed class StateComparer
 {
-    // Only fields that are not sent can nest deeper.
+    // Limits the recursion. Serialized members never nest this deep, but fields that are not serialized can.
     private const int MaxDepth = 8 * MessageJson.MaxDepth;
 
-    // A member may refer back to its owner.
-    private readonly HashSet<object> _open = new(ReferenceEqualityComparer.Instance);
+    // The objects that are being compared, to detect cycles: a member may refer back to its owner.
+    private readonly HashSet<object> _visiting = new(ReferenceEqualityComparer.Instance);
 
     private FieldInfo? _different;
 
-    /// <summary>Returns the innermost field of the application in which the two differ; null if none does.</summary>
+    /// <summary>
+    /// Returns the innermost field of an application type in which the two messages differ, or null if they are equal.
+    /// </summary>
     public static FieldInfo? FirstDifference(object sent, object read)
     {
         var comparer = new StateComparer();
@@ -44,7 +46,7 @@ internal sealed class StateComparer
     private bool HaveEqualEntries(IDictionary sent, IDictionary read) => sent.Count == read.Count
         && sent.Keys.Cast<object>().All(key => read.Contains(key) && AreEqual(sent[key], read[key]));
 
-    // The order of a set depends on its comparer, which is not sent.
+    // Sets may differ in order, because the order depends on the set's comparer, which is not sent.
     private bool HaveEqualElements(IEnumerable sent, IEnumerable read)
     {
         var (first, second) = (sent.Cast<object?>().ToList(), read.Cast<object?>().ToList());
@@ -55,16 +57,16 @@ internal sealed class StateComparer
 
     private bool HaveEqualFields(object sent, object read)
     {
-        if (_open.Count == MaxDepth)
+        if (_visiting.Count == MaxDepth)
             return false;
-        if (!_open.Add(sent))
+        if (!_visiting.Add(sent))
             return true;
         // Private fields of a runtime type, such as StringBuilder, hold state and must not be skipped as caches.
         var type = sent.GetType();
         var different = (IsOfRuntime(type) ? StateFields.AllOf(type) : StateFields.Of(type))
             .FirstOrDefault(field => !AreEqual(field.GetValue(sent), field.GetValue(read)));
-        _open.Remove(sent);
-        if (!IsOfRuntime(type) || _open.Count == 0)
+        _visiting.Remove(sent);
+        if (!IsOfRuntime(type) || _visiting.Count == 0)
             _different ??= different;
         return different is null;
     }

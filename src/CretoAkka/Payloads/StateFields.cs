@@ -4,7 +4,9 @@ using System.Text.Json.Serialization;
 
 namespace CretoAkka.Payloads;
 
-/// <summary>Finds the instance fields that hold the state of a message: all but its caches. Thread-safe.</summary>
+/// <summary>
+/// Finds the instance fields that hold the state of a message, which are all fields except caches. Thread-safe.
+/// </summary>
 internal static class StateFields
 {
     private const BindingFlags Declared =
@@ -22,7 +24,9 @@ internal static class StateFields
     public static IEnumerable<FieldInfo> AllOf(Type? type) =>
         type is null ? [] : type.GetFields(Declared).Concat(AllOf(type.BaseType));
 
-    /// <summary>Returns the field in which a member stores its value; null if a property has no such field.</summary>
+    /// <summary>
+    /// Returns the field in which a member stores its value, or null if a property has no backing field.
+    /// </summary>
     public static FieldInfo? Behind(ICustomAttributeProvider? member) => member switch
     {
         FieldInfo field => field.DeclaringType!.GetField(field.Name, Declared),

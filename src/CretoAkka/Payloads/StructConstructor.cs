@@ -5,26 +5,26 @@ using System.Text.Json.Serialization.Metadata;
 namespace CretoAkka.Payloads;
 
 /// <summary>
-/// Applies the constructor of a struct when it is read. System.Text.Json only sets the members of an empty struct, so
-/// it would ignore the defaults of parameters, and members without a setter would stay zero.
+/// Calls the constructor of a struct during deserialization. System.Text.Json only sets the members of an empty struct,
+/// so it would ignore the default values of parameters, and members without a setter would stay zero.
 /// </summary>
 internal sealed class StructConstructor
 {
     private readonly ConstructorInfo _constructor;
     private readonly ParameterInfo[] _parameters;
 
-    // The arguments that were read so far, by the box of the struct that is being read.
+    // The constructor arguments read so far, keyed by the boxed struct that is being deserialized.
     private readonly ConditionalWeakTable<object, object?[]> _arguments = [];
 
     private StructConstructor(ConstructorInfo constructor) =>
         (_constructor, _parameters) = (constructor, constructor.GetParameters());
 
-    /// <summary>Changes the contract of a struct.</summary>
-    /// <returns>What must run after the members of a struct were read; null: nothing.</returns>
+    /// <summary>Changes the JSON contract of a struct so that its constructor is used.</summary>
+    /// <returns>The action to run after the members of a struct were read, or null if none is needed.</returns>
     public static Action<object>? Apply(JsonTypeInfo type)
     {
         if (type.CreateObject is null)
-            return null; // It has a [JsonConstructor].
+            return null; // The struct has a [JsonConstructor], which System.Text.Json calls itself.
         var settable = type.Properties.Where(member => member.Set is not null)
             .Select(member => StateFields.Behind(member.AttributeProvider));
         var needsCall = StateFields.Of(type.Type).Except(settable).Any();

@@ -12,16 +12,19 @@ using static CretoAkka.Sessions.SessionProtocol.PrimaryReport;
 namespace CretoAkka.Quorums;
 
 /// <summary>
-/// Exchanges reports about unreachable peers with the other members. If enough members report a peer, its circuit pings
-/// it earlier: <see cref="PeerReports"/> decides. If they report the primary that the application has named, this actor
-/// publishes the advice that the primary has failed: <see cref="PrimaryAdvice"/> decides.
+/// Exchanges reports about unreachable peers with the other members. If enough members report a peer, this node pings
+/// that peer earlier (see <see cref="PeerReports"/>). If enough members report the primary that the application has
+/// named, this actor publishes <see cref="QuorumProtocol.PrimarySuspected"/> (see <see cref="PrimaryAdvice"/>).
 /// </summary>
 internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
 {
     /// <summary>The interval at which a report is repeated while it is still true.</summary>
     public static readonly TimeSpan RepeatInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long a report counts after it was received. Two in a row may be lost.</summary>
+    /// <summary>
+    /// How long a report stays valid after it was received. This is long enough to survive the loss of two repetitions
+    /// in a row.
+    /// </summary>
     public static readonly TimeSpan ReportLifetime = RepeatInterval * 3.5;
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
@@ -30,7 +33,7 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
     private readonly NodeClock _clock;
     private readonly LinkNode _node;
 
-    // For each member, when this node's last report expires there.
+    // For each member, the time at which this node's last report of a failing peer expires at that member.
     private readonly Dictionary<string, TimeSpan> _informedUntil = [];
     private PeerReports _reports = PeerReports.None;
     private ImmutableArray<string> _failing = [];
@@ -40,9 +43,9 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
 
     /// <summary>Creates the actor.</summary>
     /// <param name="find">Finds the circuit of a peer.</param>
-    /// <param name="budget">Has the membership.</param>
-    /// <param name="clock">The time of this node.</param>
-    /// <param name="node">Has the authenticator, and publishes events.</param>
+    /// <param name="budget">Provides the current membership.</param>
+    /// <param name="clock">The clock of this node.</param>
+    /// <param name="node">Provides the authenticator, and publishes events.</param>
     public static Props Props(
         Func<PeerId, CircuitGate?> find, SharedBudget budget, NodeClock clock, LinkNode node) =>
         Akka.Actor.Props.Create(() => new PrimaryWatch(find, budget, clock, node));
@@ -93,8 +96,9 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
         Announce();
     }
 
-    // Keep reports that arrive before the application has named a primary: they may be about the next view. An author
-    // that is already in the next view does not withdraw its report about the previous view. That report expires.
+    // A report is kept even if the application has not named its primary yet, because the report may be about the next
+    // view. A withdrawal removes only a report about the same view. So when a member moves on to the next view, its
+    // report about the previous view stays until it expires.
     private void UpdateAdvice(Reported m, TimeSpan until)
     {
         var advice = Current();
@@ -124,7 +128,8 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
         return hasChanged;
     }
 
-    // If more peers fail than a report may name, all nodes choose the same ones, so that each gets enough reports.
+    // A report names at most MaxFailing peers. Sorting by name makes all nodes choose the same peers, so that the
+    // chosen peers get enough reports.
     private ImmutableArray<string> Failing() => _budget.Now.Membership is not { } members
         ? []
         : [.. members.Weights.Keys.Where(IsFailing).Order(StringComparer.Ordinal).Take(MaxFailing)];
@@ -153,8 +158,9 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
     private bool IsFailing(string peer) => _find(peer)?.Circuit is { } circuit
         && (circuit.IsSuspected || circuit is { State: not CircuitState.Closed, Mode: not CircuitMode.ForcedOpen });
 
-    // A member gets no report about itself, so a recovered peer is not flooded with reports. The withdrawal of a report
-    // may be lost, so it is repeated until that report has expired at the member.
+    // Sends this node's report to the other members. A member is never told that it is failing itself, so a recovered
+    // peer is not flooded with reports. A withdrawal may be lost, so it is repeated until the withdrawn report has
+    // expired at the member.
     private void Report()
     {
         if (_node.Authentication.By is null || _advice.Membership is not { } members)
@@ -162,8 +168,8 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
         if (_failing.Length > 0)
             BeginRepeating();
         var now = _clock.Now;
-        // Earlier versions refuse a report without a primary. This node then names itself, unsuspected, which has no
-        // effect.
+        // Older nodes refuse a report without a primary. If no primary is named yet, this node names itself as an
+        // unsuspected primary, which has no effect on the receiver.
         var report = new SendReport(
             _advice.Primary ?? members.Self, _advice.View, IsWithdrawn: !_advice.IsSuspectedHere, _failing);
         foreach (var member in members.Weights.Keys)
@@ -206,7 +212,7 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
     /// <summary>The application names the primary of a new view.</summary>
     internal sealed record Begin(PeerId Primary, long View) : ILocalMessage;
 
-    /// <summary>The circuit of a peer opened, closed, or was refused by the isolation budget.</summary>
+    /// <summary>The circuit of a peer has opened or closed, or the isolation budget has kept it from opening.</summary>
     internal sealed record CircuitChanged(PeerId Peer) : ILocalMessage;
 
     private sealed class Tick : ILocalMessage

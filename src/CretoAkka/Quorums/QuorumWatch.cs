@@ -8,7 +8,8 @@ internal sealed class QuorumWatch(
     SharedBudget budget, LocalIsolation isolation, Func<PeerId, CircuitGate?> find, NodeClock clock)
 {
     /// <summary>
-    /// Quarantines the proven faulty peers that got no budget slot earlier. Those that still get none stay suspected.
+    /// Quarantines the peers that were proven faulty while the isolation budget had no free slot. A peer for which
+    /// there is still no slot stays suspected.
     /// </summary>
     public void QuarantineCharged()
     {

@@ -11,8 +11,8 @@ namespace CretoAkka.Wire;
 /// <summary>
 /// Serializes the messages between nodes with protocol buffers. Each kind of message has its own manifest.
 /// </summary>
-/// <remarks>Akka creates it by its name in <c>reference.conf</c>.</remarks>
-/// <param name="system">The actor system; null where only bytes are compared.</param>
+/// <remarks>Akka creates this serializer from its type name in <c>reference.conf</c>.</remarks>
+/// <param name="system">The actor system. May be null in tests that only compare bytes.</param>
 internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerWithStringManifest(system!)
 {
     /// <summary>The number by which Akka finds this serializer.</summary>
@@ -28,7 +28,7 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
     private const string SealedAcknowledgedManifest = "AC";
     private const string SealedPrimaryReportManifest = "PC";
 
-    // Whether it writes messages like a node of the next wire version.
+    // Whether this serializer imitates a node of the next wire version.
     private bool IsNext => NextVersion.IsImitatedBy(system);
 
     /// <inheritdoc/>
@@ -53,7 +53,9 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
     /// <inheritdoc/>
     public override byte[] ToBinary(object obj) => Write(obj, 0);
 
-    /// <summary>Writes a message. The caller must fill the first <paramref name="room"/> bytes.</summary>
+    /// <summary>
+    /// Serializes a message. The result starts with <paramref name="room"/> spare bytes, which the caller must fill.
+    /// </summary>
     public byte[] Write(object obj, int room) => obj switch
     {
         Frame m => Encode(m, room),
@@ -133,7 +135,7 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
             Sealed(bytes, static (from, nonce, all) => new SealedAcknowledged(from, nonce, all)),
         SealedPrimaryReportManifest =>
             Sealed(bytes, static (from, nonce, all) => new SealedPrimaryReport(from, nonce, all)),
-        _ => new Unknown(Proto.Header.Parser.ParseFrom(bytes).From), // of a newer node
+        _ => new Unknown(Proto.Header.Parser.ParseFrom(bytes).From), // A kind of message that only newer nodes know.
     };
 
     private static ISessionMessage Sealed(byte[] bytes, Func<string, ulong, byte[], ISessionMessage> make)

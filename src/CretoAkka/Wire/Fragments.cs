@@ -5,30 +5,33 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Wire;
 
 /// <summary>
-/// Splits the frame of a large message for a peer of wire version 3, and joins the fragments of such a peer. Not
-/// thread-safe.
+/// Splits the frame of a large message into fragments, and reassembles received fragments. Used only with peers of wire
+/// version 3. Not thread-safe.
 /// </summary>
 /// <remarks>
-/// Akka.Remote copies a frame eight times. From 85,000 bytes on, each copy lies in the large object heap, which only a
-/// full garbage collection frees. Fragments stay below that size. They are sent together and share the sequence number
-/// of their message, so a message with a missing fragment is sent again like any lost one.
+/// Akka.Remote copies a frame eight times. A copy of 85,000 bytes or more goes to the large object heap, which only a
+/// full garbage collection frees. Fragments stay below that size. All fragments of a message are sent together and
+/// share its sequence number. If a fragment is lost, the whole message is sent again.
 /// </remarks>
 internal sealed class Fragments
 {
     /// <summary>The size of each fragment but the last. It is part of the wire format.</summary>
     public const int Size = 64 * 1024;
 
-    // Leaves room for the headers of the session and of Akka.Remote.
-    private const int LargestWhole = 80_000;
+    // The largest message that is not split. The rest of the 85,000 bytes is for the headers of the session and of
+    // Akka.Remote.
+    private const int MaxUnsplitSize = 80_000;
 
     private readonly List<ReadOnlyMemory<byte>> _received = [];
     private (long Number, int Total) _message;
 
     /// <summary>Returns whether a frame is large enough to be split.</summary>
     public static bool AreNeededFor(Frame frame) =>
-        frame is { IsBulk: false, Payloads: [{ Data.Length: > LargestWhole }] };
+        frame is { IsBulk: false, Payloads: [{ Data.Length: > MaxUnsplitSize }] };
 
-    /// <summary>Splits a frame with one message without copying it. The last fragment carries the marker.</summary>
+    /// <summary>
+    /// Splits a frame that holds a single message, without copying the data. The last fragment carries the marker.
+    /// </summary>
     public static IEnumerable<Frame> Split(Frame frame)
     {
         var whole = frame.Payloads[0];
@@ -45,7 +48,10 @@ internal sealed class Fragments
         }
     }
 
-    /// <summary>Returns whether a correct peer can have sent a fragment, of a message that is not too large.</summary>
+    /// <summary>
+    /// Returns whether a fragment has a valid offset and length, and its message has at most
+    /// <paramref name="maxBytes"/> bytes.
+    /// </summary>
     public static bool IsValid(in Payload payload, Fragment fragment, int maxBytes) =>
         fragment.Total <= maxBytes
         && fragment.Offset >= 0
@@ -54,7 +60,8 @@ internal sealed class Fragments
         && payload.Data.Length == Math.Min(Size, fragment.Total - fragment.Offset);
 
     /// <summary>
-    /// Adds a valid fragment. Only one message is joined at a time, and only bytes that have arrived take memory.
+    /// Adds a valid fragment. Only one message is reassembled at a time. Its buffer is allocated only after all
+    /// fragments have arrived.
     /// </summary>
     /// <returns>The whole message if this fragment completes it; otherwise null.</returns>
     public Payload? Join(in Payload payload, Fragment fragment)
@@ -67,8 +74,9 @@ internal sealed class Fragments
         }
         if (message != _message || fragment.Offset / Size != _received.Count)
             return null; // A duplicate, or an earlier fragment was lost.
-        // A peer could pad its frames, so that each fragment keeps a much larger array alive.
-        var isPadded = MemoryMarshal.TryGetArray(payload.Data, out var frame) && frame.Array!.Length > LargestWhole;
+        // A fragment points into the array of its frame. A malicious peer could pad that frame, so that a small
+        // fragment keeps a much larger array alive. Copy such a fragment.
+        var isPadded = MemoryMarshal.TryGetArray(payload.Data, out var frame) && frame.Array!.Length > MaxUnsplitSize;
         _received.Add(isPadded ? payload.Data.ToArray() : payload.Data);
         if (fragment.Offset + payload.Data.Length < fragment.Total)
             return null;

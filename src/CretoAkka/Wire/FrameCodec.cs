@@ -8,8 +8,8 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Wire;
 
 /// <summary>
-/// Writes and reads the <c>Frame</c> of creto.proto without an object for each payload. The generated code handles all
-/// other fields.
+/// Writes and reads the <c>Frame</c> of creto.proto without allocating an object for each payload. The generated
+/// Protobuf code handles all fields except the payloads.
 /// </summary>
 internal static class FrameCodec
 {
@@ -20,7 +20,10 @@ internal static class FrameCodec
     private const byte ManifestTag = (Proto.Payload.ManifestFieldNumber << 3) | Delimited;
     private const byte DataTag = (Proto.Payload.DataFieldNumber << 3) | Delimited;
 
-    /// <summary>Writes a frame. The caller must fill the given numbers of bytes before and after it.</summary>
+    /// <summary>
+    /// Serializes a frame. The result has <paramref name="before"/> spare bytes at the start and
+    /// <paramref name="after"/> at the end, which the caller must fill.
+    /// </summary>
     public static byte[] Write(Frame frame, int before, int after)
     {
         var (head, tail) = WireMapping.AroundPayloads(frame);
@@ -37,10 +40,12 @@ internal static class FrameCodec
         return bytes;
     }
 
-    /// <summary>Reads a frame whose payloads point into the bytes; null if they are not a valid frame.</summary>
+    /// <summary>
+    /// Reads a frame whose payloads point into <paramref name="bytes"/>. Returns null if the frame is invalid.
+    /// </summary>
     public static Frame? Read(ReadOnlyMemory<byte> bytes) => Read(bytes.Span, bytes);
 
-    /// <summary>Reads a frame and copies its payloads; null if the bytes are not a valid frame.</summary>
+    /// <summary>Reads a frame and copies its payloads. Returns null if the frame is invalid.</summary>
     public static Frame? ReadBorrowed(ReadOnlySpan<byte> bytes) => Read(bytes, owned: default);
 
     private static int SizeWithLength(int length) => ProtobufFields.SizeOf(length) + length;
@@ -114,7 +119,7 @@ internal static class FrameCodec
         }
     }
 
-    // Payloads of the same type usually follow each other. They share the string of their manifest.
+    // Consecutive payloads usually have the same type, so the previous manifest string is reused if it matches.
     private static bool TryRead(
         ReadOnlySpan<byte> bytes, ReadOnlyMemory<byte> owned, string lastManifest, out Payload payload)
     {

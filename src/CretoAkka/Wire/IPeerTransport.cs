@@ -14,13 +14,13 @@ internal interface IPeerTransport
     /// </summary>
     bool IsUp => true;
 
-    /// <summary>Whether circuits at the other end can acknowledge messages.</summary>
+    /// <summary>Whether messages go to circuits at the other end, which acknowledge them.</summary>
     bool CarriesSessions => true;
 
     /// <summary>Whether large messages travel faster as <see cref="Fragments"/>.</summary>
     bool PrefersFragments => false;
 
-    /// <summary>The number of the connection in use. It grows with each new one.</summary>
+    /// <summary>The number of the current connection. It increases with each new connection.</summary>
     int Connection => 0;
 
     /// <summary>Sends a session message to the circuits of the peer.</summary>

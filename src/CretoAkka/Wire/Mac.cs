@@ -6,12 +6,12 @@ using Google.Protobuf;
 namespace CretoAkka.Wire;
 
 /// <summary>
-/// Writes and reads messages with an authentication code. The code covers all bytes before it and is appended as field
-/// 15.
+/// Writes and verifies the message authentication code (MAC) of session messages. The code is appended as Protobuf
+/// field 15, and covers all bytes before that field.
 /// </summary>
 internal static class Mac
 {
-    // The tag of field 15 with a value of bytes. One byte with the length follows.
+    // The Protobuf tag of field 15, length-delimited. The tag is followed by one length byte and the code.
     private const byte Field = (15 << 3) | 2;
 
     /// <summary>The number of bytes that the code adds to a message.</summary>
@@ -20,7 +20,7 @@ internal static class Mac
     private static readonly MessageParser<Proto.SealedHeader> Headers =
         Proto.SealedHeader.Parser.WithDiscardUnknownFields(true);
 
-    /// <summary>Fills the last <see cref="Trailer"/> bytes with the code of the message before them.</summary>
+    /// <summary>Computes the code of a message, and writes it into the last <see cref="Trailer"/> bytes.</summary>
     public static void Seal(Span<byte> bytes, SessionKey key)
     {
         bytes[^Trailer] = Field;
@@ -43,17 +43,13 @@ internal static class Mac
     public static bool Verify(SessionKey key, ReadOnlyMemory<byte> bytes) =>
         key.Matches(bytes.Span[..^Trailer], bytes.Span[^SessionKey.CodeLength..]);
 
-    /// <summary>Decodes a frame whose code is valid.</summary>
-    /// <returns>
-    /// The frame; null if the bytes are not a frame, although the sender wrote a valid code for them.
-    /// </returns>
+    /// <summary>Decodes a frame. Call <see cref="Verify"/> first.</summary>
+    /// <returns>The frame, or null if the bytes are malformed.</returns>
     public static SessionProtocol.Frame? Frame(SessionProtocol.SealedFrame message) =>
         FrameCodec.Read(message.Bytes[..^Trailer]);
 
-    /// <summary>Decodes a report about a primary whose code is valid.</summary>
-    /// <returns>
-    /// The report; null if the bytes are not a report, although the sender wrote a valid code for them.
-    /// </returns>
+    /// <summary>Decodes a report about failing peers. Call <see cref="Verify"/> first.</summary>
+    /// <returns>The report, or null if the bytes are malformed.</returns>
     public static SessionProtocol.PrimaryReport? PrimaryReport(SessionProtocol.SealedPrimaryReport message)
     {
         try
@@ -66,11 +62,8 @@ internal static class Mac
         }
     }
 
-    /// <summary>Decodes an acknowledgement whose code is valid.</summary>
-    /// <returns>
-    /// The acknowledgement; null if the bytes are not an acknowledgement, although the sender wrote a valid code for
-    /// them.
-    /// </returns>
+    /// <summary>Decodes an acknowledgement. Call <see cref="Verify"/> first.</summary>
+    /// <returns>The acknowledgement, or null if the bytes are malformed.</returns>
     public static SessionProtocol.Acknowledged? Acknowledged(SessionProtocol.SealedAcknowledged message)
     {
         try

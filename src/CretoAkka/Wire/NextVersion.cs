@@ -4,8 +4,8 @@ using CretoAkka.Sessions;
 namespace CretoAkka.Wire;
 
 /// <summary>
-/// Imitates a node of the next wire version, to rehearse an upgrade. It adds a field to every message and sends a kind
-/// of message that the current version does not know. It also supports the current version.
+/// Imitates a node of the next wire version, to rehearse an upgrade. Such a node adds a field to every message, and
+/// sends a kind of message that the current version does not know. It still supports the current version.
 /// </summary>
 internal static class NextVersion
 {
@@ -28,8 +28,8 @@ internal static class NextVersion
     public static Proto.Header HeaderOf(SessionProtocol.Unknown message) =>
         new() { Version = Number, From = message.From };
 
-    // Marks an actor system that rehearses. It is an extension, because Akka creates serializers by name and passes
-    // them only the actor system.
+    // Marks an actor system that imitates the next version. The mark is an extension because Akka creates serializers
+    // by name and passes them only the actor system.
     private sealed class Rehearsal : ExtensionIdProvider<Rehearsal>, IExtension
     {
         public override Rehearsal CreateExtension(ExtendedActorSystem system) => this;

@@ -3,8 +3,8 @@ using Google.Protobuf;
 namespace CretoAkka.Wire;
 
 /// <summary>
-/// Reads and writes single fields of protocol buffers in place. The reader of Google.Protobuf copies each field of
-/// bytes, and its writer needs an object for each.
+/// Reads and writes single Protobuf fields in place. Google.Protobuf is too costly for payloads: its reader copies
+/// every <c>bytes</c> field, and its writer needs an object for each such field.
 /// </summary>
 internal static class ProtobufFields
 {
@@ -12,8 +12,8 @@ internal static class ProtobufFields
     /// <param name="message">The bytes of a message.</param>
     /// <param name="at">The position of the field.</param>
     /// <param name="tag">The number of the field times 8, plus its wire type.</param>
-    /// <param name="value">The position of its value.</param>
-    /// <returns>False if the field is cut off, invalid, or a group, which proto3 does not have.</returns>
+    /// <param name="value">The position of the field's value in <paramref name="message"/>.</param>
+    /// <returns>False if the field is truncated or invalid, or is a group (proto3 has no groups).</returns>
     public static bool TryRead(ReadOnlySpan<byte> message, ref int at, out uint tag, out Range value)
     {
         (tag, value) = (0, default);
@@ -41,7 +41,7 @@ internal static class ProtobufFields
         return false;
     }
 
-    /// <summary>Returns the size of a tag of one byte and a varint.</summary>
+    /// <summary>Returns the encoded size of a one-byte tag followed by <paramref name="number"/> as a varint.</summary>
     public static int SizeOf(long number) => 1 + CodedOutputStream.ComputeInt64Size(number);
 
     /// <summary>Writes a tag of one byte and a varint, and moves past them.</summary>

@@ -1,16 +1,15 @@
 using CretoAkka.Payloads;
 
-// Not the folder's namespace: Akka's serialization-bindings name this type, also in the files of users.
+// The namespace differs from the folder because users' configuration files may name this type in Akka's
+// serialization-bindings.
 namespace CretoAkka.Sessions;
 
 /// <summary>
-/// A message that another peer relays to its addressee. The fields prove nothing: the application must sign the
-/// payload, so that the addressee can verify the author.
+/// A message that another peer relays to its addressee. The relaying peer can forge every field, so the application
+/// must sign the payload if the addressee is to verify the author.
 /// </summary>
 /// <param name="Author">The node that asked for the message to be forwarded.</param>
-/// <param name="Id">
-/// A number that nobody can guess. It stays the same if the message is forwarded more than once.
-/// </param>
+/// <param name="Id">An unguessable identifier. It stays the same if the message is relayed more than once.</param>
 /// <param name="Addressee">The node that the message is for.</param>
 /// <param name="Payload">The message, serialized.</param>
 internal sealed record RelayedMessage(string Author, ulong Id, string Addressee, Payload Payload);
@@ -20,7 +19,8 @@ internal sealed record RelayedMessage(string Author, ulong Id, string Addressee,
 /// thread-safe.
 /// </summary>
 /// <remarks>
-/// Each forwarding peer has a log of its own, so that it cannot push the messages of others out with invented ones.
+/// Each relaying peer has its own log. With a shared log, a malicious peer could evict the entries of other peers by
+/// inventing messages.
 /// </remarks>
 internal sealed class RelayLog
 {
@@ -30,7 +30,7 @@ internal sealed class RelayLog
     private readonly HashSet<(string Author, ulong Id)> _seen = [];
     private readonly Queue<(string Author, ulong Id)> _oldest = [];
 
-    /// <summary>Adds a message; false if it was already there.</summary>
+    /// <summary>Records a message. Returns false if the message was already recorded.</summary>
     public bool IsNew(RelayedMessage message)
     {
         var id = (message.Author, message.Id);

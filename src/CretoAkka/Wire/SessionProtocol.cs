@@ -4,7 +4,8 @@ using CretoAkka.Authentication;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Payloads;
 
-// Not the folder's namespace: Akka's serialization-bindings name this type, also in the files of users.
+// The namespace differs from the folder because users' configuration files may name this type in Akka's
+// serialization-bindings.
 namespace CretoAkka.Sessions;
 
 /// <summary>The messages between circuits on two nodes. Their content may be forged.</summary>
@@ -14,10 +15,9 @@ internal static class SessionProtocol
     public const int LowestVersion = 1;
 
     /// <summary>
-    /// The highest wire version that this node supports. From version 2 on, a node reads messages without a serializer
-    /// of their own, reports the messages that it could not read, and joins bulk messages that arrive in parts. From
-    /// version 3 on, it joins fragments. From version 4 on, each class of messages is an ordered stream, in which large
-    /// messages travel as chunks.
+    /// The highest wire version that this node supports. Version 2 adds JSON messages, reports of unreadable messages,
+    /// and bulk messages in parts. Version 3 adds fragments. Version 4 makes each class of messages an ordered stream,
+    /// in which large messages travel as chunks.
     /// </summary>
     public const int WireVersion = 4;
 
@@ -27,7 +27,7 @@ internal static class SessionProtocol
     /// <summary>Returns the highest wire version that this node has in common with another.</summary>
     /// <param name="lowest">The lowest version that the other node supports.</param>
     /// <param name="highest">The highest version that the other node supports.</param>
-    /// <returns>The version; null if there is none in common.</returns>
+    /// <returns>The version, or null if the nodes have none in common.</returns>
     public static int? CommonVersion(int lowest, int highest) =>
         Math.Min(highest, WireVersion) is var common && common >= Math.Max(lowest, LowestVersion) ? common : null;
 
@@ -37,11 +37,14 @@ internal static class SessionProtocol
     /// </summary>
     public interface ISessionMessage : IDeadLetterSuppression, INotAPayload
     {
-        /// <summary>The name that the sending node gives itself.</summary>
+        /// <summary>The name of the sending node, as that node claims it.</summary>
         string From { get; }
     }
 
-    /// <summary>A message to the circuit of its sender. The sender does not know the path of that circuit.</summary>
+    /// <summary>
+    /// A message to a node's entry point, which passes it to the circuit for the sending peer. The sender does not know
+    /// the path of that circuit.
+    /// </summary>
     public interface IInbound : ISessionMessage;
 
     /// <summary>An answer, sent directly to the circuit that asked.</summary>
@@ -51,51 +54,64 @@ internal static class SessionProtocol
     public sealed record Hello(
         string From, ulong Nonce, long Incarnation, long Ping, int LowestVersion, int HighestVersion) : IInbound
     {
-        /// <summary>The opener's signature; null: the message is not authenticated.</summary>
+        /// <summary>
+        /// The signature of the node that opens the session. Null if the message is not authenticated.
+        /// </summary>
         public Proof? Proof { get; init; }
     }
 
     /// <summary>The answer to a <see cref="Hello"/>.</summary>
     public sealed record Welcome(string From, ulong Nonce, long Incarnation, long Ping, int Version) : IAnswer
     {
-        /// <summary>The maximum bytes of messages that the receiver accepts in one frame; 0: not stated.</summary>
+        /// <summary>
+        /// The maximum total size in bytes of the messages in a frame to the answering node. 0 if not stated.
+        /// </summary>
         public int MaxBytes { get; init; }
 
-        /// <summary>The receiver's signature; null: the message is not authenticated.</summary>
+        /// <summary>The signature of the answering node. Null if the message is not authenticated.</summary>
         public Proof? Proof { get; init; }
     }
 
     /// <summary>
-    /// Carries messages, and a marker unless it is 0, to the actor at <paramref name="Target"/>. Only the process
-    /// <paramref name="To"/> may accept them: another process at the same address may know the same nonce.
+    /// Carries messages to the actor at <paramref name="Target"/>. A nonzero <paramref name="Marker"/> asks for an
+    /// acknowledgement. Only the process with the incarnation <paramref name="To"/> may accept the frame, because
+    /// another process at the same address may know the same nonce.
     /// </summary>
     public sealed record Frame(
         string From, ulong Nonce, long To, long Lowest, long Marker, string Target, ImmutableArray<Payload> Payloads)
         : IInbound
     {
-        /// <summary>The key for the authentication code; null: there is none. Only the sender sets it.</summary>
+        /// <summary>
+        /// The key for the authentication code. Null without authentication, and in a received frame.
+        /// </summary>
         public SessionKey? Key { get; init; }
 
         /// <summary>
-        /// Whether the frame carries a single bulk message. Markers do not wait until that message is processed.
+        /// Whether the frame carries a single bulk message. The receiver acknowledges markers without waiting until
+        /// that message is processed.
         /// </summary>
         public bool IsBulk { get; init; }
 
-        /// <summary>The part of a bulk message that the frame carries; null: it carries whole messages.</summary>
+        /// <summary>
+        /// The part of a bulk message that the frame carries. Null if the frame carries whole messages.
+        /// </summary>
         public MessagePart? Part { get; init; }
 
         /// <summary>
-        /// The first sequence number of a bulk message whose remaining parts will not follow; 0: none.
+        /// The first sequence number of a bulk message whose remaining parts will not be sent. 0 if there is no such
+        /// message.
         /// </summary>
         public long Abandoned { get; init; }
 
         /// <summary>Whether another frame follows at once, so that one acknowledgement may cover both.</summary>
         public bool IsFollowed { get; init; }
 
-        /// <summary>The fragment of a large message that the frame carries; null: it carries whole messages.</summary>
+        /// <summary>
+        /// The fragment of a large message that the frame carries. Null if the frame carries whole messages.
+        /// </summary>
         public Fragment? Fragment { get; init; }
 
-        /// <summary>The position of the frame in its stream; null before wire version 4.</summary>
+        /// <summary>The position of the frame in its stream. Null before wire version 4.</summary>
         public StreamPosition? Position { get; init; }
     }
 
@@ -108,7 +124,9 @@ internal static class SessionProtocol
     /// <summary>Acknowledges messages.</summary>
     public sealed record Acknowledged(string From, Acknowledgement Acknowledgement) : IAnswer
     {
-        /// <summary>The key for the authentication code; null: there is none. Only the sender sets it.</summary>
+        /// <summary>
+        /// The key for the authentication code. Null without authentication, and in a received acknowledgement.
+        /// </summary>
         public SessionKey? Key { get; init; }
     }
 
@@ -117,12 +135,13 @@ internal static class SessionProtocol
 
     /// <summary>
     /// Reports which peers the sender cannot reach, and whether the sender suspects the primary of a view. Every report
-    /// has an authentication code, so that nobody can forge one. Numbers grow within a session.
+    /// has an authentication code, so that it cannot be forged. <paramref name="Number"/> increases with each report of
+    /// a session.
     /// </summary>
     public sealed record PrimaryReport(
         string From, ulong Nonce, long Number, string Primary, long View, bool IsWithdrawn) : IInbound
     {
-        /// <summary>How many peers a report may name. A receiver refuses one with more.</summary>
+        /// <summary>The maximum number of peers in a report. The receiver refuses a report that names more.</summary>
         public const int MaxFailing = 64;
 
         /// <summary>The peers whose circuits are open at the sender.</summary>
@@ -136,7 +155,8 @@ internal static class SessionProtocol
     public sealed record SealedPrimaryReport(string From, ulong Nonce, ReadOnlyMemory<byte> Bytes) : IInbound;
 
     /// <summary>
-    /// A message of an unknown kind. This node only receives such messages, and sends them only to rehearse an upgrade.
+    /// A message of a kind that this version does not know, sent by a newer node. This node sends such a message only
+    /// to rehearse an upgrade.
     /// </summary>
     public sealed record Unknown(string From) : IInbound;
 
@@ -144,12 +164,12 @@ internal static class SessionProtocol
     /// <remarks>Its name in creto.proto is <c>Stranger</c>.</remarks>
     public sealed record UnknownSession(string From, ulong Nonce, long Incarnation) : IAnswer
     {
-        /// <summary>The receiver's signature; null: the message is not authenticated.</summary>
+        /// <summary>The signature of the answering node. Null if the message is not authenticated.</summary>
         public Proof? Proof { get; init; }
     }
 
     /// <summary>
-    /// Proves who sent a message: a signature, and a public key for the session where the message needs one.
+    /// Proves who sent a message. Holds a signature and, in a handshake, the sender's public key for the session.
     /// </summary>
     public sealed record Proof(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Signature);
 }

@@ -3,20 +3,20 @@ using Akka.Actor;
 namespace CretoAkka.Wire;
 
 /// <summary>
-/// The names of supervisors: <c>creto</c>, or <c>creto.bulk</c> for the instance <c>bulk</c>. Nodes find each other by
-/// them.
+/// The actor names of supervisors: <c>creto</c> for the unnamed instance, and <c>creto.bulk</c> for an instance named
+/// <c>bulk</c>. Nodes address each other by these names.
 /// </summary>
 internal static class SupervisorName
 {
-    private const string Alone = "creto";
-    private const string Prefix = $"{Alone}.";
+    private const string Unnamed = "creto";
+    private const string Prefix = $"{Unnamed}.";
 
-    /// <summary>Returns the name of an instance's supervisor; for the circuits without a name, <c>creto</c>.</summary>
-    public static string Of(string instance) => instance.Length == 0 ? Alone : Prefix + instance;
+    /// <summary>Returns the name of an instance's supervisor. An empty name means the unnamed instance.</summary>
+    public static string Of(string instance) => instance.Length == 0 ? Unnamed : Prefix + instance;
 
     /// <summary>Returns the path at which a node receives the session messages for one supervisor.</summary>
     public static ActorPath EntryPoint(Address node, string name) => new RootActorPath(node) / "temp" / name;
 
     /// <summary>Returns whether an actor with this name below <c>/user</c> is the supervisor of an instance.</summary>
-    public static bool Is(string name) => name == Alone || name.StartsWith(Prefix, StringComparison.Ordinal);
+    public static bool Is(string name) => name == Unnamed || name.StartsWith(Prefix, StringComparison.Ordinal);
 }

@@ -11,7 +11,8 @@ namespace CretoAkka.Wire;
 /// <summary>Converts session messages to and from their protocol buffers.</summary>
 internal static class WireMapping
 {
-    // Later versions only add fields, which nodes of the first version ignore.
+    // Messages state the lowest version that can read them. Later versions only add fields, which older nodes ignore,
+    // so that is always the first version.
     private const uint Version = SessionProtocol.LowestVersion;
     private const int MaxProofLength = 256;
 
@@ -202,7 +203,8 @@ internal static class WireMapping
     public static SessionProtocol.PrimaryReport FromWire(Proto.PrimaryReport m) =>
         new(m.From, m.Nonce, m.Number, m.Primary, m.View, m.Withdrawn) { Failing = [.. m.Failing] };
 
-    // As with every other field, a missing payload reads as an empty one. Its addressee reports it as unreadable.
+    // A missing payload reads as an empty payload, like any other missing field. The addressee then reports the message
+    // as unreadable.
     public static RelayedMessage FromWire(Proto.Relay m) => new(
         m.Author, m.Id, m.Addressee, FromWire(m.Payload ?? new Proto.Payload()));
 
@@ -218,7 +220,7 @@ internal static class WireMapping
     private static ByteString ToWire(ReadOnlyMemory<byte>? bytes) =>
         bytes is { } some ? UnsafeByteOperations.UnsafeWrap(some) : ByteString.Empty;
 
-    // A key or signature that is longer than any valid one is not processed.
+    // An oversized key or signature cannot be valid, so the message is treated as unsigned.
     private static SessionProtocol.Proof? ProofOf(ByteString key, ByteString signature) =>
         signature.IsEmpty || signature.Length > MaxProofLength || key.Length > MaxProofLength
             ? null
