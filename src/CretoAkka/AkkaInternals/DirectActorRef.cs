@@ -8,7 +8,9 @@ namespace CretoAkka.AkkaInternals;
 /// sending thread.
 /// </summary>
 /// <param name="path">The path. Akka treats references with the same path as equal.</param>
-/// <param name="provider">The provider of its actor system; null if it belongs to none.</param>
+/// <param name="provider">
+/// The provider of the actor system, or null if the reference belongs to no actor system.
+/// </param>
 [SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
 internal abstract class DirectActorRef(ActorPath path, IActorRefProvider? provider) : MinimalActorRef
 {

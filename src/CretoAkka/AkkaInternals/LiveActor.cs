@@ -5,7 +5,10 @@ using CretoAkka.Core.Streams;
 
 namespace CretoAkka.AkkaInternals;
 
-/// <summary>A local actor that was seen running. Tells at once whether it still runs, without a death watch.</summary>
+/// <summary>
+/// A local actor that was running when this object was created. Checks cheaply whether the actor is still running,
+/// without a death watch.
+/// </summary>
 internal sealed class LiveActor
 {
     private readonly IActorRef _actor;
@@ -18,7 +21,9 @@ internal sealed class LiveActor
     /// <summary>Returns whether an actor is known to have stopped.</summary>
     public static bool HasStopped(IActorRef actor) => actor is InternalActorRefBase { IsTerminated: true };
 
-    /// <summary>Returns the actor as it runs now; null if it has stopped, or has no mailbox in this process.</summary>
+    /// <summary>
+    /// Captures a running actor. Returns null if the actor has stopped, or has no mailbox in this process.
+    /// </summary>
     public static LiveActor? Of(IActorRef actor) =>
         // Read the mailbox before IsTerminated. Otherwise the dead-letter mailbox of a stopped actor could be kept.
         actor is ActorRefWithCell { Underlying: ActorCell { Mailbox: { } mailbox } cell } && !HasStopped(actor)
@@ -27,13 +32,15 @@ internal sealed class LiveActor
 
     /// <summary>Returns whether a reference is this actor, and the actor still runs.</summary>
     /// <remarks>
-    /// Akka replaces the mailbox of an actor that stops. Comparing that reference is cheaper than
+    /// Akka replaces the mailbox of an actor that stops. Comparing the mailbox reference is cheaper than
     /// <see cref="HasStopped"/>, which reads memory that the actor's thread writes for each message.
     /// </remarks>
     public bool IsStill(IActorRef target) =>
         ReferenceEquals(_actor, target) && ReferenceEquals(_cell.Mailbox, _mailbox);
 
-    /// <summary>Reads the actor's mailbox. Any thread may call it, and the result may lag a little.</summary>
+    /// <summary>
+    /// Reads the counters of the actor's mailbox. Thread-safe, but the result may be slightly out of date.
+    /// </summary>
     public MailboxReading ReadMailbox() => new(Waiting: _cell.NumberOfMessages, Taken: EnvelopeNumber(_cell));
 
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_CurrentEnvelopeId")]

@@ -6,12 +6,12 @@ namespace CretoAkka.AkkaInternals;
 
 /// <summary>Watches actors and <c>Ask</c>s of this process, without being an actor. Thread-safe.</summary>
 /// <param name="path">A path that no other watcher has.</param>
-/// <param name="ended">Called on any thread with an actor that has stopped, or an <c>Ask</c> that has ended.</param>
+/// <param name="onEnded">Called on any thread with an actor that has stopped, or an <c>Ask</c> that has ended.</param>
 [SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
-internal sealed class LocalWatcher(ActorPath path, Action<IActorRef> ended) : DirectActorRef(path, provider: null)
+internal sealed class LocalWatcher(ActorPath path, Action<IActorRef> onEnded) : DirectActorRef(path, provider: null)
 {
-    /// <summary>Begins to watch an actor, unless it is on another node or only stands in for one.</summary>
-    /// <returns>Whether it is watched.</returns>
+    /// <summary>Starts watching an actor, unless it is remote or is a <see cref="DirectActorRef"/>.</summary>
+    /// <returns>Whether the actor is watched now.</returns>
     public bool TryWatch(IActorRef actor)
     {
         if (actor is DirectActorRef || actor is not IInternalActorRef { IsLocal: true } local)
@@ -28,6 +28,6 @@ internal sealed class LocalWatcher(ActorPath path, Action<IActorRef> ended) : Di
     public override void SendSystemMessage(ISystemMessage message)
     {
         if (message is DeathWatchNotification notification)
-            ended(notification.Actor);
+            onEnded(notification.Actor);
     }
 }

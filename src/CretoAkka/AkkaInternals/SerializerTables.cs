@@ -6,23 +6,24 @@ using Akka.Serialization;
 namespace CretoAkka.AkkaInternals;
 
 /// <summary>
-/// Reads the serializers and bindings of an actor system. Akka has no public way to list those that were added in code.
+/// Reads the private serializer tables of an actor system. Akka has no public way to list the serializers and bindings
+/// that were added in code.
 /// </summary>
 internal static class SerializerTables
 {
     /// <summary>
-    /// Returns the types that have a serializer: those that are bound, and those that Akka has looked up so far.
+    /// Returns the serializer of each type that is bound explicitly, or that Akka has looked up and cached.
     /// </summary>
     public static IReadOnlyDictionary<Type, Serializer> BindingsOf(Serialization serialization) =>
         ByType(serialization);
 
-    /// <summary>Returns the serializer that reads messages with a number; null if there is none.</summary>
+    /// <summary>Returns the serializer with this identifier, or null if there is none.</summary>
     public static Serializer? ReaderOf(Serialization serialization, int number) =>
         ByNumber(serialization).GetValueOrDefault(number);
 
     /// <summary>
-    /// Changes the configuration of an actor system and keeps its serializers. Akka creates them again after each
-    /// change, from the configuration alone, and so forgets those that were added in code.
+    /// Changes the configuration of an actor system without losing its serializers. After each change, Akka recreates
+    /// the serializers from the configuration alone, which drops the serializers that were added in code.
     /// </summary>
     /// <param name="system">The actor system.</param>
     /// <param name="change">Changes the configuration.</param>

@@ -4,10 +4,14 @@ using Akka.Actor;
 
 namespace CretoAkka.AkkaInternals;
 
-/// <summary>Changes the order of the phases of a coordinated shutdown, which Akka fixes when it creates it.</summary>
+/// <summary>
+/// Reorders the phases of a coordinated shutdown. Akka fixes their order when it creates the
+/// <see cref="CoordinatedShutdown"/>.
+/// </summary>
 /// <remarks>
-/// No public member can do that. A task in the application's last phase would run beside the tasks of that phase, not
-/// after them, and a task in the phase that stops the actor system would begin too late.
+/// Akka has no public API for this, and the existing phases do not help. A task in the application's last phase would
+/// run concurrently with the application's tasks, not after them. A task in the phase that stops the actor system would
+/// begin too late.
 /// </remarks>
 internal static class ShutdownOrder
 {
@@ -15,10 +19,10 @@ internal static class ShutdownOrder
     private const string Last = CoordinatedShutdown.PhaseActorSystemTerminate;
 
     /// <summary>
-    /// Makes a phase the last one before the actor system stops. An unknown phase is added, with the timeout of the
-    /// phase that stops the actor system.
+    /// Moves a phase to just before the phase that stops the actor system. An unknown phase is added first, with the
+    /// timeout of that final phase.
     /// </summary>
-    /// <returns>False if this version of Akka keeps its phases in another way. Nothing has changed then.</returns>
+    /// <returns>False if this version of Akka stores its phases differently. Nothing is changed in that case.</returns>
     public static bool TryPlaceLast(CoordinatedShutdown shutdown, string phase)
     {
         var type = typeof(CoordinatedShutdown);

@@ -5,10 +5,11 @@ using Akka.Dispatch.SysMsg;
 namespace CretoAkka.AkkaInternals;
 
 /// <summary>
-/// A reference that stands in for an actor that may be replaced. Watching or stopping it applies to the current actor.
+/// A stable reference to an actor that may be replaced. Watching or stopping the reference applies to the current
+/// actor.
 /// </summary>
 /// <param name="path">The path. It stays the same when the actor is replaced.</param>
-/// <param name="first">An actor of the same actor system.</param>
+/// <param name="first">Any actor of the same actor system. Only its provider is used.</param>
 [SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
 internal abstract class StandInRef(ActorPath path, IActorRef first)
     : DirectActorRef(path, ((IInternalActorRef)first).Provider)
@@ -31,7 +32,8 @@ internal abstract class StandInRef(ActorPath path, IActorRef first)
         });
     }
 
-    // Reports the end of the actor under the reference that was watched. One actor may watch several stand-ins.
+    // Reports the termination of the actor under the stand-in's reference, because that is what the watcher watched.
+    // The path includes the stand-in's name, because one actor may watch several stand-ins.
     [SuppressMessage("Design", "MA0097", Justification = "Nobody orders these.")]
     private sealed class Watcher(IInternalActorRef watcher, StandInRef watched) : DirectActorRef(
         (watcher.Path / Uri.EscapeDataString(watched.Path.Name)).WithUid(watcher.Path.Uid), provider: null)

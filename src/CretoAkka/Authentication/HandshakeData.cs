@@ -7,7 +7,7 @@ namespace CretoAkka.Authentication;
 
 /// <summary>The data that identifies one session. Both sides sign it, and derive the session's keys from it.</summary>
 /// <param name="From">The name of the node that opens the session.</param>
-/// <param name="To">The name of the node that receives it.</param>
+/// <param name="To">The name of the node that accepts the session.</param>
 /// <param name="Nonce">The secret number of the session.</param>
 /// <param name="Incarnation">Identifies the process that opens the session.</param>
 /// <param name="LowestVersion">The lowest wire version that the opener supports.</param>
@@ -33,7 +33,7 @@ internal sealed record HandshakeData(
     public static byte[] UnknownSession(string from, string to, ulong nonce, long incarnation) =>
         new Transcript("stranger").Add(from).Add(to).Add((long)nonce).Add(incarnation).ToArray();
 
-    /// <summary>Derives the session's keys. All inputs but the secret are public.</summary>
+    /// <summary>Derives the session's keys. All inputs except <paramref name="secret"/> are public.</summary>
     public SessionKeys Keys(byte[] secret, long incarnation, int version, ReadOnlySpan<byte> key)
     {
         var info = Answered("keys", incarnation, version, key).ToArray();
@@ -62,8 +62,8 @@ internal sealed record HandshakeData(
 }
 
 /// <summary>
-/// Builds the bytes to sign: a label, the kind of text, then the parts. Each part follows its length, so that different
-/// parts never produce the same bytes.
+/// Builds the bytes to sign: a label, the kind of message, and then the fields. Each field is prefixed with its length,
+/// so that different fields never produce the same bytes.
 /// </summary>
 internal sealed class Transcript
 {

@@ -1,13 +1,15 @@
 namespace CretoAkka.Authentication;
 
 /// <summary>
-/// Proves the identity of this node to its peers, and checks the identity of peers. Implement it, or use the package
-/// <c>CretoAkka.Authentication</c>, where peers must not be able to impersonate each other.
+/// Proves the identity of this node to its peers, and verifies the identity of peers. Use an authenticator if peers
+/// must not be able to impersonate each other. Implement this interface, or use the package
+/// <c>CretoAkka.Authentication</c>.
 /// </summary>
 /// <remarks>
-/// Sessions call it only while they open. After that, each message carries an authentication code under a key that only
-/// the two nodes have. Implementations must be thread-safe, because all circuits of a node share one. Everything that
-/// comes from a peer may be forged. Set it in <see cref="PeerCircuitsSetup.Authenticator"/>.
+/// The authenticator is used only for the handshake of a session. After the handshake, each message carries an
+/// authentication code, computed with a key that only the two nodes have. Implementations must be thread-safe, because
+/// all circuits of a node share one instance. Any input from a peer may be forged. Set the authenticator in
+/// <see cref="PeerCircuitsSetup.Authenticator"/>.
 /// </remarks>
 public interface IPeerAuthenticator
 {
@@ -17,7 +19,7 @@ public interface IPeerAuthenticator
     bool Knows(PeerId peer);
 
     /// <summary>Signs bytes with the private key of this node.</summary>
-    /// <param name="text">The bytes to sign. They state their purpose and their addressee.</param>
+    /// <param name="text">The bytes to sign. They already include the purpose and the addressee of the message.</param>
     /// <returns>The signature, at most 256 bytes.</returns>
     byte[] Sign(ReadOnlySpan<byte> text);
 
@@ -32,7 +34,9 @@ public interface IPeerAuthenticator
 /// A key pair for one session. Each side combines its own private key with the other's public key, and both get the
 /// same secret.
 /// </summary>
-/// <remarks>Only one circuit uses it, one call at a time. Disposing it deletes the private key.</remarks>
+/// <remarks>
+/// An instance is used by a single circuit, never concurrently. Disposing it deletes the private key.
+/// </remarks>
 public interface IKeyExchange : IDisposable
 {
     /// <summary>The public key, at most 256 bytes. It stays readable after disposal.</summary>

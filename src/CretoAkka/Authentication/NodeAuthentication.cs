@@ -3,10 +3,10 @@ using Akka.Event;
 namespace CretoAkka.Authentication;
 
 /// <summary>
-/// The authentication of one node: counts, logs and reports its failures. Without an authenticator it accepts every
-/// peer. Thread-safe.
+/// Holds the authenticator of a node, and counts, logs and reports authentication failures. Without an authenticator,
+/// every peer is accepted. Thread-safe.
 /// </summary>
-/// <param name="by">The authenticator; null: peers are not authenticated.</param>
+/// <param name="by">The authenticator, or null if peers are not authenticated.</param>
 /// <param name="log">Receives one warning for each peer and kind of failure.</param>
 /// <param name="charge">Called with a peer and the proof of its misbehaviour.</param>
 internal sealed class NodeAuthentication(IPeerAuthenticator? by, ILoggingAdapter log, Action<PeerId, string> charge)
@@ -18,7 +18,7 @@ internal sealed class NodeAuthentication(IPeerAuthenticator? by, ILoggingAdapter
     private readonly Lock _logLock = new();
     private long _dropped;
 
-    /// <summary>The authenticator; null: peers are not authenticated.</summary>
+    /// <summary>The authenticator, or null if peers are not authenticated.</summary>
     public IPeerAuthenticator? By => by;
 
     /// <summary>Whether the peer's key is known. True for every peer if there is no authenticator.</summary>
@@ -27,7 +27,7 @@ internal sealed class NodeAuthentication(IPeerAuthenticator? by, ILoggingAdapter
     /// <summary>The number of messages dropped because authentication failed, over all peers.</summary>
     public long Dropped => Interlocked.Read(ref _dropped);
 
-    /// <summary>Counts a message that was dropped, and logs the first one of each peer and kind of failure.</summary>
+    /// <summary>Counts a dropped message. Logs a warning only once for each peer and kind of failure.</summary>
     public void Drop(PeerId peer, AuthenticationFailure failure)
     {
         if (!Knows(peer))

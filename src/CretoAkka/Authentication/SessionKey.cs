@@ -28,16 +28,17 @@ internal sealed class SessionKey(byte[] key)
     /// </summary>
     public bool Matches(ReadOnlySpan<byte> message, ReadOnlySpan<byte> code)
     {
-        Span<byte> right = stackalloc byte[CodeLength];
-        Code(message, right);
-        return CryptographicOperations.FixedTimeEquals(right, code);
+        Span<byte> expected = stackalloc byte[CodeLength];
+        Code(message, expected);
+        return CryptographicOperations.FixedTimeEquals(expected, code);
     }
 }
 
 /// <summary>
-/// The keys of one session. Each kind of message has its own, so that none can be passed off as another.
+/// The keys of one session. Each kind of message has its own key, so that a message of one kind cannot be passed off as
+/// another kind.
 /// </summary>
 /// <param name="Frames">Authenticates the frames that the opener sends.</param>
 /// <param name="Acknowledgements">Authenticates the acknowledgements that the receiver sends.</param>
-/// <param name="Reports">Authenticates what the opener reports about primaries.</param>
+/// <param name="Reports">Authenticates the opener's reports about failing peers and the primary.</param>
 internal sealed record SessionKeys(SessionKey Frames, SessionKey Acknowledgements, SessionKey Reports);

@@ -9,7 +9,9 @@ namespace CretoAkka.Calls;
 /// </remarks>
 public record CallOptions
 {
-    /// <summary>How long the call may take, longer than zero; null: the timeout that applies to the peer now.</summary>
+    /// <summary>
+    /// How long the call may take. Must be longer than zero. If null, the peer's current timeout applies.
+    /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is not longer than zero.</exception>
     public TimeSpan? Timeout
     {
@@ -20,15 +22,16 @@ public record CallOptions
     }
 
     /// <summary>
-    /// The kind of the call, such as <c>"heartbeat"</c> or <c>"snapshot"</c>; null or empty: none. Each kind has its
-    /// own latencies and adaptive timeout, so fast calls do not shorten the timeout of slow ones.
+    /// The kind of the call, such as <c>"heartbeat"</c> or <c>"snapshot"</c>. Null or empty for a call without a kind.
+    /// Each kind has its own latencies and adaptive timeout, so fast calls do not shorten the timeout of slow calls.
     /// </summary>
     /// <remarks>A peer has at most 16 kinds. Calls of further kinds count as calls without a kind.</remarks>
     public string? Kind { get; init; }
 
     /// <summary>
-    /// If the caller cancels after the call has run for this long, the call counts as a timeout of the peer; null: a
-    /// cancelled call is always neutral. Set it if the caller's token carries your protocol's own timeout.
+    /// If the caller cancels after the call has run for this long, the call counts as a timeout of the peer. If null, a
+    /// cancelled call counts as neither success nor failure. Set it if the caller's token carries your protocol's own
+    /// timeout.
     /// </summary>
     /// <remarks>The caller still gets an <see cref="OperationCanceledException"/>.</remarks>
     /// <exception cref="ArgumentOutOfRangeException">The value is negative.</exception>
@@ -41,32 +44,35 @@ public record CallOptions
     }
 
     /// <summary>
-    /// Decides what an exception of the operation says about the peer; null: every exception is a failure.
+    /// Decides whether an exception of the operation counts as a failure of the peer. If null, every exception is a
+    /// failure.
     /// </summary>
     /// <remarks>
     /// Not called if the caller has cancelled the call: see <see cref="CancellationFailsAfter"/>.
     /// </remarks>
     public Func<Exception, Outcome>? ClassifyException { get; init; }
 
-    /// <summary>Decides what a result of the operation says about the peer; null: every result is a success.</summary>
+    /// <summary>
+    /// Decides whether a result of the operation counts as a success of the peer. If null, every result is a success.
+    /// </summary>
     /// <remarks>The caller gets the result in any case. A result of a value type is boxed for this function.</remarks>
     public Func<object?, Outcome>? ClassifyResult { get; init; }
 
     /// <summary>
-    /// As <see cref="ClassifyException"/>, but it also gets how long the call took. If both are set, only this one is
-    /// called.
+    /// Like <see cref="ClassifyException"/>, but also receives the duration of the call. If both are set, only this
+    /// function is called.
     /// </summary>
     public Func<Exception, TimeSpan, Outcome>? ClassifyTimedException { get; init; }
 
     /// <summary>
-    /// As <see cref="ClassifyResult"/>, but it also gets how long the call took. If both are set, only this one is
-    /// called.
+    /// Like <see cref="ClassifyResult"/>, but also receives the duration of the call. If both are set, only this
+    /// function is called.
     /// </summary>
     public Func<object?, TimeSpan, Outcome>? ClassifyTimedResult { get; init; }
 
     /// <summary>
-    /// Runs instead of an operation without a result if the circuit refuses the call; null: the call fails with a
-    /// <see cref="CircuitOpenException"/>.
+    /// Runs instead of the operation if the circuit refuses the call. Applies only to operations without a result. If
+    /// null, a refused call fails with a <see cref="CircuitOpenException"/>.
     /// </summary>
     /// <remarks>For an operation with a result, use <see cref="CallOptions{T}.FallbackResult"/>.</remarks>
     public Func<CircuitRejection, CancellationToken, ValueTask>? Fallback { get; init; }
@@ -75,16 +81,16 @@ public record CallOptions
     internal bool NeedsTime =>
         ClassifyTimedException is not null || ClassifyTimedResult is not null || CancellationFailsAfter is not null;
 
-    internal static Outcome Of(CallOptions? options, Exception exception, TimeSpan took) => options switch
+    internal static Outcome Of(CallOptions? options, Exception exception, TimeSpan duration) => options switch
     {
-        { ClassifyTimedException: { } classify } => classify(exception, took),
+        { ClassifyTimedException: { } classify } => classify(exception, duration),
         { ClassifyException: { } classify } => classify(exception),
         _ => Outcome.Failure,
     };
 
-    internal static Outcome Of<T>(CallOptions? options, T result, TimeSpan took) => options switch
+    internal static Outcome Of<T>(CallOptions? options, T result, TimeSpan duration) => options switch
     {
-        { ClassifyTimedResult: { } classify } => classify(result, took),
+        { ClassifyTimedResult: { } classify } => classify(result, duration),
         { ClassifyResult: { } classify } => classify(result),
         _ => Outcome.Success,
     };
@@ -97,7 +103,7 @@ public record CallOptions
 public sealed record CallOptions<T> : CallOptions
 {
     /// <summary>
-    /// Returns a result instead of the operation if the circuit refuses the call; null: the call fails with a
+    /// Provides the result if the circuit refuses the call. If null, a refused call fails with a
     /// <see cref="CircuitOpenException"/>.
     /// </summary>
     public Func<CircuitRejection, CancellationToken, ValueTask<T>>? FallbackResult { get; init; }

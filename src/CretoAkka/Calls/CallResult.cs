@@ -1,25 +1,22 @@
 namespace CretoAkka.Calls;
 
-/// <summary>
-/// The end of a call as a value: a result, an error or a refusal. <see cref="PeerCircuits.TryExecuteAsync{T}"/> returns
-/// it.
-/// </summary>
+/// <summary>The outcome of <see cref="PeerCircuits.TryExecuteAsync{T}"/>: a result, an error or a refusal.</summary>
 /// <typeparam name="T">The type of the result.</typeparam>
 public readonly record struct CallResult<T>
 {
     private CallResult(T? value, Exception? error, CircuitRejection? rejection) =>
         (Value, Error, Rejection) = (value, error, rejection);
 
-    /// <summary>The result of the operation; the default value of its type if there is none.</summary>
+    /// <summary>The result of the operation, or <c>default</c> if the call failed or was refused.</summary>
     public T? Value { get; }
 
     /// <summary>
-    /// The exception that ended the call; null: there is none. After the deadline it is a
+    /// The exception that ended the call, or null if there was none. For a call that missed its deadline, this is a
     /// <see cref="CircuitTimeoutException"/>.
     /// </summary>
     public Exception? Error { get; }
 
-    /// <summary>Why the circuit refused the call; null: it did not refuse.</summary>
+    /// <summary>Why the circuit refused the call. Null if the call was not refused.</summary>
     public CircuitRejection? Rejection { get; }
 
     /// <summary>

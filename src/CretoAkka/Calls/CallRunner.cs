@@ -16,7 +16,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
 {
     private static readonly CallOptions CheckOptions = new()
     {
-        ClassifyResult = static isThere => isThere is true ? Outcome.Success : Outcome.Failure,
+        ClassifyResult = static isAlive => isAlive is true ? Outcome.Success : Outcome.Failure,
     };
 
     private int _hasWarnedOfKinds;
@@ -114,7 +114,8 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         return refusing;
     }
 
-    // After an outage a peer has to catch up, so its calls take longer than those that trained its timeout.
+    // After an outage a peer has to catch up, so its calls are slower than the samples from which its timeout was
+    // computed. Allow at least the base timeout.
     private static TimeSpan TimeoutAfterOutage(CircuitGate gate, LatencyRecorder samples) =>
         gate.Peer.Settings.AdaptiveTimeout is { BaseTimeout: var minimum } && minimum > samples.Timeout
             ? minimum
@@ -157,7 +158,8 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
             trace.Leave();
             if (!running.IsCompletedSuccessfully)
                 return running.IsFaulted ? slot.Fail(running) : slot.AwaitOperation(running);
-            result = running.Result; // Inside the try block: the source may be the caller's own, and may throw.
+            // Reading the result may throw, because the application may have its own IValueTaskSource.
+            result = running.Result;
         }
         catch (Exception e)
         {
@@ -167,7 +169,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         return slot.Complete(result);
     }
 
-    // Not inlined: every call would have to clear the stack space of this method.
+    // Not inlined, because every admitted call would then pay for zeroing the local variables of this method.
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static ValueTask<T> Refuse<T>(
         CircuitGate gate,
@@ -187,7 +189,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
                     return fallback(rejection, caller);
                 case { Fallback: { } fallback } when typeof(T) == typeof(Nothing):
                     gate.Peer.Counters.Increment(FallbackKind.Answered);
-                    return Instead<T>(fallback, rejection, caller);
+                    return RunFallback<T>(fallback, rejection, caller);
                 default:
                     return ValueTask.FromException<T>(new CircuitOpenException(rejection));
             }
@@ -198,8 +200,8 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         }
     }
 
-    // For an operation without a result. Its result type is Nothing, which has only one value.
-    private static async ValueTask<T> Instead<T>(
+    // Runs the fallback of an operation without a result. T is always Nothing here, so default is the right result.
+    private static async ValueTask<T> RunFallback<T>(
         Func<CircuitRejection, CancellationToken, ValueTask> fallback,
         CircuitRejection rejection,
         CancellationToken caller)
@@ -230,7 +232,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
 /// <summary>The result type of operations without a result.</summary>
 internal readonly struct Nothing
 {
-    /// <summary>Gives an operation this result type.</summary>
+    /// <summary>Converts a task without a result into a task whose result is <see cref="Nothing"/>.</summary>
     public static ValueTask<Nothing> Of(ValueTask operation) =>
         operation.IsCompletedSuccessfully ? Consumed(operation) : Await(operation);
 

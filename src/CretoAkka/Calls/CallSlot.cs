@@ -7,8 +7,9 @@ using CretoAkka.Gates;
 namespace CretoAkka.Calls;
 
 /// <summary>
-/// One running call: its permit, its deadline, the operation's token and the source of the caller's value task, in one
-/// object. The object is reused, unless the call was cut off: its operation may still be running.
+/// The state of one running call: its permit, its deadline, the operation's token and the source of the caller's value
+/// task. A slot is reused for later calls, unless its call timed out or was cancelled: the operation may then still be
+/// running.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "A token source without a timer holds nothing to dispose.")]
 internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
@@ -28,8 +29,9 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     private int _version;
     private bool _abandoned;
 
-    // Whether the slot is in use but still in its thread's cache. A call that ends without waiting then need not look
-    // up that cache again. True only until the operation returns, and used only by that thread meanwhile.
+    // True while the slot is in use but still stored in its thread's cache. This saves a second thread-local look-up
+    // for a call that completes synchronously. The flag is cleared when the operation returns, and until then only the
+    // calling thread uses it.
     private bool _isLent;
 
     private CallSlot(SlotTable table)
@@ -43,7 +45,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     public CancellationToken Token => _cancellation.Token;
 
     /// <summary>Returns a slot that is not in use.</summary>
-    [MethodImpl(MethodImplOptions.AggressiveInlining)] // Measured: 2 of 100 ns of a call.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)] // Inlining saves about 2 ns of the 100 ns that a call costs.
     public static CallSlot<T> Rent(SlotTable table)
     {
         if (_cached is { _isLent: false } cached && ReferenceEquals(cached.Table, table))
@@ -74,8 +76,9 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
             Trace = trace;
         if (options is not null)
             _options = options;
-        // Registered before the call starts, so that whatever ends the call can remove the registration. A cancellation
-        // that comes before the start finds no call to end, and is handled after the start.
+        // Register for cancellation before the call starts, so that any thread that ends the call can remove the
+        // registration. If the caller cancels before the start, the callback finds no running call, so the token is
+        // checked again below.
         if (caller.CanBeCanceled)
         {
             _caller = caller;
@@ -89,7 +92,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
             Close();
     }
 
-    /// <summary>Ends the call with a result that the operation returned without waiting.</summary>
+    /// <summary>Ends the call with a result that the operation returned synchronously.</summary>
     public ValueTask<T> Complete(T result)
     {
         if (!TryEnd(_version))
@@ -101,8 +104,8 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     }
 
     /// <summary>
-    /// Ends the call with a failure that the operation returned without waiting. If no classifier needs the exception,
-    /// the caller gets the operation's own task.
+    /// Ends the call with a task that had already failed when the operation returned it. If no classifier needs the
+    /// exception, the caller gets that same task.
     /// </summary>
     public ValueTask<T> Fail(in ValueTask<T> faulted)
     {
@@ -143,7 +146,8 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         }
         catch (Exception e)
         {
-            // The value task was awaited before, or is broken. It may still call back, so this slot must not be reused.
+            // The operation's value task was already awaited, or its source is faulty. The task may still invoke the
+            // callback later, so this slot must not be reused.
             if (!TryEnd(_version))
                 return task;
             Abandon(Report(e));
@@ -156,8 +160,8 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     /// <inheritdoc/>
     public T GetResult(short token)
     {
-        // The caller reads too early, or a second time. Refuse that before the slot is returned: by now it may belong
-        // to another call.
+        // Refuse a caller that reads the result too early or a second time. Check this before the try block, whose
+        // finally clause would release a slot that may belong to another call by now.
         if (_source.GetStatus(token) == ValueTaskSourceStatus.Pending)
             throw new InvalidOperationException("The call has not ended: await it.");
         try
@@ -203,10 +207,10 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
             (_cached, _isLent) = (null, false);
     }
 
-    // Reporting the end of the operation to the caller and to the circuit.
+    // The methods below report the end of the operation to the caller and to the circuit.
 
     /// <summary>
-    /// Returns the exception of a failed task without throwing it. Rethrowing costs several times as much.
+    /// Returns the exception of a failed task without throwing it, because throwing costs several times as much.
     /// </summary>
     private static Exception FaultOf(in ValueTask<T> faulted) => faulted.AsTask().Exception!.InnerException!;
 
@@ -282,7 +286,8 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
 
     private Exception Report(Exception exception)
     {
-        // Some drivers answer a cancellation with an exception of their own, so its type does not matter.
+        // The exception's type is not checked, because some client libraries throw their own exception type on
+        // cancellation.
         if (_caller.IsCancellationRequested)
         {
             ReportCancellation();
@@ -309,8 +314,9 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         Report(isLate ? Outcome.Failure : Outcome.Neutral, FailureCause.Timeout, now);
     }
 
-    // With this fence, a call that starts now is either found running, or sees the cancellation itself. A fence in
-    // Begin would do the same, but every call would pay for it.
+    // The caller may cancel while Begin is still starting the call. After the process-wide fence, either the second
+    // TryCancel finds the call running, or Begin sees the cancellation. A fence in Begin would work too, but every call
+    // would pay for it.
     private void OnCancelled()
     {
         if (TryCancel())
@@ -328,8 +334,8 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         return true;
     }
 
-    // The caller continues at once. The operation's token is cancelled, and whatever the operation does later is
-    // ignored.
+    // Ends the call without waiting for the operation. The caller continues at once, the operation's token is
+    // cancelled, and any later result of the operation is ignored.
     private void Abandon(Exception reason)
     {
         _abandoned = true;
@@ -355,8 +361,8 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         ReturnUnread();
     }
 
-    // Returns the slot without resetting the source or the operation's task. That is enough if the caller never got the
-    // source.
+    // Releases the slot without resetting _source or _running. That is enough for a call that completed synchronously,
+    // because it used neither.
     private void ReturnUnread()
     {
         if (_caller.CanBeCanceled)
@@ -375,7 +381,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         if (displaced is { _isLent: true })
             displaced._isLent = false; // An outer call still uses that slot, and returns it later.
         else
-            displaced?.Table.Release(displaced); // A thread may serve two nodes in turn.
+            displaced?.Table.Release(displaced); // The displaced slot may belong to another actor system.
     }
 }
 
@@ -399,11 +405,12 @@ internal sealed class PlainSlot : PermitSlot
         return table.TryRent<PlainSlot>(out var pooled) ? pooled : new PlainSlot(table);
     }
 
-    /// <summary>Whether the slot belongs to the node of that table.</summary>
+    /// <summary>Returns whether this slot belongs to the given table.</summary>
     public bool BelongsTo(SlotTable other) => ReferenceEquals(Table, other);
 
     /// <summary>
-    /// Reports the outcome and returns the slot. Only the caller for which TryEnd returned true may call it.
+    /// Reports the outcome and releases the slot. Call this only after <see cref="PermitSlot.TryEnd"/> has returned
+    /// true.
     /// </summary>
     public CompletionReply Finish(Outcome outcome)
     {

@@ -5,7 +5,7 @@ using CretoAkka.Gates;
 
 namespace CretoAkka.Calls;
 
-/// <summary>The trace that one call belongs to; <c>default</c> if nobody records traces or latencies.</summary>
+/// <summary>The tracing context of one call. It is <c>default</c> if nothing listens to traces or latencies.</summary>
 internal readonly struct CallTrace
 {
     private readonly Activity? _own;
@@ -17,12 +17,12 @@ internal readonly struct CallTrace
     public bool IsNone => _own is null && _caller is null;
 
     /// <summary>
-    /// Starts the activity of a call. It is this thread's current activity until <see cref="Leave"/>.
+    /// Starts the activity of a call. That activity is this thread's current activity until <see cref="Leave"/>.
     /// </summary>
     public static CallTrace Begin(CircuitGate gate) =>
-        CircuitTelemetry.Source.HasListeners() || gate.Latency.IsObserved ? BeginAsked(gate) : default;
+        CircuitTelemetry.Source.HasListeners() || gate.Latency.IsObserved ? BeginActivity(gate) : default;
 
-    private static CallTrace BeginAsked(CircuitGate gate)
+    private static CallTrace BeginActivity(CircuitGate gate)
     {
         var caller = Activity.Current;
         return new(CircuitTelemetry.Call(gate.Peer.Id, gate.Circuit.State), caller);

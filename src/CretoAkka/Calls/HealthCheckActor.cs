@@ -9,14 +9,15 @@ using CretoAkka.Peers;
 namespace CretoAkka.Calls;
 
 /// <summary>
-/// Decides when the health checks of all peers run: at intervals while a peer is idle or cut off, and one after the
-/// other while they help to close its circuit. A peer has at most one running check.
+/// Schedules the health checks of all peers. Checks run at intervals while a peer is idle or its circuit is not closed.
+/// They run back to back while each success brings a half-open circuit closer to closing. A peer has at most one
+/// running check.
 /// </summary>
-/// <remarks>A check reports its outcome to the gate as a call does.</remarks>
+/// <remarks>A check reports its outcome to the gate in the same way as a call.</remarks>
 internal sealed class HealthCheckActor : ReceiveActor, IWithTimers
 {
-    // The deadlines of the running checks. A check that has timed out no longer delays the next, even before its result
-    // arrives.
+    // The deadline of each running check. After its deadline, a check no longer blocks the next check, even if its
+    // result has not arrived yet.
     private readonly Dictionary<CircuitGate, TimeSpan> _running = [];
     private readonly PeerTable _peers;
     private readonly CallRunner _calls;
@@ -55,12 +56,13 @@ internal sealed class HealthCheckActor : ReceiveActor, IWithTimers
         Schedule(gate);
         if (!AreCallsEnough(gate, circuit))
             Check(gate);
-        else if (circuit.FailureRuns.Session > 0) // An answered call replaces the skipped check.
+        else if (circuit.FailureRuns.Session > 0) // An answered call counts as a passed check.
             gate.Apply(CircuitInput.Succeed(circuit.Generation, OutcomeSource.Session));
     }
 
-    // A peer that has just started may be too slow for a check. A failed check must not reopen a circuit that
-    // successful calls are closing.
+    // Returns whether calls already show the peer's health, so that the check can be skipped. This matters for a
+    // half-open circuit: a peer that has just started may be too slow for a check, and a failed check must not reopen a
+    // circuit that successful calls are about to close.
     private bool AreCallsEnough(CircuitGate gate, Circuit circuit)
     {
         var isAnswering = gate.Now - gate.Latency.LastAnswer < Pings.KeepAlive;
@@ -82,7 +84,7 @@ internal sealed class HealthCheckActor : ReceiveActor, IWithTimers
         if (CheckOf(gate) is not { } check || before.Mode == CircuitMode.Off || now < _running.GetValueOrDefault(gate))
             return;
         var deadline = _running[gate] = now + Pings.MinTimeout;
-        _ = _calls.Check(gate, check).PipeTo(Self, success: isThere => new Ended(gate, deadline, before, isThere));
+        _ = _calls.Check(gate, check).PipeTo(Self, success: isAlive => new Ended(gate, deadline, before, isAlive));
     }
 
     // The next probe follows at once if this check has brought the circuit closer to closing.
@@ -90,16 +92,16 @@ internal sealed class HealthCheckActor : ReceiveActor, IWithTimers
     {
         if (_running.GetValueOrDefault(ended.Gate) == ended.Deadline)
             _running.Remove(ended.Gate);
-        if (ended is { IsThere: true, Gate.Circuit: { State: CircuitState.HalfOpen } after }
+        if (ended is { IsAlive: true, Gate.Circuit: { State: CircuitState.HalfOpen } after }
             && (ended.Before.State != CircuitState.HalfOpen || after.ProbesSucceeded > ended.Before.ProbesSucceeded))
             Probe(ended.Gate);
     }
 
-    /// <summary>A peer has a new health check. The first one runs after an interval.</summary>
+    /// <summary>A peer has a new health check, which first runs after one interval.</summary>
     internal sealed record Begin(CircuitGate Gate) : ILocalMessage;
 
     private sealed record Due(CircuitGate Gate) : ILocalMessage;
 
-    private sealed record Ended(CircuitGate Gate, TimeSpan Deadline, Circuit Before, bool IsThere)
+    private sealed record Ended(CircuitGate Gate, TimeSpan Deadline, Circuit Before, bool IsAlive)
         : ILocalMessage, IDeadLetterSuppression;
 }

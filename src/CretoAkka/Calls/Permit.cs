@@ -2,8 +2,9 @@ namespace CretoAkka.Calls;
 
 /// <summary>The right to use a peer once. <see cref="PeerCircuits.TryAcquire"/> returns it.</summary>
 /// <remarks>
-/// Pass it to <see cref="PeerCircuits.Complete"/> with the outcome. A permit that is not completed before its deadline
-/// counts as a failure. Copies are the same permit: only the first completion counts. <c>default</c> is not a permit.
+/// Pass the permit to <see cref="PeerCircuits.Complete"/> with the outcome. A permit that is not completed before its
+/// deadline counts as a failure. All copies of a permit are the same permit, and only the first completion counts.
+/// <c>default</c> is not a valid permit.
 /// </remarks>
 public readonly struct Permit : IEquatable<Permit>
 {

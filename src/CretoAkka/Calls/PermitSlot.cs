@@ -6,8 +6,9 @@ namespace CretoAkka.Calls;
 
 /// <summary>The state of one permit, in an object that is reused for later permits.</summary>
 /// <remarks>
-/// One word holds a version and a phase. Completion, deadline and application all end a permit by a compare-exchange of
-/// that word, so exactly one of them succeeds. An old copy of a permit has an old version, and never succeeds.
+/// One 64-bit word holds the permit's version and state. The operation, the sweeper and the application may race to end
+/// a permit. Each does so by a compare-exchange of that word, so exactly one of them wins. A stale copy of a permit has
+/// an old version, so it cannot end a later permit.
 /// </remarks>
 internal abstract class PermitSlot(SlotTable table)
 {
@@ -16,9 +17,9 @@ internal abstract class PermitSlot(SlotTable table)
     private const int VersionShift = 2;
     private const int UsesPerStripe = 16;
 
-    // The fractional part of the golden ratio, scaled to 2^32. Its multiples are evenly distributed and have no short
-    // period.
-    private const uint TurnStep = 0x9E3779B9;
+    // The step of _samplingSequence: the fractional part of the golden ratio, scaled to 2^32. Its multiples are evenly
+    // distributed and have no short period.
+    private const uint SamplingStep = 0x9E3779B9;
 
     private static int _slots;
 
@@ -33,13 +34,13 @@ internal abstract class PermitSlot(SlotTable table)
     private LatencyRecorder? _samples;
     private bool _voided;
 
-    // The counter stripe for this slot's outcomes: that of a processor that used the slot recently. Cached, because
-    // looking up the current processor costs as much as the increment.
+    // The stripe of the gate's counters that gets this slot's outcomes. It belongs to a processor that used the slot
+    // recently. Cached, because looking up the current processor costs as much as the increment itself.
     private int _stripe;
 
-    // Decides whether the latency of the next permit is a sample. Calls that start together use different slots, so
-    // slots begin at different numbers.
-    private uint _turn = TurnStep * (uint)Interlocked.Increment(ref _slots);
+    // A pseudo-random sequence that decides whether the latency of the next permit is sampled. Each slot starts at a
+    // different value, so that concurrent calls are not all sampled or all skipped.
+    private uint _samplingSequence = SamplingStep * (uint)Interlocked.Increment(ref _slots);
 
     // Used only by the sweeper: the last word that it read, and when it first read that word.
     private long _seen = -1;
@@ -48,20 +49,22 @@ internal abstract class PermitSlot(SlotTable table)
     // Written under the table's lock; any thread may read it.
     private volatile bool _retired;
 
-    /// <summary>The gate of the peer, while the permit runs.</summary>
+    /// <summary>The gate of the peer. Valid while the permit is running.</summary>
     public CircuitGate Gate { get; private set; } = null!;
 
-    /// <summary>Whether a permit runs.</summary>
+    /// <summary>Whether the slot holds a permit that has not ended.</summary>
     public bool IsRunning => (Volatile.Read(ref _word) & Running) != 0;
 
     /// <summary>How long the permit is valid.</summary>
     public TimeSpan Timeout => _timeout;
 
-    /// <summary>When the permit started. For an untimed permit, the time of the last sweep before its start.</summary>
+    /// <summary>
+    /// When the permit started. For an untimed permit, this is the time of the last sweep before its start.
+    /// </summary>
     protected TimeSpan StartedAt => _startedAt;
 
     /// <summary>
-    /// The time to record as the end of the permit. For an untimed permit, the time of the last sweep.
+    /// The time to record as the end of the permit. For an untimed permit, this is the time of the last sweep.
     /// </summary>
     protected TimeSpan Now => _timing == CallTiming.Untimed ? table.SweptAt : Gate.Now;
 
@@ -69,12 +72,14 @@ internal abstract class PermitSlot(SlotTable table)
     protected CallTrace Trace { get; set; }
 
     /// <summary>
-    /// Whether the sweeper removes the slot, unless it is used in the meantime. Written under the table's lock.
+    /// Whether the sweeper has marked the slot for removal. Using the slot again clears the mark. Written under the
+    /// table's lock.
     /// </summary>
     public bool IsRetired { get => _retired; set => _retired = value; }
 
     /// <summary>
-    /// Whether the slot was not used since the last <see cref="IsIdle"/>. Only the sweeper may call it.
+    /// Whether the slot has not been used since the last call of <see cref="IsIdle"/>. Only the sweeper may read this
+    /// property.
     /// </summary>
     public bool IsUntouched => Volatile.Read(ref _word) == _seen;
 
@@ -84,16 +89,19 @@ internal abstract class PermitSlot(SlotTable table)
     private TimeSpan FirstDeadline => NodeClock.SaturatingAdd(_startedAt, _timeout);
 
     /// <summary>
-    /// Starts a new permit in this slot. Only the owner, who took the slot from the pool, may call it.
+    /// Starts a new permit in this slot, and returns its version. Only the thread that rented the slot may call this
+    /// method.
     /// </summary>
     /// <remarks>
-    /// It has no memory fence. Code that must find every running permit issues a fence for the whole process, which is
-    /// rare.
+    /// To keep calls cheap, this method has no memory fence. The rare code that must see every running permit issues a
+    /// process-wide fence instead.
     /// </remarks>
     /// <param name="gate">The gate of the peer.</param>
     /// <param name="admission">The generation that the outcome belongs to.</param>
-    /// <param name="samples">Records the latency; null for a health check.</param>
-    /// <param name="now">The time; null: the clock is read only if the duration is needed.</param>
+    /// <param name="samples">Records the latency. Null for a health check.</param>
+    /// <param name="now">
+    /// The current time, if the caller has read it. If null, the clock is read only if the duration is needed.
+    /// </param>
     /// <param name="timeout">How long the permit is valid.</param>
     /// <param name="isTimed">Whether the duration is needed even if it is not sampled.</param>
     public int Start(
@@ -105,14 +113,14 @@ internal abstract class PermitSlot(SlotTable table)
         bool isTimed = false)
     {
         table.Expect(timeout);
-        // Write the references only if they change: each stored reference costs a write barrier. A counter belongs to
-        // one generation of one gate, so the same counter means the same gate.
+        // Write the references only if they have changed, because each write of a reference costs a GC write barrier. A
+        // counter belongs to one generation of one gate, so an unchanged counter implies an unchanged gate.
         if (admission.Counter is null || !ReferenceEquals(_admission.Counter, admission.Counter))
             (Gate, _admission) = (gate, admission);
         if (!ReferenceEquals(_samples, samples))
             _samples = samples;
         (_timeout, _voided) = (timeout, false);
-        var isSample = samples is not null && samples.Chooses(_turn += TurnStep);
+        var isSample = samples is not null && samples.Chooses(_samplingSequence += SamplingStep);
         if (isSample || isTimed || now is not null)
         {
             (_timing, _startedAt) = (isSample ? CallTiming.Sampled : CallTiming.Timed, now ?? gate.Now);
@@ -132,7 +140,7 @@ internal abstract class PermitSlot(SlotTable table)
         return version;
     }
 
-    /// <summary>Ends the permit of that version. Returns true to exactly one caller.</summary>
+    /// <summary>Ends the permit with this version. If several threads try, exactly one gets true.</summary>
     public bool TryEnd(int version)
     {
         var running = Word(version);
@@ -148,9 +156,7 @@ internal abstract class PermitSlot(SlotTable table)
         }
     }
 
-    /// <summary>
-    /// Reports the outcome to the gate. Only the caller for which <see cref="TryEnd"/> returned true may call it.
-    /// </summary>
+    /// <summary>Reports the outcome to the gate. Call this only after <see cref="TryEnd"/> has returned true.</summary>
     public CompletionReply Report(Outcome outcome, FailureCause cause, TimeSpan now)
     {
         if (Trace.IsNone)
@@ -160,7 +166,7 @@ internal abstract class PermitSlot(SlotTable table)
         return trace.End(this, outcome, cause, now);
     }
 
-    /// <summary>Reports the outcome to the gate, within the current trace of this thread.</summary>
+    /// <summary>Reports the outcome to the gate, without switching to the activity of the call.</summary>
     public CompletionReply ReportBare(Outcome outcome, FailureCause cause, TimeSpan now)
     {
         if (_voided)
@@ -185,10 +191,10 @@ internal abstract class PermitSlot(SlotTable table)
     }
 
     /// <summary>
-    /// Returns a running permit as neutral, and gives the call another full timeout. Used after the process itself was
-    /// paused: a missing answer then says nothing about the peer.
+    /// Reports a running permit to the gate as neutral, and gives the call another full timeout. Used after this
+    /// process was paused, because a missing answer then says nothing about the peer.
     /// </summary>
-    /// <remarks>Happens at most once for each permit, so that the caller does not wait for ever.</remarks>
+    /// <remarks>A permit is voided at most once, so that the caller does not wait forever.</remarks>
     public void Void(TimeSpan now)
     {
         var word = Volatile.Read(ref _word);
@@ -206,7 +212,7 @@ internal abstract class PermitSlot(SlotTable table)
         Volatile.Write(ref _word, word);
     }
 
-    /// <summary>Ends the permit as neutral if it runs, because the node stops.</summary>
+    /// <summary>Ends a running permit as neutral, because the node is stopping.</summary>
     public void Close()
     {
         var word = Volatile.Read(ref _word);
@@ -216,7 +222,10 @@ internal abstract class PermitSlot(SlotTable table)
         Closed();
     }
 
-    /// <summary>Whether the slot was unused for so long that it can be removed. Only the sweeper may call it.</summary>
+    /// <summary>
+    /// Returns whether the slot has been unused for so long that it can be removed. Only the sweeper may call this
+    /// method.
+    /// </summary>
     public bool IsIdle(TimeSpan now)
     {
         var word = Volatile.Read(ref _word);
@@ -228,7 +237,7 @@ internal abstract class PermitSlot(SlotTable table)
         return false;
     }
 
-    /// <summary>Sets the deadline of an untimed call whose operation has returned a task that still runs.</summary>
+    /// <summary>Sets the deadline of an untimed call, once its operation has returned an unfinished task.</summary>
     protected void StartDeadline()
     {
         if (_timing == CallTiming.Untimed)
@@ -238,13 +247,13 @@ internal abstract class PermitSlot(SlotTable table)
     /// <summary>Handles a deadline that has passed.</summary>
     protected virtual void Expire() => Report(Outcome.Failure, FailureCause.Timeout, FirstDeadline);
 
-    /// <summary>Handles the end of the node.</summary>
+    /// <summary>Called after <see cref="Close"/> has ended a running permit.</summary>
     protected virtual void Closed()
     {
     }
 
-    // An exception is not an answer, so its latency is not sampled. Otherwise connections that fail at once would
-    // shorten the timeout of those that succeed.
+    // An exception is not an answer, so its latency is not sampled. Otherwise calls that fail at once would shorten the
+    // timeout for calls that succeed.
     private void Measure(LatencyRecorder samples, Outcome outcome, FailureCause cause, TimeSpan now)
     {
         var isAnswer = outcome == Outcome.Success || cause == FailureCause.Result;
@@ -262,8 +271,9 @@ internal abstract class PermitSlot(SlotTable table)
             Gate.Latency.Observe(latency, Status(outcome, cause));
     }
 
-    // An untimed call has no deadline until its operation returns a task. Count its timeout from the first sweep that
-    // sees it: the call started before that sweep, so this deadline is never early.
+    // An untimed call has no deadline until its operation returns a task, so an operation that blocks its thread would
+    // never time out. For such a call, the timeout starts at the first sweep that sees it. The call started before that
+    // sweep, so it never times out early.
     private bool IsBlockedPastTimeout(long word, TimeSpan now)
     {
         if (_timing != CallTiming.Untimed)
@@ -286,7 +296,8 @@ internal abstract class PermitSlot(SlotTable table)
 }
 
 /// <summary>
-/// How a call is measured. Decided before the call starts, so that samples are not biased by duration.
+/// How a call is measured. This is decided before the call starts, so that its duration cannot influence whether it is
+/// sampled.
 /// </summary>
 internal enum CallTiming
 {

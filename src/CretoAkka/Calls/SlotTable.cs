@@ -9,12 +9,13 @@ namespace CretoAkka.Calls;
 /// All slots of a node, so that one timer can end the permits whose deadline has passed. Thread-safe.
 /// </summary>
 /// <remarks>
-/// Slots are reused. A slot that was unused for a while is removed: it may be left from a burst, from a thread that has
-/// ended, or from a call that was never awaited.
+/// Slots are reused. A slot that has been unused for a while is removed. Such slots are left over from a burst of
+/// calls, from a thread that has ended, or from a call that was never awaited.
 /// </remarks>
 internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
 {
-    // A longer gap between two sweeps means that this process was paused, and not that its peers were silent.
+    // A longer gap between two sweeps means that this process was paused. Deadlines that passed during the pause are
+    // not the peers' fault.
     private static readonly TimeSpan MaxSweepGap = TimeSpan.FromMilliseconds(250);
 
     private const long MinTick = TimeSpan.TicksPerMillisecond;
@@ -24,7 +25,8 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
     private readonly Stack<int> _free = [];
     private readonly List<PermitSlot> _retiring = []; // Used only by the sweeper.
 
-    // Queues, not stacks: the slots that were unused for longest are at the front, and steady use allocates nothing.
+    // The pools are queues, not stacks. The longest-unused slots are then at the front, where retired slots can be
+    // removed, and steady use allocates nothing.
     private readonly ConcurrentDictionary<Type, ConcurrentQueue<PermitSlot>> _pools = new();
     private PermitSlot?[] _slots = new PermitSlot?[16];
     private bool _hasSwept;
@@ -38,7 +40,7 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
     /// <summary>Called when <see cref="Tick"/> has become shorter.</summary>
     public Action? TickShortened { get; set; }
 
-    /// <summary>The time of the last sweep: a clock that costs nothing to read, and is up to one tick slow.</summary>
+    /// <summary>The time of the last sweep. It serves as a cheap clock that is up to one tick behind.</summary>
     public TimeSpan SweptAt => new(Volatile.Read(ref _sweptAt));
 
     /// <summary>Whether the sweeps have ended.</summary>
@@ -68,7 +70,7 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
             Shorten(timeout);
     }
 
-    /// <summary>Returns a slot of that type that is not in use, if there is one.</summary>
+    /// <summary>Takes an unused slot of this type from its pool. Returns false if there is none.</summary>
     public bool TryRent<TSlot>([MaybeNullWhen(false)] out TSlot slot) where TSlot : PermitSlot
     {
         var pool = Pool(typeof(TSlot));
@@ -88,8 +90,8 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
 
     /// <summary>Adds a slot that is new, or that was removed before.</summary>
     /// <remarks>
-    /// A permit may end between its start and this call. Then the table gets a slot that nobody uses, and a sweep
-    /// removes it about a minute later.
+    /// The slot's permit may have ended between its start and this call. The table then holds an unused slot, which a
+    /// sweep removes about a minute later.
     /// </remarks>
     public void Add(PermitSlot slot)
     {
@@ -120,16 +122,20 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
     }
 
     /// <summary>
-    /// Ends the permits whose deadline has passed. After a pause of the process, extends them instead.
+    /// Ends the permits whose deadline has passed. If this process was paused since the last sweep, extends their
+    /// deadlines instead.
     /// </summary>
     /// <remarks>
-    /// A deadline never passes early, and at most one interval late. If an untimed call holds its thread for a while
-    /// before it returns a task, that time is added, up to one more interval. Only one timer may call this at a time.
+    /// A permit never expires early, and at most one interval late. If an untimed call blocks its thread before it
+    /// returns a task, it may expire later by the blocked time, but by at most one more interval. This method must not
+    /// run concurrently with itself.
     /// </remarks>
     public void Sweep()
     {
         var now = clock.Now;
-        var maxGap = Max(MaxSweepGap, 2 * Tick); // Read first: see Shorten.
+        // Read Tick before SweptAt. Shorten writes them in the opposite order, so a new, short tick is never compared
+        // with an old gap.
+        var maxGap = Max(MaxSweepGap, 2 * Tick);
         var paused = _hasSwept && now - SweptAt > maxGap;
         _hasSwept = true;
         Volatile.Write(ref _sweptAt, now.Ticks);
@@ -149,7 +155,9 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
             Retire();
     }
 
-    /// <summary>Ends all running permits, because no timer ends them from now on.</summary>
+    /// <summary>
+    /// Ends all running permits, because the sweeps stop and nothing else would enforce their deadlines.
+    /// </summary>
     public void Close()
     {
         _closed = true;
@@ -159,8 +167,8 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
             slot?.Close();
     }
 
-    // The interval at least halves, so that timeouts which shrink little by little restart the timer only a few times.
-    // It never grows again: it would save few wake-ups, and a short timeout is likely to come back.
+    // Shortens the interval to half or less, so that a slowly shrinking timeout restarts the timer only a few times.
+    // The interval never grows again: that would save few wake-ups, and the short timeout is likely to return.
     private void Shorten(TimeSpan timeout)
     {
         lock (_lock)
@@ -168,14 +176,15 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
             var wanted = Math.Max(MinTick, timeout.Ticks / NodeClock.TicksPerTimeout);
             if (wanted >= _tick)
                 return;
-            Volatile.Write(ref _sweptAt, clock.Now.Ticks); // The last long interval is not a pause.
+            // Keeps the next sweep from mistaking the old, long interval for a pause.
+            Volatile.Write(ref _sweptAt, clock.Now.Ticks);
             Volatile.Write(ref _tick, Math.Max(MinTick, Math.Min(wanted, _tick / 2)));
         }
         TickShortened?.Invoke();
     }
 
-    // A permit that starts meanwhile is safe: either the second check notices it, or it sees that its slot was retired
-    // and adds the slot again.
+    // Removes the idle slots. A permit may start in such a slot at the same moment. Then either IsUntouched notices the
+    // new permit, or PermitSlot.Start sees IsRetired and adds the slot again.
     private void Retire()
     {
         lock (_lock)
@@ -191,10 +200,10 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
             }
         }
         foreach (var pool in _pools.Values)
-            Forget(pool);
+            DropRetired(pool);
     }
 
-    private static void Forget(ConcurrentQueue<PermitSlot> pool)
+    private static void DropRetired(ConcurrentQueue<PermitSlot> pool)
     {
         while (pool.TryPeek(out var oldest) && oldest.IsRetired)
             pool.TryDequeue(out _);

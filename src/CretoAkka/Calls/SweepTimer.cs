@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace CretoAkka.Calls;
 
-/// <summary>Runs the sweeps of a <see cref="SlotTable"/> as often as the table asks for. Thread-safe.</summary>
+/// <summary>Calls <see cref="SlotTable.Sweep"/> at the table's current interval. Thread-safe.</summary>
 internal sealed class SweepTimer(IScheduler scheduler, SlotTable table)
 {
     private readonly Lock _lock = new();

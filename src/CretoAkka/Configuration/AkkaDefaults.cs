@@ -14,22 +14,25 @@ internal static class AkkaDefaults
     /// <summary>The key of the phases of a coordinated shutdown.</summary>
     public const string Phases = "akka.coordinated-shutdown.phases";
 
-    /// <summary>The name of the phase in which queued messages may still leave.</summary>
+    /// <summary>The name of the shutdown phase that sends the remaining queued messages.</summary>
     public const string FlushPhase = "creto-flush";
 
-    // Only these sections. Settings of akka.remote have no effect after the actor system has started.
+    // The sections of akka that are injected. akka.remote is left out, because its settings have no effect once the
+    // actor system has started.
     private static readonly string[] Sections = ["actor", "coordinated-shutdown"];
 
     private static readonly TimeSpan Margin = TimeSpan.FromSeconds(1);
 
-    /// <summary>Adds the settings below the configuration of a running actor system.</summary>
+    /// <summary>Adds the settings as a fallback to the configuration of a running actor system.</summary>
     /// <remarks>
-    /// They are added as configuration and not in code, because Akka creates its serializers again whenever an
-    /// extension adds configuration, as Akka.Persistence and Akka.Streams do. The serializers that the application
-    /// has added in code are kept.
+    /// The library's serializer is added through the configuration, not in code. Akka recreates all serializers from
+    /// the configuration whenever an extension such as Akka.Persistence adds its own, and would lose a serializer that
+    /// was added in code. This method preserves the serializers that the application has added in code.
     /// </remarks>
     /// <param name="system">The actor system.</param>
-    /// <param name="flushTimeout">The duration that the phase of the flush must allow.</param>
+    /// <param name="flushTimeout">
+    /// The flush timeout. The timeout of the flush phase is raised if it is too short for that.
+    /// </param>
     public static void Inject(ExtendedActorSystem system, TimeSpan flushTimeout)
     {
         var reference = CretoConfiguration.Reference;

@@ -8,8 +8,9 @@ namespace CretoAkka.Configuration;
 /// <c>ActorSystem.Create</c>, like <see cref="PeerCircuitsSetup"/>. Each layer overrides the one before it. Immutable.
 /// </summary>
 /// <remarks>
-/// <c>CretoAkka.Hosting</c> uses it for its options. Do not set <see cref="PeerCircuitsSetup.Settings"/> as well: then
-/// starting the circuits throws an <see cref="InvalidOperationException"/>, because only one of the two can apply.
+/// <c>CretoAkka.Hosting</c> uses this class for its options. Do not combine layers with
+/// <see cref="PeerCircuitsSetup.Settings"/>: only one of the two can apply, so starting the circuits would throw an
+/// <see cref="InvalidOperationException"/>.
 /// </remarks>
 public sealed class ConfigurationLayers : Setup
 {
@@ -23,8 +24,8 @@ public sealed class ConfigurationLayers : Setup
 
     /// <summary>Returns these layers with another one on top.</summary>
     /// <param name="layer">
-    /// Returns its argument with changes, such as <see cref="CretoConfiguration.WithValue"/>. It runs each time that
-    /// circuits start, on any thread.
+    /// Takes a configuration and returns a changed copy, for example from <see cref="CretoConfiguration.WithValue"/>.
+    /// The function runs on any thread, each time the circuits read their settings.
     /// </param>
     public ConfigurationLayers With(Func<CretoConfiguration, CretoConfiguration> layer)
     {

@@ -18,16 +18,16 @@ public sealed record ConfigurationProblem
     /// <summary>Where the wrong value was set.</summary>
     public ConfigurationOrigin Origin { get; }
 
-    /// <summary>The full key; null if the text could not be parsed.</summary>
+    /// <summary>The full key. Null if the text could not be parsed.</summary>
     public string? Key { get; }
 
-    /// <summary>The wrong value, shortened if it is long; null if the text could not be parsed.</summary>
+    /// <summary>The wrong value, shortened if it is long. Null if the text could not be parsed.</summary>
     public string? Value { get; }
 
     /// <summary>A description of the values that are allowed.</summary>
     public string Expected { get; }
 
-    /// <summary>The whole problem in one sentence, for people.</summary>
+    /// <summary>The whole problem as one human-readable sentence.</summary>
     public string Sentence { get; }
 
     /// <inheritdoc/>
@@ -63,12 +63,12 @@ public sealed record ConfigurationProblem
 
 /// <summary>The place where a value was set. Immutable.</summary>
 /// <param name="Source">
-/// The file as it was named, <c>reference.conf</c>, <c>command line</c>, or another name given to
+/// The path of the file as it was given, <c>reference.conf</c>, <c>command line</c>, or another name that was passed to
 /// <see cref="CretoConfiguration"/>.
 /// </param>
-/// <param name="Line">The line, from 1; 0 if there is none.</param>
-/// <param name="Column">The column, from 1, in UTF-16 units; 0 if there is none.</param>
-/// <param name="Variable">The environment variable that holds the value; null: none.</param>
+/// <param name="Line">The line, starting at 1. 0 if the source has no lines.</param>
+/// <param name="Column">The column in UTF-16 units, starting at 1. 0 if the source has no lines.</param>
+/// <param name="Variable">The environment variable that the value came from, or null.</param>
 public sealed record ConfigurationOrigin(string Source, int Line = 0, int Column = 0, string? Variable = null)
 {
     /// <summary>The origin of a value whose file and line are not known.</summary>
@@ -86,7 +86,8 @@ public sealed record ConfigurationOrigin(string Source, int Line = 0, int Column
 }
 
 /// <summary>
-/// Formats configurations and their problems as text for people. Lines end in a line feed. The culture has no effect.
+/// Formats configurations and their problems as human-readable text. Lines end in a line feed, and the text does not
+/// depend on the current culture.
 /// </summary>
 public static class ConfigurationReport
 {
@@ -107,9 +108,10 @@ public static class ConfigurationReport
     }
 
     /// <summary>
-    /// Returns one line for each problem and a line with their number, or one line that says that there is none.
+    /// Returns one line for each problem, followed by a line with their count. Without problems, returns a single line
+    /// that says so.
     /// </summary>
-    /// <param name="file">The file as it was named.</param>
+    /// <param name="file">The path of the file, for the last line.</param>
     /// <param name="problems">The problems, from <see cref="CretoConfiguration.Check(string)"/>.</param>
     public static string Check(string file, ImmutableArray<ConfigurationProblem> problems)
     {
@@ -131,7 +133,7 @@ public static class ConfigurationReport
 public sealed record EffectiveSetting(string Key, string Value, ConfigurationOrigin Origin);
 
 /// <summary>
-/// Thrown when a configuration or a setting is not valid. The message has one line for each problem; so has
+/// Thrown when a configuration or a setting is not valid. The message has one line for each entry of
 /// <see cref="Problems"/>.
 /// </summary>
 public sealed class CretoConfigurationException : ConfigurationException
@@ -144,6 +146,6 @@ public sealed class CretoConfigurationException : ConfigurationException
         : base(string.Join('\n', problems.Select(problem => problem.Sentence))) =>
         Problems = problems;
 
-    /// <summary>All problems, in the order in which they were written. Never empty.</summary>
+    /// <summary>All problems, ordered by their position in the configuration. Never empty.</summary>
     public ImmutableArray<ConfigurationProblem> Problems { get; }
 }

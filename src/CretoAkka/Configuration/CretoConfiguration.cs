@@ -12,9 +12,9 @@ namespace CretoAkka.Configuration;
 /// thread-safe.
 /// </summary>
 /// <remarks>
-/// Substitutions such as <c>${X}</c> are resolved when the result is read: first in the whole configuration, then in
-/// the environment. If an optional substitution, <c>${?X}</c>, finds no value, the earlier value stays, also one from a
-/// lower layer.
+/// Substitutions such as <c>${X}</c> are resolved when the result is read. X is looked up first in the whole
+/// configuration, then in the environment. If an optional substitution, <c>${?X}</c>, finds no value, the key keeps its
+/// earlier value, which may come from a lower layer.
 /// </remarks>
 /// <example>
 /// <code>
@@ -26,7 +26,8 @@ namespace CretoAkka.Configuration;
 /// </example>
 public sealed class CretoConfiguration
 {
-    // A separate string instance, compared by reference, so that a user's file of the same name is not mistaken for it.
+    // Concat creates a string that is not interned. IsReference compares it by reference, so a user's own file named
+    // reference.conf is not mistaken for the library's.
     internal static readonly string ReferenceName = string.Concat("reference", ".conf");
 
     private readonly ImmutableArray<ObjectExpression> _layers;
@@ -46,9 +47,9 @@ public sealed class CretoConfiguration
     public static ImmutableArray<string> ProfileNames => Profiles.Names;
 
     /// <summary>
-    /// Adds a profile on top: settings that come with the library, such as <c>wan</c> for nodes on different
-    /// continents. Add it before your own file, so that the file overrides it. In a file, <c>include "wan"</c> does the
-    /// same.
+    /// Adds a profile on top. A profile is a set of settings that comes with the library, such as <c>wan</c> for nodes
+    /// on different continents. Add it before your own file, so that the file overrides it. In a file, <c>include
+    /// "wan"</c> does the same.
     /// </summary>
     /// <param name="name">One of <see cref="ProfileNames"/>.</param>
     /// <exception cref="CretoConfigurationException">There is no such profile.</exception>
@@ -81,7 +82,7 @@ public sealed class CretoConfiguration
     }
 
     /// <summary>Replaces the environment variables of the process, for example in a test.</summary>
-    /// <param name="environment">Returns the value of a variable by its name; null: it is not set.</param>
+    /// <param name="environment">Returns the value of a variable, or null if the variable is not set.</param>
     public CretoConfiguration WithEnvironment(Func<string, string?> environment) => new(_layers, environment);
 
     /// <summary>Returns the whole configuration, with the sections of Akka, for an actor system.</summary>
@@ -91,7 +92,7 @@ public sealed class CretoConfiguration
     /// <summary>
     /// Returns the configuration without the values of <c>reference.conf</c>, to be combined with other HOCON.
     /// </summary>
-    /// <param name="without">A section to leave out; null: none.</param>
+    /// <param name="without">The name of a top-level section to leave out, or null.</param>
     internal Config ToOwnConfig(string? without = null)
     {
         var own = Own((ObjectNode)Resolver().Resolve()!);
@@ -116,9 +117,10 @@ public sealed class CretoConfiguration
     public CretoSettings ToSettings() => Read().Settings;
 
     /// <summary>
-    /// Reads and validates the settings of an instance: the section <c>creto</c>, overridden by that of the instance.
+    /// Reads and validates the settings of an instance: the section <c>creto</c>, overridden by the instance's own
+    /// section.
     /// </summary>
-    /// <param name="instance">A name in <c>creto.instances</c>; empty: the section <c>creto</c> itself.</param>
+    /// <param name="instance">A name in <c>creto.instances</c>. Empty for the unnamed instance.</param>
     /// <exception cref="CretoConfigurationException">
     /// A setting is not valid, in this instance or elsewhere in the section.
     /// </exception>
@@ -136,8 +138,8 @@ public sealed class CretoConfiguration
     }
 
     /// <summary>
-    /// Returns all problems of the configuration; empty if there are none. Throws no exception for them. They include
-    /// values in the section <c>akka</c> that Akka cannot use.
+    /// Returns all problems of the configuration instead of throwing an exception. The problems include values in the
+    /// section <c>akka</c> that Akka cannot use. The result is empty if the configuration is valid.
     /// </summary>
     public ImmutableArray<ConfigurationProblem> Check()
     {
@@ -154,7 +156,7 @@ public sealed class CretoConfiguration
 
     /// <summary>
     /// Adds a file on top and returns all problems of the result. If the file is not valid HOCON, returns only the
-    /// first.
+    /// first syntax error.
     /// </summary>
     /// <param name="path">The file.</param>
     public ImmutableArray<ConfigurationProblem> Check(string path)
@@ -170,17 +172,19 @@ public sealed class CretoConfiguration
     }
 
     /// <summary>
-    /// Returns a warning for everything that was written without effect: an included file that is missing, a value that
-    /// the same file overrides, a section that looks like <c>creto</c> or one of its sections but stands where nothing
-    /// reads it, a <c>request-timeout</c> where the adaptive timeout is on, and a misspelt key or an impossible value
-    /// of Akka. Members that are too few to tolerate a fault get one too. The circuits log these warnings when they
-    /// start.
+    /// Returns a warning for each setting that has no effect. These are: a missing included file; a value that the same
+    /// file overrides; a section of <c>creto</c> in the wrong place; a <c>request-timeout</c> while the adaptive
+    /// timeout is on; and a misspelt key or unusable value in the section <c>akka</c>. Also warns if there are too few
+    /// members to tolerate a fault. The circuits log these warnings when they start.
     /// </summary>
     /// <exception cref="CretoConfigurationException">A substitution cannot be resolved.</exception>
     public ImmutableArray<ConfigurationProblem> Warnings() =>
         [.. WithoutEffect(), .. NoFaultTolerated.Find((ObjectNode)Resolver().Resolve()!)];
 
-    /// <summary>Returns the warnings except those about members, which the circuits check for each epoch.</summary>
+    /// <summary>
+    /// Returns the <see cref="Warnings"/>, except the warning about too few members. The circuits log that warning
+    /// themselves, when an epoch is declared.
+    /// </summary>
     internal ImmutableArray<ConfigurationProblem> WithoutEffect()
     {
         var root = (ObjectNode)Resolver().Resolve()!;
@@ -193,7 +197,9 @@ public sealed class CretoConfiguration
     }
 
     /// <summary>Throws an exception if the section <c>akka</c> has a value that Akka cannot use.</summary>
-    /// <exception cref="CretoConfigurationException">There is such a value. The exception lists all.</exception>
+    /// <exception cref="CretoConfigurationException">
+    /// There is such a value. The exception lists every such value.
+    /// </exception>
     internal void CheckAkka()
     {
         var problems = new AkkaKeys((ObjectNode)Resolver().Resolve()!).Impossible;
@@ -202,8 +208,8 @@ public sealed class CretoConfiguration
     }
 
     /// <summary>
-    /// Returns the warnings that <see cref="ToOwnConfig"/> loses: included files that are missing, and values that the
-    /// same file overrides.
+    /// Returns the warnings that cannot be found any more in the result of <see cref="ToOwnConfig"/>: missing included
+    /// files, and values that the same file overrides.
     /// </summary>
     internal IEnumerable<ConfigurationProblem> FileWarnings()
     {
@@ -222,7 +228,8 @@ public sealed class CretoConfiguration
         return problems.IsEmpty ? reader : throw new CretoConfigurationException(problems);
     }
 
-    // Values that Akka's parser has misread may cause the other problems, so they are reported with them.
+    // If there are problems, the warnings about values that Akka's parser has misread are reported too, because a
+    // misread value may be the real cause.
     private ImmutableArray<ConfigurationProblem> ProblemsOf(InstancesReader reader)
     {
         var whole = Whole();

@@ -13,9 +13,9 @@ namespace CretoAkka.Configuration;
 
 /// <summary>All settings of the circuits of a node: the section <c>creto</c>, validated. Immutable.</summary>
 /// <remarks>
-/// To build settings in code, change <see cref="Reference"/> by <c>with</c> and pass them to
-/// <see cref="PeerCircuitsSetup.Settings"/>. Each property names its key; <c>reference.conf</c> has the default and the
-/// bounds.
+/// To build settings in code, change <see cref="Reference"/> with a <c>with</c> expression and assign the result to
+/// <see cref="PeerCircuitsSetup.Settings"/>. Each property names its HOCON key. <c>reference.conf</c> has the default
+/// and the bounds of each key.
 /// </remarks>
 /// <example>
 /// <code>
@@ -28,7 +28,7 @@ namespace CretoAkka.Configuration;
 public sealed record CretoSettings
 {
     /// <summary>
-    /// The name of this node among its peers; empty: the name of the actor system. Key <c>creto.node</c>.
+    /// The name of this node among its peers. If empty, the name of the actor system is used. Key <c>creto.node</c>.
     /// </summary>
     public required string Node { get; init; }
 
@@ -49,13 +49,13 @@ public sealed record CretoSettings
     /// <summary>Settings of sessions. Section <c>creto.session</c>.</summary>
     public required SessionSettings Session { get; init; }
 
-    /// <summary>The membership, and how much of it may be cut off. Section <c>creto.quorum</c>.</summary>
+    /// <summary>The members, and how many of them may be cut off. Section <c>creto.quorum</c>.</summary>
     public required QuorumSettings Quorum { get; init; }
 
     /// <summary>Settings of exported metrics. Section <c>creto.metrics</c>.</summary>
     public required MetricsSettings Metrics { get; init; }
 
-    /// <summary>Settings of the live page. Section <c>creto.dashboard</c>.</summary>
+    /// <summary>Settings of the dashboard. Section <c>creto.dashboard</c>.</summary>
     public DashboardSettings Dashboard { get; init; } = DashboardSettings.ReadOnly;
 
     /// <summary>Where the state of circuits is stored across restarts. Section <c>creto.memory</c>.</summary>
@@ -132,24 +132,24 @@ public sealed record PeerSettings
     /// <summary>The thresholds, the open period, the back-off and the mode of the circuit.</summary>
     public required CircuitPolicy Circuit { get; init; }
 
-    /// <summary>The timeout of a call where the adaptive timeout is off. Key <c>request-timeout</c>.</summary>
+    /// <summary>The timeout of a call if the adaptive timeout is off. Key <c>request-timeout</c>.</summary>
     public required TimeSpan RequestTimeout { get; init; }
 
-    /// <summary>The adaptive timeout of calls; null: it is off. Section <c>adaptive-timeout</c>.</summary>
+    /// <summary>The adaptive timeout of calls. Null turns it off. Section <c>adaptive-timeout</c>.</summary>
     public required AdaptiveTimeoutPolicy? AdaptiveTimeout { get; init; }
 
     /// <summary>
-    /// The failure rate that opens the circuit, for calls; null: the rule is off. Section <c>failure-rate</c>.
+    /// The rate of failed calls that opens the circuit. Null turns the rule off. Section <c>failure-rate</c>.
     /// </summary>
     public required FailureRateRule? CallFailureRate { get; init; }
 
     /// <summary>
-    /// The share of slow calls that opens the circuit; null: the rule is off. Section <c>slow-calls</c>.
+    /// The rate of slow calls that opens the circuit. Null turns the rule off. Section <c>slow-calls</c>.
     /// </summary>
     public SlowCallRule? SlowCalls { get; init; }
 
     /// <summary>
-    /// The full path of the actor that receives the peer's messages; null: the peer takes calls only. Key
+    /// The full path of the actor that receives the peer's messages. Null for a peer that is used only for calls. Key
     /// <c>address</c>.
     /// </summary>
     public string? Address { get; init; }
@@ -158,7 +158,7 @@ public sealed record PeerSettings
     public bool Session { get; init; } = true;
 
     /// <summary>Checks settings that were built in code by the same rules as settings from a file.</summary>
-    /// <param name="peer">The peer that error messages name; null: the settings are for all peers.</param>
+    /// <param name="peer">The peer to name in error messages. Null if the settings are for all peers.</param>
     /// <returns>These settings.</returns>
     /// <exception cref="CretoConfigurationException">
     /// A setting is not valid. The exception lists all problems.
@@ -185,13 +185,14 @@ public sealed record SessionSettings
     public required int WindowMessages { get; init; }
 
     /// <summary>
-    /// How many bytes to one peer may be unacknowledged before the window has grown. Key <c>window.bytes</c>.
+    /// The initial size of the send window: how many bytes to one peer may be unacknowledged. Key <c>window.bytes</c>.
     /// </summary>
     public required long WindowBytes { get; init; }
 
     /// <summary>
-    /// The size up to which the window grows from <see cref="WindowBytes"/> with the link's bandwidth and round trip.
-    /// 0: 16 MiB if <see cref="WindowBytes"/> has its default, otherwise no growth. Key <c>window.max-bytes</c>.
+    /// The maximum size of the send window, which grows from <see cref="WindowBytes"/> to match the link's bandwidth
+    /// and round-trip time. 0 means 16 MiB if <see cref="WindowBytes"/> has its default, and no growth otherwise. Key
+    /// <c>window.max-bytes</c>.
     /// </summary>
     public long WindowMaxBytes { get; init; }
 
@@ -211,25 +212,28 @@ public sealed record SessionSettings
     public required TimeSpan ProbeInterval { get; init; }
 
     /// <summary>
-    /// Whether a message is acknowledged only after the target actor has confirmed that it is processed (key <c>ack</c>
-    /// = <c>processed</c>), or as soon as the actor has it (<c>handed-over</c>).
+    /// If true, a message is acknowledged only after the target actor has confirmed that it has processed the message.
+    /// If false, it is acknowledged as soon as it is in the actor's mailbox. Key <c>ack</c>, with the values
+    /// <c>processed</c> and <c>handed-over</c>.
     /// </summary>
     public required bool AcknowledgeProcessed { get; init; }
 
     /// <summary>
-    /// How long a stopping node waits for queued messages to leave; zero: it does not wait. Key <c>flush-timeout</c>.
+    /// How long a stopping node waits for its queued messages to be sent. With zero, it does not wait. Key
+    /// <c>flush-timeout</c>.
     /// </summary>
     public TimeSpan FlushTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// How long a target actor of this node may take no message while messages wait, before its senders' circuits open.
-    /// Zero also lets its mailbox grow without slowing them. Key <c>stuck-timeout</c>.
+    /// If a target actor of this node takes no message from its non-empty mailbox for this long, it counts as stuck,
+    /// and the circuits of its senders open. Zero turns this check off, and also lets the mailbox grow without slowing
+    /// the senders down. Key <c>stuck-timeout</c>.
     /// </summary>
     public TimeSpan StuckTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// Names of assemblies and types whose messages need no serializer, beside the records of the application. Of an
-    /// assembly, this applies to its records. Key <c>messages</c>.
+    /// The names of further assemblies and types whose messages need no serializer, in addition to the records of the
+    /// application. The name of an assembly stands for all its records. Key <c>messages</c>.
     /// </summary>
     public ImmutableArray<string> Messages
     {
@@ -238,17 +242,20 @@ public sealed record SessionSettings
     }
 
     /// <summary>
-    /// Whether sessions carry every message that Akka.Remote could, by Akka's own serializers. A peer can then make
-    /// this node create any type. Key <c>trusted-peers</c>.
+    /// Whether sessions carry every message that Akka.Remote could carry, using Akka's own serializers. A peer can then
+    /// make this node create any type. Key <c>trusted-peers</c>.
     /// </summary>
     public bool TrustedPeers { get; init; }
 
     /// <summary>
-    /// The failure rate that opens the circuit, for sessions; null: the rule is off. Section <c>failure-rate</c>.
+    /// The rate of failures in a session that opens the circuit. Null turns the rule off. Section <c>failure-rate</c>.
     /// </summary>
     public required FailureRateRule? FailureRate { get; init; }
 
-    /// <summary>Returns the limit in force. The default never refuses a message that fits into one frame.</summary>
+    /// <summary>
+    /// Returns the effective maximum size of a message. If the setting has its default, it is raised to at least the
+    /// size of one frame.
+    /// </summary>
     internal int MaxMessageBytesWith(int frameBytes) =>
         MaxMessageSize == DefaultMaxMessageSize ? Math.Max(DefaultMaxMessageSize, frameBytes) : (int)MaxMessageSize;
 }
@@ -258,7 +265,9 @@ public sealed record SessionSettings
 /// </summary>
 public sealed record FallbackSettings
 {
-    /// <summary>The default of <see cref="MaxQueueBytes"/>, which a smaller total lowers.</summary>
+    /// <summary>
+    /// The default of <see cref="MaxQueueBytes"/>. A smaller <see cref="MaxTotalBytes"/> takes precedence over it.
+    /// </summary>
     internal const long DefaultMaxQueueBytes = 64 * 1024 * 1024;
 
     /// <summary>
@@ -272,7 +281,7 @@ public sealed record FallbackSettings
     public required int MaxQueueSize { get; init; }
 
     /// <summary>
-    /// How long after a session has opened its circuit <see cref="MaxQueueSize"/> begins to apply. Key
+    /// After a session has opened its circuit, <see cref="MaxQueueSize"/> is not enforced for this long. Key
     /// <c>grace-period</c>.
     /// </summary>
     public TimeSpan GracePeriod { get; init; } = TimeSpan.FromSeconds(5);
@@ -290,16 +299,16 @@ public sealed record FallbackSettings
     /// <summary>The maximum time that a message stays queued. Key <c>max-queue-time</c>.</summary>
     public required TimeSpan MaxQueueTime { get; init; }
 
-    /// <summary>How often a lost message is sent again at most. Key <c>max-retries</c>.</summary>
+    /// <summary>The maximum number of times that a lost message is sent again. Key <c>max-retries</c>.</summary>
     public required int MaxRetries { get; init; }
 
     /// <summary>
-    /// How many queued messages are sent per second after the peer has recovered. 0: as many as a session
-    /// acknowledges, or 500 without a session. Key <c>drain-rate</c>.
+    /// How many queued messages are sent per second after the peer has recovered. 0 means as fast as the peer
+    /// acknowledges them, or 500 per second for a peer without a session. Key <c>drain-rate</c>.
     /// </summary>
     public required int DrainRate { get; init; }
 
-    /// <summary>The limit in bytes of one class of one peer's queue.</summary>
+    /// <summary>The effective byte limit for each message class in a peer's queue.</summary>
     internal long QueueBytes => Math.Min(MaxQueueBytes, MaxTotalBytes);
 
     /// <summary>The limits of one peer's queue, the same for each message class.</summary>
@@ -314,45 +323,46 @@ public sealed record FallbackSettings
 }
 
 /// <summary>
-/// The membership of the protocol, and how much of it this node may cut off. A peer is cut off while its circuit is not
-/// closed. Section <c>creto.quorum</c>. Immutable.
+/// The members of the protocol, and how many of them this node may cut off. A peer is "cut off" while its circuit is
+/// not closed. Section <c>creto.quorum</c>. Immutable.
 /// </summary>
 public sealed record QuorumSettings
 {
     /// <summary>
-    /// What a faulty member may do: anything (Byzantine) or only stop (Crash). Key <c>fault-model</c>.
+    /// Whether a faulty member may behave arbitrarily (Byzantine) or can only stop (Crash). Key <c>fault-model</c>.
     /// </summary>
     public required FaultModel FaultModel { get; init; }
 
     /// <summary>
-    /// The weight of members that this node may cut off at once, at least 0; null: what the protocol tolerates, written
-    /// <c>auto</c> in HOCON. Whatever the value, the other members always make up a quorum, unless an operator
-    /// overrides the limit. Key <c>max-open</c>.
+    /// The total weight of the members that this node may cut off at once, at least 0. Null (<c>auto</c> in HOCON)
+    /// means the weight of faulty members that the protocol tolerates. With any value, the remaining members still form
+    /// a quorum, unless an operator overrides the limit. Key <c>max-open</c>.
     /// </summary>
     public required long? MaxOpen { get; init; }
 
     /// <summary>
-    /// How much worse a peer must be to evict a peer that is cut off from the isolation budget, from 0 to 1. It is the
-    /// difference between their average outcomes, where a failure counts 1 and a success 0. Key <c>margin</c>.
+    /// If the isolation budget is full, a failing peer takes the slot of a peer with an open circuit only if its own
+    /// average outcome is worse by this margin. In that average, a failure counts as 1 and a success as 0. From 0 to 1.
+    /// Key <c>margin</c>.
     /// </summary>
     public required double Margin { get; init; }
 
     /// <summary>
-    /// How long more members than could be faulty must be silent before this node suspects that it is isolated itself:
-    /// 1 ms to 1 day. If members are declared, at least <see cref="SessionSettings.KeepAlive"/>. Key
-    /// <c>local-isolation-window</c>.
+    /// If more members are silent than can be faulty, and stay silent for this long, this node suspects that it is
+    /// isolated itself. From 1 ms to 1 day, and at least <see cref="SessionSettings.KeepAlive"/> if members are
+    /// declared. Key <c>local-isolation-window</c>.
     /// </summary>
     public required TimeSpan LocalIsolationWindow { get; init; }
 
     /// <summary>
-    /// How long the record of a removed peer is kept, so that a peer cannot clear its record by leaving: 1 ms to 1 day.
-    /// Evidence is kept forever. Key <c>retain-record</c>.
+    /// How long the circuit state of a removed peer is kept, so that a peer cannot erase its failures by leaving and
+    /// rejoining. From 1 ms to 1 day. Evidence of faults is kept forever. Key <c>retain-record</c>.
     /// </summary>
     public required TimeSpan RetainRecord { get; init; }
 
     /// <summary>
-    /// How many peers that are not members may be added on first use, where members are declared: 0 to 1,000,000; 0:
-    /// they are refused. Key <c>max-unknown-peers</c>.
+    /// If members are declared, the maximum number of non-members that may be added on first use. From 0 to 1,000,000;
+    /// 0 refuses them all. Key <c>max-unknown-peers</c>.
     /// </summary>
     public required int MaxUnknownPeers { get; init; }
 
@@ -362,8 +372,8 @@ public sealed record QuorumSettings
     public required long Epoch { get; init; }
 
     /// <summary>
-    /// The members, this node included, each with its weight of at least 1. Empty: no membership is declared, and
-    /// nothing limits how many peers are cut off. Section <c>members</c>.
+    /// The members, this node included, each with a weight of at least 1. If empty, no membership is declared, and any
+    /// number of peers may be cut off. Section <c>members</c>.
     /// </summary>
     public required ImmutableDictionary<PeerId, long> Members { get; init; }
 
@@ -399,16 +409,17 @@ public sealed record MetricsSettings
     public required int MaxPeers { get; init; }
 
     /// <summary>
-    /// The maximum number of peers, among those of <see cref="MaxPeers"/>, with all their series. The others have only
-    /// the few that alerts need, and share the rest. Default in code: the highest value. Key <c>detailed-peers</c>.
+    /// How many of the <see cref="MaxPeers"/> peers get all their series. The remaining peers get only the few series
+    /// that alerts need, and share the rest. In settings built in code, the default is the highest allowed value. Key
+    /// <c>detailed-peers</c>.
     /// </summary>
     public int DetailedPeers { get; init; } = 100_000;
 }
 
-/// <summary>Settings of the live page. Section <c>creto.dashboard</c>. Immutable.</summary>
+/// <summary>Settings of the dashboard. Section <c>creto.dashboard</c>. Immutable.</summary>
 public sealed record DashboardSettings
 {
-    /// <summary>The default: the page shows one node, and nobody can change anything.</summary>
+    /// <summary>The default: the dashboard shows only this node, and allows no changes.</summary>
     public static readonly DashboardSettings ReadOnly = new() { AllowControl = false, Token = "", Nodes = [] };
 
     /// <summary>
@@ -418,20 +429,20 @@ public sealed record DashboardSettings
     public required bool AllowControl { get; init; }
 
     /// <summary>
-    /// The bearer token that such a request must carry: 16 to 256 visible ASCII characters. It may be empty if
-    /// <see cref="AllowControl"/> is false. Neither reports nor <c>ToString</c> show it. Key <c>token</c>.
+    /// The bearer token that a control request must carry: 16 to 256 visible ASCII characters. It may be empty if
+    /// <see cref="AllowControl"/> is false. Reports and <c>ToString</c> never show the token. Key <c>token</c>.
     /// </summary>
     public required string Token { get; init; }
 
     /// <summary>
-    /// The HTTP addresses of the nodes that one page shows, this one included, such as <c>http://host:port</c>: at most
-    /// 64. Key <c>nodes</c>.
+    /// The HTTP addresses of the nodes that the dashboard shows, including this node, such as <c>http://host:port</c>.
+    /// At most 64. Key <c>nodes</c>.
     /// </summary>
     public required ImmutableArray<string> Nodes { get; init; }
 
     /// <summary>
-    /// Where your team reads the runbook. The page and the commands link to it for each trouble, as the alerts do. Key
-    /// <c>runbook</c>.
+    /// The location of your team's copy of the runbook. The dashboard and the command-line tool link to it for each
+    /// problem that they report. Key <c>runbook</c>.
     /// </summary>
     public string Runbook { get; init; } = "docs/runbook.md";
 
@@ -458,7 +469,7 @@ public sealed record DashboardSettings
 }
 
 /// <summary>
-/// Where quarantines and open circuits are stored, so that they outlive the process. It needs the package
+/// Where quarantines and open circuits are stored, so that they survive a restart. Requires the package
 /// CretoAkka.Persistence. Section <c>creto.memory</c>. Immutable.
 /// </summary>
 public sealed record MemorySettings
@@ -467,18 +478,20 @@ public sealed record MemorySettings
     public static readonly MemorySettings Off = new();
 
     /// <summary>
-    /// A directory for the snapshots; empty: <see cref="SnapshotStore"/> decides. Key <c>directory</c>.
+    /// The directory for the snapshots. If both this and <see cref="SnapshotStore"/> are empty, nothing is stored. Key
+    /// <c>directory</c>.
     /// </summary>
     public string Directory { get; init; } = "";
 
     /// <summary>
-    /// The path of a snapshot store in the configuration of Akka.Persistence, used instead of
-    /// <see cref="Directory"/>; empty: none. Key <c>snapshot-store</c>.
+    /// The configuration path of an Akka.Persistence snapshot store to use instead of <see cref="Directory"/>. Empty
+    /// for none. Key <c>snapshot-store</c>.
     /// </summary>
     public string SnapshotStore { get; init; } = "";
 
     /// <summary>
-    /// How long the start of the circuits waits for the stored state, in real time. Key <c>restore-timeout</c>.
+    /// How long the circuits wait for the stored state when they start, measured on the system clock. Key
+    /// <c>restore-timeout</c>.
     /// </summary>
     public TimeSpan RestoreTimeout { get; init; } = TimeSpan.FromSeconds(5);
 

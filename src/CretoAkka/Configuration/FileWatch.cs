@@ -4,11 +4,11 @@ using CretoAkka.Configuration.Hocon;
 namespace CretoAkka.Configuration;
 
 /// <summary>
-/// Compares the contents of files at an interval, and calls a function when they have changed and are steady again.
-/// Thread-safe.
+/// Polls the contents of files, and calls a function once they have changed and then stopped changing. Thread-safe.
 /// </summary>
 /// <remarks>
-/// Events of the file system are not used. They miss a changed link, a replaced folder and many network file systems.
+/// File system events are not used, because they miss a changed symbolic link or a replaced folder, and do not work on
+/// many network file systems.
 /// </remarks>
 internal sealed class FileWatch : IDisposable
 {
@@ -37,7 +37,9 @@ internal sealed class FileWatch : IDisposable
 
     /// <summary>Watches these files, and no others.</summary>
     /// <param name="files">The files of a configuration that was just read.</param>
-    /// <exception cref="CretoConfigurationException">One of them has become empty. Nothing has changed.</exception>
+    /// <exception cref="CretoConfigurationException">
+    /// One of the files has become empty. The watched files stay as they were.
+    /// </exception>
     public void Watch(IReadOnlyCollection<SourceFile> files)
     {
         SourceFile.RefuseEmptied(_files, files);
@@ -46,10 +48,10 @@ internal sealed class FileWatch : IDisposable
     }
 
     /// <summary>
-    /// Logs that changed settings are refused, once for each change. Until the next success, the function is called
-    /// every second: the mistake may be in a file that is included only now, which is not known yet.
+    /// Logs that changed settings were refused, once for each change. Until the settings are accepted, the change
+    /// callback then runs every second, because the mistake may be in a newly included file that is not watched yet.
     /// </summary>
-    /// <param name="problems">The problems; empty if there are none.</param>
+    /// <param name="problems">The problems, or an empty string if the settings were accepted.</param>
     public void Refuse(string problems)
     {
         if (problems.Length == 0)
@@ -63,24 +65,24 @@ internal sealed class FileWatch : IDisposable
         if (changed.Count > 0 && changed.TrueForAll(file => file.IsEmpty))
             AwaitContent($"{changed[0].Path} {SourceFile.Emptied}");
         // Compare the file contents too, because two different changes may be refused for the same reason.
-        else if (IsNews(string.Join('\n', now.Select(file => file.Text).Prepend(problems))))
+        else if (IsNewRefusal(string.Join('\n', now.Select(file => file.Text).Prepend(problems))))
             _log.Error("The changed settings are refused, and the settings in force stay: {Problems}", problems);
     }
 
     /// <summary>
     /// Logs once that a source of settings is empty. This is not an error: the source may be half written.
     /// </summary>
-    /// <param name="reason">Names the source.</param>
+    /// <param name="reason">The text for the log, which names the source.</param>
     public void AwaitContent(string reason)
     {
-        if (IsNews(reason))
+        if (IsNewRefusal(reason))
             _log.Warning("The settings in force stay: {Reason}", reason);
     }
 
     /// <inheritdoc/>
     public void Dispose() => _timer.Dispose();
 
-    private bool IsNews(string refusal) => Interlocked.Exchange(ref _refused, refusal) != refusal;
+    private bool IsNewRefusal(string refusal) => Interlocked.Exchange(ref _refused, refusal) != refusal;
 
     // Editors write a file in several steps, so a change counts only when the next check reads the same content.
     private void Check()

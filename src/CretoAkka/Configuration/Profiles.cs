@@ -26,7 +26,7 @@ internal static class Profiles
             $"there is no profile {Printable.Quote(name)}; expected one of {string.Join(", ", Names)}",
             found: null));
 
-    /// <summary>Reads a profile as a part of another file; null: there is no such profile.</summary>
+    /// <summary>Reads a profile that another file includes. Returns null if there is no such profile.</summary>
     /// <param name="name">The name.</param>
     /// <param name="under">The path of the section that includes it.</param>
     public static ObjectExpression? Find(string name, ImmutableArray<string> under) => Names.Contains(name)

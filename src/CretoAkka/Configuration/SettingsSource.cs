@@ -7,8 +7,8 @@ using CretoAkka.Configuration.Keys;
 namespace CretoAkka.Configuration;
 
 /// <summary>
-/// Reads the settings of one instance of circuits, either from settings built in code or from the actor system's
-/// configuration and its layers. Can be used again after a layer has changed. Not thread-safe.
+/// Reads the settings of one instance of circuits: either the settings built in code, or the actor system's
+/// configuration with its layers. Call <see cref="Read"/> again to pick up a changed layer. Not thread-safe.
 /// </summary>
 internal sealed class SettingsSource(ExtendedActorSystem system, CretoSettings? inCode, string instance)
 {

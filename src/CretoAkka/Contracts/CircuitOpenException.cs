@@ -21,7 +21,7 @@ public sealed class CircuitOpenException(CircuitRejection rejection) : Exception
     public TransitionCause Cause => Rejection.Cause;
 
     /// <summary>
-    /// How long to wait before the next attempt; null while the circuit is forced open or the peer is quarantined.
+    /// How long to wait before the next attempt. Null while the circuit is forced open or the peer is quarantined.
     /// </summary>
     public TimeSpan? RetryAfter => Rejection.RetryAfter;
 

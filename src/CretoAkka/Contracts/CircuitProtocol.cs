@@ -15,8 +15,8 @@ namespace CretoAkka.Circuits;
 /// </summary>
 /// <remarks>
 /// Send commands to <see cref="PeerCircuits.Supervisor"/>, which forwards them, or to the actor of the circuit
-/// (<see cref="PeerCircuits.GetActor"/>). Commands and events are only for actors of this node: sessions never carry
-/// them, and with <c>akka.remote.untrusted-mode = on</c> Akka rejects those of other nodes.
+/// (<see cref="PeerCircuits.GetActor"/>). Commands and events are local to this node. Sessions never carry them, and
+/// with <c>akka.remote.untrusted-mode = on</c> Akka rejects them if another node sends them.
 /// </remarks>
 public static class CircuitProtocol
 {
@@ -42,11 +42,11 @@ public static class CircuitProtocol
     /// <see cref="OutcomeTaken"/>.
     /// </summary>
     /// <param name="Peer">The peer that succeeded.</param>
-    /// <param name="Latency">How long the work took, at least zero; null: not measured.</param>
+    /// <param name="Latency">How long the work took, at least zero. Null if it was not measured.</param>
     /// <exception cref="ArgumentOutOfRangeException">The latency is less than zero.</exception>
     public sealed record RecordSuccess(PeerId Peer, TimeSpan? Latency = null) : ICommand
     {
-        /// <summary>How long the work took, at least zero; null: not measured.</summary>
+        /// <summary>How long the work took, at least zero. Null if it was not measured.</summary>
         public TimeSpan? Latency { get; init => field = NotNegative(value); } = NotNegative(Latency);
     }
 
@@ -55,7 +55,7 @@ public static class CircuitProtocol
     /// <see cref="OutcomeTaken"/>.
     /// </summary>
     /// <param name="Peer">The peer that failed.</param>
-    /// <param name="Age">How long ago the failed work began; null: just now.</param>
+    /// <param name="Age">How long ago the failed work began. Null means just now.</param>
     /// <param name="Cause">The kind of failure.</param>
     public sealed record RecordFailure(
         PeerId Peer, TimeSpan? Age = null, FailureCause Cause = FailureCause.Reported) : ICommand;
@@ -65,14 +65,18 @@ public static class CircuitProtocol
     /// <see cref="CommandTaken"/>.
     /// </summary>
     /// <param name="Peer">The peer to isolate.</param>
-    /// <param name="Duration">How long, longer than zero; null: until <see cref="Reset"/>.</param>
+    /// <param name="Duration">
+    /// How long the circuit stays open. Must be longer than zero. Null means until <see cref="Reset"/>.
+    /// </param>
     /// <param name="Override">
     /// Whether to open the circuit even if the protocol tolerates no more isolated peers.
     /// </param>
     /// <exception cref="ArgumentOutOfRangeException">The duration is not longer than zero.</exception>
     public sealed record ForceOpen(PeerId Peer, TimeSpan? Duration = null, bool Override = false) : ICommand
     {
-        /// <summary>How long, longer than zero; null: until <see cref="Reset"/>.</summary>
+        /// <summary>
+        /// How long the circuit stays open. Must be longer than zero. Null means until <see cref="Reset"/>.
+        /// </summary>
         public TimeSpan? Duration { get; init => field = Positive(value); } = Positive(Duration);
     }
 
@@ -81,11 +85,15 @@ public static class CircuitProtocol
     /// <see cref="CommandTaken"/>.
     /// </summary>
     /// <param name="Peer">The peer whose circuit to close.</param>
-    /// <param name="Duration">How long, longer than zero; null: until <see cref="Reset"/>.</param>
+    /// <param name="Duration">
+    /// How long the circuit stays closed. Must be longer than zero. Null means until <see cref="Reset"/>.
+    /// </param>
     /// <exception cref="ArgumentOutOfRangeException">The duration is not longer than zero.</exception>
     public sealed record ForceClose(PeerId Peer, TimeSpan? Duration = null) : ICommand
     {
-        /// <summary>How long, longer than zero; null: until <see cref="Reset"/>.</summary>
+        /// <summary>
+        /// How long the circuit stays closed. Must be longer than zero. Null means until <see cref="Reset"/>.
+        /// </summary>
         public TimeSpan? Duration { get; init => field = Positive(value); } = Positive(Duration);
     }
 
@@ -150,20 +158,20 @@ public static class CircuitProtocol
     /// <summary>The reply to <see cref="GetState"/>.</summary>
     /// <param name="Peer">The peer that was asked about.</param>
     /// <param name="State">The state of its circuit.</param>
-    /// <param name="Mode">What decides the state: outcomes, an operator, or a quarantine.</param>
+    /// <param name="Mode">Whether the state follows the outcomes, or is set by an operator or a quarantine.</param>
     public sealed record Position(PeerId Peer, CircuitState State, CircuitMode Mode) : IReply;
 
     /// <summary>The reply to <see cref="GetLatencyStats"/>.</summary>
     /// <param name="Peer">The peer that was asked about.</param>
-    /// <param name="Stats">Its latest latencies.</param>
+    /// <param name="Stats">The peer's latest latencies.</param>
     public sealed record Latencies(PeerId Peer, LatencyStats Stats) : IReply;
 
     /// <summary>The reply to <see cref="GetTimeout"/>.</summary>
     /// <param name="Peer">The peer that was asked about.</param>
-    /// <param name="Timeout">How long a call to it may take now.</param>
+    /// <param name="Timeout">The current timeout for calls to the peer.</param>
     public sealed record TimeoutInForce(PeerId Peer, TimeSpan Timeout) : IReply;
 
-    /// <summary>The reply to a command for a peer that is unknown and cannot be added, or that was removed.</summary>
+    /// <summary>The reply to a command for a peer that was removed, or that is unknown and cannot be added.</summary>
     /// <param name="Peer">The peer that the command named.</param>
     public sealed record PeerUnknown(PeerId Peer) : IReply;
 
@@ -188,15 +196,15 @@ public static class CircuitProtocol
     /// <summary>The circuit closed. Calls and messages pass again.</summary>
     /// <param name="Peer">The peer that can be used again.</param>
     /// <param name="Cause">
-    /// Why the circuit closed: the peer recovered, an operator closed it, or it was evicted from the isolation budget
-    /// for a worse peer.
+    /// Why the circuit closed: the peer recovered, an operator closed the circuit, or a less healthy peer took its slot
+    /// in the isolation budget.
     /// </param>
     /// <param name="Stats">The counters of the circuit at that time.</param>
     public sealed record CircuitClosed(PeerId Peer, TransitionCause Cause, CircuitStats Stats) : IEvent;
 
     /// <summary>
-    /// The circuit closed, and the messages that wait for the peer are sent next. Not published if the circuit closed
-    /// only because it was evicted from the isolation budget for a worse peer.
+    /// The circuit closed, and the messages that wait for the peer are about to be sent. Not published if the circuit
+    /// closed only because a less healthy peer took its slot in the isolation budget.
     /// </summary>
     /// <remarks>
     /// Use this event to replace waiting messages by a summary: see <see cref="PeerCircuits.AdvanceWatermark"/>.
@@ -205,16 +213,16 @@ public static class CircuitProtocol
     public sealed record PeerRecovered(PeerId Peer) : IEvent;
 
     /// <summary>
-    /// Akka.Remote has quarantined the connection to the peer. It refuses every new connection between the two
-    /// processes, so the circuit cannot close before one of them restarts.
+    /// Akka.Remote has quarantined the connection to the peer. Akka.Remote now refuses every connection between the two
+    /// processes, so the circuit cannot close until one of the processes restarts.
     /// </summary>
     /// <remarks>
-    /// Restart the process that hung or was removed from an Akka.Cluster. If several peers report the same process, it
-    /// is that one. <see cref="PeerReport.NeedsRestart"/> tells whether the quarantine still applies.
+    /// Restart the process that hung or was removed from an Akka.Cluster. If several nodes publish this event for the
+    /// same peer, restart that peer. <see cref="PeerReport.NeedsRestart"/> tells whether the quarantine still applies.
     /// </remarks>
     /// <param name="Peer">The peer that is not reachable.</param>
     /// <param name="IsByPeer">
-    /// Whether the peer's node has quarantined this one. If false, this node has quarantined the peer's.
+    /// True if the peer has quarantined this node, false if this node has quarantined the peer.
     /// </param>
     public sealed record ConnectionQuarantined(PeerId Peer, bool IsByPeer) : IEvent;
 
@@ -224,14 +232,14 @@ public static class CircuitProtocol
     /// </summary>
     /// <param name="Peer">The suspected peer.</param>
     /// <param name="Cause">
-    /// Why the circuit should have opened; None: because of an operator command or a proven fault.
+    /// Why the circuit should have opened. <c>None</c> if the reason was an operator command or a proven fault.
     /// </param>
-    /// <param name="Refusal">Why it may not open.</param>
+    /// <param name="Refusal">Why the circuit may not open.</param>
     /// <param name="Stats">The counters of the circuit at that time.</param>
     public sealed record IsolationRefused(
         PeerId Peer, TransitionCause Cause, IsolationRefusal Refusal, CircuitStats Stats) : IEvent;
 
-    /// <summary>In the mode ObserveOnly, the circuit would have opened now.</summary>
+    /// <summary>The circuit would have opened now, but it is in observe-only mode.</summary>
     /// <param name="Peer">The peer that would have been isolated.</param>
     /// <param name="Cause">Why the circuit would have opened.</param>
     /// <param name="Stats">The counters of the circuit at that time.</param>
@@ -253,14 +261,14 @@ public static class CircuitProtocol
         ? throw new ArgumentOutOfRangeException(nameof(duration), duration, "A forced mode must last longer than zero.")
         : duration;
 
-    // Messages to peers, and what happens to them.
+    // The records below send messages to peers, and report what happens to those messages.
 
     /// <summary>Sends a message to a peer, like <see cref="PeerCircuits.Send"/>.</summary>
     /// <param name="Peer">The peer that receives the message.</param>
     /// <param name="Payload">The message. It must be immutable.</param>
     /// <param name="Traits">
-    /// How the message may be treated while the peer is unreachable; null: the traits declared for its type, or
-    /// <see cref="MessageTraits.Default"/>.
+    /// How the message may be treated while the peer is unreachable. If null, the traits declared for the message's
+    /// type apply, or else <see cref="MessageTraits.Default"/>.
     /// </param>
     /// <param name="Receipt">
     /// Whether the sender gets a reply: <see cref="Sent"/>, <see cref="Queued"/>, <see cref="Superseded"/>,
@@ -273,19 +281,22 @@ public static class CircuitProtocol
         public object Payload { get; init; } = Payload ?? throw new ArgumentNullException(nameof(Payload));
 
         /// <summary>
-        /// Serializes the message once for all receivers of a broadcast; null: the message is not a broadcast.
+        /// Serializes the message once for all receivers of a broadcast. Null if the message is not a broadcast.
         /// </summary>
         internal SerializeOnce? SerializeOnce { get; init; }
 
-        /// <summary>The sender and the recipient; null: the sender of this command, and the target actor.</summary>
+        /// <summary>
+        /// The sender and the recipient. If null, the message goes from the sender of this command to the peer's target
+        /// actor.
+        /// </summary>
         internal Route? Route { get; init; }
 
-        /// <summary>The caller that waits until the queue has room for the message; null: nobody waits.</summary>
+        /// <summary>The caller that waits until the queue has room for the message. Null if no caller waits.</summary>
         internal SendRequest? Request { get; init; }
     }
 
     /// <summary>
-    /// Sends a message to a peer, through another peer if its own circuit is open or it is suspected. See
+    /// Sends a message through another peer if the addressee's circuit is open or the addressee is suspected. See
     /// <see cref="PeerCircuits.Relay"/>.
     /// </summary>
     /// <param name="Peer">The peer that receives the message.</param>
@@ -294,7 +305,7 @@ public static class CircuitProtocol
     /// </param>
     /// <param name="Traits">As in <see cref="Send"/>.</param>
     /// <param name="Receipt">As in <see cref="Send"/>. <see cref="Forwarded"/> names the relaying peer.</param>
-    /// <exception cref="ArgumentNullException">There is no message.</exception>
+    /// <exception cref="ArgumentNullException">The message is null.</exception>
     public sealed record Relay(PeerId Peer, object Payload, MessageTraits? Traits = null, bool Receipt = false)
         : ICommand
     {
@@ -305,9 +316,8 @@ public static class CircuitProtocol
     }
 
     /// <summary>
-    /// A message of a peer, as its target receives it with <c>creto.session.ack = processed</c>. After the work, the
-    /// target sends <see cref="Processed"/> to the sender of this message. Only then is the peer's message
-    /// acknowledged.
+    /// Wraps a peer's message for the target actor if <c>creto.session.ack = processed</c>. When the target actor has
+    /// finished the work, it must reply with <see cref="Processed"/>. Only then is the peer's message acknowledged.
     /// </summary>
     /// <param name="Peer">The peer that sent the message.</param>
     /// <param name="Payload">The message.</param>
@@ -321,8 +331,8 @@ public static class CircuitProtocol
     public sealed record Processed(PeerId Peer, long Number) : ICommand;
 
     /// <summary>
-    /// Sends a message to every peer that takes messages, like <see cref="PeerCircuits.Broadcast"/>. For
-    /// <see cref="PeerCircuits.Supervisor"/> only.
+    /// Sends a message to every peer that can receive messages, like <see cref="PeerCircuits.Broadcast"/>. Only
+    /// <see cref="PeerCircuits.Supervisor"/> handles this command.
     /// </summary>
     /// <param name="Payload">The message. It must be immutable.</param>
     /// <param name="Traits">As in <see cref="Send"/>.</param>
@@ -331,11 +341,11 @@ public static class CircuitProtocol
 
     /// <summary>
     /// Declares that the protocol no longer needs the instances of a lane up to <paramref name="Instance"/>, like
-    /// <see cref="PeerCircuits.AdvanceWatermark"/>. Messages that were already sent are not recalled.
+    /// <see cref="PeerCircuits.AdvanceWatermark"/>. Messages that have already left this node are not recalled.
     /// </summary>
     /// <param name="Lane">The lane: see <see cref="MessageTraits.Lane"/>.</param>
     /// <param name="Instance">
-    /// The last instance that is no longer needed. A number that is not higher than the last one changes nothing.
+    /// The last instance that is no longer needed. A number at or below the current watermark changes nothing.
     /// </param>
     public sealed record AdvanceWatermark(string Lane, long Instance)
         : IPossiblyHarmful, INoSerializationVerificationNeeded;
@@ -344,17 +354,20 @@ public static class CircuitProtocol
     /// <param name="Peer">The peer that receives the message.</param>
     public sealed record Sent(PeerId Peer) : IReply;
 
-    /// <summary>The message waits. <see cref="MessageEnded"/> reports its end.</summary>
-    /// <param name="Peer">The peer that it waits for.</param>
-    /// <param name="Position">Its position in the queue, from 1.</param>
-    /// <param name="Expires">How long it waits at most.</param>
+    /// <summary>The message is queued. <see cref="MessageEnded"/> reports its outcome later.</summary>
+    /// <param name="Peer">The peer that the message is for.</param>
+    /// <param name="Position">The position of the message in the queue, starting at 1.</param>
+    /// <param name="Expires">The maximum time that the message stays queued.</param>
     public sealed record Queued(PeerId Peer, int Position, TimeSpan Expires) : IReply;
 
-    /// <summary>The message is no longer needed: a newer version was sent, or its watermark has passed it.</summary>
+    /// <summary>
+    /// The message is no longer needed: a newer version was sent, or its instance is at or below the watermark of its
+    /// lane.
+    /// </summary>
     /// <param name="Peer">The peer that the message was for.</param>
     public sealed record Superseded(PeerId Peer) : IReply;
 
-    /// <summary>The message was given to another peer, to answer it or to relay it.</summary>
+    /// <summary>The message was passed to another peer, which will answer or relay it.</summary>
     /// <param name="Peer">The peer that the message was for.</param>
     /// <param name="Alternative">The peer that got the message.</param>
     public sealed record Forwarded(PeerId Peer, PeerId Alternative) : IReply;
@@ -363,14 +376,14 @@ public static class CircuitProtocol
     /// <param name="Peer">The peer that the message was for.</param>
     /// <param name="Reason">The reason, in a sentence.</param>
     /// <param name="RetryAfter">
-    /// How long to wait before the next attempt; null: waiting does not help. It is always null at present, because
-    /// messages that only need time are queued instead.
+    /// How long to wait before a retry. Always null at present, because a message that could be sent later is queued
+    /// instead of rejected.
     /// </param>
     public sealed record Rejected(PeerId Peer, string Reason, TimeSpan? RetryAfter) : IReply;
 
     /// <summary>
-    /// The end of a message whose sender got <see cref="Queued"/>. Senders that use <c>Ask</c> do not get it: they can
-    /// receive only one reply.
+    /// Reports the outcome of a message whose sender got <see cref="Queued"/>. A sender that uses <c>Ask</c> does not
+    /// get this report, because an <c>Ask</c> accepts only one reply.
     /// </summary>
     /// <param name="Peer">The peer that the message was for.</param>
     /// <param name="Payload">The message.</param>
@@ -388,8 +401,8 @@ public static class CircuitProtocol
     public sealed record MessageRefused(PeerId Peer, object Payload, string Reason) : IEvent;
 
     /// <summary>
-    /// So many messages wait for the peer that senders should slow down, or few enough again. No sender is blocked: if
-    /// a queue is full, a new message replaces the oldest.
+    /// Published when so many messages wait for the peer that senders should slow down, and again when the queue has
+    /// drained enough. Senders are not blocked: if a queue is full, a new message replaces the oldest message.
     /// </summary>
     /// <param name="Peer">The peer that the messages wait for.</param>
     /// <param name="IsBusy">Whether senders should slow down.</param>

@@ -3,7 +3,9 @@ using System.Runtime.CompilerServices;
 
 namespace CretoAkka.Metrics;
 
-/// <summary>A counter for each member of an enumeration. Immutable; in <c>default</c> all are zero.</summary>
+/// <summary>
+/// A counter for each member of an enumeration. Immutable. In the <c>default</c> value, all counters are zero.
+/// </summary>
 /// <typeparam name="TKind">An enumeration based on int, whose values start at 0 and have no gaps.</typeparam>
 public readonly struct Counts<TKind> : IEquatable<Counts<TKind>>
     where TKind : struct, Enum
@@ -20,7 +22,7 @@ public readonly struct Counts<TKind> : IEquatable<Counts<TKind>>
     /// <summary>The sum of all counters.</summary>
     public long Sum => _counts.IsDefault ? 0 : _counts.Sum();
 
-    /// <summary>Returns a copy in which the counter of one kind is higher.</summary>
+    /// <summary>Returns a copy in which the counter of one kind is increased.</summary>
     /// <param name="kind">The kind to count.</param>
     /// <param name="times">How much to add.</param>
     public Counts<TKind> Plus(TKind kind, long times = 1)
@@ -60,6 +62,6 @@ public readonly struct Counts<TKind> : IEquatable<Counts<TKind>>
             ", ", Enum.GetValues<TKind>().Select(kind => FormattableString.Invariant($"{kind} {counts[kind]}")));
     }
 
-    // A cast that does not box: each export reads every kind of every peer.
+    // BitCast avoids boxing, which matters because each metrics export reads every counter of every peer.
     private static int Index(TKind kind) => Unsafe.BitCast<TKind, int>(kind);
 }

@@ -1,6 +1,6 @@
 namespace CretoAkka;
 
-/// <summary>A message cannot be sent. The text says why, and what to do.</summary>
+/// <summary>A message cannot be sent. The exception's text gives the reason and the remedy.</summary>
 /// <param name="peer">The peer that the message was for.</param>
 /// <param name="reason">The reason, as a sentence.</param>
 public sealed class MessageRefusedException(PeerId peer, string reason) : InvalidOperationException(reason)

@@ -3,7 +3,9 @@ using CretoAkka.Metrics;
 
 namespace CretoAkka;
 
-/// <summary>The state of the messages for one peer: how many wait, and how the others ended. Immutable.</summary>
+/// <summary>
+/// Statistics of the messages to one peer: how many are waiting, and the outcomes of earlier messages. Immutable.
+/// </summary>
 /// <param name="Queued">The number of messages that wait to be sent.</param>
 /// <param name="QueuedBytes">The size of the messages that wait, in bytes.</param>
 /// <param name="Outstanding">The number of messages that were sent and are not acknowledged yet.</param>
@@ -12,7 +14,7 @@ namespace CretoAkka;
 /// The number of messages from the peer that belong to no session of this node, or break the session's rules.
 /// </param>
 /// <param name="Ledger">
-/// The number of messages by result. Every accepted message is counted in exactly one place.
+/// The number of messages by outcome. Every accepted message is in exactly one of the ledger's categories.
 /// </param>
 public sealed record MessageStats(
     int Queued, long QueuedBytes, int Outstanding, bool IsEstablished, long Ignored, PendingLedger Ledger)
@@ -24,9 +26,10 @@ public sealed record MessageStats(
     public long Trickled { get; init; }
 
     /// <summary>
-    /// The number of messages that named this peer as their sender, but failed authentication and were dropped. They
-    /// say nothing about the peer. With an authenticator, a message fails if its signature or code is missing or wrong;
-    /// without an authenticator, it fails if it has one.
+    /// The number of messages that named this peer as their sender, but failed authentication and were dropped. Anyone
+    /// may have sent them, so they do not count against the peer. On a node with an authenticator, a message fails if
+    /// its signature or authentication code is missing or wrong. On a node without an authenticator, a message fails if
+    /// it is authenticated.
     /// </summary>
     public long Unauthenticated { get; init; }
 
@@ -54,7 +57,7 @@ public sealed record MessageStats(
     internal const int Classes = 3;
 
     /// <summary>Adds messages that were delivered without passing through the queue.</summary>
-    /// <param name="passed">Their number, by class.</param>
+    /// <param name="passed">The number of such messages in each class.</param>
     internal MessageStats WithPassed(long[] passed)
     {
         var (critical, normal, bulk) =

@@ -3,8 +3,8 @@ using CretoAkka.Core.Queues;
 namespace CretoAkka;
 
 /// <summary>
-/// How the library may treat a message while its peer is slow or unreachable: its class, its lifetime, and what
-/// replaces it. Immutable.
+/// How the library may treat a message while its peer is slow or unreachable: its priority class, its lifetime, and
+/// which messages supersede it. Immutable.
 /// </summary>
 /// <remarks>
 /// Give traits to <see cref="PeerCircuits.Send"/>, or declare them once for a type with
@@ -12,25 +12,29 @@ namespace CretoAkka;
 /// </remarks>
 public sealed record MessageTraits
 {
-    /// <summary>The traits of a message that has none: normal class, no replacement, no expiry of its own.</summary>
+    /// <summary>
+    /// The default traits: the class is normal, no message supersedes it, and only the queue's time limit applies.
+    /// </summary>
     public static readonly MessageTraits Default = new();
 
     /// <summary>The priority of the message. The default is <see cref="MessageClass.Normal"/>.</summary>
     public MessageClass Class { get; init; } = MessageClass.Normal;
 
     /// <summary>
-    /// Identifies a series of versions of one message, for example one vote. A newer version replaces an older one that
-    /// still waits for the same peer in the same class. Null: nothing replaces the message.
+    /// Identifies a series of versions of one message, for example one vote. A newer version replaces an older version
+    /// that still waits for the same peer in the same class. If null, no message replaces this message.
     /// </summary>
     public string? SupersedeKey { get; init; }
 
     /// <summary>
-    /// The version of <see cref="SupersedeKey"/>; a higher number is newer. Often the protocol's view.
+    /// The version of the message within its <see cref="SupersedeKey"/>. A higher number is newer. Often the protocol's
+    /// view number.
     /// </summary>
     public long Version { get; init; }
 
     /// <summary>
-    /// The lane whose watermark can end the message; null: none can. See <see cref="PeerCircuits.AdvanceWatermark"/>.
+    /// The lane whose watermark can make the message obsolete: see <see cref="PeerCircuits.AdvanceWatermark"/>. If
+    /// null, no watermark affects the message.
     /// </summary>
     public string? Lane { get; init; }
 
@@ -38,8 +42,8 @@ public sealed record MessageTraits
     public long Instance { get; init; }
 
     /// <summary>
-    /// How long the message is useful. It must be longer than zero, or the message is refused. Null: as long as the
-    /// queue keeps messages (<c>fallback.max-queue-time</c>), which is also the longest time that applies.
+    /// How long the message may wait before it is dropped. Must be longer than zero, or the message is refused. If null
+    /// or longer than <c>fallback.max-queue-time</c>, that setting applies instead.
     /// </summary>
     public TimeSpan? Expiry { get; init; }
 
@@ -47,9 +51,9 @@ public sealed record MessageTraits
     public bool Substitutable { get; init; }
 
     /// <summary>
-    /// The size of the message in bytes, if it waits for an actor of this node. Such a message is never serialized, so
-    /// the limits of the queue in bytes use this value. The default is 0: then only the number of messages is limited.
-    /// For all other peers the size of the serialized message counts.
+    /// The size of the message in bytes, for a peer that is an actor of this node. Messages to such a peer are never
+    /// serialized, so the queue's byte limits use this value. With the default of 0, only the number of messages is
+    /// limited. For all other peers, the size of the serialized message counts.
     /// </summary>
     public int Size
     {
@@ -59,7 +63,9 @@ public sealed record MessageTraits
             : throw new ArgumentOutOfRangeException(nameof(value), value, "A size must not be negative.");
     }
 
-    /// <summary>Whether the sender has waited for room, so that the message is never dropped to make room.</summary>
+    /// <summary>
+    /// Whether the sender has waited for room in the queue. Such a message is never dropped to make room for another.
+    /// </summary>
     internal bool IsReserved { get; init; }
 
     /// <summary>Returns the queue label for a message with these traits that is sent now.</summary>
@@ -71,13 +77,13 @@ public sealed record MessageTraits
         Lane = Lane,
         Instance = Instance,
         IsReserved = IsReserved,
-        // An expiry beyond the largest time counts as no expiry.
+        // An expiry that would overflow TimeSpan counts as no expiry.
         ExpiresAt = Expiry is { } span && span < TimeSpan.MaxValue - now ? now + span : null,
     };
 
     /// <summary>
-    /// Returns the traits of a reply to an actor of a peer. No other peer can take it, and it must not replace a reply
-    /// to another actor.
+    /// Returns these traits, adapted for a reply to one actor of a peer. A reply cannot go to another peer, and must
+    /// not supersede a reply to a different actor.
     /// </summary>
     internal MessageTraits ForReplyTo(ulong token) => this is { Substitutable: false, SupersedeKey: null }
         ? this
@@ -87,7 +93,7 @@ public sealed record MessageTraits
             SupersedeKey = SupersedeKey is { } key ? FormattableString.Invariant($"{token:x16}\n{key}") : null,
         };
 
-    /// <summary>Returns how long such a message waits at most.</summary>
+    /// <summary>Returns the maximum time that a message with these traits stays queued.</summary>
     /// <param name="maxQueueTime">The limit of the queue.</param>
     internal TimeSpan MaxWait(TimeSpan maxQueueTime) => Expiry < maxQueueTime ? Expiry.Value : maxQueueTime;
 }

@@ -1,6 +1,6 @@
 namespace CretoAkka.Calls;
 
-/// <summary>What the end of a call says about the peer.</summary>
+/// <summary>How the result of a call counts for the peer's circuit.</summary>
 public enum Outcome
 {
     /// <summary>The peer did what it was asked to do.</summary>
@@ -25,6 +25,8 @@ public enum CompletionReply
     /// </summary>
     Stale = 1,
 
-    /// <summary>The permit is <c>default</c>, or belongs to other circuits.</summary>
+    /// <summary>
+    /// The permit is <c>default</c>, or was issued by another instance of <see cref="PeerCircuits"/>.
+    /// </summary>
     UnknownPermit = 2,
 }

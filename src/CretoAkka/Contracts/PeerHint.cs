@@ -1,8 +1,8 @@
 namespace CretoAkka.Peers;
 
 /// <summary>
-/// A hint from outside the circuit about whether a peer is reachable. It may be wrong, so it never counts as a success
-/// or failure: it only brings a ping forward. Pass it to <see cref="PeerCircuits.Hint"/>.
+/// A hint from outside the circuit about whether a peer is reachable. A hint may be wrong, so it never counts as a
+/// success or failure. It only makes the circuit check the peer earlier. Pass it to <see cref="PeerCircuits.Hint"/>.
 /// </summary>
 public enum PeerHint
 {

@@ -5,9 +5,9 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Peers;
 
 /// <summary>
-/// Commands that add, change and remove peers, and their replies. Send them to <see cref="PeerCircuits.Supervisor"/>.
-/// Each does the same as the method of <see cref="PeerCircuits"/> with its name. If a command is refused, the reply is
-/// <see cref="PeerRefused"/>. All are immutable.
+/// Commands that add, change and remove peers, and their replies. Send the commands to
+/// <see cref="PeerCircuits.Supervisor"/>. Each command works like the <see cref="PeerCircuits"/> method of the same
+/// name. If a command is refused, the reply is <see cref="PeerRefused"/>. All messages are immutable.
 /// </summary>
 public static class PeerProtocol
 {
@@ -21,7 +21,7 @@ public static class PeerProtocol
     /// <summary>Adds a peer, or changes the address of a known one. The reply is <see cref="PeerAdded"/>.</summary>
     /// <param name="Peer">The peer.</param>
     /// <param name="Address">
-    /// The full path of the actor that receives the peer's messages; null: the peer takes calls only.
+    /// The full path of the actor that receives the peer's messages. Null for a peer that is used only for calls.
     /// </param>
     public sealed record AddPeer(PeerId Peer, string? Address = null) : IPeerCommand;
 
@@ -42,7 +42,7 @@ public static class PeerProtocol
 
     /// <summary>The settings apply now.</summary>
     /// <param name="Peer">The peer.</param>
-    /// <param name="IsChanged">Whether they differ from the previous settings.</param>
+    /// <param name="IsChanged">Whether the new settings differ from the previous settings.</param>
     public sealed record SettingsUpdated(PeerId Peer, bool IsChanged) : IReply;
 
     /// <summary>The peer was removed.</summary>

@@ -1,7 +1,8 @@
 namespace CretoAkka.Quorums;
 
 /// <summary>
-/// Whether this node reaches a peer. Health checks, metrics, the page and operator commands all use it.
+/// Whether this node can reach a peer. Health checks, metrics, the dashboard and operator commands all use this
+/// classification.
 /// </summary>
 public enum PeerReach
 {

@@ -4,8 +4,8 @@ using CretoAkka.Core.Quorums;
 namespace CretoAkka.Quorums;
 
 /// <summary>
-/// Events about the membership as a whole, which are published on the event stream, and the command that reports
-/// evidence. All are immutable.
+/// The events about the membership as a whole, and the command that reports evidence. Events are published on the event
+/// stream. All messages are immutable.
 /// </summary>
 public static class QuorumProtocol
 {
@@ -20,8 +20,8 @@ public static class QuorumProtocol
     /// More members are cut off than allowed. Either an operator overrode the limit, or the membership became smaller
     /// while peers were forced open or quarantined.
     /// </summary>
-    /// <param name="Used">The weight that is cut off.</param>
-    /// <param name="Limit">The weight that may be cut off.</param>
+    /// <param name="Used">The total weight of the members that are cut off.</param>
+    /// <param name="Limit">The maximum weight that may be cut off.</param>
     public sealed record BudgetExceeded(Int128 Used, Int128 Limit) : IEvent;
 
     /// <summary>
@@ -34,9 +34,9 @@ public static class QuorumProtocol
     public sealed record LocalIsolationEnded : IEvent;
 
     /// <summary>
-    /// The primary that <see cref="PeerCircuits.SetPrimary"/> named seems to have failed: this node suspects it, and so
-    /// many other members report the same that one of them must be correct. This is advice. It proves nothing, and the
-    /// safety of a protocol must not depend on it.
+    /// The primary that <see cref="PeerCircuits.SetPrimary"/> named seems to have failed. This node suspects the
+    /// primary, and so many other members report it that at least one of the reports comes from a correct member. This
+    /// event is only advice: it proves nothing, and the safety of a protocol must not depend on it.
     /// </summary>
     /// <param name="Primary">The name of the primary.</param>
     /// <param name="View">The view that it leads.</param>
@@ -54,7 +54,7 @@ public static class QuorumProtocol
     /// Reports that a peer is proven faulty, as <see cref="PeerCircuits.ReportEvidence"/> does. The reply is
     /// <see cref="Circuits.CircuitProtocol.CommandTaken"/>.
     /// </summary>
-    /// <param name="Peer">The signer of the proof. Charge only an authenticated signer.</param>
+    /// <param name="Peer">The peer that signed the proof. Report only a peer whose identity was authenticated.</param>
     /// <param name="Kind">The kind of fault.</param>
     /// <param name="Proof">Data that proves the fault to others. It is published but not checked.</param>
     public sealed record ReportEvidence(PeerId Peer, EvidenceKind Kind, object? Proof = null)
@@ -63,7 +63,10 @@ public static class QuorumProtocol
     /// <summary>A peer was proven faulty, by the application or by its messages in an authenticated session.</summary>
     /// <param name="Peer">The signer of the proof.</param>
     /// <param name="Kind">The kind of fault.</param>
-    /// <param name="Proof">Data that proves the fault to others. If a session found the fault, a sentence.</param>
+    /// <param name="Proof">
+    /// Data that proves the fault to others. If the library found the fault in a session, this is a sentence that
+    /// describes it.
+    /// </param>
     /// <param name="IsQuarantined">
     /// Whether the peer is quarantined. If not, the isolation budget had no room, and the peer is only suspected.
     /// </param>

@@ -3,21 +3,22 @@ using CretoAkka.Core.Quorums;
 namespace CretoAkka.Quorums;
 
 /// <summary>
-/// The state of the membership and of the isolation budget, as this node sees it. A peer is cut off while its circuit
-/// is not closed. Get it from <see cref="PeerCircuits.GetQuorum"/>. Immutable.
+/// The state of the membership and of the isolation budget, as returned by <see cref="PeerCircuits.GetQuorum"/>. A peer
+/// is "cut off" while its circuit is not closed. Immutable.
 /// </summary>
 /// <param name="Membership">
-/// The members; null: none are declared, and nothing limits how many peers are cut off.
+/// The members. Null if no members are declared; then any number of peers may be cut off.
 /// </param>
-/// <param name="Used">The weight that is cut off.</param>
-/// <param name="Limit">The weight that may be cut off; null: no limit.</param>
+/// <param name="Used">The total weight of the members that are cut off.</param>
+/// <param name="Limit">The maximum weight that may be cut off. Null if there is no limit.</param>
 /// <param name="Holders">The peers that are cut off.</param>
 /// <param name="Suspected">The peers that would be cut off if the limit allowed it.</param>
 /// <param name="Charged">The peers that are proven faulty.</param>
 /// <param name="IsLocalIsolationSuspected">Whether this node itself seems to be isolated.</param>
 /// <param name="Refusals">How often a peer was not cut off because of the limit.</param>
 /// <param name="Evictions">
-/// How often the circuit of a peer had to close, to make room for a worse peer or to fit a smaller membership.
+/// How often an open circuit had to close, to free its slot for a less healthy peer or to fit the limit of a smaller
+/// membership.
 /// </param>
 public sealed record QuorumStats(
     Membership? Membership,
@@ -31,14 +32,14 @@ public sealed record QuorumStats(
     long Evictions)
 {
     /// <summary>
-    /// The weight that may still be cut off; null: no limit. Negative after
+    /// The weight that may still be cut off. Null if there is no limit. Negative after
     /// <see cref="QuorumProtocol.BudgetExceeded"/>.
     /// </summary>
     public Int128? Margin => Limit - Used;
 
     /// <summary>
-    /// The weight of the members that this node reaches, itself included; null: no members are declared. If it is less
-    /// than <see cref="QuorumRule.Quorum"/>, the protocol stops. See <see cref="PeerReach"/>.
+    /// The total weight of this node and the members that it reaches (see <see cref="PeerReach"/>). Null if no members
+    /// are declared. Below <see cref="QuorumRule.Quorum"/>, the protocol cannot make progress.
     /// </summary>
     public Int128? Reached { get; init; }
 

@@ -16,7 +16,9 @@ internal sealed class SendRequest(PeerId peer, Action whenOver)
     /// <summary>Whether the request no longer waits.</summary>
     public bool IsOver => Volatile.Read(ref _isOver);
 
-    /// <summary>Ends the wait. If this returns true, the caller must call <see cref="Complete"/>.</summary>
+    /// <summary>
+    /// Claims the request, unless it is already over. After a successful claim, you must call <see cref="Complete"/>.
+    /// </summary>
     public bool TryClaim()
     {
         if (Interlocked.Exchange(ref _isOver, true))
@@ -25,7 +27,7 @@ internal sealed class SendRequest(PeerId peer, Action whenOver)
         return true;
     }
 
-    /// <summary>Tells the caller that the message is queued, or why it was refused.</summary>
+    /// <summary>Tells the waiting sender that the message is queued, or why it was refused.</summary>
     public void Complete(string? refusal)
     {
         if (refusal is null)

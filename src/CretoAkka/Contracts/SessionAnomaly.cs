@@ -4,7 +4,7 @@ namespace CretoAkka.Metrics;
 public enum SessionAnomaly
 {
     /// <summary>
-    /// The session number is wrong: that of a past session, or an invented one. The message was ignored.
+    /// The message has the nonce of an earlier session, or an invented nonce. The message was ignored.
     /// </summary>
     WrongNonce = 0,
 

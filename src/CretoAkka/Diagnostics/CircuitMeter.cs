@@ -5,7 +5,7 @@ using CretoAkka.Metrics;
 namespace CretoAkka.Diagnostics;
 
 /// <summary>
-/// Shows the circuits of one actor system as instruments of a .NET meter. Latencies are recorded as they occur;
+/// Exposes the circuits of one actor system as instruments of a .NET meter. Latencies are recorded as they occur;
 /// everything else is read when a listener asks. Thread-safe.
 /// </summary>
 internal sealed class CircuitMeter : IDisposable
@@ -20,9 +20,11 @@ internal sealed class CircuitMeter : IDisposable
 
     /// <summary>Creates all instruments.</summary>
     /// <param name="node">The name of this node.</param>
-    /// <param name="instance">The name of the instance of circuits; empty: it has none, and gets no tag for it.</param>
-    /// <param name="settings">How many peers may have their own tag; the others share one.</param>
-    /// <param name="facts">Returns the numbers that belong to no single peer.</param>
+    /// <param name="instance">The name of the instance of circuits. If empty, the meter has no instance tag.</param>
+    /// <param name="settings">
+    /// Limits the number of peers with their own tag value. All other peers share one value.
+    /// </param>
+    /// <param name="facts">Returns the metrics of the node as a whole.</param>
     public CircuitMeter(string node, string instance, MetricsSettings settings, Func<NodeFacts> facts)
     {
         _peers = new MeteredPeers(settings);
@@ -74,7 +76,7 @@ internal sealed class CircuitMeter : IDisposable
         }
     }
 
-    // Names of .NET instruments contain neither their unit nor their kind.
+    // Converts a Prometheus name to the name of a .NET instrument, which has no suffix for the unit or the kind.
     private static string NameOf(string metric)
     {
         var name = metric.Replace("circuit_breaker_", "circuit_breaker.", StringComparison.Ordinal);
@@ -88,13 +90,13 @@ internal sealed class CircuitMeter : IDisposable
 }
 
 /// <summary>
-/// The peers of one meter. The first peers, up to a limit, get their own tag; the others share one. A second limit says
-/// how many peers use their own tag for detail metrics too. The shared counters keep the counts of removed peers.
-/// Thread-safe.
+/// The peers of one meter. To limit cardinality, only the first <c>max-peers</c> peers get their own tag value, and
+/// only <c>detailed-peers</c> of them use it for the detail metrics too. All other values are merged under
+/// <see cref="Others"/>. The merged counters keep the counts of removed peers, so they never decrease. Thread-safe.
 /// </summary>
 internal sealed class MeteredPeers(MetricsSettings settings)
 {
-    /// <summary>The tag that peers without their own tag share.</summary>
+    /// <summary>The tag value for all peers that have no value of their own.</summary>
     public const string Others = "other";
 
     private static readonly IReadOnlyList<CircuitMetric<PeerFacts>> Catalogue = PeerCatalogue.All;
@@ -113,7 +115,7 @@ internal sealed class MeteredPeers(MetricsSettings settings)
         Everything,
     }
 
-    /// <summary>Adds a peer, and returns the tag of its latencies.</summary>
+    /// <summary>Adds a peer, and returns the tag value for its latency histogram.</summary>
     public string Add(PeerId peer, Func<PeerFacts> facts)
     {
         lock (_lock)
@@ -146,7 +148,7 @@ internal sealed class MeteredPeers(MetricsSettings settings)
         }
     }
 
-    /// <summary>Returns the values of some entries of the catalogue, for every peer.</summary>
+    /// <summary>Returns every peer's measurements for the catalogue entries with these indexes.</summary>
     public IEnumerable<Measurement<double>> Measure(int[] lines)
     {
         MeteredPeer[] peers;

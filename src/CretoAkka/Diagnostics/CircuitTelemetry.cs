@@ -4,22 +4,24 @@ using CretoAkka.Core.Circuits;
 namespace CretoAkka.Diagnostics;
 
 /// <summary>
-/// The telemetry of the circuits for .NET's own diagnostics, and so for OpenTelemetry: a meter and an activity source,
-/// both with the name <see cref="Name"/>.
+/// Names the meter and the activity source through which the circuits report to .NET diagnostics and OpenTelemetry.
+/// Both have the name <see cref="Name"/>.
 /// </summary>
 /// <remarks>
 /// <para>
-/// The meter has the instruments of <see cref="Metrics.PeerCatalogue"/> and <see cref="Metrics.NodeCatalogue"/>,
-/// under shorter names (<c>circuit_breaker_trips_total</c> is <c>circuit_breaker.trips</c>), and the histogram
-/// <c>circuit_breaker.latency</c> in seconds. It exists if <c>creto.metrics.enabled</c> is on. Each actor system has
-/// its own meter, with the name of the node in the tag <c>creto.node</c>. So has each named instance of circuits, with
-/// its name in the tag <c>creto.instance</c>.
+/// The meter has the instruments of <see cref="Metrics.PeerCatalogue"/> and <see cref="Metrics.NodeCatalogue"/>, under
+/// shorter names (<c>circuit_breaker_trips_total</c> is <c>circuit_breaker.trips</c>), and the histogram
+/// <c>circuit_breaker.latency</c> in seconds. The meter exists only if <c>creto.metrics.enabled</c> is on. Each actor
+/// system has its own meter, with the name of the node in the tag <c>creto.node</c>. Each named instance of circuits
+/// also has its own meter, with the instance's name in the tag <c>creto.instance</c>.
 /// </para>
 /// <para>
 /// The activity <c>circuit.call</c> covers one call to a peer, including its operation; permits and messages have no
 /// activity. The activity <c>circuit.transition</c> marks a change of a circuit's state.
 /// </para>
-/// <para>Without listeners both cost nothing. A listener that throws does not affect the circuits.</para>
+/// <para>
+/// Without listeners, the meter and the activities cost nothing. A listener that throws does not affect the circuits.
+/// </para>
 /// </remarks>
 public static class CircuitTelemetry
 {
@@ -58,7 +60,7 @@ public static class CircuitTelemetry
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            // A listener threw. As at the start, the call continues.
+            // A listener threw. Ignore the exception, because telemetry must not fail the call.
         }
     }
 
@@ -91,7 +93,7 @@ public static class CircuitTelemetry
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            // A listener threw. The circuit continues.
+            // A listener threw. Ignore the exception, because telemetry must not disturb the circuit.
         }
         Activity.Current = caller;
     }

@@ -3,12 +3,11 @@ using System.Runtime.Serialization;
 namespace CretoAkka;
 
 /// <summary>
-/// The name of a peer: any text of 1 to 256 characters. Names are compared character by character, so upper and lower
-/// case differ.
+/// The name of a peer: any text of 1 to 256 characters. Names are compared ordinally, so they are case-sensitive.
 /// </summary>
 /// <remarks>
-/// A string converts to a <see cref="PeerId"/> by itself. <c>default</c> names no peer: methods that would add it throw
-/// an <see cref="ArgumentException"/>.
+/// A string converts implicitly to a <see cref="PeerId"/>. <c>default</c> names no peer: a method that would add it as
+/// a peer throws an <see cref="ArgumentException"/>.
 /// </remarks>
 public readonly record struct PeerId
 {
@@ -17,8 +16,8 @@ public readonly record struct PeerId
 
     private readonly string? _value;
 
-    // Stored, because a name is looked up more often than it is created. Never serialized, because hash codes differ
-    // between processes.
+    // The hash code is cached, because a name is looked up more often than it is created. It is never serialized,
+    // because hash codes differ between processes.
     [NonSerialized]
     [IgnoreDataMember]
     private readonly int _hash;
@@ -50,9 +49,9 @@ public readonly record struct PeerId
     public override int GetHashCode() => _hash != 0 || _value is null ? _hash : HashOf(_value);
 
     /// <summary>
-    /// Returns the name in a form that is safe in a log, because a peer may have chosen it. A name that would break the
-    /// line or change the text direction is quoted and escaped; any other is returned unchanged. <see cref="Value"/> is
-    /// never escaped.
+    /// Returns the name in a form that is safe to log, even if a malicious peer chose it. A name that would break the
+    /// line or change the text direction is quoted and escaped; any other name is returned unchanged.
+    /// <see cref="Value"/> is never escaped.
     /// </summary>
     public override string ToString() => Printable.Line(Value);
 

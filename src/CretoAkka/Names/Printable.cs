@@ -3,7 +3,7 @@ using System.Text;
 
 namespace CretoAkka;
 
-/// <summary>Makes names and other text from outside safe to print in a log or on a terminal.</summary>
+/// <summary>Makes names and other untrusted text safe to print in a log or on a terminal.</summary>
 internal static class Printable
 {
     /// <summary>Formats a text in quotes. Characters that could control a terminal are escaped.</summary>
@@ -26,8 +26,8 @@ internal static class Printable
     public static string Line(string text) =>
         text.All(c => c == ' ' || IsVisible(c)) ? text : Quote(text);
 
-    // Escapes control and format characters (some of them reverse the writing direction), unpaired surrogates, and
-    // separators, because a line break would end the error message.
+    // False for the characters that must be escaped: control and format characters (some reverse the text direction),
+    // surrogates, and separators (a line break could end the log entry).
     private static bool IsVisible(char c) => char.GetUnicodeCategory(c) is not (
         UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.Surrogate or UnicodeCategory.PrivateUse
         or UnicodeCategory.OtherNotAssigned or UnicodeCategory.SpaceSeparator or UnicodeCategory.LineSeparator

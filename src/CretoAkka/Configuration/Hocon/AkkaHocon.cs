@@ -7,12 +7,12 @@ namespace CretoAkka.Configuration.Hocon;
 /// <summary>Converts configurations from and to Akka's own types, without Akka's parser.</summary>
 internal static class AkkaHocon
 {
-    /// <summary>Converts a configuration of Akka with its fallbacks.</summary>
+    /// <summary>Converts an Akka configuration, including its fallbacks.</summary>
     public static ObjectExpression Import(Config config, ConfigurationOrigin origin)
     {
         var imported = new ObjectExpression(origin);
-        // The root of a configuration already contains the values of its fallbacks. They are assigned again, first, so
-        // that a substitution without a value finds the value below it.
+        // The root already contains the values of the fallbacks, except those that it overrides. Import the fallbacks
+        // first anyway, so that an optional substitution without a value can keep the fallback's value.
         if (config.Fallback is { } fallback)
             imported.Merge(Import(fallback, origin));
         if (config.Root is not { IsEmpty: false } root)
@@ -24,7 +24,7 @@ internal static class AkkaHocon
         return imported;
     }
 
-    // Returns the name in the first ${?X}; null if there is none.
+    // Returns the name X of the first ${?X}, or null if there is none.
     private static string? OptionalIn(HoconValue value)
     {
         for (var i = 0; i + 1 < value.Values.Count; i++)

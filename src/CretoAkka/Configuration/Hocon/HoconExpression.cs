@@ -8,7 +8,7 @@ internal abstract record HoconExpression(ConfigurationOrigin Origin);
 /// <summary>A text, with or without quotes.</summary>
 internal sealed record TextExpression(string Text, ConfigurationOrigin Origin) : HoconExpression(Origin)
 {
-    /// <summary>Whether it is the word null without quotes.</summary>
+    /// <summary>Whether the text is the unquoted word <c>null</c>.</summary>
     public bool IsNull { get; init; }
 }
 
@@ -20,14 +20,15 @@ internal sealed record ArrayExpression(ImmutableArray<HoconExpression> Items, Co
     : HoconExpression(Origin);
 
 /// <summary>
-/// <c>${path}</c> or <c>${?path}</c>. In an included file, the path is first looked up below the place of the include.
+/// A substitution: <c>${path}</c> or <c>${?path}</c>. In an included file, the path is first looked up relative to
+/// <paramref name="Base"/>, the section that contains the include.
 /// </summary>
 internal sealed record SubstitutionExpression(
     ImmutableArray<string> Base, ImmutableArray<string> Path, bool Optional, ConfigurationOrigin Origin)
     : HoconExpression(Origin)
 {
-    // Substitutions at two places are never equal, even with the same text. So a cycle is found when a substitution
-    // depends on itself.
+    // Equality is by reference. The resolver detects a cycle when it meets the same substitution again, and two
+    // substitutions with the same text at different places are not a cycle.
     public bool Equals(SubstitutionExpression? other) => ReferenceEquals(this, other);
 
     public override int GetHashCode() => System.Runtime.CompilerServices.RuntimeHelpers.GetHashCode(this);
@@ -38,8 +39,9 @@ internal sealed record ConcatenationExpression(
     ImmutableArray<(string Blanks, HoconExpression Value)> Parts, ConfigurationOrigin Origin) : HoconExpression(Origin);
 
 /// <summary>
-/// One or more consecutive <c>+=</c>. <c>a += x</c> means <c>a = ${?a} [x]</c>. Consecutive appends form one
-/// expression: otherwise each substitution would depend on the previous one, and the length of such chains is limited.
+/// One or more consecutive <c>+=</c>, where <c>a += x</c> means <c>a = ${?a} [x]</c>. Consecutive appends are merged
+/// into one expression. Otherwise they would form a chain of substitutions, and a long chain would exceed the
+/// resolver's limit.
 /// </summary>
 internal sealed record AppendExpression(
     SubstitutionExpression Before, ImmutableList<HoconExpression> Items, ConfigurationOrigin Origin)
@@ -49,11 +51,12 @@ internal sealed record AppendExpression(
     public ConcatenationExpression Meaning =>
         new([("", Before), ("", new ArrayExpression([.. Items], Origin))], Origin);
 
-    /// <summary>Returns this expression with the items of the next one; null if they must stay apart.</summary>
+    /// <summary>Merges the next append into this expression. Returns null if the two cannot be merged.</summary>
     public AppendExpression? With(AppendExpression next) =>
         next.Items.TrueForAll(IsPlain) ? next with { Before = Before, Items = Items.AddRange(next.Items) } : null;
 
-    // A substitution in an item may refer to the list as it was before that item.
+    // Only items without substitutions can be merged, because a substitution may refer to the list as it was just
+    // before its own append.
     private static bool IsPlain(HoconExpression value) => value switch
     {
         TextExpression or NullExpression => true,
@@ -64,8 +67,8 @@ internal sealed record AppendExpression(
 }
 
 /// <summary>
-/// A section as it was written. Each key keeps all values assigned to it, oldest first, because the newest may turn out
-/// to have no value. Mutable while files are read into it.
+/// A section as it was written. Each key keeps all values assigned to it, oldest first, because the newest may be an
+/// optional substitution that resolves to nothing. Mutable while files are read into it.
 /// </summary>
 internal sealed record ObjectExpression(ConfigurationOrigin Origin) : HoconExpression(Origin)
 {
@@ -116,7 +119,9 @@ internal sealed record ObjectExpression(ConfigurationOrigin Origin) : HoconExpre
         return reference;
     }
 
-    /// <summary>Assigns all values of another section, which does not change.</summary>
+    /// <summary>
+    /// Copies all assignments of another section into this section. The other section is not changed.
+    /// </summary>
     public void Merge(ObjectExpression newer)
     {
         Warnings.AddRange(newer.Warnings);
@@ -148,8 +153,8 @@ internal sealed record ObjectExpression(ConfigurationOrigin Origin) : HoconExpre
 internal abstract record ConfigurationNode(ConfigurationOrigin Origin);
 
 /// <summary>
-/// The value of a <see cref="NullExpression"/>. It stays in its section until all sections are merged, so that it hides
-/// older values wherever they come from. No result of the resolver contains it.
+/// The value of a <see cref="NullExpression"/>. The node is kept until all sections are merged, so that it hides older
+/// values from any source. The resolver removes it from the final result.
 /// </summary>
 internal sealed record NullNode(ConfigurationOrigin Origin) : ConfigurationNode(Origin);
 
@@ -159,7 +164,7 @@ internal sealed record ArrayNode(ImmutableArray<ConfigurationNode> Items, Config
     : ConfigurationNode(Origin)
 {
     /// <summary>
-    /// Returns the items in brackets, separated by commas; null if an item is not a text or contains a comma.
+    /// Returns the items in brackets, separated by commas. Returns null if an item is not a text or contains a comma.
     /// </summary>
     public string? ToText()
     {
@@ -186,7 +191,7 @@ internal sealed record ObjectNode(ImmutableDictionary<string, ConfigurationNode>
         : older is ObjectNode below ? below.With(section)
         : section with { ReplacesOlder = true };
 
-    /// <summary>Returns the value at a path; null if there is none.</summary>
+    /// <summary>Returns the value at a path, or null if there is none.</summary>
     public ConfigurationNode? Find(ReadOnlySpan<string> path)
     {
         if (path.IsEmpty)

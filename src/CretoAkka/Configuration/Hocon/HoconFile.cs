@@ -5,7 +5,7 @@ namespace CretoAkka.Configuration.Hocon;
 
 /// <summary>
 /// Reads files and the files that they include. Included paths are relative to the including file. A file cannot
-/// include itself. The name of a profile includes that profile, unless a file of that name is there.
+/// include itself. An include may also name a profile, but a file of the same name takes precedence.
 /// </summary>
 internal sealed class HoconFile
 {
@@ -30,10 +30,10 @@ internal sealed class HoconFile
     /// <summary>Reads a text that is not in a file. It can include profiles, but no files.</summary>
     public static ObjectExpression ReadText(string text, string name) => ReadText(text, name, under: []);
 
-    /// <summary>Reads a text that is not in a file, as a part of another.</summary>
+    /// <summary>Reads a text, such as a profile, that another text includes.</summary>
     /// <param name="text">The text.</param>
-    /// <param name="name">Its name in error messages.</param>
-    /// <param name="under">The path of the section that includes it.</param>
+    /// <param name="name">The name of the text in error messages.</param>
+    /// <param name="under">The path of the section that contains the include.</param>
     public static ObjectExpression ReadText(string text, string name, ImmutableArray<string> under)
     {
         if (text.Length > MaxBytes)
@@ -96,7 +96,8 @@ internal sealed class HoconFile
     private static IEnumerable<SourceFile> Missing(string path, ConfigurationOrigin at) =>
         NamesOf(FullPath(path, at)).Select(name => new SourceFile(name, ""));
 
-    // A folder, a pipe or a device does not count as a missing file. Reading it gives the more precise error.
+    // A folder, pipe or device counts as found, because the attempt to read it gives a more precise error than
+    // "missing".
     private static bool IsSpecial(string path) => Path.Exists(path);
 
     private static ObjectExpression Skip(string path, ConfigurationOrigin at)

@@ -10,8 +10,8 @@ namespace CretoAkka.Configuration.Hocon;
 /// caller limits the length of the text. Use one reader for each text.
 /// </summary>
 /// <remarks>
-/// The texts of users never go to Akka's own parser: with some texts it never returns (<c>a = [}</c>), it accepts some
-/// incomplete texts, and it reads <c>${?X}</c> as the text X.
+/// Akka's own parser is not used for users' texts. It hangs on some inputs (<c>a = [}</c>), accepts some incomplete
+/// inputs, and reads <c>${?X}</c> as the literal text X.
 /// </remarks>
 internal sealed class HoconReader(
     string text, string source, ImmutableArray<string> under, HoconReader.IncludeReader include)
@@ -73,7 +73,7 @@ internal sealed class HoconReader(
         return read;
     }
 
-    // Reads up to a closing bracket or the end. The caller checks which one it is.
+    // Reads fields until a closing bracket or the end of the text. The caller checks which of the two was reached.
     private void ReadFields(ObjectExpression into)
     {
         _cursor.SkipToItem();
@@ -131,7 +131,7 @@ internal sealed class HoconReader(
         }
     }
 
-    // Words and quoted texts on one line are one segment, with the blanks between them.
+    // Consecutive words and quoted texts on one line form one segment, including the blanks between them.
     private string ReadSegment()
     {
         var segment = new StringBuilder();
@@ -182,7 +182,7 @@ internal sealed class HoconReader(
 
     private const string IncludeWord = "include";
 
-    // A key may also be named include. The next character decides.
+    // The word "include" may also be an ordinary key. It is a key if =, :, { or += follows.
     private bool IsInclude()
     {
         if (!_cursor.IsAt(IncludeWord) || !TextCursor.IsBlank(_cursor.PeekAt(IncludeWord.Length)))
@@ -246,8 +246,8 @@ internal sealed class HoconReader(
         return read.ToString();
     }
 
-    // Between triple quotes, nothing is escaped. If the text ends with more than three quotes, the first ones belong to
-    // it.
+    // Reads a text in triple quotes, which has no escapes. If it ends with more than three quotes, only the last three
+    // close it.
     private string ReadRaw(ConfigurationOrigin opening)
     {
         _cursor.Consume(ThreeQuotes.Length);
@@ -312,7 +312,8 @@ internal sealed class HoconReader(
         };
     }
 
-    // A substitution may join with anything, because its type is not known yet.
+    // Returns whether the value that starts with the character on the right can be concatenated to the value on the
+    // left. A substitution can be concatenated with anything, because its type is not known yet.
     private static bool Joins(HoconExpression left, char right) => left switch
     {
         ObjectExpression => right is '{' or '$',
@@ -382,7 +383,7 @@ internal sealed class HoconReader(
     private TextExpression ReadWord(ConfigurationOrigin start)
     {
         var word = ReadUnquoted();
-        // The only + that needs no quotes is that of an exponent, as in 1e+10.
+        // An unquoted + is allowed only in an exponent, as in 1e+10.
         if (_cursor.Current == '+' && char.IsAsciiDigit(_cursor.PeekAt(1)) && word is [.. var digits, 'e' or 'E']
             && double.TryParse(digits, NumberStyles.Float, CultureInfo.InvariantCulture, out _))
             word += _cursor.Consume(1) + ReadUnquoted();
@@ -400,7 +401,7 @@ internal sealed class HoconReader(
         !char.IsControl(c) && !char.IsWhiteSpace(c) && c != TextCursor.End && !Reserved.Contains(c);
 }
 
-/// <summary>A position in a text. A carriage return counts as a blank, so both kinds of line ends work.</summary>
+/// <summary>A position in a text. A carriage return counts as a blank, so both LF and CRLF line endings work.</summary>
 internal sealed class TextCursor(string text, string source)
 {
     private int _index = text.StartsWith('\uFEFF') ? 1 : 0;

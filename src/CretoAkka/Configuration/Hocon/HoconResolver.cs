@@ -14,15 +14,15 @@ internal sealed class HoconResolver(ObjectExpression root, Func<string, string?>
     // The substitutions that are being resolved, the innermost last.
     private readonly List<SubstitutionExpression> _inProgress = [];
 
-    // The assigned values that are being evaluated. A substitution in one of them sees only the values before it, so
-    // that a value can extend the previous one: path = ${path}":/more".
+    // The assigned values that are being evaluated. A substitution inside such a value sees only earlier assignments,
+    // so that a value can extend its previous value: path = ${path}":/more".
     private readonly HashSet<HoconExpression> _evaluating = new(ReferenceEqualityComparer.Instance);
     private int _evaluations;
     private bool _hasMetNull;
     private ObjectNode? _defaults;
 
     /// <summary>
-    /// Returns the resolved value at a path; null if there is none. An empty path returns the whole configuration.
+    /// Returns the resolved value at a path, or null if there is none. An empty path returns the whole configuration.
     /// </summary>
     /// <exception cref="CretoConfigurationException">A substitution cannot be resolved.</exception>
     public ConfigurationNode? Resolve(params ReadOnlySpan<string> path) => WithoutNulls(
@@ -32,12 +32,12 @@ internal sealed class HoconResolver(ObjectExpression root, Func<string, string?>
     {
         var oldestFirst = new List<Assignment>();
         Collect(root, path, oldestFirst);
-        var found = Fold(ValuesOf(oldestFirst));
+        var found = Merge(ValuesOf(oldestFirst));
         return WithDefaults(found, DefaultAt(path));
     }
 
-    // Collects the assignments that may give a path its value, without evaluating them. Returns false when it reaches
-    // the assignment that refers to the path: that assignment sees neither itself nor later ones.
+    // Collects the assignments that may give a path its value, without evaluating them. Stops and returns false at the
+    // assignment that is being evaluated, because a self-reference must see only earlier assignments.
     private bool Collect(HoconExpression value, ImmutableArray<string> path, List<Assignment> oldestFirst)
     {
         Spend(1, value.Origin);
@@ -53,7 +53,8 @@ internal sealed class HoconResolver(ObjectExpression root, Func<string, string?>
             return false;
         List<HoconExpression> parts =
             value is ConcatenationExpression joined ? [.. joined.Parts.Select(part => part.Value)] : [value];
-        // In d = ${base} { l += 2 }, the += sees the parts before it as if they were assigned one after the other.
+        // In d = ${base} { l += 2 }, the += must see the l of base. So the parts of the concatenation are treated as
+        // consecutive assignments to d.
         return parts.Exists(part => part is ObjectExpression)
             ? CollectAll(parts, path, oldestFirst)
             : !parts.Contains(_inProgress[^1]);
@@ -62,7 +63,8 @@ internal sealed class HoconResolver(ObjectExpression root, Func<string, string?>
     private bool CollectAll(List<HoconExpression> values, ImmutableArray<string> path, List<Assignment> oldestFirst) =>
         values.TrueForAll(value => Collect(value, path, oldestFirst));
 
-    // Newest first, up to an assignment that replaces a section above the path.
+    // Evaluates the assignments lazily, newest first. Stops after an assignment that replaces an enclosing section,
+    // because that hides all older values.
     private IEnumerable<ConfigurationNode?> ValuesOf(List<Assignment> oldestFirst)
     {
         foreach (var (value, path) in Enumerable.Reverse(oldestFirst))
@@ -79,21 +81,21 @@ internal sealed class HoconResolver(ObjectExpression root, Func<string, string?>
         }
     }
 
-    // Values that are hidden by newer ones are not evaluated.
-    private static ConfigurationNode? Fold(IEnumerable<ConfigurationNode?> newestFirst)
+    // Merges the values of a key. Stops at the first value that hides the older values, so those are never evaluated.
+    private static ConfigurationNode? Merge(IEnumerable<ConfigurationNode?> newestFirst)
     {
-        ConfigurationNode? folded = null;
+        ConfigurationNode? merged = null;
         foreach (var older in newestFirst.OfType<ConfigurationNode>())
         {
-            folded = folded is null ? older : ObjectNode.Overlay(older, folded);
-            if (folded is not ObjectNode { ReplacesOlder: false })
+            merged = merged is null ? older : ObjectNode.Overlay(older, merged);
+            if (merged is not ObjectNode { ReplacesOlder: false })
                 break;
         }
-        return folded;
+        return merged;
     }
 
-    // Only null can remove a value of reference.conf, so the defaults are evaluated separately only after a null was
-    // found.
+    // Returns the default from reference.conf. Defaults are needed only to restore a value that a null has removed, so
+    // they are not evaluated until a null is found.
     private ConfigurationNode? DefaultAt(ImmutableArray<string> path) =>
         _hasMetNull ? (_defaults ??= EvaluateSection(root.OfReference())).Find(path.AsSpan()) : null;
 
@@ -150,7 +152,7 @@ internal sealed class HoconResolver(ObjectExpression root, Func<string, string?>
     {
         var fields = ImmutableDictionary.CreateBuilder<string, ConfigurationNode>();
         foreach (var (key, assigned) in section.Fields)
-            if (Fold(Enumerable.Reverse(assigned).Select(EvaluateAssigned)) is { } node)
+            if (Merge(Enumerable.Reverse(assigned).Select(EvaluateAssigned)) is { } node)
                 fields[key] = node;
         return new ObjectNode(fields.ToImmutable(), section.Origin);
     }
@@ -212,7 +214,8 @@ internal sealed class HoconResolver(ObjectExpression root, Func<string, string?>
         ConfigurationNode? joined = null;
         foreach (var (blanks, part, node) in parts)
         {
-            // A null adds nothing to a list or a section, so that += can follow it. In a text it stays the word "null".
+            // A null adds nothing to a list or a section, so that += works after a null. In a text, it becomes the word
+            // "null".
             var next = node is not NullNode ? node
                 : isText && part is SubstitutionExpression { Optional: false } ? new TextNode("null", part.Origin)
                 : null;
@@ -243,7 +246,7 @@ internal sealed class HoconResolver(ObjectExpression root, Func<string, string?>
         return left with { Items = left.Items.AddRange(right.Items) };
     }
 
-    /// <summary>A value that was assigned at or above a path.</summary>
+    /// <summary>A value that was assigned to a path, or to a section that encloses the path.</summary>
     /// <param name="Value">The value.</param>
     /// <param name="Path">The rest of the path, inside the value.</param>
     private readonly record struct Assignment(HoconExpression Value, ImmutableArray<string> Path);

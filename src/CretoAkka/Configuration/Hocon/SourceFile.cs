@@ -1,14 +1,16 @@
 namespace CretoAkka.Configuration.Hocon;
 
-/// <summary>A file that a configuration was read from, or would have been if it existed.</summary>
-/// <param name="Path">The full path. Links in it are not resolved, so it follows a link that changes.</param>
+/// <summary>A file that a configuration was read from, or an included file that was missing.</summary>
+/// <param name="Path">
+/// The full path. Symbolic links are not resolved, so reading the file again follows a changed link.
+/// </param>
 /// <param name="Text">The content; empty if the file is missing.</param>
 internal sealed record SourceFile(string Path, string Text)
 {
     /// <summary>Says what is wrong with a file that has become empty, and what to do.</summary>
     public const string Emptied = "has become empty or is missing; to remove its settings, write {} into it";
 
-    /// <summary>Whether it is missing, or has nothing but blanks and comments.</summary>
+    /// <summary>Whether the file is missing, or contains only blanks and comments.</summary>
     public bool IsEmpty
     {
         get
@@ -20,8 +22,8 @@ internal sealed record SourceFile(string Path, string Text)
     }
 
     /// <summary>
-    /// Refuses a configuration with a file that has become empty. That is how a file looks while it is written in
-    /// place, and applying it would remove peers with their queues.
+    /// Refuses a configuration in which a file has become empty. A file is briefly empty while an editor rewrites it in
+    /// place, and applying that state would remove peers together with their queues.
     /// </summary>
     /// <param name="before">The files as they were read last.</param>
     /// <param name="after">The files as they are read now.</param>
@@ -34,7 +36,7 @@ internal sealed record SourceFile(string Path, string Text)
                 ConfigurationProblem.OfText(new ConfigurationOrigin(emptied.Path), $"the file {Emptied}", found: null));
     }
 
-    /// <summary>Returns the file as it is now. If it cannot be read, its text is the reason.</summary>
+    /// <summary>Reads the file again. If it cannot be read, the result has the error message as its text.</summary>
     public SourceFile ReadAgain()
     {
         try

@@ -12,8 +12,9 @@ namespace CretoAkka.Configuration.Keys;
 
 /// <summary>Finds misspelt keys in the section <c>akka</c>, and values that Akka cannot use.</summary>
 /// <remarks>
-/// Akka's own reference configuration says which keys exist. Plugins and applications add others. So an unknown key is
-/// a mistake only if it is almost a known one, or if it stands in a section to which nobody adds keys.
+/// Akka's reference configuration lists the known keys, but plugins and applications add their own. So an unknown key
+/// counts as a mistake only if it is very similar to a known key, or if it is in the TCP transport's section, which
+/// nobody extends.
 /// </remarks>
 internal sealed class AkkaKeys
 {
@@ -37,7 +38,7 @@ internal sealed class AkkaKeys
         $"{Tcp}.ssl.certificate.thumpbrint", $"{Tcp}.ssl.certificate.use-thumprint-over-file",
     ];
 
-    // The transports of Akka for the JVM.
+    // Transports that only Akka for the JVM has. The warning suggests dot-netty instead.
     private static readonly ImmutableHashSet<string> OfOtherPlatform = ["akka.remote.artery", "akka.remote.netty"];
 
     private readonly ProblemList _unknown = new();
@@ -86,17 +87,17 @@ internal sealed class AkkaKeys
                 value.Origin, key, value, "a key that Akka knows", meant is null ? null : $"{path}.{meant}"));
     }
 
-    // Returns the known key that was probably meant; null if the key may belong to a plugin or to the application.
+    // Returns the known key that was probably meant, or null if the key may belong to a plugin or to the application.
     private static string? Meant(string name, ConfigurationNode value, ObjectNode known)
     {
         if (name.Length < 4 || value is ObjectNode { Fields.Keys: var keys } && keys.Any(NamesItsClass))
             return null;
-        var most = name.Length < 8 ? 1 : 2;
+        var maxDistance = name.Length < 8 ? 1 : 2;
         return known.Fields.Keys.Order(StringComparer.Ordinal).FirstOrDefault(
-            key => NearestKey.Distance(name.ToLowerInvariant(), key) <= most && !IsNumbered(name, key));
+            key => NearestKey.Distance(name.ToLowerInvariant(), key) <= maxDistance && !IsNumbered(name, key));
     }
 
-    // A custom dispatcher, mailbox or transport names its class.
+    // A section with such a key defines a custom dispatcher, mailbox or transport, so its name is not a typo.
     private static bool NamesItsClass(string key) =>
         key is "type" or "executor" or "class"
         || key.EndsWith("-type", StringComparison.Ordinal) || key.EndsWith("-class", StringComparison.Ordinal);
@@ -128,14 +129,15 @@ internal sealed class AkkaKeys
 }
 
 /// <summary>
-/// Tells which values Akka can use. Akka itself reads them. The kind of a value follows from the default of its key.
+/// Checks whether Akka can use a value, by reading it with Akka's own getters. The expected type of a value is inferred
+/// from the default of its key.
 /// </summary>
 internal static class AkkaValue
 {
-    private const int HighestPort = 65_535;
-    private const int SmallestFrame = 32_000; // Akka refuses a smaller one.
+    private const int MaxPort = 65_535;
+    private const int MinFrameSize = 32_000; // Akka refuses a smaller frame size.
 
-    // These keys also take values of another kind than their default.
+    // These keys accept several types of value, so the type cannot be inferred from the default.
     private static readonly ImmutableHashSet<string> OfSeveralKinds =
     [
         "akka.log-dead-letters", "akka.remote.log-buffer-size-exceeding", "akka.remote.log-frame-size-exceeding",
@@ -156,8 +158,8 @@ internal static class AkkaValue
             ["akka.remote.dot-netty.tcp.port"] = Port,
             ["akka.remote.dot-netty.tcp.public-port"] = Port,
             ["akka.remote.dot-netty.tcp.maximum-frame-size"] = (
-                string.Create(CultureInfo.InvariantCulture, $"a size from {SmallestFrame}b to {int.MaxValue}b"),
-                static value => value.GetByteSize() is >= SmallestFrame and <= int.MaxValue),
+                string.Create(CultureInfo.InvariantCulture, $"a size from {MinFrameSize}b to {int.MaxValue}b"),
+                static value => value.GetByteSize() is >= MinFrameSize and <= int.MaxValue),
         }.ToImmutableDictionary(StringComparer.Ordinal);
 
     private static (string Expected, Func<HoconValue, bool> Allows) Level => (
@@ -165,15 +167,17 @@ internal static class AkkaValue
         static value => Logging.LogLevelFor(value.GetString()) >= LogLevel.DebugLevel);
 
     private static (string Expected, Func<HoconValue, bool> Allows) Port => (
-        string.Create(CultureInfo.InvariantCulture, $"a port from 0 to {HighestPort}"),
-        static value => value.GetInt() is >= 0 and <= HighestPort);
+        string.Create(CultureInfo.InvariantCulture, $"a port from 0 to {MaxPort}"),
+        static value => value.GetInt() is >= 0 and <= MaxPort);
 
     private static (string Expected, Func<HoconValue, bool> Allows) Host => (
         "the name or address of a host, without a port",
         static value => value.GetString() is null or ""
             || Uri.CheckHostName(value.GetString()) != UriHostNameType.Unknown);
 
-    /// <summary>Returns the expected value of a key; null if Akka can use the value that it has.</summary>
+    /// <summary>
+    /// Returns a description of the values that a key accepts, or null if Akka can use the given value.
+    /// </summary>
     /// <param name="key">The full key.</param>
     /// <param name="value">The value.</param>
     /// <param name="known">The value in Akka's reference configuration.</param>
@@ -191,7 +195,8 @@ internal static class AkkaValue
         return IsRead(allows, value) ? null : expected;
     }
 
-    // Some switches also take a duration, and some durations can be switched off.
+    // Switches and durations share one check, because some of Akka's switches also accept a duration, and some
+    // durations accept "off".
     private static (string Expected, Func<HoconValue, bool> Allows) KindOf(ConfigurationNode known) => known switch
     {
         ArrayNode => ("a list in [ ]", static value => value.GetStringList() is { Count: > 0 }),

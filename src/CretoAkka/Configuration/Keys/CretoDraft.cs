@@ -4,7 +4,7 @@ using CretoAkka.Core.Latency;
 
 namespace CretoAkka.Configuration.Keys;
 
-/// <summary>All settings except those of single peers, while they are read.</summary>
+/// <summary>The settings of a node while they are being read, without the sections of individual peers.</summary>
 internal sealed record CretoDraft
 {
     private static readonly FailureRateRule NoRule = new(0.5, 20, CretoKeys.SessionOutcomes, TimeSpan.FromSeconds(30));
@@ -21,9 +21,7 @@ internal sealed record CretoDraft
     public required MemorySettings Memory { get; init; }
     public required int MaxPeers { get; init; }
 
-    /// <summary>
-    /// A draft without values. The reference configuration, which has a value for every key, fills it.
-    /// </summary>
+    /// <summary>A draft with placeholder values. Reading the reference configuration replaces all of them.</summary>
     public static CretoDraft Blank => new()
     {
         Node = "",
@@ -81,8 +79,8 @@ internal sealed record CretoDraft
 }
 
 /// <summary>
-/// The settings of a peer while they are read. It also keeps the values of sections that are off, because a peer may
-/// turn them on again.
+/// The settings of a peer while they are being read. Unlike <see cref="PeerSettings"/>, a draft keeps the values of
+/// disabled sections, because a peer's own section may enable them again.
 /// </summary>
 internal sealed record PeerDraft
 {
@@ -112,9 +110,7 @@ internal sealed record PeerDraft
         Slow = settings.SlowCalls ?? NoSlowRule,
     };
 
-    /// <summary>
-    /// A draft without values. The reference configuration, which has a value for every key, fills it.
-    /// </summary>
+    /// <summary>A draft with placeholder values. Reading the reference configuration replaces all of them.</summary>
     public static PeerDraft Blank => Of(new PeerSettings
     {
         Circuit = CircuitPolicy.Default,

@@ -6,7 +6,7 @@ using CretoAkka.Core.Quorums;
 namespace CretoAkka.Configuration.Keys;
 
 /// <summary>All keys of <c>creto</c> except those in a peer's own section.</summary>
-/// <remarks>To add one, follow "Add a setting" in docs/contributing.md.</remarks>
+/// <remarks>To add a key, follow "Add a setting" in docs/contributing.md.</remarks>
 internal static class CretoKeys
 {
     public const string Root = "creto";
@@ -232,7 +232,8 @@ internal static class PeerKeys
             d => d.Settings.Session, (d, v) => d with { Settings = d.Settings with { Session = v } }),
     ];
 
-    // If periods do not grow, the maximum has no effect, and settings built in code may leave it unlimited.
+    // Without back-off, backoff.max has no effect, and settings built in code may leave it unlimited. Return a value
+    // that passes the range check in that case.
     private static TimeSpan MaxPeriod(PeerDraft draft) =>
         draft.Backoff.Grows ? draft.Backoff.Maximum : Ranges.MaxTime;
 

@@ -17,8 +17,9 @@ internal static class EffectiveSettings
         _ => [new(key, Shown(key, ((TextNode)node).Text), node.Origin)],
     };
 
+    // Masks the dashboard token. EndsWith also matches the token of a named instance.
     private static string Shown(string key, string value) =>
-        value.Length > 0 && key.EndsWith($".{DashboardKeys.Token.Path}", StringComparison.Ordinal) // Of instances too.
+        value.Length > 0 && key.EndsWith($".{DashboardKeys.Token.Path}", StringComparison.Ordinal)
             ? Secret.Mask
             : value;
 }

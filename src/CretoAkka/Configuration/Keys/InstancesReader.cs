@@ -4,7 +4,8 @@ using CretoAkka.Configuration.Hocon;
 namespace CretoAkka.Configuration.Keys;
 
 /// <summary>
-/// Reads the section <c>creto</c>, and for each instance that section overridden by the section of the instance.
+/// Reads the settings of all instances. The unnamed instance uses the section <c>creto</c>. A named instance uses the
+/// same section, overridden by its own section.
 /// </summary>
 internal sealed class InstancesReader
 {
@@ -21,7 +22,8 @@ internal sealed class InstancesReader
         ImmutableArray.CreateBuilder<ConfigurationProblem>();
 
     /// <summary>
-    /// Reads everything. If the common settings have errors, the instances are not read, so no error is repeated.
+    /// Reads all settings. If the common settings have errors, the named instances are skipped, because each would
+    /// repeat those errors.
     /// </summary>
     public InstancesReader(ObjectNode section)
     {
@@ -36,7 +38,7 @@ internal sealed class InstancesReader
                 ReadInstance(name, node, rest);
     }
 
-    /// <summary>The settings of the circuits without a name.</summary>
+    /// <summary>The settings of the unnamed instance.</summary>
     public CretoSettings Settings { get; }
 
     /// <summary>The settings of the instances, by name.</summary>
@@ -69,7 +71,7 @@ internal sealed class InstancesReader
     private void Refuse(ConfigurationNode node, string key, string expected) =>
         _problems.Add(ConfigurationProblem.OfNode(node.Origin, $"{CretoKeys.Root}.{Section}{key}", node, expected));
 
-    // The name becomes a part of an actor name.
+    // The characters are restricted because the name becomes part of an actor name.
     private static bool IsName(string name) =>
         name.Length is > 0 and <= MaxNameLength && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
 }

@@ -3,10 +3,12 @@ using CretoAkka.Core.Quorums;
 
 namespace CretoAkka.Configuration.Keys;
 
-/// <summary>Finds members that are too few to tolerate a fault. No circuit to one of them ever opens.</summary>
+/// <summary>
+/// Warns if there are too few members to tolerate a fault. In that case, no circuit to a member ever opens.
+/// </summary>
 internal static class NoFaultTolerated
 {
-    /// <summary>Returns the warning about members; null if they tolerate a fault, or are this node alone.</summary>
+    /// <summary>Returns the warning, or null if the members tolerate a fault or this node is the only member.</summary>
     public static string? Explain(FaultModel model, IReadOnlyCollection<long> weights)
     {
         var total = weights.Aggregate(Int128.Zero, (sum, weight) => sum + weight);
@@ -20,7 +22,7 @@ internal static class NoFaultTolerated
             $"{weights.Count} members tolerate no fault, so no circuit to a member opens; {remedy}");
     }
 
-    /// <summary>Returns the warnings about the members of all instances; none if the settings have errors.</summary>
+    /// <summary>Returns the warnings for all instances. Returns nothing if the settings have errors.</summary>
     public static IEnumerable<ConfigurationProblem> Find(ObjectNode root)
     {
         if (root.Find([CretoKeys.Root]) is not ObjectNode section

@@ -3,7 +3,7 @@ using CretoAkka.Configuration.Values;
 
 namespace CretoAkka.Configuration.Keys;
 
-/// <summary>A key of a section, with everything that is known about it. Immutable.</summary>
+/// <summary>Describes one configuration key: its path, and the values that it accepts. Immutable.</summary>
 internal abstract class SettingKey(string path)
 {
     /// <summary>The key, relative to its section.</summary>
@@ -17,7 +17,7 @@ internal abstract class SettingKey(string path)
     /// <summary>Whether the value may be a list.</summary>
     public abstract bool IsList { get; }
 
-    /// <summary>Returns whether a text is a value of this key, in range or not.</summary>
+    /// <summary>Returns whether a text can be parsed as a value of this key. Does not check the range.</summary>
     public abstract bool CanRead(string text);
 }
 
@@ -25,7 +25,8 @@ internal abstract class SettingKey(string path)
 internal abstract class SettingKey<TDraft>(string path) : SettingKey(path)
 {
     /// <summary>
-    /// Reads a text and stores its value in the draft; false if the text is not a valid value or is out of range.
+    /// Parses a text and stores its value in the draft. Returns false if the text is invalid or the value is out of
+    /// range.
     /// </summary>
     public abstract bool TryApply(ref TDraft draft, string text, out string? meant);
 
@@ -38,7 +39,9 @@ internal abstract class SettingKey<TDraft>(string path) : SettingKey(path)
     /// <summary>Returns the stored value.</summary>
     public abstract object? ValueOf(TDraft draft);
 
-    /// <summary>Returns the same key for an outer draft that contains this one.</summary>
+    /// <summary>
+    /// Returns this key as seen from an outer draft, which holds this key's draft in the given section.
+    /// </summary>
     public SettingKey<TOuter> Within<TOuter>(
         string section, Func<TOuter, TDraft> get, Func<TOuter, TDraft, TOuter> set) =>
         new NestedKey<TOuter, TDraft>(section, this, get, set);
@@ -106,7 +109,9 @@ internal sealed class SettingKeyTable<TDraft>
     private readonly ImmutableSortedSet<string> _ofNames;
 
     /// <param name="keys">The keys.</param>
-    /// <param name="ofNames">The inner sections whose keys are names, which another reader handles.</param>
+    /// <param name="ofNames">
+    /// The inner sections whose keys are names that the user chooses, such as peers. Another reader handles them.
+    /// </param>
     public SettingKeyTable(IEnumerable<SettingKey<TDraft>> keys, params IEnumerable<string> ofNames)
     {
         _keys = keys.ToImmutableDictionary(key => key.Path, StringComparer.Ordinal);

@@ -22,7 +22,9 @@ internal sealed class SettingsCheck
         return check._problems.ToImmutable();
     }
 
-    /// <summary>Checks the settings of one peer; null: the settings are for all peers.</summary>
+    /// <summary>
+    /// Checks the settings of one peer, or the settings for all peers if <paramref name="peer"/> is null.
+    /// </summary>
     public static ImmutableArray<ConfigurationProblem> Of(PeerSettings settings, PeerId? peer)
     {
         var check = new SettingsCheck(peer);
@@ -55,7 +57,8 @@ internal sealed class SettingsCheck
             Refuse(DashboardKeys.Token, all, SettingsBuilder.ExpectedToken);
     }
 
-    // An error in a value that comes from the common settings is reported there, once.
+    // Checks only the values that the peer overrides. An error in an inherited value is reported once, for the common
+    // settings.
     private void CheckPeer(PeerId peer, PeerDraft draft, PeerDraft @default)
     {
         if (!SettingsBuilder.IsName(peer.Value))
@@ -95,9 +98,9 @@ internal sealed class SettingsCheck
     }
 }
 
-/// <summary>Checks the rules between two keys.</summary>
+/// <summary>Checks that pairs of keys are in order, such as a minimum and its maximum.</summary>
 /// <param name="location">
-/// Returns the full name of a key and the origin of its value, for a peer (null: for all peers).
+/// Returns the full name of a key and the origin of its value, for one peer or (with null) for all peers.
 /// </param>
 /// <param name="problems">Receives the errors.</param>
 internal sealed class OrderCheck(
@@ -137,7 +140,10 @@ internal sealed class OrderCheck(
         key is SettingKey<PeerDraft> own ? own.Write(draft) : ((SettingKey<CretoDraft>)key).Write(all);
 }
 
-/// <summary>A rule: the first key must not be greater than the second, where the rule applies. Immutable.</summary>
+/// <summary>
+/// The rule that <paramref name="Low"/> must not exceed <paramref name="High"/> whenever <paramref name="Applies"/> is
+/// true. Immutable.
+/// </summary>
 internal sealed record SettingOrder(SettingKey Low, SettingKey High, Func<CretoDraft, PeerDraft, bool> Applies)
 {
     /// <summary>Rules between the settings of one peer.</summary>
@@ -155,21 +161,23 @@ internal sealed record SettingOrder(SettingKey Low, SettingKey High, Func<CretoD
     /// <summary>Rules between the settings of a peer and the common settings.</summary>
     public static readonly ImmutableArray<SettingOrder> OfAll =
     [
-        // The interval between pings to a peer whose circuit is open doubles up to this timeout.
+        // The ping interval of an open circuit starts at probe-interval and doubles up to timeout.
         new(CretoKeys.ProbeInterval, PeerKeys.Timeout, (_, peer) => peer.Settings.Session),
         // The acknowledgement timeout lies between these two values.
         new(CretoKeys.SessionMinTimeout, PeerKeys.MaxTimeout, (_, peer) => peer.Settings.Session && peer.AdaptiveOn),
         new(CretoKeys.MaxQueueBytes, CretoKeys.MaxTotalBytes,
             (all, _) => all.Fallback.MaxQueueBytes != FallbackSettings.DefaultMaxQueueBytes),
         new(CretoKeys.WindowBytes, CretoKeys.WindowMaxBytes, (all, _) => all.Session.WindowMaxBytes != 0),
-        // An idle member sends only one keep-alive in this interval.
+        // An idle member is heard only once per keep-alive, so a shorter window would count it as silent.
         new(CretoKeys.KeepAlive, QuorumKeys.LocalIsolationWindow, (all, _) => !all.Quorum.Members.IsEmpty),
     ];
 
     /// <summary>Returns whether the rule is broken.</summary>
     public bool IsBroken(CretoDraft all, PeerDraft peer) => Applies(all, peer) && Compare(all, peer) > 0;
 
-    /// <summary>Returns whether both values are the same for two peers.</summary>
+    /// <summary>
+    /// Returns whether the rule sees the same values for two peers, and applies to both or to neither.
+    /// </summary>
     public bool IsAlike(CretoDraft all, PeerDraft peer, PeerDraft other) =>
         Equals(ValueOf(Low, all, peer), ValueOf(Low, all, other))
         && Equals(ValueOf(High, all, peer), ValueOf(High, all, other))
@@ -190,8 +198,8 @@ internal sealed record SettingOrder(SettingKey Low, SettingKey High, Func<CretoD
 internal static class AddressCheck
 {
     /// <summary>
-    /// Returns each peer whose address another peer already has, sorted by name, and the expected value. Addresses that
-    /// differ only in case are the same: the names of hosts have no case.
+    /// Returns each peer whose address another peer already has, sorted by name, with the text for its error message.
+    /// Addresses are compared ignoring case, because host names are case-insensitive.
     /// </summary>
     public static IEnumerable<(PeerId Peer, PeerDraft Draft, string Expected)> Shared(
         IEnumerable<KeyValuePair<PeerId, PeerDraft>> peers) =>
@@ -207,8 +215,8 @@ internal static class AddressCheck
 }
 
 /// <summary>
-/// Checks that this node is a member. A file alone cannot show this, because a node without a name uses the name of its
-/// actor system.
+/// Checks that this node is a member. This check needs the actor system, because a node without a configured name uses
+/// the name of its actor system.
 /// </summary>
 internal static class MembersCheck
 {
@@ -249,9 +257,7 @@ internal sealed class ProblemList
             _problems.Add(problem);
     }
 
-    /// <summary>
-    /// Returns the errors in the order in which they were written; those of the same place are sorted by key.
-    /// </summary>
+    /// <summary>Returns the errors ordered by file, line and column, and then by key.</summary>
     public ImmutableArray<ConfigurationProblem> ToImmutable() =>
     [
         .. _problems

@@ -4,7 +4,7 @@ using CretoAkka.Configuration.Hocon;
 namespace CretoAkka.Configuration.Keys;
 
 /// <summary>A setting that differs between two sets of settings. Immutable.</summary>
-/// <param name="Key">The full key, without that of an instance.</param>
+/// <param name="Key">The full key, without the prefix of a named instance.</param>
 /// <param name="Before">The value before.</param>
 /// <param name="After">The value after.</param>
 /// <param name="IsReadAtStart">Whether a node reads the setting only when it starts.</param>
@@ -20,7 +20,8 @@ internal static class SettingsDifference
     private const string None = "none";
     private const string PeersKey = $"{CretoKeys.Root}.{CretoKeys.Circuits}.{CretoKeys.Peers}";
 
-    // The sections and keys that can change while the node runs. The others are built into its queues and sessions.
+    // The sections and keys that can change while the node runs. All other settings are fixed when the node creates its
+    // queues and sessions.
     private static readonly ImmutableArray<string> Reloadable =
     [
         $"{CretoKeys.Circuits}.", $"{DashboardKeys.Section}.", "quorum.epoch", "quorum.margin", "quorum.max-open",
@@ -43,7 +44,7 @@ internal static class SettingsDifference
 
     private static bool IsReloadable(string path) =>
         !path.StartsWith($"{CretoKeys.Circuits}.fallback.", StringComparison.Ordinal)
-        && Reloadable.Any(followed => path.StartsWith(followed, StringComparison.Ordinal));
+        && Reloadable.Any(prefix => path.StartsWith(prefix, StringComparison.Ordinal));
 
     private static IEnumerable<SettingChange> OfPeer(PeerId peer, CretoSettings before, CretoSettings after)
     {
@@ -52,11 +53,12 @@ internal static class SettingsDifference
             return [new(path, None, Shown(after.Peers[peer]), IsReadAtStart: false)];
         if (!after.Peers.TryGetValue(peer, out var now))
             return [new(path, Shown(old), None, IsReadAtStart: false)];
-        // A change that is the same for all peers is reported once, without their names.
+        // Skip the keys that the peer inherits. A change of the common settings is reported once, not for each peer.
         var own = PeerKeys.Own.Where(key =>
             !IsSame(key, PeerDraft.Of(old), PeerDraft.Of(before.Default))
             || !IsSame(key, PeerDraft.Of(now), PeerDraft.Of(after.Default)));
-        // A peer cannot lose its address or its session while messages wait for it.
+        // Changing whether a peer has a session, or removing its address, needs a restart, because messages may be
+        // waiting for the peer.
         return Changes(own, PeerDraft.Of(old), PeerDraft.Of(now), $"{path}.", key =>
             key.Path == "session" || (key == PeerKeys.Address && now.Address is null));
     }
@@ -80,7 +82,8 @@ internal static class SettingsDifference
     private static string Shown<TDraft>(SettingKey<TDraft> key, TDraft draft) =>
         HoconText.Value(key.Write(draft));
 
-    // Not a plain comparison: a secret is written as a mask, and a list is a new object each time it is read.
+    // Values are compared as text, because a list is a new object each time it is read. Secrets are compared by value,
+    // because their text is always the mask.
     private static bool IsSame<TDraft>(SettingKey<TDraft> key, TDraft before, TDraft after) => key.IsSecret
         ? Equals(key.ValueOf(before), key.ValueOf(after))
         : key.Write(before) == key.Write(after);

@@ -5,7 +5,9 @@ using CretoAkka.Configuration.Values;
 
 namespace CretoAkka.Configuration.Keys;
 
-/// <summary>Reads the section <c>creto</c>, or that of an instance. Use one reader for each section.</summary>
+/// <summary>
+/// Reads the section <c>creto</c>, or the section of a named instance. Use one reader for each section.
+/// </summary>
 /// <param name="section">The section.</param>
 /// <param name="root">The full key of the section, for error messages.</param>
 internal sealed class SettingsReader(ObjectNode section, string root = CretoKeys.Root)
@@ -20,14 +22,15 @@ internal sealed class SettingsReader(ObjectNode section, string root = CretoKeys
 
     private readonly ProblemList _problems = new();
 
-    /// <summary>Reads the settings. <see cref="Problems"/> has their errors, if there are any.</summary>
+    /// <summary>Reads the settings. Any errors are collected in <see cref="Problems"/>.</summary>
     public CretoSettings Read()
     {
         var all = new SectionReader<CretoDraft>(AllKeys, $"{root}.", _problems)
             .Read(section, CretoDraft.Blank);
         all = all with { Quorum = all.Quorum with { Members = MembersReader.Read(section, root, _problems) } };
         var peers = ReadPeers(all.Default);
-        // A value that could not be read is still empty, and would break rules between keys.
+        // Check the rules between keys only if every value was read. An unreadable value is still a placeholder, and
+        // would cause false errors.
         if (_problems.ToImmutable().IsEmpty)
         {
             var check = new OrderCheck(LocationOf, _problems);
@@ -41,7 +44,7 @@ internal sealed class SettingsReader(ObjectNode section, string root = CretoKeys
         return SettingsBuilder.Build(all, peers);
     }
 
-    /// <summary>The errors, in the order in which they were written.</summary>
+    /// <summary>The errors, ordered by their position in the configuration.</summary>
     public ImmutableArray<ConfigurationProblem> Problems => _problems.ToImmutable();
 
     private ImmutableDictionary<PeerId, PeerDraft> ReadPeers(PeerDraft @default)
@@ -128,7 +131,7 @@ internal sealed class SettingsReader(ObjectNode section, string root = CretoKeys
 /// <summary>Reads a section into a draft. Errors go to <paramref name="problems"/>, and reading continues.</summary>
 internal sealed class SectionReader<TDraft>(SettingKeyTable<TDraft> table, string prefix, ProblemList problems)
 {
-    /// <summary>Reads a section, except its inner sections whose keys are names.</summary>
+    /// <summary>Reads a section, except the inner sections whose keys are names that the user chooses.</summary>
     public TDraft Read(ObjectNode section, TDraft draft)
     {
         Read(section, above: "", ref draft);
@@ -171,7 +174,8 @@ internal sealed class SectionReader<TDraft>(SettingKeyTable<TDraft> table, strin
         _ => null,
     };
 
-    // A misspelled key may hold the secret that was meant for the most similar key, so its value is hidden too.
+    // If the most similar known key is a secret, the value is masked, because the unknown key may be a misspelling of
+    // that key.
     private void RefuseUnknown(string path, ConfigurationNode node)
     {
         var nearest = table.Nearest(path);
@@ -184,7 +188,8 @@ internal sealed class SectionReader<TDraft>(SettingKeyTable<TDraft> table, strin
             isName ? Quoted(path, node) : prefix + nearest));
     }
 
-    // Returns the key of a peer whose name was written without quotes, so that each dot in it began a section.
+    // HOCON reads a peer name with unquoted dots as nested sections. Returns the key with the whole name in quotes, as
+    // a suggestion for the error message.
     private string Quoted(string path, ConfigurationNode node)
     {
         var name = prefix.LastIndexOf($".{CretoKeys.Peers}.", StringComparison.Ordinal) + CretoKeys.Peers.Length + 2;
@@ -238,7 +243,7 @@ internal static class MembersReader
         return read.ToImmutable();
     }
 
-    // Returns the expected value; null if this one is valid.
+    // Returns a description of the valid values for the error message, or null if the member is valid.
     private static string? Expected(string name, ConfigurationNode node, out long weight)
     {
         weight = 0;
@@ -272,7 +277,8 @@ internal static class SettingsBuilder
 
     public static bool IsName(string name) => name.Length is > 0 and <= PeerId.MaxLength;
 
-    // A node without a name uses the name of its actor system, which is not known here.
+    // A node without a configured name uses the name of its actor system, which is not known here. MembersCheck checks
+    // such a node later.
     public static bool IsNonMember(CretoDraft all) =>
         all is { Node.Length: > 0, Quorum.Members: { IsEmpty: false } members }
         && IsName(all.Node)

@@ -3,24 +3,28 @@ using CretoAkka.Configuration.Values;
 
 namespace CretoAkka.Configuration.Keys;
 
-/// <summary>Finds sections of <c>creto</c> that stand outside it, where nothing reads them.</summary>
+/// <summary>
+/// Finds sections that belong inside <c>creto</c> but were written outside it, where they have no effect.
+/// </summary>
 internal static class StraySections
 {
     private const string Expected = $"this key inside the section {CretoKeys.Root}, because it has no effect elsewhere";
 
-    /// <summary>Returns one problem for each such section, at its first value.</summary>
+    /// <summary>Returns one problem for each such section, located at the section's first value.</summary>
     public static IEnumerable<ConfigurationProblem> Find(ObjectNode root) =>
         from section in Candidates(root)
         let first = Leaves("", section.Value)
             .OrderBy(leaf => leaf.Value.Origin.Line)
             .ThenBy(leaf => leaf.Value.Origin.Column)
             .FirstOrDefault()
-        // Skip configuration that Akka has parsed: its sections session or metrics may belong to another library.
+        // In configuration that Akka has parsed, a top-level section such as session or metrics may belong to another
+        // library. There, report only circuit-breaker and misplaced copies of creto.
         where first.Value is not null
             && (first.Value.Origin != ConfigurationOrigin.Unknown || section.Within is "" or $"{CretoKeys.Circuits}.")
         select Problem(section.Path, section.Within, first.Path[1..], first.Value);
 
-    // The path of each section, and the path that its keys would have within creto.
+    // Returns the suspicious sections. Path is where a section is, and Within is the prefix that its keys would have
+    // inside creto.
     private static IEnumerable<(string Path, string Within, ObjectNode Value)> Candidates(ObjectNode root)
     {
         foreach (var (key, value) in root.Fields.OrderBy(field => field.Key, StringComparer.Ordinal))
@@ -46,7 +50,7 @@ internal static class StraySections
     private static ConfigurationNode Shown(string meant, ConfigurationNode value) =>
         SettingsReader.AllKeys.Find(meant) is { IsSecret: true } ? new TextNode(Secret.Mask, value.Origin) : value;
 
-    // Sections whose keys are names accept any key. Their content is not checked here.
+    // In a section whose keys are names that the user chooses, such as peers, every key counts as known.
     private static bool IsKnown(string path) =>
         SettingsReader.AllKeys.Find(path) is not null
         || SettingsReader.AllKeys.Names.Any(names => path.StartsWith($"{names}.", StringComparison.Ordinal));

@@ -3,14 +3,16 @@ using CretoAkka.Configuration.Hocon;
 namespace CretoAkka.Configuration.Keys;
 
 /// <summary>
-/// Finds each <c>request-timeout</c> that has no effect, because the adaptive timeout is on. There is no warning if
-/// <c>base-timeout</c> has the same value: then both were set on purpose, as in the profiles.
+/// Finds each <c>request-timeout</c> that has no effect because the adaptive timeout is on. There is no warning if
+/// <c>base-timeout</c> has the same value, because then both were set on purpose, as the profiles do.
 /// </summary>
 internal static class UnusedTimeouts
 {
     private const string Expected = "adaptive-timeout.enabled = off with it, because the adaptive timeout replaces it";
 
-    /// <summary>Returns one problem for each unused timeout; none if the section <c>creto</c> has errors.</summary>
+    /// <summary>
+    /// Returns one problem for each unused timeout. Returns nothing if the section <c>creto</c> has errors.
+    /// </summary>
     public static IEnumerable<ConfigurationProblem> Find(ObjectNode root)
     {
         if (root.Find([CretoKeys.Root]) is not ObjectNode section)
@@ -42,7 +44,8 @@ internal static class UnusedTimeouts
             Expected,
             $"{path}.{PeerKeys.BaseTimeout.Path}");
 
-    // Configuration that Akka has read may contain the reference configuration, without the origin of its values.
+    // Configuration that Akka has parsed has no origins, and may include reference.conf. There, a value that equals the
+    // default counts as not set by the user.
     private static bool IsDefault(ConfigurationNode written, PeerSettings settings) =>
         CretoConfiguration.IsReference(written.Origin)
         || (written.Origin == ConfigurationOrigin.Unknown

@@ -3,11 +3,14 @@ using CretoAkka.Configuration.Hocon;
 namespace CretoAkka.Configuration.Keys;
 
 /// <summary>
-/// Finds keys that one file sets twice. The first value has no effect; often, two peers were given the same name.
+/// Finds keys that one file sets twice, so that the first value has no effect. A common cause is two peers with the
+/// same name.
 /// </summary>
 internal static class WrittenTwice
 {
-    /// <summary>Returns one problem for each such key, at its later value. It does not show the values.</summary>
+    /// <summary>
+    /// Returns one problem for each such key, located at the later value. The problem does not quote the values.
+    /// </summary>
     public static IEnumerable<ConfigurationProblem> Find(ObjectExpression whole)
     {
         var problems = new ProblemList();

@@ -5,21 +5,22 @@ internal static class NearestKey
 {
     private const int MaxComparedLength = 200;
 
-    // A correct key in the wrong section is more likely than a key that is only a little similar.
-    private const int OtherSection = 3;
+    // Added to the distance if only the last segments of two keys are compared. It is small, because a correct key in
+    // the wrong section is a more likely mistake than a badly misspelled key.
+    private const int OtherSectionPenalty = 3;
 
     /// <summary>Returns the most similar known key. All keys are dotted paths.</summary>
     public static string Of(string wrong, IEnumerable<string> known)
     {
         var lastWrong = Last(wrong);
         return known
-            .OrderBy(key => Math.Min(Distance(wrong, key), Distance(lastWrong, Last(key)) + OtherSection))
+            .OrderBy(key => Math.Min(Distance(wrong, key), Distance(lastWrong, Last(key)) + OtherSectionPenalty))
             .ThenBy(key => Distance(wrong, key))
             .ThenBy(key => key, StringComparer.Ordinal)
             .First();
     }
 
-    /// <summary>Returns the most similar known word; null if none is similar enough.</summary>
+    /// <summary>Returns the most similar known word, or null if no word is similar enough.</summary>
     public static string? Close(string wrong, IEnumerable<string> known)
     {
         var nearest = known.MinBy(word => Distance(wrong, word))!;

@@ -15,13 +15,17 @@ internal abstract class ValueKind<T>
     /// <summary>Whether the value must not be shown.</summary>
     public virtual bool IsSecret => false;
 
-    /// <summary>Whether the value may be a list. Its items are then read as one text in brackets.</summary>
+    /// <summary>
+    /// Whether the value may be a list. A list is passed to <see cref="TryRead"/> as one text, such as <c>[a, b]</c>.
+    /// </summary>
     public virtual bool IsList => false;
 
     /// <summary>Reads a value, which may still be out of range.</summary>
     /// <param name="text">The text.</param>
     /// <param name="value">The value.</param>
-    /// <param name="meant">If the text is not a value, the value that was probably meant; null: not known.</param>
+    /// <param name="meant">
+    /// If the text is invalid, a suggestion for the error message. Null if there is no suggestion.
+    /// </param>
     public abstract bool TryRead(string text, [MaybeNullWhen(false)] out T value, out string? meant);
 
     /// <summary>Returns whether a value is in range.</summary>
@@ -31,7 +35,9 @@ internal abstract class ValueKind<T>
     public abstract string Write(T value);
 }
 
-/// <summary>One of several words. If several words have the same value, the first one is written.</summary>
+/// <summary>
+/// A choice among fixed words. If several words mean the same value, the first word is used for output.
+/// </summary>
 internal sealed class Choice<T>(params (string Word, T Value)[] choices) : ValueKind<T> where T : struct
 {
     public override string Expected =>
@@ -57,7 +63,7 @@ internal static class Choices
         new(("on", true), ("off", false), ("true", true), ("false", false), ("yes", true), ("no", false));
 }
 
-/// <summary>An optional value. A given word stands for no value.</summary>
+/// <summary>An optional value. The word <paramref name="none"/> stands for null.</summary>
 internal sealed class Optional<T>(string none, ValueKind<T> kind) : ValueKind<T?> where T : struct
 {
     public override string Expected => $"{none} or {kind.Expected}";
@@ -81,7 +87,7 @@ internal sealed class Optional<T>(string none, ValueKind<T> kind) : ValueKind<T?
     public override string Write(T? value) => value is { } some ? kind.Write(some) : none;
 }
 
-/// <summary>A secret text, or none. It can be read, but it is never written.</summary>
+/// <summary>A secret text, which may be empty. It is always written as <see cref="Mask"/>.</summary>
 internal sealed class Secret(int min, int max) : ValueKind<string>
 {
     /// <summary>Stands for the secret in every output. It is too short to be a valid secret.</summary>
@@ -99,7 +105,7 @@ internal sealed class Secret(int min, int max) : ValueKind<string>
         return true;
     }
 
-    // The characters that an HTTP header can hold and that can be compared byte by byte.
+    // Only visible ASCII characters are allowed, because they fit into an HTTP header and can be compared byte by byte.
     public override bool Allows(string value) =>
         value is { Length: 0 }
         || (value?.Length >= min && value.Length <= max && value.All(c => c is > ' ' and < '\x7f'));
@@ -140,7 +146,7 @@ internal sealed class Number(double min, double max, bool aboveMin = false, bool
         return double.TryParse(text, Plain, CultureInfo.InvariantCulture, out value);
     }
 
-    // Written so that NaN is not allowed.
+    // Every comparison with NaN is false, so this form refuses NaN.
     public override bool Allows(double value) =>
         (aboveMin ? value > min : value >= min) && (belowMax ? value < max : value <= max);
 
@@ -176,7 +182,7 @@ internal sealed class ByteSize(long min, long max) : ValueKind<long>
             return false;
         if (!BytesPerUnit.TryGetValue(unit, out var bytes))
         {
-            // KB may mean 1000 or 1024 bytes.
+            // KB is refused because it may mean 1000 or 1024 bytes. Suggest both.
             if (unit is "KB" or "kb")
                 meant = string.Create(CultureInfo.InvariantCulture, $"{number}KiB or {number}kB");
             return false;
@@ -252,7 +258,8 @@ internal sealed class Duration(TimeSpan min, TimeSpan max) : ValueKind<TimeSpan>
         return "0s";
     }
 
-    // Other ways to write a duration: 00:00:30, PT30S, 30sec, 1m30s.
+    // Suggests the HOCON form of a duration that was written in another format, such as 00:00:30, PT30S, 30sec or
+    // 1m30s.
     private string? Guess(string text)
     {
         var trimmed = text.Trim();
@@ -297,7 +304,7 @@ internal sealed class Duration(TimeSpan min, TimeSpan max) : ValueKind<TimeSpan>
         return value > TimeSpan.Zero;
     }
 
-    // Also abbreviations, such as sec and min, and capitals.
+    // Also accepts abbreviations, such as sec and min, and upper case.
     private static decimal? TicksOf(string unit)
     {
         if (TicksPerUnit.TryGetValue(unit, out var ticks))
@@ -378,7 +385,7 @@ internal sealed class ActorAddress : ValueKind<string?>
     public override string Write(string? value) => value ?? "";
 }
 
-/// <summary>A list of texts that compares by content, as the values of settings must.</summary>
+/// <summary>A list of strings that is compared by content, so that equal settings compare as equal.</summary>
 internal readonly struct TextList(ImmutableArray<string> items) : IEquatable<TextList>
 {
     public static readonly TextList Empty = new([]);
@@ -392,7 +399,7 @@ internal readonly struct TextList(ImmutableArray<string> items) : IEquatable<Tex
     public override int GetHashCode() => items.IsDefault ? 0 : items.Length;
 }
 
-/// <summary>A list of names of assemblies and types. In a single text, commas separate them.</summary>
+/// <summary>A list of names of assemblies and types. It may also be written as one comma-separated text.</summary>
 internal sealed class CodeNames(int max) : ValueKind<ImmutableArray<string>>
 {
     private const int MaxLength = 512;
@@ -421,7 +428,7 @@ internal sealed class CodeNames(int max) : ValueKind<ImmutableArray<string>>
         && name.All(c => char.IsLetterOrDigit(c) || c is '.' or '_' or '+' or '-');
 }
 
-/// <summary>A list of HTTP addresses of nodes. In a single text, commas separate them.</summary>
+/// <summary>A list of HTTP addresses of nodes. It may also be written as one comma-separated text.</summary>
 internal sealed class NodeAddresses(int max) : ValueKind<ImmutableArray<string>>
 {
     private const int MaxLength = 256;
@@ -445,7 +452,7 @@ internal sealed class NodeAddresses(int max) : ValueKind<ImmutableArray<string>>
     public override string Write(ImmutableArray<string> value) =>
         $"[{string.Join(", ", value.IsDefault ? [] : value)}]";
 
-    // The address must have the form of a browser's origin, so that the two can be compared as texts.
+    // The address must have exactly the form of a browser's Origin header, so that the two can be compared as strings.
     private static bool IsAddress(string address) =>
         address is { Length: <= MaxLength }
         && Uri.TryCreate(address, UriKind.Absolute, out var uri)
