@@ -8,8 +8,9 @@ namespace CretoAkka.Authentication;
 /// Authenticates peers by their Ed25519 keys, and derives a fresh key for each session by X25519. Thread-safe.
 /// </summary>
 /// <remarks>
-/// Give it to <see cref="PeerCircuitsSetup.Authenticator"/> on every node. The nodes must know each other's public keys
-/// beforehand, as they know the membership. The keys of an instance are fixed: to change them, create another instance.
+/// Assign an instance to <see cref="PeerCircuitsSetup.Authenticator"/> on every node. The nodes must know each other's
+/// public keys in advance, just as they know the membership. The keys of an instance are fixed: to change them, create
+/// another instance.
 /// </remarks>
 /// <example>
 /// <code>

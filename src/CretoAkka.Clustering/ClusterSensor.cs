@@ -7,7 +7,7 @@ using static Akka.Cluster.ClusterEvent;
 
 namespace CretoAkka.Clustering;
 
-/// <summary>Keeps the peers and members of this node's circuits in step with its Akka.Cluster.</summary>
+/// <summary>Synchronizes the peers and members of this node's circuits with its Akka.Cluster membership.</summary>
 public static class ClusterSensor
 {
     private const string DefaultActorName = "creto-cluster";
@@ -18,16 +18,17 @@ public static class ClusterSensor
     /// gets a hint (<see cref="Peers.PeerHint"/>), which never counts as a success or failure.
     /// </summary>
     /// <remarks>
-    /// A node that the cluster has downed may only hang, so it stays a peer and member: the protocol must tolerate it
-    /// as a failed one. It leaves when its process has restarted and leaves in order, when another node comes up under
-    /// its name, or when this sensor is stopped and started again. Nodes that start later do not know of it. So the
-    /// sensor logs a warning if a downing provider is active.
+    /// A node that the cluster has downed may only be hanging, so it stays a peer and member, and the protocol must
+    /// count it as failed. The downed node is removed only when it restarts and then leaves gracefully, when another
+    /// node comes up under its name, or when this sensor is stopped and started again. Nodes that join later never
+    /// learn of the downed node, so their memberships differ. For that reason the sensor logs a warning if a downing
+    /// provider is active.
     /// </remarks>
     /// <param name="system">
     /// An actor system whose actor provider is <c>cluster</c>. Start one sensor for each instance of circuits.
     /// </param>
     /// <param name="options">
-    /// How a node of the cluster becomes a peer; null: the defaults of <see cref="ClusterSensorOptions"/>.
+    /// How a cluster node is mapped to a peer. Null uses the defaults of <see cref="ClusterSensorOptions"/>.
     /// </param>
     /// <returns>The actor. Stop it to stop applying cluster events.</returns>
     /// <exception cref="InvalidActorNameException">A sensor for these circuits is already running.</exception>
@@ -47,7 +48,7 @@ public static class ClusterSensor
         return system.ActorOf(ClusterSensorActor.Props(circuits, options), NameOf(options.Instance));
     }
 
-    // Follows the naming pattern of the supervisors.
+    // The name follows the same pattern as the names of the circuits' supervisors.
     private static string NameOf(string instance) =>
         instance.Length == 0 ? DefaultActorName : $"{DefaultActorName}.{instance}";
 }
@@ -68,7 +69,7 @@ internal sealed class ClusterSensorActor : ReceiveActor
     public static Props Props(PeerCircuits circuits, ClusterSensorOptions options) =>
         Akka.Actor.Props.Create(() => new ClusterSensorActor(circuits, options));
 
-    /// <summary>For <see cref="Props"/> only.</summary>
+    /// <summary>Public only so that <see cref="Props"/> can create the actor.</summary>
     public ClusterSensorActor(PeerCircuits circuits, ClusterSensorOptions options)
     {
         (_circuits, _options) = (circuits, options);
@@ -121,14 +122,15 @@ internal sealed class ClusterSensorActor : ReceiveActor
             DeclareMembers();
     }
 
-    // This node has left the cluster, which now reports all members as removed, although they may be healthy.
+    // After this node has left, the cluster reports all members as removed, although they may be healthy. Ignore all
+    // further events.
     private void OnClusterShutdown()
     {
         _log.Warning("This node has left the cluster, so its peers and members no longer change");
         Become(() => ReceiveAny(static _ => { }));
     }
 
-    // A member that was leaving is removed, even if it was downed before it finished leaving.
+    // A downed node stays a member, unless it had already begun to leave gracefully.
     private void Remove(MemberRemoved removed)
     {
         var address = removed.Member.Address;
@@ -154,7 +156,7 @@ internal sealed class ClusterSensorActor : ReceiveActor
             _circuits.RemovePeer(gone);
     }
 
-    // An unreachable node stays a member: it still counts in n.
+    // A node that cannot be added as a peer is still declared as a member, so it counts toward the quorum size.
     private void Add(PeerId peer, ClusterNode node)
     {
         try
@@ -185,28 +187,28 @@ internal sealed class ClusterSensorActor : ReceiveActor
     }
 }
 
-/// <summary>Maps the nodes of the cluster to members and their names. Needs no actor.</summary>
+/// <summary>Maps cluster nodes to member names. A plain class that can be tested without an actor.</summary>
 /// <param name="self">The name of this node.</param>
 /// <param name="selfAddress">The address of this node.</param>
-/// <param name="name">Returns the name of another node; null: it is not a peer.</param>
+/// <param name="name">Returns the name of another node, or null if that node is not a peer.</param>
 internal sealed class MemberTable(PeerId self, Address selfAddress, Func<ClusterNode, PeerId?> name)
 {
     private readonly Dictionary<PeerId, ClusterNode> _peers = [];
     private readonly Dictionary<Address, PeerId> _names = [];
 
-    /// <summary>Whether this node itself is a member. Until then, there is no membership to declare.</summary>
+    /// <summary>Whether this node itself is up in the cluster. No membership is declared while this is false.</summary>
     public bool IsMember { get; private set; }
 
     /// <summary>All members, this node included.</summary>
     public IEnumerable<PeerId> Members => _peers.Keys.Append(self);
 
-    /// <summary>Returns the member at an address; null: there is none.</summary>
+    /// <summary>Returns the member at an address, or null if no member has that address.</summary>
     public PeerId? At(Address address) => _names.TryGetValue(address, out var peer) ? peer : (PeerId?)null;
 
     /// <summary>
-    /// Adds a node that is up. If two nodes have the same name, the later node keeps the name, because a node that
-    /// restarts elsewhere comes up under its old name. If two nodes have the same address, the earlier one no longer
-    /// exists.
+    /// Adds a node that is up. The new node replaces any node with the same name, because a node that restarts at
+    /// another address comes up under its old name. It also replaces any node with the same address, because that node
+    /// no longer exists.
     /// </summary>
     /// <returns>Whether anything changed.</returns>
     public bool Up(ClusterNode node)
@@ -224,7 +226,9 @@ internal sealed class MemberTable(PeerId self, Address selfAddress, Func<Cluster
         return true;
     }
 
-    /// <summary>Removes a node that has left. If another node has taken over its name, that name stays.</summary>
+    /// <summary>
+    /// Removes a node that has left. If another node has since taken over its name, the name stays a member.
+    /// </summary>
     /// <returns>Whether anything changed.</returns>
     public bool Leave(Address address)
     {

@@ -12,9 +12,9 @@ public sealed record ClusterSensorOptions
     public const string NamePrefix = "creto-id:";
 
     /// <summary>
-    /// Returns the name of a node; null: the node is not a peer. It must equal the node's own <c>creto.node</c>.
-    /// Default: the rest of the role that begins with <see cref="NamePrefix"/>, or <c>system@host:port</c> without such
-    /// a role.
+    /// Returns the peer name of a node, or null if the node is not a peer. The name must equal the node's own
+    /// <c>creto.node</c>. By default, the name is taken from the node's role that begins with <see cref="NamePrefix"/>;
+    /// without such a role it is <c>system@host:port</c>.
     /// </summary>
     public Func<ClusterNode, PeerId?> Name { get; init; } = DefaultName;
 
@@ -24,10 +24,9 @@ public sealed record ClusterSensorOptions
     public Func<ClusterNode, string> Target { get; init; } = static node => node.Address + "/user/replica";
 
     /// <summary>
-    /// Whether the nodes are declared as the members of the protocol. Each change begins a new epoch, and all members
-    /// have the same weight. Default: true. Where nodes may lie, set it to false and declare the members in the
-    /// application, by <see cref="PeerCircuits.SetMembership(long, IEnumerable{PeerId})"/>: gossip is not
-    /// authenticated.
+    /// Whether the cluster's nodes are declared as the members of the protocol. Each change begins a new epoch, and all
+    /// members have the same weight. Default: true. Cluster gossip is not authenticated, so if nodes may lie, set this
+    /// to false and declare the members with <see cref="PeerCircuits.SetMembership(long, IEnumerable{PeerId})"/>.
     /// </summary>
     public bool DeclaresMembers { get; init; } = true;
 
@@ -38,8 +37,8 @@ public sealed record ClusterSensorOptions
     public bool AddsPeers { get; init; } = true;
 
     /// <summary>
-    /// The instance of circuits to keep in step, as named in <c>creto.instances</c>. Default: empty, the circuits
-    /// without a name. Start one sensor for each instance.
+    /// The instance of circuits to synchronize, as named in <c>creto.instances</c>. The default, an empty string,
+    /// selects the unnamed instance. Start one sensor for each instance.
     /// </summary>
     public string Instance { get; init; } = "";
 

@@ -13,24 +13,24 @@ public static class CircuitDashboardExtensions
 {
     /// <summary>Maps the live page of this node's circuits, and the HTTP API that the page uses.</summary>
     /// <param name="routes">The application, or a group of its routes.</param>
-    /// <param name="pattern">The path of the page. The paths of the API do not change with it.</param>
+    /// <param name="pattern">The path of the page. It does not affect the paths of the API.</param>
     /// <param name="configure">
-    /// Sets what to show, if it differs from the services of the host; null: nothing differs.
+    /// Sets the page's options. If null, the page shows the circuits that the host's services provide.
     /// </param>
     /// <returns>All mapped endpoints, for conventions such as <c>RequireAuthorization</c>.</returns>
     /// <exception cref="InvalidOperationException">
-    /// A page is mapped to this path already, or the path is <c>/</c> and another page was mapped before.
+    /// A page is already mapped to this path, or the path is <c>/</c> and another page was mapped earlier.
     /// </exception>
     /// <remarks>
     /// <para>
     /// The API has <c>GET /api/circuits</c> (the state as JSON) and <c>GET /api/circuits/stream</c> (server-sent
     /// events). It also has <c>POST /api/circuits/{id}/{act}</c>, which refuses every request unless
     /// <c>creto.dashboard.allow-control</c> is on. To address a named instance of circuits, add <c>?instance=name</c>
-    /// to any of them.
+    /// to any of these URLs.
     /// </para>
     /// <para>
-    /// A host can have several pages, each with its own path. <c>/api/circuits</c> belongs to the first. The others
-    /// have their API below their page: <c>/bulk/api/circuits</c>.
+    /// A host can have several pages, each with its own path. <c>/api/circuits</c> serves the first page. Each further
+    /// page has its API below its own path, for example <c>/bulk/api/circuits</c>.
     /// </para>
     /// </remarks>
     /// <example>
@@ -72,7 +72,7 @@ public static class CircuitDashboardExtensions
 
     /// <inheritdoc cref="MapCircuitDashboard(IEndpointRouteBuilder, string, Action{CircuitDashboardOptions})"/>
     /// <param name="routes">The application.</param>
-    /// <param name="pattern">The path of the page. The paths of the API do not change with it.</param>
+    /// <param name="pattern">The path of the page. It does not affect the paths of the API.</param>
     /// <param name="circuits">The circuits to show.</param>
     public static IEndpointConventionBuilder MapCircuitDashboard(
         this IEndpointRouteBuilder routes, string pattern, PeerCircuits circuits) =>

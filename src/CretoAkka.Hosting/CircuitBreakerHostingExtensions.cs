@@ -19,13 +19,13 @@ public static class CircuitBreakerHostingExtensions
     /// <paramref name="configure"/> overrides them.
     /// </summary>
     /// <param name="builder">The builder of the actor system.</param>
-    /// <param name="configure">Sets options; null: the settings come from HOCON alone.</param>
+    /// <param name="configure">Sets options. If null, the settings come from HOCON alone.</param>
     /// <returns>The same <paramref name="builder"/>.</returns>
     /// <remarks>
     /// <para>
-    /// Call it after <c>AddHocon</c> and before <c>WithActors</c>: it registers the circuits' supervisor as
+    /// Call this method after <c>AddHocon</c> and before <c>WithActors</c>. It registers the circuits' supervisor as
     /// <see cref="PeerSupervisor"/> for actors that are added later, and adds the Akka.Remote settings of
-    /// <c>reference.conf</c> below the HOCON that is already there.
+    /// <c>reference.conf</c> as a fallback of the existing HOCON.
     /// </para>
     /// <para>
     /// If a setting is wrong, the host fails to start with a <see cref="CretoConfigurationException"/> that holds one
@@ -47,11 +47,12 @@ public static class CircuitBreakerHostingExtensions
     /// <inheritdoc cref="WithCircuitBreakers(AkkaConfigurationBuilder, Action{CretoOptions})"/>
     /// <param name="builder">The builder of the actor system.</param>
     /// <param name="section">
-    /// A section of .NET's configuration, such as <c>Configuration.GetSection("Creto")</c>. It overrides HOCON, and the
-    /// options override it. There, <c>Creto:CircuitBreaker:Timeout</c> sets <c>creto.circuit-breaker.timeout</c>. The
-    /// section may be absent. When it changes, the running circuits apply it, as with <see cref="AddCretoHoconFile"/>.
+    /// A section of .NET's configuration, such as <c>Configuration.GetSection("Creto")</c>, in which
+    /// <c>Creto:CircuitBreaker:Timeout</c> sets <c>creto.circuit-breaker.timeout</c>. The section overrides HOCON, and
+    /// the options override the section. The section may be absent. When it changes, the running circuits apply the
+    /// change, as with <see cref="AddCretoHoconFile"/>.
     /// </param>
-    /// <param name="configure">Sets options; null: there are none.</param>
+    /// <param name="configure">Sets options. May be null.</param>
     public static AkkaConfigurationBuilder WithCircuitBreakers(
         this AkkaConfigurationBuilder builder, IConfiguration section, Action<CretoOptions>? configure = null)
     {
@@ -60,13 +61,13 @@ public static class CircuitBreakerHostingExtensions
     }
 
     /// <summary>
-    /// Starts a named instance of circuits beside the circuits without a name. See
-    /// <see cref="PeerCircuits.Get(ActorSystem, string)"/>. It inherits the settings of the unnamed circuits, except
-    /// those that <paramref name="configure"/> changes.
+    /// Starts a named instance of circuits in addition to the unnamed instance. The named instance inherits the
+    /// settings of the unnamed instance, except those that <paramref name="configure"/> changes. See
+    /// <see cref="PeerCircuits.Get(ActorSystem, string)"/>.
     /// </summary>
     /// <param name="builder">The builder of the actor system.</param>
     /// <param name="instance">The name of the instance. It need not be listed in HOCON.</param>
-    /// <param name="configure">Sets options for this instance only; null: there are none.</param>
+    /// <param name="configure">Sets options for this instance only. May be null.</param>
     /// <returns>The same <paramref name="builder"/>.</returns>
     /// <exception cref="ArgumentException">The name is empty.</exception>
     public static AkkaConfigurationBuilder WithCircuitBreakers(
@@ -81,18 +82,18 @@ public static class CircuitBreakerHostingExtensions
     }
 
     /// <summary>
-    /// Adds a HOCON file to the configuration of the actor system, with the files that it includes. Unlike Akka's
-    /// <c>AddHoconFile</c>, it reads <c>${?X}</c> correctly, from the configuration or the environment.
+    /// Adds a HOCON file, and the files that it includes, to the configuration of the actor system. Unlike Akka's
+    /// <c>AddHoconFile</c>, this method resolves <c>${?X}</c> correctly, from the configuration or the environment.
     /// </summary>
     /// <remarks>
     /// <para>
-    /// The section <c>creto</c> of the file overrides other HOCON. When the file changes, the running circuits apply it
-    /// as <see cref="PeerCircuits.ReloadSettings"/> does. The log says what has changed. An invalid change is logged,
-    /// and the settings in force stay.
+    /// The file's <c>creto</c> section overrides other HOCON. When the file changes, the running circuits apply the
+    /// change as <see cref="PeerCircuits.ReloadSettings"/> does, and log what has changed. An invalid change is logged
+    /// and leaves the current settings in force.
     /// </para>
     /// <para>
-    /// Other sections are read only at the start. The whole file is read only at the start if <paramref name="mode"/>
-    /// is not <see cref="HoconAddMode.Prepend"/>, or if it has no section <c>creto</c>.
+    /// Other sections are read only at startup. The file is not watched at all if <paramref name="mode"/> is not
+    /// <see cref="HoconAddMode.Prepend"/>, or if the file has no <c>creto</c> section.
     /// </para>
     /// </remarks>
     /// <param name="builder">The builder of the actor system.</param>
@@ -108,12 +109,12 @@ public static class CircuitBreakerHostingExtensions
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(path);
         var configuration = HostedFile.Load(path);
-        var isFollowed = mode == HoconAddMode.Prepend && configuration.ToOwnConfig().HasPath(Root);
-        if (isFollowed)
+        var isWatched = mode == HoconAddMode.Prepend && configuration.ToOwnConfig().HasPath(Root);
+        if (isWatched)
             HostedSettings.Of(builder).Add(path);
         else
             builder.AddStartup((system, _) => Warn(system, configuration));
-        return builder.AddHocon(configuration.ToOwnConfig(without: isFollowed ? Root : null), mode);
+        return builder.AddHocon(configuration.ToOwnConfig(without: isWatched ? Root : null), mode);
     }
 
     private static void Warn(ActorSystem system, CretoConfiguration configuration)
@@ -148,8 +149,8 @@ public static class CircuitBreakerHostingExtensions
             registry.Register<PeerSupervisor>(PeerCircuits.Get(system).Supervisor));
     }
 
-    // Returns only the section akka. The circuits add the section creto themselves, as the lowest layer. If it were
-    // added here, it would override HOCON files that are added later.
+    // Returns only the akka section of reference.conf. The circuits add the creto section themselves, as the lowest
+    // layer. Adding that section here would override HOCON files that are appended later.
     private static Config AkkaSection()
     {
         var akka = new HoconObject();

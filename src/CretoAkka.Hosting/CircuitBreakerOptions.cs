@@ -3,7 +3,7 @@ namespace CretoAkka.Hosting;
 /// <summary>Options for all circuits, and the configured peers. Section <c>creto.circuit-breaker</c>.</summary>
 public sealed class CircuitBreakerOptions : CircuitOptions
 {
-    /// <summary>Options for messages that cannot be sent at once. Section <c>fallback</c>.</summary>
+    /// <summary>Options for messages that cannot be sent immediately. Section <c>fallback</c>.</summary>
     public FallbackOptions Fallback { get; } = new();
 
     /// <summary>
@@ -13,14 +13,14 @@ public sealed class CircuitBreakerOptions : CircuitOptions
     public int? MaxPeers { get; set; }
 
     /// <summary>
-    /// The peers that exist from the start, by name, each with the options that differ for it. Section <c>peers</c>.
+    /// The peers that exist from the start, by name, each with its own overrides of the options. Section <c>peers</c>.
     /// </summary>
     public IDictionary<string, PeerOptions> Peers { get; } =
         new Dictionary<string, PeerOptions>(StringComparer.Ordinal);
 }
 
 /// <summary>
-/// Options for messages to a peer that cannot receive them now. They apply to each peer alike. Section
+/// Options for messages to a peer that cannot receive them now. The same options apply to every peer. Section
 /// <c>circuit-breaker.fallback</c>.
 /// </summary>
 public sealed class FallbackOptions
@@ -32,8 +32,8 @@ public sealed class FallbackOptions
     public int? MaxQueueSize { get; set; }
 
     /// <summary>
-    /// The delay before <see cref="MaxQueueSize"/> applies to a circuit that its session has opened: 0 to 1 day,
-    /// default 5 s. Key <c>grace-period</c>.
+    /// How long <see cref="MaxQueueSize"/> is not enforced after session failures have opened a circuit, so that a
+    /// short pause loses no messages: 0 to 1 day, default 5 s. Key <c>grace-period</c>.
     /// </summary>
     public TimeSpan? GracePeriod { get; set; }
 
@@ -61,26 +61,26 @@ public sealed class FallbackOptions
 
     /// <summary>
     /// How many queued messages are sent per second after the peer has recovered: up to 1,000,000. The default, 0,
-    /// means as many as a session acknowledges, or 500 without a session. Key <c>drain-rate</c>.
+    /// sends as fast as the peer acknowledges, or 500 per second if the peer has no session. Key <c>drain-rate</c>.
     /// </summary>
     public int? DrainRate { get; set; }
 }
 
 /// <summary>
-/// Options for one peer. An option that is null has the value that applies to all peers. Section
+/// Options for one peer. An option that is null inherits the value for all peers. Section
 /// <c>creto.circuit-breaker.peers."name"</c>.
 /// </summary>
 public sealed class PeerOptions : CircuitOptions
 {
     /// <summary>
-    /// The full path of the actor that receives the peer's messages. Without it, the peer takes calls only. Key
-    /// <c>address</c>.
+    /// The full path of the actor that receives the messages sent to the peer. A peer without an address can be used
+    /// only for calls. Key <c>address</c>.
     /// </summary>
     public string? Address { get; set; }
 
     /// <summary>
-    /// Whether messages to the peer are numbered and acknowledged; null: as <see cref="SessionOptions.Enabled"/>. Key
-    /// <c>session</c>.
+    /// Whether messages to the peer are numbered and acknowledged. Null inherits <see cref="SessionOptions.Enabled"/>.
+    /// Key <c>session</c>.
     /// </summary>
     public bool? Session { get; set; }
 }

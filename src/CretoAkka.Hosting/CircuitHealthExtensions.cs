@@ -13,9 +13,10 @@ public static class CircuitHealthExtensions
     /// </summary>
     /// <param name="builder">The health checks of the host.</param>
     /// <param name="name">The name of this check.</param>
-    /// <param name="instance">The instance of circuits to check; empty: the circuits without a name.</param>
+    /// <param name="instance">The instance of circuits to check. An empty string selects the unnamed instance.</param>
     /// <param name="tags">
-    /// Tags to select the check by, such as <c>ready</c>. Do not use it as a liveness check: a restart repairs no peer.
+    /// Tags by which to select the check, such as <c>ready</c>. Do not use it as a liveness check, because restarting
+    /// this node does not repair a peer.
     /// </param>
     /// <returns>The same <paramref name="builder"/>.</returns>
     /// <remarks>

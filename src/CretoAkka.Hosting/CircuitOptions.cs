@@ -3,7 +3,8 @@ using CretoAkka.Core.Circuits;
 namespace CretoAkka.Hosting;
 
 /// <summary>
-/// Options of a circuit, for all peers or for one. An option that is null leaves the value of the layer below.
+/// Options of a circuit, for all peers or for a single peer. An option that is null keeps the value from .NET's
+/// configuration or HOCON.
 /// </summary>
 public abstract class CircuitOptions
 {
@@ -61,7 +62,8 @@ public abstract class CircuitOptions
 public sealed class AdaptiveTimeoutOptions
 {
     /// <summary>
-    /// Whether calls use it instead of <see cref="CircuitOptions.RequestTimeout"/>: default true. Key <c>enabled</c>.
+    /// Whether calls use the adaptive timeout instead of <see cref="CircuitOptions.RequestTimeout"/>: default true. Key
+    /// <c>enabled</c>.
     /// </summary>
     public bool? Enabled { get; set; }
 
@@ -74,7 +76,8 @@ public sealed class AdaptiveTimeoutOptions
     public double? Percentile { get; set; }
 
     /// <summary>
-    /// The factor between that percentile and the timeout: 1 to 100, default 2. Key <c>multiplier</c>.
+    /// The factor by which the latency percentile is multiplied to get the timeout: 1 to 100, default 2. Key
+    /// <c>multiplier</c>.
     /// </summary>
     public double? Multiplier { get; set; }
 
@@ -117,8 +120,9 @@ public sealed class BackoffOptions
 }
 
 /// <summary>
-/// Options for a second trip rule, for calls: the circuit also opens at a failure rate. It catches a peer that answers
-/// now and then, but too seldom. Section <c>circuit-breaker.failure-rate</c>.
+/// Options for the rule that opens a circuit when the failure rate of calls is too high. The rule detects a peer that
+/// fails often, but not often enough in a row to reach the failure threshold. Section
+/// <c>circuit-breaker.failure-rate</c>.
 /// </summary>
 public sealed class CallFailureRateOptions
 {
@@ -139,15 +143,17 @@ public sealed class CallFailureRateOptions
 }
 
 /// <summary>
-/// Options for a third trip rule, for calls that succeed but take too long. While a circuit is half-open, a slow call
-/// is a failure. Section <c>circuit-breaker.slow-calls</c>.
+/// Options for the rule that opens a circuit when too many successful calls are slow. While a circuit is half-open, a
+/// slow call is a failure. Section <c>circuit-breaker.slow-calls</c>.
 /// </summary>
 public sealed class SlowCallOptions
 {
     /// <summary>Whether the rule applies: default false. Key <c>enabled</c>.</summary>
     public bool? Enabled { get; set; }
 
-    /// <summary>The duration from which a call is slow: 1 ms to 1 day, default 1 s. Key <c>duration</c>.</summary>
+    /// <summary>
+    /// The threshold at which a call counts as slow: 1 ms to 1 day, default 1 s. Key <c>duration</c>.
+    /// </summary>
     public TimeSpan? Duration { get; set; }
 
     /// <summary>The share of slow calls that opens the circuit: above 0 to 1, default 0.5. Key <c>rate</c>.</summary>

@@ -1,13 +1,13 @@
 namespace CretoAkka.Hosting;
 
 /// <summary>
-/// Settings in code, for the circuits of a host. They override .NET's configuration and HOCON. An option that is null
-/// leaves the value of the layer below.
+/// Settings in code for the circuits of a host. They override .NET's configuration and HOCON. An option that is null
+/// keeps the value from those sources.
 /// </summary>
 /// <remarks>
 /// Each option has the path of its HOCON key: <c>CircuitBreaker.Timeout</c> is <c>creto.circuit-breaker.timeout</c>.
-/// Units, bounds and defaults are those of <c>reference.conf</c>. The options are checked when the circuits start, and
-/// errors name the HOCON key. Set them before that. Not thread-safe.
+/// Units, bounds and defaults are those of <c>reference.conf</c>. Set the options before the circuits start. They are
+/// checked at the start, and an error names the HOCON key. Not thread-safe.
 /// </remarks>
 public sealed class CretoOptions
 {
@@ -32,13 +32,13 @@ public sealed class CretoOptions
     /// <summary>Options for the live page. Section <c>creto.dashboard</c>.</summary>
     public DashboardOptions Dashboard { get; } = new();
 
-    /// <summary>Options for circuits that outlive the process. Section <c>creto.memory</c>.</summary>
+    /// <summary>Options for persisting the state of circuits across restarts. Section <c>creto.memory</c>.</summary>
     public MemoryOptions Memory { get; } = new();
 }
 
 /// <summary>
-/// Options for circuits that outlive the process. They need the package CretoAkka.Persistence. Section
-/// <c>creto.memory</c>.
+/// Options for persisting the state of circuits across restarts. They require the package CretoAkka.Persistence.
+/// Section <c>creto.memory</c>.
 /// </summary>
 public sealed class MemoryOptions
 {
@@ -67,14 +67,14 @@ public sealed class DashboardOptions
     public bool? AllowControl { get; set; }
 
     /// <summary>
-    /// The bearer token that such a request must carry: 16 to 256 visible ASCII characters. Keep it secret. Key
+    /// The bearer token that a control request must carry: 16 to 256 visible ASCII characters. Keep it secret. Key
     /// <c>token</c>.
     /// </summary>
     public string? Token { get; set; }
 
     /// <summary>
-    /// The HTTP addresses of the nodes that one page shows, this one included, such as <c>http://host:5080</c>: at most
-    /// 64. If empty, the value of the layer below stays. Key <c>nodes</c>.
+    /// The HTTP addresses of the nodes that the page shows, including this node, such as <c>http://host:5080</c>: at
+    /// most 64. An empty list keeps the value from .NET's configuration or HOCON. Key <c>nodes</c>.
     /// </summary>
     public IList<string> Nodes { get; } = [];
 
@@ -98,8 +98,8 @@ public sealed class MetricsOptions
     public int? MaxPeers { get; set; }
 
     /// <summary>
-    /// The number of peers that get all their series: 0 to 100,000, default 50. The others have the few that alerts
-    /// need, and share the rest. Key <c>detailed-peers</c>.
+    /// The number of peers that get their own series for every metric: 0 to 100,000, default 50. Further peers get
+    /// their own series only for the metrics that alerts need, and share the other series. Key <c>detailed-peers</c>.
     /// </summary>
     public int? DetailedPeers { get; set; }
 }

@@ -9,7 +9,7 @@ public static class PeerCircuitsServiceExtensions
 {
     /// <summary>
     /// Registers the <see cref="PeerCircuits"/> of the host's actor system as a singleton, unless the application has
-    /// registered one itself.
+    /// already registered that service.
     /// </summary>
     /// <param name="services">The services of a host that also calls <c>AddAkka</c>.</param>
     /// <returns>The same <paramref name="services"/>.</returns>

@@ -3,8 +3,8 @@ using CretoAkka.Core.Quorums;
 namespace CretoAkka.Hosting;
 
 /// <summary>
-/// Options for the membership, and for how much of it this node may cut off. A peer is cut off while its circuit is not
-/// closed. Section <c>creto.quorum</c>.
+/// Options for the membership, and for how many members this node may cut off. A peer is cut off while its circuit is
+/// open or half-open. Section <c>creto.quorum</c>.
 /// </summary>
 public sealed class QuorumOptions
 {
@@ -14,21 +14,21 @@ public sealed class QuorumOptions
     public FaultModel? FaultModel { get; set; }
 
     /// <summary>
-    /// The weight of members that this node may cut off at once. Default: the weight that the protocol tolerates,
-    /// written <c>auto</c> in HOCON. Whatever the value, the other members always make up a quorum, unless an operator
-    /// overrides the limit. Key <c>max-open</c>.
+    /// The total weight of the members that this node may cut off at once. Default: the faulty weight that the protocol
+    /// tolerates, written <c>auto</c> in HOCON. A larger value is capped so that the remaining members form a quorum;
+    /// only an operator can override that cap. Key <c>max-open</c>.
     /// </summary>
     public long? MaxOpen { get; set; }
 
     /// <summary>
-    /// How much worse a peer must be to take the place of a peer that is cut off, as a difference between their average
-    /// failure rates: 0 to 1, default 0.2. Key <c>margin</c>.
+    /// How much higher a failing peer's average failure rate must be than that of a peer that is cut off, for the
+    /// failing peer to take that peer's slot in the isolation budget: 0 to 1, default 0.2. Key <c>margin</c>.
     /// </summary>
     public double? Margin { get; set; }
 
     /// <summary>
-    /// This node suspects that it is isolated itself when more members than could be faulty are silent for this long: 1
-    /// ms to 1 day, default 2 s. Key <c>local-isolation-window</c>.
+    /// If so many members are silent for this long that the others cannot form a quorum, this node suspects that it is
+    /// cut off itself: 1 ms to 1 day, default 2 s. Key <c>local-isolation-window</c>.
     /// </summary>
     public TimeSpan? LocalIsolationWindow { get; set; }
 
@@ -39,8 +39,8 @@ public sealed class QuorumOptions
     public TimeSpan? RetainRecord { get; set; }
 
     /// <summary>
-    /// How many peers that are not members may be added on first use, where members are declared: 0 to 1,000,000,
-    /// default 0 (they are refused). Key <c>max-unknown-peers</c>.
+    /// How many non-members may be added as peers on first use, if members are declared: 0 to 1,000,000, default 0
+    /// (non-members are refused). Key <c>max-unknown-peers</c>.
     /// </summary>
     public int? MaxUnknownPeers { get; set; }
 

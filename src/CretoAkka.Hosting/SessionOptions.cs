@@ -34,14 +34,14 @@ public sealed class SessionOptions
     public SessionAcknowledgement? Ack { get; set; }
 
     /// <summary>
-    /// How long a stopping node waits for queued messages to leave: 0 to 1 day, default 5 s; 0: it does not wait. Key
+    /// How long a stopping node waits for its queued messages to be sent: 0 (no wait) to 1 day, default 5 s. Key
     /// <c>flush-timeout</c>.
     /// </summary>
     public TimeSpan? FlushTimeout { get; set; }
 
     /// <summary>
-    /// How long a target actor may take no message while messages wait, before its senders' circuits open: default
-    /// 10 s. Zero also lets its mailbox grow without slowing them. Key <c>stuck-timeout</c>.
+    /// How long a target actor may leave waiting messages unprocessed before its senders' circuits open: default 10 s.
+    /// Zero turns the check off, and also stops a full mailbox from slowing the senders. Key <c>stuck-timeout</c>.
     /// </summary>
     public TimeSpan? StuckTimeout { get; set; }
 
@@ -52,8 +52,8 @@ public sealed class SessionOptions
     public IList<string> Messages { get; } = [];
 
     /// <summary>
-    /// Whether sessions carry every message that Akka.Remote could; default false. A peer can then make this node
-    /// create any type. Key <c>trusted-peers</c>.
+    /// Whether sessions accept every message type that Akka.Remote accepts: default false. If true, a peer can make
+    /// this node instantiate any type. Key <c>trusted-peers</c>.
     /// </summary>
     public bool? TrustedPeers { get; set; }
 
@@ -75,7 +75,7 @@ public enum SessionAcknowledgement
 }
 
 /// <summary>
-/// Options for a second trip rule, for sessions: the circuit also opens at a failure rate over a time. Section
+/// Options for the rule that opens a circuit when the session's failure rate within a time window is too high. Section
 /// <c>creto.session.failure-rate</c>.
 /// </summary>
 public sealed class SessionFailureRateOptions
@@ -98,20 +98,21 @@ public sealed class SessionFailureRateOptions
 }
 
 /// <summary>
-/// Limits for messages to one peer that are sent but not yet acknowledged; the rest waits in the queue. Section
-/// <c>creto.session.window</c>.
+/// Limits for the messages to one peer that are sent but not yet acknowledged. Further messages wait in the queue.
+/// Section <c>creto.session.window</c>.
 /// </summary>
 public sealed class SessionWindowOptions
 {
     /// <summary>The maximum number of messages: 1 to 65,536, default 2,048. Key <c>messages</c>.</summary>
     public int? Messages { get; set; }
 
-    /// <summary>The size before the window has grown: 1 KiB to 64 MiB, default 128 KiB. Key <c>bytes</c>.</summary>
+    /// <summary>The initial size of the window: 1 KiB to 64 MiB, default 128 KiB. Key <c>bytes</c>.</summary>
     public long? Bytes { get; set; }
 
     /// <summary>
-    /// The size up to which the window grows with bandwidth and round trip: up to 64 MiB. The default, 0, means
-    /// 16 MiB if <see cref="Bytes"/> has its default, and otherwise no growth. Key <c>max-bytes</c>.
+    /// The maximum size to which the window grows with the link's bandwidth and round-trip time: up to 64 MiB. The
+    /// default, 0, means 16 MiB if <see cref="Bytes"/> has its default value, and otherwise no growth. Key
+    /// <c>max-bytes</c>.
     /// </summary>
     public long? MaxBytes { get; set; }
 }

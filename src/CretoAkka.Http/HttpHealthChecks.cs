@@ -2,11 +2,18 @@ using CretoAkka.Gates;
 
 namespace CretoAkka.Http;
 
-/// <summary>Gives the peers of one handler a health check that sends a GET. Thread-safe.</summary>
-/// <remarks>Each gate holds its own check, so nothing is kept here for a peer that was removed.</remarks>
+/// <summary>
+/// Sets up health checks, as HTTP GET requests, for the peers of one <see cref="PeerCircuitHandler"/>. Thread-safe.
+/// </summary>
+/// <remarks>
+/// Each check is stored with its peer and not in this class, so a removed peer leaves nothing behind.
+/// </remarks>
 /// <param name="circuits">The circuits of this node.</param>
 /// <param name="options">The options of the handler.</param>
-/// <param name="pipeline">Returns the handlers that a check passes, with their certificates and tokens.</param>
+/// <param name="pipeline">
+/// Returns the handler pipeline through which a check is sent, so that the check uses the client's certificates and
+/// tokens.
+/// </param>
 internal sealed class HttpHealthChecks(
     PeerCircuits circuits, PeerCircuitHandlerOptions options, Func<HttpMessageHandler> pipeline)
 {
@@ -15,7 +22,10 @@ internal sealed class HttpHealthChecks(
     /// <summary>Whether a request is a health check, which its circuit has already admitted.</summary>
     public static bool IsCheck(HttpRequestMessage request) => request.Options.TryGetValue(CheckKey, out _);
 
-    /// <summary>Starts checking the peers listed in the options, taking over from an older handler.</summary>
+    /// <summary>
+    /// Starts checking the peers listed in the options. If an older handler already checks a peer, this handler takes
+    /// the check over.
+    /// </summary>
     public void WatchListedPeers()
     {
         foreach (var address in options.Peers)
@@ -38,7 +48,7 @@ internal sealed class HttpHealthChecks(
         if (circuits.Find(peer) is not { Peer.IsPinged: false } gate)
             return;
         if (CheckOf(gate) is { } check)
-            check.Follow(request);
+            check.SetEndpoint(request);
         else if (gate.Peer.HealthCheck is null)
             circuits.SetHealthCheck(gate, new Check(this, Endpoint.Of(request)).AskAsync);
     }
@@ -78,7 +88,7 @@ internal sealed class HttpHealthChecks(
 
         public Task<bool> AskAsync(CancellationToken token) => _owner.AskAsync(_endpoint, token);
 
-        public void Follow(HttpRequestMessage request) => _endpoint = Endpoint.Of(request);
+        public void SetEndpoint(HttpRequestMessage request) => _endpoint = Endpoint.Of(request);
     }
 
     private sealed record Endpoint(Uri Uri, Version Version, HttpVersionPolicy Policy)

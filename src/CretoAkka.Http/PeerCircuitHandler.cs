@@ -5,14 +5,14 @@ namespace CretoAkka.Http;
 /// <summary>Sends each request through the circuit of its peer. Thread-safe.</summary>
 /// <remarks>
 /// <para>
-/// A refusal or a timeout is an <see cref="HttpRequestException"/>, which every HTTP client expects. Its inner
-/// exception is a <see cref="CircuitOpenException"/>, a <see cref="CircuitTimeoutException"/> or a
-/// <see cref="PeerLimitException"/>.
+/// If the circuit refuses a request or the request times out, the handler throws an <see cref="HttpRequestException"/>,
+/// which every HTTP client expects. Its inner exception is a <see cref="CircuitOpenException"/>, a
+/// <see cref="CircuitTimeoutException"/> or a <see cref="PeerLimitException"/>.
 /// </para>
 /// <para>
-/// A call ends with the headers of its response. The circuit neither limits nor judges a body that is streamed after
-/// them. Each request names this node in the header <c>Creto-Peer</c>, for
-/// <see cref="PeerCircuitHttpExtensions.UsePeerHints"/>.
+/// A call ends when the response headers arrive. A body that is streamed afterwards has no timeout and does not affect
+/// the circuit. Each request names this node in the header <c>Creto-Peer</c>, which
+/// <see cref="PeerCircuitHttpExtensions.UsePeerHints"/> reads on the server.
 /// </para>
 /// </remarks>
 /// <example>
@@ -31,7 +31,7 @@ public sealed class PeerCircuitHandler : DelegatingHandler
 
     /// <summary>Creates a handler. Its health checks end when it is disposed.</summary>
     /// <param name="circuits">The circuits of this node.</param>
-    /// <param name="options">The options; null: the defaults.</param>
+    /// <param name="options">The options, or null for the defaults.</param>
     /// <exception cref="ArgumentException">An option is not valid.</exception>
     /// <exception cref="PeerLimitException">One of the peers in the options may not be added.</exception>
     public PeerCircuitHandler(PeerCircuits circuits, PeerCircuitHandlerOptions? options = null)
@@ -39,8 +39,8 @@ public sealed class PeerCircuitHandler : DelegatingHandler
     {
     }
 
-    // A factory replaces its handlers every few minutes. The factory's health checks outlive the handlers, and use
-    // whichever pipeline is current.
+    // For IHttpClientFactory, which replaces its handlers every few minutes. The health checks must then outlive this
+    // handler, and get the current pipeline from the `pipeline` function.
     internal PeerCircuitHandler(
         PeerCircuits circuits, PeerCircuitHandlerOptions options, Func<HttpMessageHandler>? pipeline)
     {
@@ -112,7 +112,8 @@ public sealed class PeerCircuitHandler : DelegatingHandler
             : _call with { Kind = kind, Timeout = timeout == Timeout.InfiniteTimeSpan ? TimeSpan.MaxValue : timeout };
     }
 
-    // A response that arrives after its call has ended would hold its connection for ever.
+    // Disposes a response that arrives after its call has ended. The response would otherwise hold its connection
+    // forever.
     private static async Task DiscardAsync(Task<HttpResponseMessage>? sent)
     {
         if (sent is null)

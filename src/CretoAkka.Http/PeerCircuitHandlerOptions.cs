@@ -3,7 +3,9 @@ using CretoAkka.Calls;
 
 namespace CretoAkka.Http;
 
-/// <summary>Options of a <see cref="PeerCircuitHandler"/>. Do not change them once a handler has them.</summary>
+/// <summary>
+/// Options of a <see cref="PeerCircuitHandler"/>. Do not change them after passing them to a handler.
+/// </summary>
 public sealed class PeerCircuitHandlerOptions
 {
     /// <summary>
@@ -11,7 +13,9 @@ public sealed class PeerCircuitHandlerOptions
     /// </summary>
     public Func<HttpRequestMessage, PeerId> PeerOf { get; set; } = static request => request.RequestUri!.Authority;
 
-    /// <summary>Returns the <see cref="CallOptions.Kind"/> of a request; null: requests have no kinds.</summary>
+    /// <summary>
+    /// Returns the <see cref="CallOptions.Kind"/> of a request. If the function is null, no request has a kind.
+    /// </summary>
     public Func<HttpRequestMessage, string?>? KindOf { get; set; }
 
     /// <summary>
@@ -28,17 +32,19 @@ public sealed class PeerCircuitHandlerOptions
         response.StatusCode is HttpStatusCode.RequestTimeout or >= HttpStatusCode.InternalServerError;
 
     /// <summary>
-    /// A request that is cancelled after this time is a failure of the peer; null: none is. The default is 1 s.
+    /// A request that its caller cancels after at least this time counts as a failure of the peer. If null, a
+    /// cancellation never counts as a failure. The default is 1 s.
     /// </summary>
     /// <remarks>
-    /// A handler cannot tell <see cref="HttpClient.Timeout"/> or a gRPC deadline from another cancellation. Set this a
-    /// little below the shortest of them.
+    /// A handler cannot distinguish <see cref="HttpClient.Timeout"/> or a gRPC deadline from any other cancellation.
+    /// Set this value a little below the shortest of those timeouts.
     /// </remarks>
     public TimeSpan? CancellationFailsAfter { get; set; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// The path to which health checks send a GET, such as <c>/health</c>; null: there are no checks.
-    /// <see cref="IsFailure"/> judges the response. A peer that has a session or another check keeps that.
+    /// The path to which health checks send a GET, such as <c>/health</c>. Null turns health checks off.
+    /// <see cref="IsFailure"/> classifies the response. A peer that already has a session or another health check does
+    /// not get this check.
     /// </summary>
     public string? HealthCheckPath { get; set; }
 

@@ -8,14 +8,14 @@ using Microsoft.Extensions.Options;
 namespace CretoAkka.Http;
 
 /// <summary>
-/// Connects the HTTP clients and the server of a host to its circuits: the service <see cref="PeerCircuits"/>, or else
-/// the circuits of the service <see cref="ActorSystem"/>.
+/// Connects a host's HTTP clients and server to its circuits. The methods use the <see cref="PeerCircuits"/> service if
+/// it is registered, and otherwise the circuits of the <see cref="ActorSystem"/> service.
 /// </summary>
 public static class PeerCircuitHttpExtensions
 {
     /// <summary>Adds a <see cref="PeerCircuitHandler"/> to a client.</summary>
     /// <param name="builder">The builder of the client.</param>
-    /// <param name="configure">Sets options; null: the defaults apply.</param>
+    /// <param name="configure">Sets options. If null, the defaults apply.</param>
     /// <returns>The same <paramref name="builder"/>.</returns>
     /// <exception cref="ArgumentException">An option is not valid.</exception>
     /// <example>
@@ -44,8 +44,8 @@ public static class PeerCircuitHttpExtensions
     /// Reports each incoming request from a peer to the circuits, so that an open circuit probes the peer soon.
     /// </summary>
     /// <remarks>
-    /// This is only a hint, see <see cref="PeerCircuits.Hint"/>. It does not count as a success, and adds no peer. So a
-    /// client that claims the name of a peer causes no more than an early probe.
+    /// A request is only a hint, see <see cref="PeerCircuits.Hint"/>. It does not count as a success and does not add a
+    /// peer. A client that falsely claims a peer's name can therefore cause nothing worse than an early probe.
     /// </remarks>
     /// <param name="app">The application. Call this before the middleware that answers the peers.</param>
     /// <param name="peerOf">

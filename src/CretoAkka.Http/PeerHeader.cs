@@ -7,14 +7,16 @@ internal static class PeerHeader
 {
     private const string Name = "Creto-Peer";
 
-    /// <summary>Names the sender. A peer's name may be any text, so it is escaped.</summary>
+    /// <summary>Writes the sender's name into the request. A peer's name may be any text, so it is escaped.</summary>
     public static void Write(HttpRequestMessage request, PeerId sender)
     {
-        request.Headers.Remove(Name); // A handler for retries sends the same request again.
+        request.Headers.Remove(Name); // A retry handler may send the same request twice.
         request.Headers.TryAddWithoutValidation(Name, Uri.EscapeDataString(sender.Value));
     }
 
-    /// <summary>Returns the name of the sender; null if the request has none, or several.</summary>
+    /// <summary>
+    /// Returns the name of the sender. Returns null if the request has no such header, or more than one.
+    /// </summary>
     public static string? Read(HttpContext context) =>
         context.Request.Headers[Name] is [{ } escaped] ? Uri.UnescapeDataString(escaped) : null;
 }

@@ -4,8 +4,9 @@ using System.Text;
 namespace CretoAkka.Persistence;
 
 /// <summary>
-/// The last field of a stored JSON object: the SHA-256 of all bytes before that field. It is a field, so that the first
-/// release, which knows no checksum, still reads the object. Every later format must keep it as it is.
+/// The checksum of a stored JSON object: a final field that holds the SHA-256 of all bytes before it. The checksum is a
+/// JSON field so that a release without checksums can still read the object. Every later format must keep this field
+/// unchanged.
 /// </summary>
 internal static class Checksum
 {
@@ -15,10 +16,12 @@ internal static class Checksum
 
     private static ReadOnlySpan<byte> After => "\"}"u8;
 
-    /// <summary>Returns a JSON object with its checksum.</summary>
+    /// <summary>Returns the JSON object with its checksum appended as the last field.</summary>
     public static byte[] Append(ReadOnlySpan<byte> json) => [.. json[..^1], .. Before, .. Of(json[..^1]), .. After];
 
-    /// <summary>Returns whether the bytes end in a checksum that does not match. False if they have none.</summary>
+    /// <summary>
+    /// Returns whether the bytes end in a checksum that does not match. Returns false if there is no checksum.
+    /// </summary>
     public static bool IsWrong(ReadOnlySpan<byte> json)
     {
         var content = json.Length - Before.Length - Digits - After.Length;

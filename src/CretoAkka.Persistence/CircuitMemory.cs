@@ -6,17 +6,17 @@ using CretoAkka.Sessions;
 namespace CretoAkka.Persistence;
 
 /// <summary>
-/// Keeps quarantines and open circuits over restarts. A program only needs this package and the section
-/// <c>creto.memory</c>: then the circuits call this class themselves.
+/// Persists quarantines and open circuits across restarts. A program normally does not call this class: if it
+/// references this package and configures <c>creto.memory</c>, the circuits start the persistence themselves.
 /// </summary>
 public static class CircuitMemory
 {
     /// <summary>
-    /// Restores what the last process stored, and stores each change from now on. Call it once, and only for settings
-    /// that are not in <c>creto.memory</c>.
+    /// Restores the state that the previous process stored, and stores each change from now on. Call this method once,
+    /// and only if you provide the settings in code instead of in <c>creto.memory</c>.
     /// </summary>
     /// <remarks>
-    /// Returns when the stored state is in force, or after <see cref="MemorySettings.RestoreTimeout"/>.
+    /// Blocks until the stored state has been applied, or until <see cref="MemorySettings.RestoreTimeout"/> has passed.
     /// </remarks>
     /// <param name="circuits">The circuits.</param>
     /// <param name="settings">Where to store the state.</param>

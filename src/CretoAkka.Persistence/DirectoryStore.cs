@@ -10,8 +10,9 @@ namespace CretoAkka.Persistence;
 /// store, so each store can read the other's files.
 /// </summary>
 /// <remarks>
-/// Akka's own store is not used. It silently returns an older snapshot if the latest is damaged, fails permanently on a
-/// temporary file that a killed process left, does not flush to disk, and has one directory for a whole actor system.
+/// Akka's local store is not used, for four reasons: it silently returns an older snapshot if the latest is damaged, it
+/// fails permanently on a temporary file left by a killed process, it does not flush to disk, and it has one directory
+/// for the whole actor system.
 /// </remarks>
 internal sealed class DirectoryStore : ReceiveActor
 {
@@ -22,7 +23,7 @@ internal sealed class DirectoryStore : ReceiveActor
     public static Props Props(string directory) => Akka.Actor.Props.Create(() => new DirectoryStore(directory))
         .WithDispatcher("akka.actor.default-blocking-io-dispatcher");
 
-    /// <summary>For <see cref="Props"/> only.</summary>
+    /// <summary>Public only so that <see cref="Props"/> can create the actor.</summary>
     public DirectoryStore(string directory)
     {
         _directory = directory;
@@ -32,7 +33,8 @@ internal sealed class DirectoryStore : ReceiveActor
         Receive<DeleteSnapshots>(m => Answer(() => Delete(m), e => new DeleteSnapshotsFailure(m.Criteria, e)));
     }
 
-    // Akka's envelope is a protocol buffer: the id of the byte array serializer, then the tag of the payload.
+    // The prefix of Akka's snapshot envelope, a protocol buffer: the id of the byte array serializer, then the field
+    // tag of the payload.
     private static ReadOnlySpan<byte> Envelope => [0x08, 0x04, 0x12];
 
     private void Answer(Func<object> work, Func<Exception, object> failure)
@@ -57,7 +59,7 @@ internal sealed class DirectoryStore : ReceiveActor
 
     private SaveSnapshotSuccess Save(SaveSnapshot save)
     {
-        // Always the same name, so that failed attempts do not pile up.
+        // The temporary file always has the same name, so that failed attempts do not pile up files.
         var temporary = Path.Combine(_directory, Uri.EscapeDataString(save.Metadata.PersistenceId) + Temporary);
         Directory.CreateDirectory(_directory);
         using (var file = File.Create(temporary))
@@ -88,7 +90,8 @@ internal sealed class DirectoryStore : ReceiveActor
         where metadata?.SequenceNr <= criteria.MaxSequenceNr
         select metadata;
 
-    // The name of another persistence id may begin with this one.
+    // Returns null if the rest of the file name is not "number-ticks". That happens for the files of another
+    // persistence id that begins with this id.
     private static SnapshotMetadata? Parse(string id, string rest) =>
         rest.Split('-') is [var first, var second]
         && long.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out var number)

@@ -13,7 +13,8 @@ namespace CretoAkka.Persistence;
 /// </summary>
 internal sealed class MemoryActor : ReceiveActor, IWithTimers
 {
-    // Events announce almost every change at once. Polling at this interval finds the rest.
+    // Almost every change publishes an event, which triggers a save. Polling at this interval catches the other
+    // changes.
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
     // A check reads all peers. Without a pause between checks, a change to every peer would take quadratic time.
@@ -21,7 +22,8 @@ internal sealed class MemoryActor : ReceiveActor, IWithTimers
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(30);
 
-    // Longer than the 20 s after which Akka's stores answer with a failure. A store that cannot start never answers.
+    // Longer than the 20 s after which Akka's stores report a failure themselves. This timeout is for a store that
+    // cannot start, and so never answers.
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(30);
 
     private readonly NodeMemory _memory;
@@ -46,7 +48,7 @@ internal sealed class MemoryActor : ReceiveActor, IWithTimers
         NodeMemory memory, IActorRef store, string id, TimeProvider time, Restoration restoration) =>
         Akka.Actor.Props.Create(() => new MemoryActor(memory, store, id, time, restoration));
 
-    /// <summary>For <see cref="Props"/> only.</summary>
+    /// <summary>Public only so that <see cref="Props"/> can create the actor.</summary>
     public MemoryActor(NodeMemory memory, IActorRef store, string id, TimeProvider time, Restoration restoration)
     {
         (_memory, _store, _id, _time) = (memory, store, id, time);
@@ -67,8 +69,8 @@ internal sealed class MemoryActor : ReceiveActor, IWithTimers
     /// <inheritdoc/>
     protected override void PostStop() => Context.System.EventStream.Unsubscribe(Self);
 
-    // The store may start later than this node, if it is a database. Nothing is saved meanwhile, because that would
-    // replace quarantines that are not known yet.
+    // Retries the load until it succeeds, because a database may start later than this node. Nothing is saved
+    // meanwhile, because a save would overwrite stored quarantines that have not been loaded yet.
     private void Loading(Restoration restoration)
     {
         Receive<LoadSnapshotResult>(m => m.ToSequenceNr == LoadBound, m =>
@@ -89,12 +91,13 @@ internal sealed class MemoryActor : ReceiveActor, IWithTimers
     private void StoringNothing()
     {
         Receive<SaveNow>(m => Sender.Tell(m));
-        ReceiveAny(static _ => { }); // Late answers of the store.
+        ReceiveAny(static _ => { }); // Ignore late answers from the store.
     }
 
     private void Load() => Request(new LoadSnapshot(_id, new SnapshotSelectionCriteria(LoadBound), LoadBound));
 
-    // Returns whether the search has ended. The bound is never 0, because some stores treat 0 as unbounded.
+    // Restores a loaded snapshot, or requests the previous snapshot if this snapshot is damaged. Returns whether the
+    // search has ended. A load is never requested with the bound 0, because some stores treat 0 as unbounded.
     private bool Examine(SelectedSnapshot? found)
     {
         Timers.CancelAll();
@@ -158,13 +161,13 @@ internal sealed class MemoryActor : ReceiveActor, IWithTimers
         Receive<SaveSnapshotSuccess>(m => IsAwaited(m.Metadata), _ => OnSaved());
         Receive<SaveSnapshotFailure>(m => IsAwaited(m.Metadata), m => OnFailed(m.Cause.Message));
         Receive<NoAnswer>(_ => OnFailed("the store has not answered"));
-        ReceiveAny(static _ => { }); // Late answers, and answers to deletions, which the next save repeats.
+        ReceiveAny(static _ => { }); // Ignore late answers and deletion results. The next save deletes again.
         var events = Context.System.EventStream;
         events.Subscribe(Self, typeof(CircuitProtocol.IEvent));
         events.Subscribe(Self, typeof(QuorumProtocol.IEvent));
         events.Subscribe(Self, typeof(InstanceEvent));
         Timers.StartPeriodicTimer(Check.Instance, Check.Instance, CheckInterval);
-        OnChange(); // The first save replaces a snapshot that has no checksum, or that hides behind a damaged one.
+        OnChange(); // Save at once, in case the latest snapshot is damaged or has no checksum.
     }
 
     private void OnChange()
@@ -173,7 +176,8 @@ internal sealed class MemoryActor : ReceiveActor, IWithTimers
         Continue();
     }
 
-    // A shutdown gets one immediate attempt of its own, after any save in progress.
+    // Starts the next save if one is needed. A shutdown waits for any save in progress, and then gets exactly one more
+    // attempt, without the usual pause.
     private void Continue()
     {
         if (_saving is not null)
@@ -191,7 +195,7 @@ internal sealed class MemoryActor : ReceiveActor, IWithTimers
         }
     }
 
-    // Damaged snapshots are copied first, because a save of the state deletes older snapshots.
+    // Damaged snapshots are first copied to another persistence id, because saving the state deletes older snapshots.
     private void SaveNext()
     {
         if (_damaged.TryPeek(out var damaged))
@@ -228,7 +232,7 @@ internal sealed class MemoryActor : ReceiveActor, IWithTimers
             SaveNext();
             return;
         }
-        // Keep the previous good snapshot, in case the latest is damaged. Never delete "up to number 0":
+        // Keep the previous good snapshot, in case the latest snapshot gets damaged. Never delete "up to number 0":
         // some stores then delete all snapshots.
         if (_saved.Number > 1)
             _store.Tell(new DeleteSnapshots(_id, new SnapshotSelectionCriteria(_saved.Number - 1)));
@@ -304,7 +308,10 @@ internal sealed class Restoration
     /// <summary>Signals that the stored state is in force, or that no usable state exists.</summary>
     public void End() => _ended.TrySetResult();
 
-    /// <summary>Waits in real time, because the waiting thread may be the one that moves a virtual clock.</summary>
+    /// <summary>
+    /// Blocks until the restore has finished. The timeout is in real time, because the blocked thread may be the thread
+    /// that advances a virtual clock.
+    /// </summary>
     /// <returns>Whether the restore has finished.</returns>
     public bool Wait(TimeSpan timeout) => _ended.Task.Wait(timeout);
 }

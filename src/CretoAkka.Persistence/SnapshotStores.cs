@@ -12,11 +12,12 @@ internal static class SnapshotStores
 {
     private const string Stores = "akka.persistence.snapshot-store";
 
-    // The circuits back off themselves, and an open breaker would refuse their last save at shutdown.
+    // Disables the store's own circuit breaker. MemoryActor has its own back-off, and an open breaker would refuse the
+    // last save at shutdown.
     private static readonly Config NoBreaker = FormattableString.Invariant(
         $"circuit-breaker.max-failures = {int.MaxValue}");
 
-    /// <summary>Returns the actor of a store that only one instance of circuits uses.</summary>
+    /// <summary>Returns the actor of a snapshot store for one instance of circuits.</summary>
     /// <param name="system">The actor system.</param>
     /// <param name="settings">The settings that choose the store.</param>
     /// <param name="name">The name for the store.</param>
@@ -39,12 +40,13 @@ internal static class SnapshotStores
         // Akka's local store reads this key, regardless of its own plugin path.
         if (type == typeof(LocalSnapshotStore))
             return InDirectory(system, $"{Stores}.local.dir", config.GetString($"{Stores}.local.dir"), name);
-        // A proxy works only under its own plugin path. It has no breaker; only the store behind it has one.
+        // A proxy works only under its own plugin path, so it cannot be copied as below. It needs no copy: only the
+        // store behind the proxy has a circuit breaker.
         if (type == typeof(PersistencePluginProxy))
             return persistence.SnapshotStoreFor(plugin);
 
-        // A store instance has one breaker for all its users. If the circuits shared an instance, their failed saves
-        // would stop the application's persistent actors.
+        // Start a private copy of the store. A store has one circuit breaker for all its users, so failed saves of the
+        // circuits could otherwise stop the application's persistent actors.
         var own = $"{Stores}.{name}";
         system.Settings.InjectTopLevelFallback(At(own, NoBreaker.WithFallback(config.GetConfig(plugin))));
         return persistence.SnapshotStoreFor(own);

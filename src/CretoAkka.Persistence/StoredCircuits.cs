@@ -8,8 +8,8 @@ using CretoAkka.Peers;
 namespace CretoAkka.Persistence;
 
 /// <summary>
-/// The stored state of a node's circuits: JSON, format version 1. Every later version reads it. Fields may be added; a
-/// field that changes its meaning needs another version. Immutable.
+/// The stored state of a node's circuits, as JSON of format version 1. Every later release must read this format.
+/// Fields may be added, but changing the meaning of a field requires a new format version. Immutable.
 /// </summary>
 internal sealed record StoredCircuits
 {
@@ -20,17 +20,18 @@ internal sealed record StoredCircuits
     /// <summary>The version of the format.</summary>
     public required int Version { get; init; }
 
-    /// <summary>When it was written.</summary>
+    /// <summary>When the snapshot was written.</summary>
     public required DateTimeOffset WrittenAt { get; init; }
 
     /// <summary>The peers that are proven faulty.</summary>
     public required ImmutableArray<string> Charged { get; init; }
 
-    /// <summary>The circuits that opened by themselves and are not closed yet.</summary>
+    /// <summary>The circuits that opened automatically and have not closed yet.</summary>
     public required ImmutableArray<StoredCircuit> Open { get; init; }
 
     /// <summary>
-    /// A key that is equal for two snapshots with the same state of all peers. Times are compared roughly.
+    /// A fingerprint of the state, used to skip a save when nothing has changed. The ends of open periods are rounded
+    /// down to 10 s.
     /// </summary>
     [JsonIgnore]
     public string Key => string.Join('\n', Charged) + "\n\n" + string.Join('\n', Open.Select(circuit =>
@@ -89,7 +90,7 @@ internal sealed record StoredCircuits
         return document.Deserialize<StoredCircuits>(Format) is { IsPossible: true } stored ? stored : null;
     }
 
-    // The first release wrote no checksum, so its snapshots can only be checked for plausibility.
+    // A snapshot may have no checksum, so its values are also checked for plausibility.
     private bool IsPossible => !Charged.IsDefault && !Open.IsDefault
         && Charged.All(IsName)
         && Open.All(circuit => IsName(circuit?.Peer) && double.IsFinite(circuit!.Left))
@@ -108,16 +109,18 @@ internal sealed record StoredCircuits
 
 /// <summary>Why a snapshot cannot be read.</summary>
 /// <param name="Reason">The reason, as the end of a sentence.</param>
-/// <param name="IsLater">Whether it is intact, but of a later version. Otherwise it is damaged.</param>
+/// <param name="IsLater">
+/// True if the snapshot is intact but has a newer format version. False if it is damaged.
+/// </param>
 internal readonly record struct SnapshotFlaw(string Reason, bool IsLater = false);
 
-/// <summary>One open circuit as it is stored.</summary>
+/// <summary>The stored form of one open circuit.</summary>
 /// <param name="Peer">The name of the peer.</param>
 /// <param name="Left">The remaining open period, in seconds.</param>
-/// <param name="Trips">The trips that lengthen the next open period.</param>
-/// <param name="Cause">Why it opened. A string, because a later version may know more causes.</param>
-/// <param name="LastFailure">The last failure before it opened, also as a string.</param>
-/// <param name="IsSessionSilent">Whether the session's silence opened it.</param>
+/// <param name="Trips">The back-off exponent: the number of earlier trips that lengthen the next open period.</param>
+/// <param name="Cause">Why the circuit opened. Stored as a string, because a later version may add causes.</param>
+/// <param name="LastFailure">The kind of the last failure before the circuit opened, also stored as a string.</param>
+/// <param name="IsSessionSilent">Whether a failure of the peer's session opened the circuit.</param>
 internal sealed record StoredCircuit(
     string Peer, double Left, int Trips, string Cause, string LastFailure, bool IsSessionSilent)
 {

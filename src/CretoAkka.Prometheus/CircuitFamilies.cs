@@ -12,8 +12,8 @@ namespace CretoAkka.Prometheus;
 /// </remarks>
 internal sealed class CircuitFamilies
 {
-    // The buckets range from a call within one rack to twice the longest default timeout (30 s), so that a call that
-    // ends at its deadline does not fall into the +Inf bucket.
+    // The buckets range from the latency within one rack to 60 s, twice the default maximum timeout. A call that ends
+    // at its deadline therefore does not fall into the +Inf bucket.
     private static readonly double[] Buckets =
         [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60];
 
@@ -38,13 +38,19 @@ internal sealed class CircuitFamilies
     /// <summary>The metrics of peers. Their first label is the peer.</summary>
     public MetricTable<PeerFacts> Peers { get; }
 
-    /// <summary>The lines of <see cref="Peers"/> for which every peer has a series, up to the limit.</summary>
+    /// <summary>
+    /// The catalogue indexes of the basic metrics, for which every peer up to <c>metrics.max-peers</c>
+    /// has its own series.
+    /// </summary>
     public int[] Basics { get; }
 
-    /// <summary>All other lines of <see cref="Peers"/>.</summary>
+    /// <summary>
+    /// The catalogue indexes of the detail metrics, for which only the first
+    /// <c>metrics.detailed-peers</c> peers have their own series.
+    /// </summary>
     public int[] Details { get; }
 
-    /// <summary>All lines of <see cref="Peers"/>.</summary>
+    /// <summary>The catalogue indexes of all peer metrics.</summary>
     public int[] All { get; }
 
     /// <summary>Calculates the values of the peer metrics.</summary>
@@ -56,11 +62,11 @@ internal sealed class CircuitFamilies
     public Histogram Latency { get; }
 }
 
-/// <summary>Adds the trace id of a call to its latency, as an exemplar, where the call has a trace.</summary>
+/// <summary>Attaches the trace id of a traced call to its latency sample, as an exemplar.</summary>
 internal static class Exemplars
 {
-    // An exemplar that has not been scraped yet is replaced at most once in this time, because writing one costs more
-    // than counting.
+    // An exemplar that has not been scraped yet is replaced at most once per interval, because writing an exemplar
+    // costs more than recording the latency.
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     public static readonly ExemplarBehavior Behavior = new()

@@ -5,10 +5,9 @@ namespace CretoAkka.Prometheus;
 
 /// <summary>Converts the name of a peer to a label value. Different names always give different values.</summary>
 /// <remarks>
-/// The exporter itself escapes quotes, backslashes and line ends. This class also writes control characters and
-/// unpaired surrogates as <c>\uXXXX</c>. Otherwise all unpaired surrogates would look alike, and two peers could share
-/// one series. If a name already contains such an escape, its backslash is
-/// escaped too.
+/// prometheus-net escapes quotes, backslashes and line ends. This class also writes control characters and unpaired
+/// surrogates as <c>\uXXXX</c>. Otherwise all unpaired surrogates would look alike, and two peers could share one
+/// series. If a name already contains such an escape sequence, its backslash is escaped too.
 /// </remarks>
 internal static class LabelValue
 {

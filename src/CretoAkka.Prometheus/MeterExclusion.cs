@@ -7,14 +7,19 @@ using Client = Prometheus.Metrics;
 namespace CretoAkka.Prometheus;
 
 /// <summary>
-/// Excludes the meter of the circuits from the meters that prometheus-net adds to its default registry: this export has
-/// the same values already.
+/// Stops prometheus-net from adding the circuits' .NET meter to its default registry, because
+/// <see cref="PrometheusCircuitMetrics"/> already exports the same values.
 /// </summary>
 /// <remarks>
-/// prometheus-net keeps one configuration for all meters, which each call of <c>ConfigureMeterAdapter</c> replaces and
-/// which it reads at the first scrape. The application may have a filter there, or set one later. So the configuration
-/// is extended now and, in case it was replaced, again just before it is read. prometheus-net has no public way to do
-/// that; if its private fields ever change, a filter that was set before is replaced.
+/// <para>
+/// prometheus-net has one configuration for all meters. Each call of <c>ConfigureMeterAdapter</c> replaces that
+/// configuration, and the first scrape reads it. The application may set its own filter before or after this class
+/// runs. So this class wraps the configuration now, and again just before the first scrape if it has been replaced.
+/// </para>
+/// <para>
+/// prometheus-net has no public API for this, so private fields are used. If these fields ever change, a filter that
+/// the application set earlier is replaced.
+/// </para>
 /// </remarks>
 internal static class MeterExclusion
 {

@@ -22,11 +22,11 @@ internal sealed class MetricTable<TFacts>
 
     public IReadOnlyList<CircuitMetric<TFacts>> Catalogue { get; }
 
-    /// <summary>Returns the indexes of either the detail lines or the basic lines of the catalogue.</summary>
+    /// <summary>Returns the catalogue indexes of either the detail metrics or the basic metrics.</summary>
     public int[] Lines(bool areDetails) =>
         [.. Catalogue.Index().Where(line => line.Item.IsDetail == areDetails).Select(line => line.Index)];
 
-    /// <summary>Returns the series of one line of the catalogue.</summary>
+    /// <summary>Returns the series of the metric with the given catalogue index.</summary>
     public ICollectorChild Series(int line, params string[] labels) => _families[line].Series(Labels(line, labels));
 
     /// <summary>Removes the series with these labels, if they exist.</summary>
@@ -36,7 +36,7 @@ internal sealed class MetricTable<TFacts>
             _families[i].Remove(Labels(i, labels));
     }
 
-    /// <summary>Sets the value of a series; null removes a gauge until it has a value again.</summary>
+    /// <summary>Sets the value of a series. A null value hides a gauge until it has a value again.</summary>
     public static void Publish(ICollectorChild series, double? value)
     {
         switch (series, value)
@@ -53,7 +53,7 @@ internal sealed class MetricTable<TFacts>
         }
     }
 
-    // Series without further labels share the array, which saves memory for each of them.
+    // Series without further labels share the caller's array, which saves one array per series.
     private string[] Labels(int line, string[] first) => Catalogue[line].Labels is { Count: > 0 } labels
         ? [.. first, .. labels.Select(label => label.Value)]
         : first;

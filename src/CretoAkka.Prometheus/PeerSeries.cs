@@ -4,8 +4,8 @@ using Prometheus;
 namespace CretoAkka.Prometheus;
 
 /// <summary>
-/// The series of some catalogue lines for one peer label. They are cached, because a lookup costs several times as much
-/// as setting a value.
+/// The series of a set of metrics for one peer label. The series are cached, because looking one up costs several times
+/// as much as setting its value.
 /// </summary>
 internal sealed class PeerSeries
 {
@@ -26,7 +26,8 @@ internal sealed class PeerSeries
 
     /// <summary>Adds the series of new peers to the registry. Call it before <see cref="Publish"/>.</summary>
     /// <remarks>
-    /// They are created in the order in which a scrape reads them. That keeps them close together in memory.
+    /// The series are created metric by metric, the order in which a scrape reads them. This keeps series that are read
+    /// together close together in memory.
     /// </remarks>
     public static void Register(IEnumerable<PeerSeries?> peers)
     {
@@ -40,12 +41,12 @@ internal sealed class PeerSeries
     }
 
     /// <summary>Sets the values.</summary>
-    /// <param name="values">The values of all lines.</param>
+    /// <param name="values">The values of all metrics, in the order of the catalogue.</param>
     public void Publish(double[] values)
     {
         for (var i = 0; i < _lines.Length; i++)
         {
-            // Most counters stay at their initial value of 0.
+            // Skip counters that are still 0, which most counters are.
             var line = _lines[i];
             if (values[line] > 0 || !_families.Values.IsCounter(line))
                 MetricTable<PeerFacts>.Publish(_series[i], values[line]);
@@ -55,7 +56,7 @@ internal sealed class PeerSeries
     public void Remove() => _families.Peers.Remove(_labels);
 }
 
-/// <summary>The latency histograms with the same peer label, one for each way in which a call can end.</summary>
+/// <summary>The latency histograms of one peer label: one each for successes, failures and timeouts.</summary>
 internal sealed class LatencySeries : IPeerMetrics
 {
     private readonly Histogram _latency;
@@ -93,10 +94,10 @@ internal sealed class LatencySeries : IPeerMetrics
     }
 }
 
-/// <summary>The series that concern no single peer.</summary>
+/// <summary>The series of the node's own metrics, which have no peer label.</summary>
 /// <remarks>
-/// A registry never forgets a series without labels. After a removal the series is absent, and the series of the next
-/// node continues at the old value of the counter.
+/// A registry cannot delete a series without labels; it can only hide the series. A counter therefore keeps its old
+/// value, and the next node that uses the registry adds its counts to that value.
 /// </remarks>
 internal sealed class NodeSeries(ICollectorChild[] series, Func<NodeFacts> facts)
 {

@@ -13,28 +13,29 @@ namespace CretoAkka.Prometheus;
 /// </summary>
 /// <remarks>
 /// <para>
-/// The series of a peer appear with the next scrape, and disappear when it is removed. States and counters are
-/// read during a scrape and cost nothing between scrapes.
+/// The series of a new peer appear with the next scrape, and disappear when the peer is removed. States and counters
+/// are read during a scrape and cost nothing between scrapes.
 /// </para>
 /// <para>
-/// At most <see cref="MetricsSettings.MaxPeers"/> peers get series of their own, in the order in which they are added.
-/// The others share the series <c>peer_id="other"</c>, and so does any peer whose name is <c>other</c>. Its counters
-/// are the sum over all peers that ever shared it. Its state is the worst current state (open, then half-open, then
-/// closed), so an alert on open circuits covers these peers too. Its other gauges are the sum or the maximum.
+/// The first <see cref="MetricsSettings.MaxPeers"/> peers get their own series. Further peers, and any peer named
+/// <c>other</c>, share the series with <c>peer_id="other"</c>. The shared counters are the sum over all peers that ever
+/// shared them. The shared state is the worst current state (open, then half-open, then closed), so an alert on open
+/// circuits covers these peers too. Each other shared gauge is a sum or a maximum.
 /// </para>
 /// <para>
-/// Of the peers with their own series, only the first <see cref="MetricsSettings.DetailedPeers"/> have all of them. The
-/// others have those that alerts need, and share the rest, latencies included, under <c>peer_id="other"</c> too.
+/// Only the first <see cref="MetricsSettings.DetailedPeers"/> peers get their own series for every metric. The
+/// remaining peers up to <see cref="MetricsSettings.MaxPeers"/> get their own series for the metrics that alerts need,
+/// and use <c>peer_id="other"</c> for all other metrics, including latencies.
 /// </para>
 /// <para>
 /// Counters never decrease, even if the statistics of a circuit restart. If a call has a trace, its latency carries the
 /// trace id as an exemplar, which scrapes in the OpenMetrics format return.
 /// </para>
 /// <para>
-/// The meter of <see cref="CircuitTelemetry"/> has the same values. So
-/// <see cref="Create(CollectorRegistry, MetricsSettings)"/> excludes it from the meters that prometheus-net adds to its
-/// default registry. A filter that the application sets with <c>Metrics.ConfigureMeterAdapter</c>, before or after,
-/// applies as well. Create the export before the first scrape: the choice of meters is made then.
+/// The meter of <see cref="CircuitTelemetry"/> has the same values, so
+/// <see cref="Create(CollectorRegistry, MetricsSettings)"/> stops prometheus-net from adding that meter to its default
+/// registry. A filter that the application sets with <c>Metrics.ConfigureMeterAdapter</c>, before or after, still
+/// applies. Create the export before the first scrape, because prometheus-net chooses its meters at that time.
 /// </para>
 /// </remarks>
 /// <example>
@@ -75,7 +76,8 @@ public sealed class PrometheusCircuitMetrics : ICircuitMetrics, IDisposable
 
     /// <summary>Creates an export of all metrics to a registry.</summary>
     /// <param name="registry">
-    /// The registry. It takes one export at a time, so give each actor system of a process its own.
+    /// The registry. A registry can have only one export at a time, so give each actor system in a process its own
+    /// registry.
     /// </param>
     /// <param name="settings">Whether anything is exported, and how many peers get series of their own.</param>
     /// <exception cref="ArgumentException"><see cref="MetricsSettings.MaxPeers"/> is negative.</exception>
@@ -87,16 +89,20 @@ public sealed class PrometheusCircuitMetrics : ICircuitMetrics, IDisposable
         return Start(registry, settings, PeerCatalogue.All);
     }
 
-    /// <summary>Creates an export of selected metrics, to save memory: each series of each peer has a cost.</summary>
+    /// <summary>
+    /// Creates an export of selected metrics only. This saves memory, because every metric needs a series for each
+    /// peer.
+    /// </summary>
     /// <param name="registry">
-    /// The registry. It takes one export at a time, so give each actor system of a process its own.
+    /// The registry. A registry can have only one export at a time, so give each actor system in a process its own
+    /// registry.
     /// </param>
     /// <param name="settings">Whether anything is exported, and how many peers get series of their own.</param>
     /// <param name="ofPeers">
     /// The metrics to export for each peer, by their names in <see cref="PeerCatalogue"/>, such as
     /// <c>circuit_breaker_state</c>. The latency histogram and the metrics of the node are always exported. Dashboards
-    /// and alerts that use a metric you leave out find no data. Every peer with its own series has all that you select:
-    /// <see cref="MetricsSettings.DetailedPeers"/> does not apply.
+    /// and alerts find no data for a metric that you leave out. <see cref="MetricsSettings.DetailedPeers"/> is ignored:
+    /// every peer that has its own series gets all selected metrics.
     /// </param>
     /// <exception cref="ArgumentException">
     /// A name is not in the catalogue, or <see cref="MetricsSettings.MaxPeers"/> is negative.
@@ -120,8 +126,11 @@ public sealed class PrometheusCircuitMetrics : ICircuitMetrics, IDisposable
             [.. PeerCatalogue.All.Where(metric => ofPeers.Contains(metric.Name))]);
     }
 
-    /// <summary>Sets the function that reads the metrics of the node. A second call replaces the first.</summary>
-    /// <param name="facts">Called on the scraping thread. It must not wait for a thread that calls this object.</param>
+    /// <summary>Sets the function that reads the metrics of the node. A later call replaces the function.</summary>
+    /// <param name="facts">
+    /// Reads the current values. The function is called on the scraping thread, and must not wait for a thread that
+    /// calls this object.
+    /// </param>
     public void AddNode(Func<NodeFacts> facts)
     {
         lock (_lock)
@@ -138,9 +147,10 @@ public sealed class PrometheusCircuitMetrics : ICircuitMetrics, IDisposable
     /// </summary>
     /// <param name="peer">The peer. Characters that a label cannot hold are escaped.</param>
     /// <param name="facts">
-    /// Reads the current values. Called on the scraping thread. It must not wait for a thread that calls this object.
+    /// Reads the current values. The function is called on the scraping thread, and must not wait for a thread that
+    /// calls this object.
     /// </param>
-    /// <returns>Records the latencies of the peer.</returns>
+    /// <returns>The object that records the peer's latencies.</returns>
     public IPeerMetrics Add(PeerId peer, Func<PeerFacts> facts)
     {
         ArgumentNullException.ThrowIfNull(facts);
@@ -158,7 +168,7 @@ public sealed class PrometheusCircuitMetrics : ICircuitMetrics, IDisposable
     }
 
     /// <summary>
-    /// Removes the series of a peer; does nothing if it has none. Latencies that are recorded afterwards are lost.
+    /// Removes the series of a peer, if there are any. Latencies that are recorded afterwards are lost.
     /// </summary>
     public void Remove(PeerId peer)
     {
@@ -192,12 +202,13 @@ public sealed class PrometheusCircuitMetrics : ICircuitMetrics, IDisposable
             throw new ArgumentException("MaxPeers is negative; expected 0 or more.", nameof(settings));
         if (settings.Enabled)
             MeterExclusion.Apply();
-        // If metrics are off, the same code writes to a registry that is never scraped: no second code path is needed.
+        // If metrics are off, use a private registry that is never scraped. That avoids a second code path.
         return new PrometheusCircuitMetrics(
             settings.Enabled ? registry : global::Prometheus.Metrics.NewCustomRegistry(), settings, ofPeers);
     }
 
-    // The first peers get all series of their own, later peers get only the basic ones, and the rest share.
+    // The first peers get their own series for all metrics, later peers only for the basic metrics, and peers beyond
+    // MaxPeers use the shared series.
     private ExportedPeer Export(PeerId peer, PeerFactsReader reading)
     {
         if (_own == _maxPeers || peer.Value == SharedLabel)
@@ -225,8 +236,8 @@ public sealed class PrometheusCircuitMetrics : ICircuitMetrics, IDisposable
         _snapshot = null;
     }
 
-    // Statistics are read outside the lock, so that a scrape delays adding and removing peers only while it creates
-    // the series of new ones.
+    // Statistics are read outside the lock. A scrape therefore blocks Add and Remove only while it creates the series
+    // of new peers.
     internal void Collect()
     {
         ExportedPeer[] peers;
@@ -258,8 +269,8 @@ public sealed class PrometheusCircuitMetrics : ICircuitMetrics, IDisposable
 }
 
 /// <summary>
-/// An exclusive claim on a registry. Only one export holds it at a time, because two exports would mix up peers with
-/// the same name.
+/// An exclusive claim on a registry. Only one export may hold the claim at a time, because two exports would mix up
+/// peers with the same name.
 /// </summary>
 internal sealed class RegistryClaim
 {
@@ -269,14 +280,14 @@ internal sealed class RegistryClaim
 
     private RegistryClaim(CollectorRegistry registry)
     {
-        // A registry cannot remove a callback. So there is one permanent callback, which calls the current holder.
+        // A registry cannot remove a callback, so one permanent callback forwards to whichever export holds the claim.
         registry.AddBeforeCollectCallback(() => Volatile.Read(ref _holder)?.Collect());
     }
 
     /// <summary>
     /// Acquires the claim. The holder's Collect is called before each scrape, until the claim is released.
     /// </summary>
-    /// <exception cref="InvalidOperationException">Another export holds it.</exception>
+    /// <exception cref="InvalidOperationException">Another export holds the claim.</exception>
     public static RegistryClaim Acquire(CollectorRegistry registry, PrometheusCircuitMetrics holder)
     {
         var claim = Claims.GetValue(registry, static r => new RegistryClaim(r));

@@ -3,9 +3,11 @@ using CretoAkka.Metrics;
 namespace CretoAkka.Prometheus;
 
 /// <summary>A peer that is exported. Immutable.</summary>
-/// <param name="Reading">Reads its values.</param>
-/// <param name="Series">Its own series; null: it shares all of them.</param>
-/// <param name="Latency">Its own latencies; null: it shares them, and all details.</param>
+/// <param name="Reading">Reads the peer's values.</param>
+/// <param name="Series">The peer's own series. Null if the peer uses the shared series for all metrics.</param>
+/// <param name="Latency">
+/// The peer's own latency histograms. Null if the peer uses the shared series for its latencies and all detail metrics.
+/// </param>
 internal sealed record ExportedPeer(PeerFactsReader Reading, PeerSeries? Series, LatencySeries? Latency)
 {
     public void Remove()
@@ -16,12 +18,12 @@ internal sealed record ExportedPeer(PeerFactsReader Reading, PeerSeries? Series,
 }
 
 /// <summary>
-/// The series that several peers share: some peers share all their series, others only the details. Used under the lock
-/// of its owner.
+/// The series with <c>peer_id="other"</c>. Some peers use them for all metrics, other peers only for the detail
+/// metrics. Not thread-safe: <see cref="PrometheusCircuitMetrics"/> holds its lock while using this object.
 /// </summary>
 /// <remarks>
-/// The series are created for the first peer that needs them and stay after the last has left: if they came back at 0,
-/// the counters would decrease.
+/// The series are created for the first peer that needs them, and are kept after the last such peer has left. If they
+/// were recreated at 0, their counters would appear to decrease.
 /// </remarks>
 internal sealed class SharedSeries(CircuitFamilies families)
 {
@@ -41,7 +43,9 @@ internal sealed class SharedSeries(CircuitFamilies families)
         return _latency ??= new LatencySeries(families.Latency, Label);
     }
 
-    /// <summary>Keeps the counts of a peer that has left.</summary>
+    /// <summary>
+    /// Adds the final counters of a removed peer to the totals, so that the shared counters do not decrease.
+    /// </summary>
     public void Leave(ExportedPeer peer)
     {
         var last = peer.Reading.Finish();
@@ -79,7 +83,7 @@ internal sealed class SharedValues(Values values, PeerSeries? basics, PeerSeries
         _ofDetails = values.Merge(_ofDetails, ofPeer);
     }
 
-    /// <summary>Sets the series to the results.</summary>
+    /// <summary>Writes the totals to the shared series.</summary>
     public void Publish()
     {
         basics?.Publish(values.Raise(_ofBasics ?? values.None(), departed));
@@ -92,14 +96,16 @@ internal sealed class PeerFactsReader(Values values, Func<PeerFacts> facts)
 {
     private readonly Lock _lock = new();
 
-    // Created only when a counter restarts, which is rare.
+    // The counts from before each counter's restart. Allocated only when a counter restarts, which is rare.
     private double[]? _before;
     private double[]? _final;
 
     // The non-zero counters of the last reading. Most counters stay at 0, so this takes less memory than an array.
     private readonly List<(int Index, double Value)> _counted = [];
 
-    /// <summary>Returns the values, usually in the given array.</summary>
+    /// <summary>
+    /// Returns the current values. The result is usually <paramref name="buffer"/> itself, but may be another array.
+    /// </summary>
     public double[] Read(double[] buffer)
     {
         // The values are read inside the lock. Otherwise two scrapes could store them in the wrong order, which would
@@ -108,20 +114,22 @@ internal sealed class PeerFactsReader(Values values, Func<PeerFacts> facts)
             return _final ?? ApplyReading(values.Of(facts(), buffer));
     }
 
-    /// <summary>Reads the values a last time. Later calls return the same values.</summary>
+    /// <summary>
+    /// Reads the values for the last time. Later calls of <see cref="Read"/> return these final values.
+    /// </summary>
     public double[] Finish()
     {
         lock (_lock)
             return _final = Read(values.None());
     }
 
-    // If a counter is lower than before, it has restarted.
+    // A counter that is lower than in the last reading has restarted. Its earlier count is added to all later readings.
     private double[] ApplyReading(double[] now)
     {
-        foreach (var (place, last) in _counted)
+        foreach (var (index, last) in _counted)
         {
-            if (now[place] < last)
-                (_before ??= values.None())[place] += last;
+            if (now[index] < last)
+                (_before ??= values.None())[index] += last;
         }
         _counted.Clear();
         for (var i = 0; i < now.Length; i++)

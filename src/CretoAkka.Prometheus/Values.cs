@@ -10,8 +10,8 @@ internal sealed class Values(IReadOnlyList<CircuitMetric<PeerFacts>> catalogue)
 
     public double[] None() => new double[_catalogue.Length];
 
-    /// <summary>Fills an array with the values of a peer, and returns it.</summary>
-    // A loop, because a scrape does this for every peer, and a LINQ query would allocate objects for each.
+    /// <summary>Fills an array with the values of a peer, and returns the array.</summary>
+    // Uses a loop instead of LINQ, which would allocate for every peer in every scrape.
     public double[] Of(PeerFacts facts, double[] values)
     {
         for (var i = 0; i < values.Length; i++)
@@ -19,18 +19,20 @@ internal sealed class Values(IReadOnlyList<CircuitMetric<PeerFacts>> catalogue)
         return values;
     }
 
-    public bool IsCounter(int place) => _counters[place];
+    public bool IsCounter(int index) => _counters[index];
 
     /// <summary>Returns the values, with <paramref name="before"/> added to the counters.</summary>
     public double[] Raise(double[] values, double[] before) =>
         [.. values.Select((value, i) => IsCounter(i) ? value + before[i] : value)];
 
-    /// <summary>Returns the values of details, and 0 for all others.</summary>
+    /// <summary>
+    /// Returns a copy of the values in which all basic metrics are 0, so that only the detail metrics remain.
+    /// </summary>
     public double[] DetailsOf(double[] values) =>
         [.. values.Select((value, i) => _catalogue[i].IsDetail ? value : 0)];
 
-    /// <summary>Merges the values of one more peer into those of others, and returns them.</summary>
-    /// <param name="merged">The values of the others, which change; null: there are none yet.</param>
+    /// <summary>Merges one more peer's values into the totals, and returns the totals.</summary>
+    /// <param name="merged">The totals so far, which are updated in place. Null for the first peer.</param>
     /// <param name="values">The values of the peer.</param>
     public double[] Merge(double[]? merged, double[] values)
     {

@@ -10,7 +10,9 @@ namespace CretoAkka.Testing;
 /// Thread-safe.
 /// </summary>
 /// <param name="system">The actor system that the reference belongs to.</param>
-/// <param name="taken">Called with each message after it is recorded; must not block. Null: nothing is called.</param>
+/// <param name="taken">
+/// An optional callback that gets each message after it is recorded. The callback must not block.
+/// </param>
 public sealed class RecordingRef(ActorSystem system, Action<object>? taken = null) : MinimalActorRef
 {
     private static long _made;
@@ -23,8 +25,8 @@ public sealed class RecordingRef(ActorSystem system, Action<object>? taken = nul
     public IReadOnlyList<IActorRef> Senders => [.. _received.Select(entry => entry.Sender)];
 
     /// <inheritdoc/>
-    // Each reference needs a path of its own: Akka treats references with the same path as equal, in the event stream
-    // for example.
+    // Each reference needs a unique path, because Akka treats references with the same path as equal, for example in
+    // the event stream.
     public override ActorPath Path { get; } =
         new RootActorPath(Address.AllSystems) / "recording"
             / Interlocked.Increment(ref _made).ToString(CultureInfo.InvariantCulture);

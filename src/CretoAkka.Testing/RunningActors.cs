@@ -6,12 +6,12 @@ using Akka.Dispatch;
 namespace CretoAkka.Testing;
 
 /// <summary>
-/// Counts the running and scheduled actors of one system. If there are none, a test can advance its clock without first
-/// asking each actor, which takes far longer. Thread-safe.
+/// Counts the running and scheduled actors of one system. If the count is zero, a test can advance its clock without
+/// first sending a message to each actor, which would take far longer. Thread-safe.
 /// </summary>
 internal sealed class RunningActors
 {
-    /// <summary>The settings that make both of Akka's usual dispatchers count their running actors.</summary>
+    /// <summary>The settings that make Akka's default and internal dispatchers count their running actors.</summary>
     public const string Hocon = """
         akka.actor.default-dispatcher.executor = "CretoAkka.Testing.RunningActors+Configurator, CretoAkka.Testing"
         akka.actor.internal-dispatcher.executor = "CretoAkka.Testing.RunningActors+Configurator, CretoAkka.Testing"
@@ -23,11 +23,15 @@ internal sealed class RunningActors
     private readonly object _changed = new();
     private int _count;
 
-    /// <summary>Returns the count of a system that has the settings of <see cref="Hocon"/>.</summary>
+    /// <summary>
+    /// Returns the counter of an actor system. The system must have the settings in <see cref="Hocon"/>.
+    /// </summary>
     public static RunningActors Of(Settings system) => Systems.GetOrCreateValue(system);
 
     /// <summary>Waits until no actor runs.</summary>
-    /// <returns>False if an actor keeps running, which an actor of the test may do on purpose.</returns>
+    /// <returns>
+    /// False if an actor is still running after two seconds. A test's own actor may do that on purpose.
+    /// </returns>
     public bool WaitForNone()
     {
         lock (_changed)
@@ -44,15 +48,17 @@ internal sealed class RunningActors
         }
     }
 
-    /// <summary>Akka creates this class by its type name.</summary>
+    /// <summary>
+    /// Configures the counting executor. Akka creates this class from the type name in <see cref="Hocon"/>.
+    /// </summary>
     internal sealed class Configurator(Config config, IDispatcherPrerequisites prerequisites)
         : ExecutorServiceConfigurator(config, prerequisites)
     {
         public override ExecutorService Produce(string id) => new Executor(id, Of(Prerequisites.Settings));
     }
 
-    // An actor that sends a message schedules the receiver before its own run ends, so the count never drops to zero in
-    // between.
+    // Counts each mailbox run from scheduling to completion. An actor that sends a message schedules the receiver
+    // before its own run ends, so the count never drops to zero in between.
     private sealed class Executor(string id, RunningActors running) : ExecutorService(id)
     {
         public override void Execute(IRunnable run)
@@ -63,7 +69,7 @@ internal sealed class RunningActors
 
         public override void Shutdown()
         {
-            // The threads belong to the process.
+            // There is nothing to shut down: the threads belong to the .NET thread pool.
         }
 
         private void Run(IRunnable mailbox)

@@ -1,11 +1,11 @@
 namespace CretoAkka.Testing;
 
 /// <summary>
-/// A fake remote peer for tests of <see cref="PeerCircuits"/>.<c>ExecuteAsync</c>. The test sets whether it answers,
-/// delays, fails or hangs. At first it answers at once. Thread-safe.
+/// A fake remote peer for tests of <see cref="PeerCircuits"/>.<c>ExecuteAsync</c>. The test sets whether the peer
+/// answers, delays, fails or hangs. By default the peer answers immediately. Thread-safe.
 /// </summary>
 /// <param name="time">
-/// The clock for delayed answers, usually <see cref="VirtualCircuits.Time"/>; null: the system clock.
+/// The clock for delayed answers, usually <see cref="VirtualCircuits.Time"/>. Null uses the system clock.
 /// </param>
 public sealed class ScriptedPeer(TimeProvider? time = null)
 {
@@ -18,7 +18,7 @@ public sealed class ScriptedPeer(TimeProvider? time = null)
     /// <summary>The number of calls so far.</summary>
     public int Calls => Volatile.Read(ref _calls);
 
-    /// <summary>Makes every call from now on succeed after a delay; zero: at once.</summary>
+    /// <summary>Makes every call from now on succeed after a delay. By default there is no delay.</summary>
     public void Answer(TimeSpan after = default) => Always(after == TimeSpan.Zero
         ? static _ => Task.CompletedTask
         : ct => Task.Delay(after, time ?? TimeProvider.System, ct));

@@ -27,7 +27,8 @@ public sealed class TransitionLog
     }
 
     /// <summary>
-    /// All state changes so far, in order. Waits first until the circuits have handled all their messages.
+    /// All state changes so far, in order. Reading this property first waits until the circuits have handled all their
+    /// messages.
     /// </summary>
     public IReadOnlyList<ObservedTransition> All
     {
@@ -43,7 +44,10 @@ public sealed class TransitionLog
 
     /// <summary>Asserts the states that a peer's circuit has entered since the previous call for this peer.</summary>
     /// <param name="peer">The peer.</param>
-    /// <param name="states">All states that it must have entered, in order. None: it must not have changed.</param>
+    /// <param name="states">
+    /// All states that the circuit must have entered, in order. Pass no states to assert that the circuit has not
+    /// changed.
+    /// </param>
     /// <returns>The state changes, with their times and causes.</returns>
     /// <exception cref="CircuitAssertionException">
     /// The circuit entered other states. The message lists them.

@@ -15,7 +15,8 @@ namespace CretoAkka.Testing;
 /// calls <see cref="Pass"/>. Not thread-safe.
 /// </summary>
 /// <remarks>
-/// Create the actor system with <see cref="Setup"/>, by <c>ActorSystem.Create</c> or by the constructor of a TestKit.
+/// Create the actor system by passing the result of <see cref="Setup"/> to <c>ActorSystem.Create</c> or to the
+/// constructor of a TestKit.
 /// </remarks>
 /// <example>
 /// <code>
@@ -33,8 +34,9 @@ public sealed class VirtualCircuits
         akka.loglevel = WARNING
         """;
 
-    // One round for the messages that are waiting, one for those that a gate sends while it handles a timer's message,
-    // and one for a peer that these messages add.
+    // Handling a message can cause more messages, so settling takes three rounds: for the messages that are already
+    // waiting, for those that a gate sends while it handles a timer, and for the actor of a peer that these messages
+    // add.
     private const int Rounds = 3;
 
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(50);
@@ -62,7 +64,9 @@ public sealed class VirtualCircuits
     public TransitionLog Transitions { get; }
 
     /// <summary>Returns the setup for an actor system with virtual time.</summary>
-    /// <param name="settings">The settings of the circuits; null: those in the configuration of the system.</param>
+    /// <param name="settings">
+    /// The settings of the circuits. If null, they are read from the configuration of the system.
+    /// </param>
     /// <param name="hocon">HOCON that overrides the configuration of Akka and of this library.</param>
     public static ActorSystemSetup Setup(CretoSettings? settings = null, string hocon = "") => ActorSystemSetup.Create(
         BootstrapSetup.Create().WithConfig(ConfigurationFactory.ParseString(hocon)
@@ -84,7 +88,9 @@ public sealed class VirtualCircuits
                 $"The time of actor system '{system.Name}' is not virtual: create it with VirtualCircuits.Setup().");
     }
 
-    /// <summary>Makes <see cref="Settle"/> and the methods that use it wait for an actor of yours too.</summary>
+    /// <summary>
+    /// Makes <see cref="Settle"/>, and the methods that call it, also wait for one of your own actors.
+    /// </summary>
     public void Include(IActorRef actor) => _actors.Add(actor);
 
     /// <summary>
@@ -98,8 +104,7 @@ public sealed class VirtualCircuits
     }
 
     /// <summary>
-    /// Advances the time, in steps short enough for every timer. After each step it waits until all messages are
-    /// handled.
+    /// Advances the virtual time in steps of 50 ms. After each step, waits until all messages are handled.
     /// </summary>
     /// <param name="span">How far to advance.</param>
     /// <exception cref="CircuitAssertionException">An actor did not answer within 20 s of real time.</exception>
@@ -127,8 +132,9 @@ public sealed class VirtualCircuits
     }
 
     /// <summary>
-    /// Brings the circuit of a peer into a state in the normal way: a reset, then enough failures to open it, then the
-    /// open period. Adds the peer if it is unknown. The counters and events that this causes remain.
+    /// Drives a peer's circuit into a state through normal transitions: it resets the circuit, records enough failures
+    /// to open it, and lets the open period pass, as far as needed. Adds the peer if it is unknown. The counters and
+    /// events that these steps cause are not undone.
     /// </summary>
     /// <param name="peer">The peer.</param>
     /// <param name="state">The state to reach.</param>
@@ -153,7 +159,8 @@ public sealed class VirtualCircuits
 }
 
 /// <summary>
-/// Waits until all actors of a node have handled their messages: each answers a message that is sent after them.
+/// Waits until all actors of a node have handled their pending messages, by sending each actor one more message and
+/// awaiting the answer.
 /// </summary>
 internal static class SettleBarrier
 {
@@ -164,11 +171,12 @@ internal static class SettleBarrier
         "/user/creto/checks",
     ];
 
-    // Caches actor references: a selection by path takes several messages, a known reference only one.
+    // Caches the references of the helper actors, because an actor selection by path takes several messages and a known
+    // reference takes only one.
     private static readonly ConditionalWeakTable<PeerCircuits, ConcurrentDictionary<string, IActorRef>> Found = [];
 
-    /// <summary>Sends the messages to the circuits, their helper actors and the other actors.</summary>
-    /// <returns>Call it to wait for the answers.</returns>
+    /// <summary>Sends a request to each circuit, to each helper actor, and to the given other actors.</summary>
+    /// <returns>An action that blocks until all have answered.</returns>
     public static Action Ask(PeerCircuits circuits, IReadOnlyCollection<ICanTell> others)
     {
         var peers = circuits.PeerNames;
@@ -180,10 +188,12 @@ internal static class SettleBarrier
                 found[path] = helper;
             left.Signal();
         });
-        // Not GetStats: reading statistics applies elapsed time to the circuit, and that is the job of its timers.
+        // Use GetTimeout, not GetStats. Reading the statistics would apply elapsed time to the circuit, and the test
+        // must see the circuit's own timers do that.
         foreach (var peer in peers)
             circuits.Supervisor.Tell(new CircuitProtocol.GetTimeout(peer), answers);
-        // The supervisor may have a message for a peer that it has not added yet. The next round includes that peer.
+        // The supervisor may still have a message for a peer that it has not added yet. Wait for the supervisor too, so
+        // that the next round includes that peer.
         circuits.Supervisor.Tell(new Identify(left), answers);
         foreach (var path in Helpers)
         {

@@ -37,25 +37,28 @@ public sealed class VirtualNetwork : IDisposable
     public string Hocon { get; init; } = "";
 
     /// <summary>
-    /// Returns the authenticator of a node by its name, for every node that is started later; null: no authenticator.
+    /// Returns the authenticator for a node, given its name, or null for no authenticator. Applies to nodes that are
+    /// started later.
     /// </summary>
     public Func<string, IPeerAuthenticator?> Authenticators { get; set; } = static _ => null;
 
-    /// <summary>The highest wire version that every node which is started later offers.</summary>
+    /// <summary>The highest wire version that a node offers. Applies to nodes that are started later.</summary>
     internal int WireVersion { get; set; } = SessionProtocol.WireVersion;
 
-    /// <summary>The nodes by name. If a name was started again, the latest node.</summary>
+    /// <summary>The nodes by name. If a node was restarted, the entry is its latest instance.</summary>
     public IReadOnlyDictionary<string, VirtualNode> Nodes => _nodes;
 
     /// <summary>
     /// Starts a node. If a node with this name is running, it is stopped first, without notice to its peers.
     /// </summary>
     /// <param name="name">The name of the node and of its actor system.</param>
-    /// <param name="settings">The settings of its circuits; null: those in HOCON and <c>reference.conf</c>.</param>
+    /// <param name="settings">
+    /// The settings of the node's circuits. If null, they are read from HOCON and <c>reference.conf</c>.
+    /// </param>
     /// <param name="hocon">HOCON for this node only. It overrides <see cref="Hocon"/>.</param>
     /// <param name="replica">
-    /// The actor that receives the messages of peers, at <c>/user/replica</c>; null: an actor that records them in
-    /// <see cref="VirtualNode.Received"/>.
+    /// Returns the props of the actor at <c>/user/replica</c>, which receives the messages of peers. If null, that
+    /// actor records the messages in <see cref="VirtualNode.Received"/>.
     /// </param>
     public VirtualNode Start(
         string name, CretoSettings? settings = null, string hocon = "", Func<VirtualNode, Props>? replica = null)
@@ -75,7 +78,7 @@ public sealed class VirtualNetwork : IDisposable
     }
 
     /// <summary>
-    /// Returns the connection from one node to another. The opposite direction is a connection of its own.
+    /// Returns the connection from one node to another. The opposite direction is a separate connection.
     /// </summary>
     public VirtualWire Wire(string from, string to)
     {
@@ -97,16 +100,16 @@ public sealed class VirtualNetwork : IDisposable
     }
 
     /// <summary>
-    /// Advances the time of all nodes, in steps of 10 ms. After each step it delivers the messages that are due, and
-    /// waits until they are handled. Steps in which nothing happens take hardly any real time.
+    /// Advances the time of all nodes in steps of 10 ms. After each step, delivers the messages that are due and waits
+    /// until they are handled. Steps in which nothing happens take almost no real time.
     /// </summary>
     /// <param name="span">How far to advance.</param>
-    /// <param name="each">Called before each step; null: nothing is called.</param>
+    /// <param name="each">An optional action that is called before each step.</param>
     /// <exception cref="CircuitAssertionException">An actor did not answer within 20 s of real time.</exception>
     public void Pass(TimeSpan span, Action? each = null)
     {
         Settle();
-        // Also settle in the step that follows a busy step, because an answer may have come late.
+        // Settle in the step after a busy step too, because an actor may have answered after the previous wait ended.
         for (var (end, isBusy) = (Now + span, true); Now < end;)
         {
             each?.Invoke();
@@ -129,7 +132,7 @@ public sealed class VirtualNetwork : IDisposable
     /// <summary>Advances the time until a condition is true.</summary>
     /// <param name="holds">The condition.</param>
     /// <param name="atMost">The maximum virtual time.</param>
-    /// <param name="each">Called before each step of 10 ms; null: nothing is called.</param>
+    /// <param name="each">An optional action that is called before each step of 10 ms.</param>
     /// <exception cref="CircuitAssertionException">
     /// The condition was still false after <paramref name="atMost"/>, or an actor did not answer.
     /// </exception>
@@ -208,7 +211,8 @@ public sealed class VirtualNetwork : IDisposable
     }
 
     /// <summary>
-    /// Delivers a message directly to a node, as if <c>b</c> had sent it. Answers go to the circuit of <c>b</c>.
+    /// Delivers a message directly to a node, as if a peer named <c>b</c> had sent it. A message that is not an inbound
+    /// session message goes to the node's circuit for <c>b</c>.
     /// </summary>
     internal void Tell(string node, object message)
     {
@@ -261,7 +265,9 @@ public sealed class VirtualNetwork : IDisposable
     /// <param name="At">The virtual time.</param>
     /// <param name="Node">The node.</param>
     /// <param name="What">A message that was sent, an event, or a message that the target received.</param>
-    /// <param name="To">The node that the message was sent to; null: it was not sent.</param>
+    /// <param name="To">
+    /// The node that the message was sent to. Null if the entry is an event or a received message.
+    /// </param>
     internal sealed record Logged(TimeSpan At, string Node, object What, string? To);
 
     private sealed record InTransit(
@@ -276,7 +282,7 @@ internal sealed class VirtualTransport(VirtualNetwork network, string from, stri
 
     public string Target => "/" + string.Join('/', _target.Elements);
 
-    public bool PrefersFragments => true; // As over Akka.Remote.
+    public bool PrefersFragments => true; // Behave like the Akka.Remote transport.
 
     public void Tell(SessionProtocol.IInbound message, IActorRef sender) =>
         network.Send(from, _target.Address.System, message, sender);
@@ -297,7 +303,10 @@ internal sealed class VirtualTransport(VirtualNetwork network, string from, stri
     public sealed record Resolved(string Peer);
 }
 
-/// <summary>The sender of a message from another node. It sends answers back over the network.</summary>
+/// <summary>
+/// Represents the sender of a message from another node. Replies to this reference are sent back over the virtual
+/// network.
+/// </summary>
 internal sealed class RemoteSender(VirtualNetwork network, VirtualNode at, string from, IActorRef origin)
     : DirectActorRef(origin.Path, ((ExtendedActorSystem)at.System).Provider)
 {

@@ -35,7 +35,8 @@ public sealed class VirtualNode : IDisposable
     {
         var time = new VirtualTime();
         Name = name;
-        // A test's own actor may wait for a task, or run on a dispatcher that does not count running actors.
+        // Running actors can be counted only with the default replica and dispatchers. A test's own actor may be
+        // waiting for a task, or may run on a dispatcher that does not count.
         var isCounted = replica is null && !Dispatching.Any(config.HasPath);
         if (isCounted)
             config = config.WithFallback(RunningActors.Hocon);
@@ -75,7 +76,9 @@ public sealed class VirtualNode : IDisposable
     /// <summary>The actor that receives the messages of peers.</summary>
     public IActorRef Replica { get; }
 
-    /// <summary>Records the messages of peers. Stays empty if the node was started with a replica of yours.</summary>
+    /// <summary>
+    /// Records the messages of peers. Stays empty if the node was started with your own replica actor.
+    /// </summary>
     public RecordingRef Received { get; }
 
     /// <summary>Records the events of the circuits, in order.</summary>
@@ -96,8 +99,8 @@ public sealed class VirtualNode : IDisposable
     ];
 
     /// <summary>
-    /// Whether the node is paused, like a process that hangs: its timers stop and messages to it wait. When it
-    /// continues, its clock catches up in one step.
+    /// Whether the node is paused, like a process that hangs. Its timers stop, and messages to the node wait. When the
+    /// node resumes, its clock catches up in one step.
     /// </summary>
     public bool IsPaused { get; set; }
 
@@ -134,8 +137,8 @@ public sealed class VirtualNode : IDisposable
         return fired;
     }
 
-    /// <summary>Sends every actor a message that it answers, unless all are known to be idle.</summary>
-    /// <returns>Call it to wait for the answers.</returns>
+    /// <summary>Sends a request to every actor of the node, unless all actors are known to be idle.</summary>
+    /// <returns>An action that blocks until all have answered.</returns>
     internal Action Ask()
     {
         if (IsDead || _running?.WaitForNone() == true)
@@ -144,9 +147,9 @@ public sealed class VirtualNode : IDisposable
         return SettleBarrier.Ask(Circuits, [Replica]);
     }
 
-    private RecordingRef Record(Type type, Action<object>? taken = null)
+    private RecordingRef Record(Type type, Action<object>? onRecorded = null)
     {
-        var recorder = new RecordingRef(System, taken);
+        var recorder = new RecordingRef(System, onRecorded);
         System.EventStream.Subscribe(recorder, type);
         return recorder;
     }

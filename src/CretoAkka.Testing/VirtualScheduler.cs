@@ -7,8 +7,8 @@ using Akka.TestKit;
 namespace CretoAkka.Testing;
 
 /// <summary>
-/// Akka's <see cref="TestScheduler"/>, which also knows when its next timer is due. A step in which no timer fires
-/// causes no message, so the test need not wait for the actors after such a step. Thread-safe.
+/// Extends Akka's <see cref="TestScheduler"/> to report whether a step fired a timer. A step that fires no timer causes
+/// no messages, so the test need not wait for the actors afterwards. Thread-safe.
 /// </summary>
 /// <param name="config">The configuration of the actor system.</param>
 /// <param name="log">The log of the actor system.</param>

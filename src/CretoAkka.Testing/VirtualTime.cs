@@ -4,19 +4,21 @@ using Akka.TestKit;
 namespace CretoAkka.Testing;
 
 /// <summary>
-/// The clock of an actor system that uses Akka's <see cref="TestScheduler"/>. It moves only when the scheduler
-/// advances, and so do its timers: <c>Task.Delay(span, time)</c> is virtual too. Thread-safe.
+/// The clock of an actor system that uses Akka's <see cref="TestScheduler"/>. The clock and its timers move only when
+/// the scheduler advances, so <c>Task.Delay(span, time)</c> also runs in virtual time. Thread-safe.
 /// </summary>
 public sealed class VirtualTime : TimeProvider
 {
     /// <summary>The moment at which every virtual clock starts.</summary>
     public static readonly DateTimeOffset Start = new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
-    private DateTimeOffset _followedFrom;
+    private DateTimeOffset _origin;
     private volatile TestScheduler? _scheduler;
 
-    /// <summary>The time that has passed since <see cref="Follow"/>; zero before that.</summary>
-    public TimeSpan Elapsed => _scheduler is { } scheduler ? scheduler.Now - _followedFrom : TimeSpan.Zero;
+    /// <summary>
+    /// The virtual time that has passed since <see cref="Follow"/> was called. Zero before that call.
+    /// </summary>
+    public TimeSpan Elapsed => _scheduler is { } scheduler ? scheduler.Now - _origin : TimeSpan.Zero;
 
     /// <inheritdoc/>
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
@@ -32,7 +34,7 @@ public sealed class VirtualTime : TimeProvider
                 $"The time of actor system '{system.Name}' is not virtual: create it with VirtualCircuits.Setup().");
         if (ReferenceEquals(_scheduler, scheduler))
             return;
-        _followedFrom = scheduler.Now;
+        _origin = scheduler.Now;
         _scheduler = scheduler;
     }
 
@@ -61,7 +63,7 @@ public sealed class VirtualTime : TimeProvider
 internal sealed class VirtualTimer(IAdvancedScheduler scheduler, Action elapsed) : ITimer
 {
     private readonly Lock _lock = new();
-    private int _arming; // A generation: TestScheduler keeps cancelled timers, so stale callbacks are ignored.
+    private int _arming; // Grows with each Change, so that callbacks of earlier schedules can be ignored.
     private bool _isDisposed;
 
     public bool Change(TimeSpan dueTime, TimeSpan period)

@@ -15,7 +15,7 @@ public sealed class VirtualWire
     /// <summary>Whether all messages are lost.</summary>
     public bool IsCut { get; set; }
 
-    /// <summary>Whether messages are held back. They arrive when this becomes false again.</summary>
+    /// <summary>Whether messages are held back. They arrive once this property is false again.</summary>
     public bool IsFrozen { get; set; }
 
     /// <summary>Returns how long a message takes to arrive.</summary>

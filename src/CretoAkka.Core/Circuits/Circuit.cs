@@ -4,8 +4,8 @@ using System.Diagnostics;
 namespace CretoAkka.Core.Circuits;
 
 /// <summary>
-/// The circuit breaker of one peer as an immutable value. You need it to build a circuit breaker of your own; the
-/// package CretoAkka contains one that is ready to use.
+/// The circuit breaker of one peer, as an immutable value. Use this type only to build a circuit breaker of your own;
+/// the package CretoAkka contains a ready-made circuit breaker.
 /// </summary>
 /// <remarks>
 /// <para>
@@ -31,7 +31,7 @@ namespace CretoAkka.Core.Circuits;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Circuit
 {
-    // Doubled so often, a single tick is longer than any TimeSpan.
+    // After 64 doublings even a single tick exceeds TimeSpan.MaxValue, so counting further has no effect.
     private const int MaxDoublings = 64;
 
     private Circuit() { }
@@ -49,12 +49,14 @@ public sealed record Circuit
     /// <summary>The current state.</summary>
     public CircuitState State { get; private init; }
 
-    /// <summary>The current mode, which says what controls the state.</summary>
+    /// <summary>
+    /// The current mode, which determines whether outcomes, an operator or a quarantine control the state.
+    /// </summary>
     public CircuitMode Mode { get; private init; }
 
     /// <summary>
     /// The number of the current generation. It grows at every change of state or mode, at a reset, and when the
-    /// membership's epoch or the peer's incarnation changes. An incarnation is one run of the peer's process.
+    /// membership epoch or the peer's incarnation changes. An incarnation is one run of the peer's process.
     /// </summary>
     public long Generation { get; private init; }
 
@@ -62,17 +64,18 @@ public sealed record Circuit
     public TransitionCause Cause { get; private init; }
 
     /// <summary>
-    /// The cause of the last change to open. <see cref="TransitionCause.None"/> if the circuit never opened, or was
-    /// reset since.
+    /// The reason why the circuit last opened. <see cref="TransitionCause.None"/> if the circuit has not opened since
+    /// it was created or reset.
     /// </summary>
     public TransitionCause TripCause { get; private set; }
 
-    /// <summary>The cause of the last failure that counted. Failures of bulk messages do not set it.</summary>
+    /// <summary>The cause of the last counted failure. Failures of bulk messages do not change this value.</summary>
     public FailureCause LastFailure { get; private set; }
 
     /// <summary>
-    /// Whether the peer is suspected: its circuit stays closed only because no more members may be isolated, see
-    /// <see cref="Quorums.IsolationBudget"/>. Always false while the circuit is open or half-open.
+    /// Whether the peer is suspected: the circuit would have opened, but stays closed because the
+    /// <see cref="Quorums.IsolationBudget"/> allows no more open circuits. Always false while the circuit is open or
+    /// half-open.
     /// </summary>
     public bool IsSuspected { get; private init; }
 
@@ -94,42 +97,46 @@ public sealed record Circuit
     public TimeSpan EnteredAt { get; private init; }
 
     /// <summary>
-    /// The time at which the circuit changes if nothing else happens before; null if time alone never changes it.
+    /// The time at which the circuit changes its state or mode without any input. Null if no change is scheduled.
     /// </summary>
     public TimeSpan? Deadline { get; private set; }
 
     /// <summary>
-    /// The number of earlier trips that lengthen the next open period. It stops growing where the longest period is
-    /// reached. Each open timeout without a failure removes one trip, but only at the next failure.
+    /// The number of earlier trips that lengthen the next open period. The exponent stops growing once the period has
+    /// reached its maximum. It decreases by one for each open timeout that the circuit stays closed without a failure;
+    /// the decrease is applied at the next failure or transition.
     /// </summary>
     public int BackoffExponent { get; private set; }
 
     /// <summary>
-    /// The source whose failures ended the closed state. Null while the circuit is closed, and if an operator, evidence
-    /// or a failure without a permit opened it.
+    /// The source whose failures opened the circuit. Null while the circuit is closed. Also null if the circuit was
+    /// opened by an operator, by evidence, or by a failure reported without a permit.
     /// </summary>
     public OutcomeSource? OpenedBy { get; private set; }
 
-    // The probes that failed since the circuit was last closed.
+    // The number of probes that have failed since the circuit was last closed.
     private int FailedProbes { get; set; }
 
-    // Whether an answer of the peer has moved the end of the open period forward.
+    // Whether the open period was shortened because the peer answered a ping.
     private bool IsAnswered { get; init; }
 
-    // If calls opened the circuit and it is half-open: until when answered pings do not help to close it.
+    // Applies to a half-open circuit that failed calls opened. Until this time only successful calls count toward
+    // closing the circuit; answered pings do not.
     private TimeSpan WaitsForCallsUntil { get; init; }
 
-    // Whether the circuit opened because of the peer's session. A success that the application reports does not close
-    // it then, because it does not show that the session works again.
+    // Whether a session failure opened the circuit. If so, a success that the application reports does not help to
+    // close the circuit, because it does not show that the session works again.
     private bool IsSessionSilent { get; set; }
 
     private ulong Seed { get; init; }
 
-    // Since when the circuit has been closed without a failure. Each full open timeout of that time takes one off the
-    // exponent. In ObserveOnly, this is the end of the open period that would have followed the last trip.
+    // The time since which the circuit has been closed without a failure. BackoffExponent decreases by one for each
+    // full open timeout after this time. In ObserveOnly mode, this is the time at which the circuit would have stopped
+    // being open after the last observed trip.
     private TimeSpan QuietSince { get; init; }
 
-    // Later than EnteredAt if an epoch or incarnation has changed since.
+    // When the current generation began. Later than EnteredAt if the epoch or the peer's incarnation has changed in the
+    // current state.
     private TimeSpan GenerationBegan { get; init; }
 
     /// <summary>
@@ -137,22 +144,28 @@ public sealed record Circuit
     /// </summary>
     public bool AdmitsFreely => State == CircuitState.Closed;
 
-    /// <summary>Returns how long a rejected caller should wait at most before it tries again.</summary>
+    /// <summary>Returns the longest time that a rejected caller should wait before it tries again.</summary>
     /// <remarks>
-    /// While the circuit is half-open, this is the time left until it opens again. A probe may end earlier and make
-    /// room, but only the owner of the permits knows the deadlines of the probes.
+    /// While the circuit is half-open, this is the time left until the circuit opens again. A running probe may end
+    /// sooner and free its permit, but this type does not know the deadlines of probes.
     /// </remarks>
     /// <param name="now">The current monotonic time.</param>
-    /// <returns>Null if the circuit is closed, or if only an operator command lets the peer in again.</returns>
+    /// <returns>
+    /// Null if the circuit is closed, is forced open or quarantined, or is half-open and has not admitted a probe yet.
+    /// </returns>
     public TimeSpan? RetryAfter(TimeSpan now) =>
         Mode == CircuitMode.Automatic && State != CircuitState.Closed && Deadline is { } at
             ? (at > now ? at - now : TimeSpan.Zero)
             : null;
 
-    /// <summary>Applies at most one change that time alone causes. <see cref="Step"/> does this itself.</summary>
+    /// <summary>
+    /// Applies the transition that is due if <see cref="Deadline"/> has passed. <see cref="Step"/> calls this method
+    /// itself.
+    /// </summary>
     /// <remarks>
-    /// To see each change, call this method until it returns the same object. A change is dated to its deadline, so the
-    /// result does not depend on when you call.
+    /// One call applies at most one transition. To see each transition, call this method until it returns the same
+    /// object. A transition takes effect at its deadline, not at <paramref name="now"/>, so a late call gives the same
+    /// result.
     /// </remarks>
     /// <param name="now">The current monotonic time.</param>
     /// <param name="policy">The settings in force.</param>
@@ -174,7 +187,9 @@ public sealed record Circuit
         };
     }
 
-    /// <summary>Applies an input, after all changes that time alone has caused until <paramref name="now"/>.</summary>
+    /// <summary>
+    /// Applies the transitions whose deadlines have passed by <paramref name="now"/>, and then applies an input.
+    /// </summary>
     /// <param name="input">What happened.</param>
     /// <param name="now">
     /// The current monotonic time, from the same clock as in every other call, and never earlier than in the last call.
@@ -251,7 +266,8 @@ public sealed record Circuit
 
     private CircuitStep CountFailure(in CircuitInput input, TimeSpan now, CircuitPolicy policy)
     {
-        // Where an enforcing circuit would still be open, the failure counts as little as it would there.
+        // In ObserveOnly mode, ignore failures during the period in which a real circuit would be open. A real circuit
+        // would not count them either.
         if (Mode == CircuitMode.Off || (Mode == CircuitMode.ObserveOnly && now < QuietSince))
             return new(this, CircuitReply.Recorded);
 
@@ -282,14 +298,16 @@ public sealed record Circuit
         QuietSince = now,
     };
 
-    // No trip is announced before the open period would have passed that follows this one.
+    // Simulates the open period of an observed trip, so that no further trip is announced before that period ends.
     private Circuit AfterObserved(TimeSpan now, CircuitPolicy policy) => this with
     {
-        QuietSince = Later(now, policy.Backoff.Period(policy.OpenTimeout, BackoffExponent, Seed ^ (ulong)now.Ticks)),
+        QuietSince = SaturatingAdd(
+            now, policy.Backoff.Period(policy.OpenTimeout, BackoffExponent, Seed ^ (ulong)now.Ticks)),
         BackoffExponent = policy.Backoff.Grow(policy.OpenTimeout, BackoffExponent),
     };
 
-    // Bulk messages are sent without permits: their outcomes are counted and change nothing else.
+    // Bulk messages are sent without permits. Their outcomes only update the count of consecutive bulk failures and
+    // never open the circuit.
     private CircuitStep CountBulk(in CircuitInput input)
     {
         if (Generation != input.Generation)
@@ -304,35 +322,38 @@ public sealed record Circuit
     private Circuit EndRun(OutcomeSource source) =>
         FailureRuns[source] == 0 ? this : this with { FailureRuns = FailureRuns.End(source) };
 
-    // An answer that comes too early is not lost: it moves the deadline. The peer may never give another one.
+    // An answer before the minimum open time moves the deadline to the end of that time. Ignoring the answer could keep
+    // the circuit open for the full period, because the peer may not answer again.
     private Circuit Answered(TimeSpan wait, TimeSpan now, CircuitPolicy policy)
     {
         var doublings = OpenedBy == OutcomeSource.Calls ? FailedProbes : 0;
         var ticks = Math.Min(Math.ScaleB(wait.Ticks, doublings), policy.OpenTimeout.Ticks);
-        var earliest = Later(EnteredAt, TimeSpan.FromTicks((long)ticks));
+        var earliest = SaturatingAdd(EnteredAt, TimeSpan.FromTicks((long)ticks));
         if (earliest <= now)
             return Enter(CircuitState.HalfOpen, Mode, now, policy, TransitionCause.PeerAnswered);
         return earliest < Deadline ? this with { Deadline = earliest, IsAnswered = true } : this;
     }
 
-    // A peer may answer pings and still fail calls. But if no call comes, pings must decide, or messages would starve.
+    // A peer may answer pings and still fail calls, so a circuit that calls opened first waits for calls to probe it.
+    // If no call comes in time, pings may close the circuit; otherwise queued messages would wait forever.
     private bool WaitsForCalls(TimeSpan now) => OpenedBy == OutcomeSource.Calls && now < WaitsForCallsUntil;
 
-    // The deadline starts with the first probe. If it started earlier, a circuit without traffic would change between
-    // open and half-open all the time. For pings that do not count yet, it starts when they do.
+    // The half-open deadline starts with the first probe. If the deadline started on entering the state, a circuit
+    // without traffic would alternate between open and half-open forever. While the circuit waits for calls, a ping's
+    // deadline starts only when that wait ends.
     private Circuit Probe(in CircuitInput input, TimeSpan now, CircuitPolicy policy)
     {
         var timeout = input.Time.GetValueOrDefault();
-        var period = Longer(policy.OpenTimeout, Times(timeout, policy.SuccessThreshold));
+        var period = Times.Max(policy.OpenTimeout, SaturatingMultiply(timeout, policy.SuccessThreshold));
         var isCall = input.Source == OutcomeSource.Calls;
         return this with
         {
             ProbesInFlight = ProbesInFlight + 1,
             Deadline = !isCall && WaitsForCalls(now)
-                ? Longer(Deadline ?? now, Later(WaitsForCallsUntil, period))
-                : Deadline ?? Later(now, period),
+                ? Times.Max(Deadline ?? now, SaturatingAdd(WaitsForCallsUntil, period))
+                : Deadline ?? SaturatingAdd(now, period),
             WaitsForCallsUntil = isCall
-                ? Longer(WaitsForCallsUntil, Later(now, Longer(policy.OpenTimeout, timeout)))
+                ? Times.Max(WaitsForCallsUntil, SaturatingAdd(now, Times.Max(policy.OpenTimeout, timeout)))
                 : WaitsForCallsUntil,
         };
     }
@@ -358,10 +379,10 @@ public sealed record Circuit
                 ? new(Release(now, policy, TransitionCause.QuarantineReleased), CircuitReply.Recorded)
                 : new(this, CircuitReply.Refused);
 
-        return new(Obey(input, now, policy), CircuitReply.Recorded);
+        return new(ApplyCommand(input, now, policy), CircuitReply.Recorded);
     }
 
-    // A proven fault that may not quarantine the peer makes it suspected instead.
+    // If the isolation budget declines a quarantine, the circuit stays closed and the peer becomes suspected.
     private Circuit Decline(in CircuitInput input) =>
         input.Kind == CircuitInput.What.Quarantine && State == CircuitState.Closed && Mode == CircuitMode.Automatic
             ? this with { IsSuspected = true }
@@ -378,7 +399,7 @@ public sealed record Circuit
         _ => this,
     };
 
-    private Circuit Obey(in CircuitInput input, TimeSpan now, CircuitPolicy policy) => input.Kind switch
+    private Circuit ApplyCommand(in CircuitInput input, TimeSpan now, CircuitPolicy policy) => input.Kind switch
     {
         CircuitInput.What.ForceOpen or CircuitInput.What.ForceClose => Force(input, now, policy),
         CircuitInput.What.Reset => Reset(now, policy),
@@ -391,8 +412,8 @@ public sealed record Circuit
     {
         var opens = input.Kind == CircuitInput.What.ForceOpen;
         var mode = opens ? CircuitMode.ForcedOpen : CircuitMode.ForcedClosed;
-        TimeSpan? end = input.Time is { } duration ? Later(now, duration) : null;
-        if (mode == Mode) // forcing again only moves the end
+        TimeSpan? end = input.Time is { } duration ? SaturatingAdd(now, duration) : null;
+        if (mode == Mode) // Repeating the same command only changes when the forced mode ends.
             return end == Deadline ? this : this with { Deadline = end };
 
         var forced = opens
@@ -415,8 +436,8 @@ public sealed record Circuit
         GenerationBegan = now,
     };
 
-    // A forced circuit stays forced, and takes the policy's mode when that ends. ObserveOnly and Off admit every use,
-    // so the circuit is closed both when it enters these modes and when it leaves them.
+    // A forced circuit stays forced, and switches to the configured mode when the forced mode ends. Any other change of
+    // mode closes the circuit, because it enters or leaves ObserveOnly or Off, which admit every use.
     private Circuit SetMode(CircuitMode mode, TimeSpan now, CircuitPolicy policy) =>
         mode == Mode || Mode is CircuitMode.ForcedOpen or CircuitMode.ForcedClosed
             ? this
@@ -429,7 +450,8 @@ public sealed record Circuit
             TripCause = TransitionCause.Evidence,
         };
 
-    // Failures, trips and a half-open deadline stay, so that a peer cannot clear its record by restarting.
+    // The failure counts, the back-off and the half-open deadline are kept, so that a peer cannot clear its record by
+    // restarting.
     private Circuit Renew(TimeSpan now) => this with
     {
         Generation = Generation + 1,
@@ -442,15 +464,16 @@ public sealed record Circuit
     /// Restores the history of a peer that left and came back, so that a peer cannot clear its record by leaving.
     /// </summary>
     /// <remarks>
-    /// Failures, back-off and suspicion are as before. A circuit that had opened by itself opens again, until its
-    /// former deadline. One that was half-open becomes half-open again at once. A forced mode or a quarantine is not
-    /// restored.
+    /// The failure counts, the back-off and the suspicion are restored. A circuit that had opened automatically opens
+    /// again until its former deadline. A circuit that was half-open becomes half-open again at once. A forced mode or
+    /// a quarantine is not restored.
     /// </remarks>
     /// <param name="before">The circuit that the peer had when it left.</param>
     /// <param name="now">The current monotonic time, as in <see cref="Step"/>.</param>
     /// <param name="policy">The settings in force.</param>
     /// <param name="mayOpen">
-    /// Whether the peer may be isolated again. If not, the circuit stays closed and the peer is suspected.
+    /// Whether the isolation budget allows the circuit to open. If false, a circuit that was open stays closed and the
+    /// peer is suspected.
     /// </param>
     /// <returns>The same object if this circuit is not closed, or not in <see cref="CircuitMode.Automatic"/>.</returns>
     public Circuit Recall(Circuit before, TimeSpan now, CircuitPolicy policy, bool mayOpen)
@@ -479,8 +502,8 @@ public sealed record Circuit
     }
 
     /// <summary>
-    /// Returns what the next process needs to know, if the circuit opened by itself and is not closed yet; otherwise
-    /// null.
+    /// Returns the state to persist so that the circuit is still open after this process restarts. Returns null if the
+    /// circuit is closed, forced open or quarantined.
     /// </summary>
     /// <param name="now">The current monotonic time.</param>
     public RememberedCircuit? Remember(TimeSpan now)
@@ -491,8 +514,10 @@ public sealed record Circuit
         return new(left, BackoffExponent, TripCause, LastFailure, IsSessionSilent);
     }
 
-    /// <summary>Creates the circuit that another process remembered. Pass it to <see cref="Recall"/>.</summary>
-    /// <param name="remembered">What <see cref="Remember"/> returned there.</param>
+    /// <summary>
+    /// Recreates a circuit from the state that an earlier process persisted. Pass the result to <see cref="Recall"/>.
+    /// </summary>
+    /// <param name="remembered">The value that <see cref="Remember"/> returned in the earlier process.</param>
     /// <param name="now">The current monotonic time.</param>
     public static Circuit Restore(RememberedCircuit remembered, TimeSpan now)
     {
@@ -501,7 +526,7 @@ public sealed record Circuit
         {
             State = CircuitState.Open,
             Mode = CircuitMode.Automatic,
-            Deadline = Later(now, remembered.Left),
+            Deadline = SaturatingAdd(now, remembered.Left),
             BackoffExponent = remembered.BackoffExponent,
             TripCause = remembered.TripCause,
             LastFailure = remembered.LastFailure,
@@ -530,18 +555,20 @@ public sealed record Circuit
         return opened;
     }
 
-    // No probe failed, so the next open period is as long as the last one.
+    // The half-open period expired without a failed probe, so the back-off does not grow: the circuit reopens for as
+    // long as the last time.
     private Circuit Reopen(TimeSpan now, CircuitPolicy policy) =>
         Open(now, policy, TransitionCause.HalfOpenExpired, LastFailure, Math.Max(0, BackoffExponent - 1));
 
-    // Sets the properties of the new object instead of copying it again. No other code has a reference to it yet.
+    // Mutates the object that Enter has just created, to avoid a second copy. No other code can see the object yet.
     private Circuit Open(
         TimeSpan now, CircuitPolicy policy, TransitionCause cause, FailureCause failure, int exponent)
     {
         var opened = Enter(CircuitState.Open, Mode, now, policy, cause);
         opened.TripCause = cause;
         opened.LastFailure = failure;
-        opened.Deadline = Later(now, policy.Backoff.Period(policy.OpenTimeout, exponent, Seed ^ (ulong)Generation));
+        opened.Deadline = SaturatingAdd(
+            now, policy.Backoff.Period(policy.OpenTimeout, exponent, Seed ^ (ulong)Generation));
         return opened;
     }
 
@@ -569,22 +596,19 @@ public sealed record Circuit
         OpenedBy = state != CircuitState.Closed && mode == CircuitMode.Automatic ? OpenedBy : null,
         FailedProbes = state != CircuitState.Closed ? FailedProbes : 0,
         IsAnswered = false,
-        WaitsForCallsUntil = Later(now, policy.OpenTimeout),
+        WaitsForCallsUntil = SaturatingAdd(now, policy.OpenTimeout),
     };
 
     private int ExponentAt(TimeSpan now, CircuitPolicy policy) => State != CircuitState.Closed || BackoffExponent == 0
         ? BackoffExponent
         : (int)Math.Max(0, BackoffExponent - Math.Max(0, (now - QuietSince).Ticks) / policy.OpenTimeout.Ticks);
 
-    // Settings may contain periods as long as a TimeSpan can be, so sums and products stop there instead of
-    // overflowing.
-    private static TimeSpan Later(TimeSpan at, TimeSpan by) =>
+    // A configured period may be as long as TimeSpan.MaxValue, so this arithmetic saturates instead of overflowing.
+    private static TimeSpan SaturatingAdd(TimeSpan at, TimeSpan by) =>
         at > TimeSpan.MaxValue - by ? TimeSpan.MaxValue : at + by;
 
-    private static TimeSpan Times(TimeSpan time, int count) =>
+    private static TimeSpan SaturatingMultiply(TimeSpan time, int count) =>
         time.Ticks > long.MaxValue / count ? TimeSpan.MaxValue : TimeSpan.FromTicks(time.Ticks * count);
-
-    private static TimeSpan Longer(TimeSpan a, TimeSpan b) => a > b ? a : b;
 }
 
 /// <summary>The state of a circuit. The numbers are the values of the metric <c>circuit_breaker_state</c>.</summary>
@@ -602,7 +626,7 @@ public enum CircuitState
     HalfOpen = 2,
 }
 
-/// <summary>What controls the state of a circuit.</summary>
+/// <summary>Determines whether outcomes, an operator or a quarantine control the state of a circuit.</summary>
 public enum CircuitMode
 {
     /// <summary>Outcomes and time change the state.</summary>
@@ -615,8 +639,8 @@ public enum CircuitMode
     ForcedClosed = 2,
 
     /// <summary>
-    /// The circuit stays closed and counts outcomes. Where it would have opened, <see cref="CircuitStep.Observed"/>
-    /// says so. Failures within the open period that would have followed are not counted.
+    /// The circuit stays closed and counts outcomes. <see cref="CircuitStep.Observed"/> reports each time that the
+    /// circuit would have opened. Failures are not counted during the period in which the circuit would have been open.
     /// </summary>
     ObserveOnly = 3,
 
@@ -629,9 +653,9 @@ public enum CircuitMode
 
 /// <summary>The number of consecutive failures of each <see cref="OutcomeSource"/>.</summary>
 /// <remarks>
-/// The sources are counted separately, because a session that works does not show that calls work, and the reverse.
+/// The sources are counted separately, because a working session does not show that calls work, and vice versa.
 /// </remarks>
-/// <param name="Calls">Consecutive failures of calls and of what the application reports.</param>
+/// <param name="Calls">Consecutive failed calls, including failures that the application reports.</param>
 /// <param name="Session">Consecutive failures of the session.</param>
 /// <param name="Bulk">Consecutive failures of bulk messages.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -656,9 +680,9 @@ public readonly record struct FailureRuns(int Calls, int Session, int Bulk = 0)
     /// <param name="source">The source that failed.</param>
     public FailureRuns Extend(OutcomeSource source) => source switch
     {
-        OutcomeSource.Session => this with { Session = OneMore(Session) },
-        OutcomeSource.Bulk => this with { Bulk = OneMore(Bulk) },
-        _ => this with { Calls = OneMore(Calls) },
+        OutcomeSource.Session => this with { Session = SaturatingIncrement(Session) },
+        OutcomeSource.Bulk => this with { Bulk = SaturatingIncrement(Bulk) },
+        _ => this with { Calls = SaturatingIncrement(Calls) },
     };
 
     /// <summary>Sets the number of one source back to 0.</summary>
@@ -671,15 +695,18 @@ public readonly record struct FailureRuns(int Calls, int Session, int Bulk = 0)
     };
 
     // A circuit that is forced closed may count failures forever, so the number must not overflow.
-    private static int OneMore(int run) => run == int.MaxValue ? run : run + 1;
+    private static int SaturatingIncrement(int run) => run == int.MaxValue ? run : run + 1;
 }
 
-/// <summary>What outlives the process of a circuit that opened by itself.</summary>
-/// <param name="Left">What is left of the open period.</param>
+/// <summary>
+/// The persistent state of a circuit that opened automatically. It lets the circuit stay open across a restart of this
+/// process.
+/// </summary>
+/// <param name="Left">The remaining time of the open period.</param>
 /// <param name="BackoffExponent">See <see cref="Circuit.BackoffExponent"/>.</param>
 /// <param name="TripCause">See <see cref="Circuit.TripCause"/>.</param>
 /// <param name="LastFailure">See <see cref="Circuit.LastFailure"/>.</param>
-/// <param name="IsSessionSilent">Whether the silence of the peer's session opened the circuit.</param>
+/// <param name="IsSessionSilent">Whether a failure of the peer's session opened the circuit.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RememberedCircuit(
     TimeSpan Left, int BackoffExponent, TransitionCause TripCause, FailureCause LastFailure, bool IsSessionSilent);

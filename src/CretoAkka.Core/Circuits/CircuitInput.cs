@@ -24,8 +24,8 @@ public readonly record struct CircuitInput
     internal CircuitMode Mode { get; private init; }
 
     /// <summary>
-    /// For Admit, the timeout in force; for a report, when the work started; for a forced mode, how long it lasts; for
-    /// an answer, the first wait.
+    /// The meaning depends on <see cref="Kind"/>. Admit: the timeout in force. ReportSuccess and ReportFailure: when
+    /// the work started. ForceOpen and ForceClose: how long the mode lasts. Answer: the minimum open time.
     /// </summary>
     internal TimeSpan? Time { get; private init; }
 
@@ -45,11 +45,11 @@ public readonly record struct CircuitInput
         new() { Kind = What.Admit, Time = timeoutInForce, Source = source };
 
     /// <summary>
-    /// One or more admitted uses succeeded. For a closed circuit one input may stand for any number of successes; a
-    /// half-open circuit needs one input for each.
+    /// One or more admitted uses succeeded. A closed circuit accepts one input for any number of successes. A half-open
+    /// circuit needs a separate input for each success.
     /// </summary>
     /// <param name="generation">The generation in which the use was admitted.</param>
-    /// <param name="source">The source whose consecutive failures end.</param>
+    /// <param name="source">The source whose count of consecutive failures is reset.</param>
     public static CircuitInput Succeed(long generation, OutcomeSource source = OutcomeSource.Calls) =>
         new() { Kind = What.Succeed, Generation = generation, Source = source };
 
@@ -83,8 +83,9 @@ public readonly record struct CircuitInput
     public static CircuitInput Ignore(long generation) => new() { Kind = What.Ignore, Generation = generation };
 
     /// <summary>
-    /// The application reports a success that had no permit, and does not know when the work began. This ends
-    /// consecutive failures. It does not help to close a half-open circuit, because the work may have begun earlier.
+    /// The application reports a success without a permit and without a start time. This resets the count of
+    /// consecutive failures. It does not help to close a half-open circuit, because the work may have begun before the
+    /// circuit became half-open.
     /// </summary>
     public static CircuitInput ReportSuccess() => new() { Kind = What.ReportSuccess };
 
@@ -100,7 +101,7 @@ public readonly record struct CircuitInput
     /// The application reports a failure that had no permit. It opens a half-open circuit, unless the work began in an
     /// earlier generation.
     /// </summary>
-    /// <param name="startedAt">When the work began, on the circuit's clock; null means now.</param>
+    /// <param name="startedAt">When the work began, on the circuit's clock. Null means now.</param>
     /// <param name="rateExceeded">As in <see cref="Fail"/>.</param>
     /// <param name="cause">The kind of failure.</param>
     public static CircuitInput ReportFailure(
@@ -120,13 +121,13 @@ public readonly record struct CircuitInput
     public static CircuitInput Answer(long generation) => Answer(generation, TimeSpan.Zero);
 
     /// <summary>
-    /// The peer answered a ping, or gave another sign of life. An open circuit becomes half-open, but not before it has
-    /// been open for a while.
+    /// The peer answered a ping or gave another sign of life. An open circuit becomes half-open as soon as it has been
+    /// open for <paramref name="wait"/>.
     /// </summary>
     /// <param name="generation">The circuit's generation when the ping was sent.</param>
     /// <param name="wait">
-    /// How long the open period lasts at least. If calls opened the circuit, this doubles with each failed probe, up to
-    /// <see cref="CircuitPolicy.OpenTimeout"/>: a sign of life does not show that calls work.
+    /// The minimum length of the open period. If failed calls opened the circuit, this time doubles with each failed
+    /// probe, up to <see cref="CircuitPolicy.OpenTimeout"/>, because a sign of life does not show that calls work.
     /// </param>
     public static CircuitInput Answer(long generation, TimeSpan wait) =>
         new() { Kind = What.Answer, Generation = generation, Time = wait };
@@ -140,7 +141,7 @@ public readonly record struct CircuitInput
         new() { Kind = What.ForceOpen, Time = Positive(duration) };
 
     /// <summary>An operator command closes the circuit and holds it closed.</summary>
-    /// <param name="duration">How long the circuit stays forced; null means until <see cref="Reset"/>.</param>
+    /// <param name="duration">How long the circuit stays forced. Null means until <see cref="Reset"/>.</param>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="duration"/> is zero or negative.</exception>
     public static CircuitInput ForceClose(TimeSpan? duration = null) =>
         new() { Kind = What.ForceClose, Time = Positive(duration) };
@@ -183,21 +184,21 @@ public readonly record struct CircuitInput
     public static CircuitInput Renew() => new() { Kind = What.Renew };
 
     /// <summary>
-    /// Returns a copy of this input that must not open the circuit, because no more members may be isolated, see
-    /// <see cref="Quorums.IsolationBudget"/>. Use it for a failure, an operator command or a quarantine of a closed
-    /// circuit.
+    /// Returns a copy of this input that cannot open the circuit. Use it when the <see cref="Quorums.IsolationBudget"/>
+    /// allows no more open circuits and a failure, a <see cref="ForceOpen"/> or a <see cref="Quarantine"/> would open a
+    /// closed circuit.
     /// </summary>
     public CircuitInput Declined() => this with { IsDeclined = true };
 
     /// <summary>
-    /// Returns a copy of this failure for which the window of outcomes has reached the failure rate that opens the
+    /// Returns a copy of this failure, marked to say that the failure rate has reached the threshold that opens the
     /// circuit.
     /// </summary>
     public CircuitInput WithRateExceeded() => this with { RateExceeded = true };
 
     /// <summary>
-    /// The peer must no longer be isolated, because others need the room in the isolation budget. A circuit that opened
-    /// by itself closes, and the peer is suspected.
+    /// The circuit must give up its slot in the isolation budget. A circuit that opened automatically closes, and its
+    /// peer becomes suspected.
     /// </summary>
     public static CircuitInput Evict() => new() { Kind = What.Evict };
 
@@ -205,14 +206,14 @@ public readonly record struct CircuitInput
     public static CircuitInput Trust() => new() { Kind = What.Trust };
 
     /// <summary>
-    /// The failures that opened the circuit were caused by this node. A circuit that opened by itself becomes half-open
-    /// at once.
+    /// The fault was on this node's side, not the peer's. A circuit that opened automatically becomes half-open at
+    /// once.
     /// </summary>
     public static CircuitInput Reconsider() => new() { Kind = What.Reconsider };
 
     /// <summary>
-    /// A call waits, and this node reaches no quorum without the peer. A circuit that opened by itself becomes
-    /// half-open at once.
+    /// A call is waiting, and this node cannot reach a quorum without the peer. A circuit that opened automatically
+    /// becomes half-open at once.
     /// </summary>
     public static CircuitInput LastResort() => new() { Kind = What.LastResort };
 
@@ -250,10 +251,12 @@ public enum FailureCause
     /// <summary>The operation succeeded, but it took too long. See <see cref="SlowCallRule"/>.</summary>
     Slow,
 
-    /// <summary>The connection to the peer has ended. One such failure opens the circuit.</summary>
+    /// <summary>The connection to the peer has ended. A single failure of this kind opens the circuit.</summary>
     Disconnected,
 
-    /// <summary>The peer's target actor takes no messages. One such failure opens the circuit.</summary>
+    /// <summary>
+    /// The peer's target actor has stopped processing its mailbox. A single failure of this kind opens the circuit.
+    /// </summary>
     Stuck,
 }
 
@@ -264,7 +267,7 @@ public enum OutcomeSource
     /// <summary>Calls, and outcomes that the application reports.</summary>
     Calls = 0,
 
-    /// <summary>Acknowledgements of a session, or health checks of a peer that has none.</summary>
+    /// <summary>Acknowledgements in the peer's session, or health checks if the peer has no session.</summary>
     Session = 1,
 
     /// <summary>
@@ -277,7 +280,7 @@ public enum OutcomeSource
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum CircuitReply
 {
-    /// <summary>The input asked for nothing.</summary>
+    /// <summary>The input needs no reply.</summary>
     None = 0,
 
     /// <summary>
@@ -303,7 +306,8 @@ public enum CircuitReply
     Refused,
 
     /// <summary>
-    /// The operator command or the quarantine did not open the circuit, because no more members may be isolated.
+    /// The operator command or the quarantine did not open the circuit, because the isolation budget allows no more
+    /// open circuits.
     /// </summary>
     Declined,
 }
@@ -312,10 +316,10 @@ public enum CircuitReply
 /// <param name="Next">The circuit after the input. It is the same object if nothing changed.</param>
 /// <param name="Reply">The reply to the input.</param>
 /// <param name="Observed">
-/// The cause for which the circuit would have opened, if it did not open only because of
-/// <see cref="CircuitMode.ObserveOnly"/> or <see cref="CircuitInput.Declined"/>; otherwise
-/// <see cref="TransitionCause.None"/>. The circuit then counts failures from 0 again, as after a real trip, so the
-/// owner of the window of outcomes must clear it.
+/// The reason why the circuit would have opened, if <see cref="CircuitMode.ObserveOnly"/> or
+/// <see cref="CircuitInput.Declined"/> kept it closed. Otherwise <see cref="TransitionCause.None"/>. After such an
+/// observed trip the circuit counts failures from 0 again, so the caller must also clear its
+/// <see cref="OutcomeWindow"/>.
 /// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct CircuitStep(

@@ -32,9 +32,9 @@ public sealed record CircuitPolicy
 /// The factor by which each further trip multiplies the period. At least 1; with 1 the period does not grow.
 /// </param>
 /// <param name="Maximum">
-/// The longest period. If it is shorter than the base period, the base period is the longest.
+/// The upper limit of the period. A limit below the base period is raised to the base period.
 /// </param>
-/// <param name="Jitter">The largest part of a period that is subtracted at random. From 0 to less than 1.</param>
+/// <param name="Jitter">The largest fraction of a period that is subtracted at random. From 0 to less than 1.</param>
 public sealed record BackoffPolicy(double Factor, TimeSpan Maximum, double Jitter)
 {
     /// <summary>No back-off: every period is as long as the base period.</summary>
@@ -59,7 +59,7 @@ public sealed record BackoffPolicy(double Factor, TimeSpan Maximum, double Jitte
     }
 
     // Returns the exponent after another trip. The exponent stops growing once the previous period has reached the
-    // maximum. Otherwise a long outage would lengthen the peer's periods for as long as the outage lasted.
+    // maximum. Otherwise a long outage would build up a large exponent, which would take a long time to decay.
     internal int Grow(TimeSpan basePeriod, int exponent) =>
         Grows && basePeriod.Ticks * Math.Pow(Factor, Math.Max(0, exponent - 1)) < MaxTicks(basePeriod)
             ? exponent + 1

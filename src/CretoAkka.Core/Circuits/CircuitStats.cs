@@ -6,7 +6,9 @@ public readonly record struct CircuitStats
     /// <summary>The current state.</summary>
     public CircuitState State { get; init; }
 
-    /// <summary>The current mode, which says what controls the state.</summary>
+    /// <summary>
+    /// The current mode, which determines whether outcomes, an operator or a quarantine control the state.
+    /// </summary>
     public CircuitMode Mode { get; init; }
 
     /// <summary>The number of the current generation, see <see cref="Circuit.Generation"/>.</summary>
@@ -15,7 +17,10 @@ public readonly record struct CircuitStats
     /// <summary>The cause of the last change of state or mode.</summary>
     public TransitionCause Cause { get; init; }
 
-    /// <summary>Whether the circuit is closed only because no more members may be isolated.</summary>
+    /// <summary>
+    /// Whether the circuit would have opened, but stays closed because the isolation budget allows no more open
+    /// circuits.
+    /// </summary>
     public bool IsSuspected { get; init; }
 
     /// <summary>The number of successes.</summary>
@@ -51,8 +56,9 @@ public readonly record struct CircuitStats
     public int ProbesSucceeded { get; init; }
 
     /// <summary>
-    /// The time until the circuit changes if nothing else happens; null if time alone never changes it. Time changes an
-    /// open circuit, a forced one with a duration, and a half-open one after its first probe.
+    /// The time until the circuit changes without any input. Null if no change is scheduled. A change is scheduled for
+    /// a circuit that opened automatically, for a forced mode with a duration, and for a half-open circuit after its
+    /// first probe.
     /// </summary>
     public TimeSpan? ChangesIn { get; init; }
 
@@ -60,12 +66,12 @@ public readonly record struct CircuitStats
     public TimeSpan TimeInState { get; init; }
 
     /// <summary>
-    /// How long a rejected caller should wait at most; null if the circuit is closed, or if only an operator command
-    /// lets the peer in again. See <see cref="Circuit.RetryAfter"/>.
+    /// The longest time that a rejected caller should wait before it tries again. Null if
+    /// <see cref="Circuit.RetryAfter"/> returns null, for example while the circuit is closed or forced open.
     /// </summary>
     public TimeSpan? RetryAfter { get; init; }
 
-    /// <summary>The outage that the peer is in; null if its circuit is closed and it is not suspected.</summary>
+    /// <summary>The peer's current outage. Null if the circuit is closed and the peer is not suspected.</summary>
     public CircuitOutage? Outage { get; init; }
 
     /// <summary>
@@ -80,21 +86,22 @@ public readonly record struct CircuitStats
 }
 
 /// <summary>
-/// A time in which a peer cannot be used as usual. It begins when its circuit opens or the peer becomes suspected.
-/// Probes that fail belong to it. It ends when the circuit is closed and the peer is not suspected. Immutable.
+/// A period in which a peer cannot be used normally. An outage begins when the circuit opens or the peer becomes
+/// suspected, and ends when the circuit is closed and the peer is not suspected. A failed probe does not begin a new
+/// outage. Immutable.
 /// </summary>
 public readonly record struct CircuitOutage
 {
-    /// <summary>The number of this outage among those of the circuit, from 1.</summary>
+    /// <summary>The number of this outage. The circuit's first outage has the number 1.</summary>
     public long Number { get; init; }
 
-    /// <summary>How long ago it began.</summary>
+    /// <summary>How long ago the outage began.</summary>
     public TimeSpan Length { get; init; }
 
-    /// <summary>Why it began.</summary>
+    /// <summary>Why the outage began.</summary>
     public TransitionCause Cause { get; init; }
 
-    /// <summary>The kind of the last failure before it began.</summary>
+    /// <summary>The kind of the last failure before the outage began.</summary>
     public FailureCause Failure { get; init; }
 
     /// <summary>The number of times that the circuit was half-open and opened again.</summary>
@@ -104,7 +111,7 @@ public readonly record struct CircuitOutage
 /// <summary>Why a circuit last changed its state or mode.</summary>
 public enum TransitionCause
 {
-    /// <summary>It has never changed.</summary>
+    /// <summary>The circuit has never changed.</summary>
     None = 0,
 
     /// <summary>Closed to open: the consecutive failures reached the threshold.</summary>
@@ -134,7 +141,7 @@ public enum TransitionCause
     /// <summary>An operator command forced the circuit closed.</summary>
     ForcedClosed,
 
-    /// <summary>The time of a forced mode ended.</summary>
+    /// <summary>The duration of a forced mode has elapsed.</summary>
     ForceExpired,
 
     /// <summary>An operator command reset the circuit.</summary>
@@ -149,24 +156,30 @@ public enum TransitionCause
     /// <summary>An operator command ended the quarantine.</summary>
     QuarantineReleased,
 
-    /// <summary>Open or half-open to closed: others needed the room in the isolation budget.</summary>
+    /// <summary>Open or half-open to closed: the circuit had to give up its slot in the isolation budget.</summary>
     Evicted,
 
-    /// <summary>Open to half-open: this node was isolated itself when the circuit opened.</summary>
+    /// <summary>
+    /// Open to half-open: the circuit had opened while this node itself was cut off from the network.
+    /// </summary>
     LocalIsolation,
 
-    /// <summary>Closed to open: the peer left while it was isolated, and came back before that time ended.</summary>
+    /// <summary>
+    /// Closed to open: the peer was removed while its circuit was open or half-open, and has been added again.
+    /// </summary>
     Recalled,
 
     /// <summary>Closed to open: the share of slow calls reached its threshold.</summary>
     SlowCalls,
 
-    /// <summary>Open to half-open: a call came while this node reached less than a quorum without the peer.</summary>
+    /// <summary>Open to half-open: a call arrived while this node could not reach a quorum without the peer.</summary>
     LastResort,
 
-    /// <summary>Closed to open: the connection to the peer has ended, and no other has taken its place.</summary>
+    /// <summary>Closed to open: the connection to the peer has ended, and no new connection has replaced it.</summary>
     ConnectionLost,
 
-    /// <summary>Closed to open: the peer's process answers, but its target actor takes no messages.</summary>
+    /// <summary>
+    /// Closed to open: the peer's process answers, but its target actor has stopped processing its mailbox.
+    /// </summary>
     TargetStuck,
 }

@@ -14,14 +14,16 @@ namespace CretoAkka.Core.Circuits;
 /// The number of latest outcomes that the window contains, if <paramref name="Span"/> is null. At least
 /// <paramref name="MinimumOutcomes"/>.
 /// </param>
-/// <param name="Span">The length of the window in time; null if the window is limited by number.</param>
+/// <param name="Span">
+/// The length of the window in time. Null if the window is limited by <paramref name="Capacity"/> instead.
+/// </param>
 public sealed record FailureRateRule(double FailureRate, int MinimumOutcomes, int Capacity, TimeSpan? Span);
 
 /// <summary>
 /// Opens a circuit when too many of the latest calls took too long, although they succeeded. While the circuit is
 /// half-open, a slow call counts as a failure.
 /// </summary>
-/// <param name="Duration">The duration from which a call is slow.</param>
+/// <param name="Duration">The threshold at which a call counts as slow.</param>
 /// <param name="Rate">
 /// The share of slow calls that opens the circuit. This rule counts slow calls as its failures.
 /// </param>
@@ -30,11 +32,13 @@ public sealed record SlowCallRule(TimeSpan Duration, FailureRateRule Rate);
 /// <summary>The latest outcomes of a closed circuit, to which a <see cref="FailureRateRule"/> applies.</summary>
 /// <remarks>
 /// <para>
-/// Each peer may have a window, so it is small: one bit for each outcome if it is limited by number, 256 bytes if it is
-/// limited by time. A window of time consists of 32 slices, and outcomes leave it slice by slice: an outcome may leave
-/// up to one slice before it is as old as the window is long.
+/// The window is small, because every peer may have its own. A count-based window uses one bit for each outcome. A
+/// time-based window uses 256 bytes: it consists of 32 slices and drops a whole slice at a time, so an outcome may be
+/// dropped up to one slice early.
 /// </para>
-/// <para>Mutable and not thread-safe: the caller must hold a lock.</para>
+/// <para>
+/// Mutable and not thread-safe: the caller must hold a lock.
+/// </para>
 /// </remarks>
 /// <param name="rule">The rule, which also determines the size of the window.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -42,18 +46,20 @@ public sealed class OutcomeWindow(FailureRateRule rule)
 {
     private readonly OutcomeSlices? _byTime = rule.Span is { } span ? new OutcomeSlices(span) : null;
     private readonly OutcomeBits? _byCount = rule.Span is null ? new OutcomeBits(rule.Capacity) : null;
-    private TimeSpan _seen;
-    private TimeSpan _time;
+    private TimeSpan _lastRealTime;
+    private TimeSpan _windowTime;
 
     /// <summary>The shortest time between two outcomes, if it is known; otherwise zero, the default.</summary>
     /// <remarks>
-    /// If outcomes are rare, a window of time might never contain <see cref="FailureRateRule.MinimumOutcomes"/>, and
-    /// the rule would never apply. The window is then lengthened until 1.25 times that number fits. A new value applies
-    /// to the time that passes after it is set.
+    /// If outcomes are rare, a time-based window might never contain <see cref="FailureRateRule.MinimumOutcomes"/>
+    /// outcomes, and the rule would never apply. The window is therefore lengthened until 1.25 times that many outcomes
+    /// fit. A new value affects only the time that passes after it is set.
     /// </remarks>
     public TimeSpan Spacing { get; set; }
 
-    /// <summary>The number of outcomes in the window when the last one was added.</summary>
+    /// <summary>
+    /// The number of outcomes in the window, as of the last update. Reading it does not expire old outcomes.
+    /// </summary>
     public long Count => _byTime?.Count ?? _byCount!.Count;
 
     /// <summary>The number of failures in the window.</summary>
@@ -73,7 +79,7 @@ public sealed class OutcomeWindow(FailureRateRule rule)
     /// <param name="now">The current monotonic time.</param>
     public void Succeed(long count, TimeSpan now)
     {
-        _byTime?.Succeed(count, Paced(now));
+        _byTime?.Succeed(count, WindowTime(now));
         _byCount?.Succeed(count);
     }
 
@@ -83,7 +89,7 @@ public sealed class OutcomeWindow(FailureRateRule rule)
     public bool Fail(TimeSpan now)
     {
         var trips = WouldTrip(now);
-        _byTime?.Fail(Paced(now));
+        _byTime?.Fail(WindowTime(now));
         _byCount?.Fail();
         return trips;
     }
@@ -95,25 +101,26 @@ public sealed class OutcomeWindow(FailureRateRule rule)
     /// <param name="now">The current monotonic time.</param>
     public bool WouldTrip(TimeSpan now)
     {
-        var (count, failures) = _byTime?.WithFailure(Paced(now)) ?? _byCount!.WithFailure();
+        var (count, failures) = _byTime?.WithFailure(WindowTime(now)) ?? _byCount!.WithFailure();
 
         // Divide instead of comparing with rate * count: as a double, 0.07 * 100 is more than 7.
         return count >= rule.MinimumOutcomes && (double)failures / count >= rule.FailureRate;
     }
 
-    // Lengthens the window by letting its time pass more slowly.
-    private TimeSpan Paced(TimeSpan now)
+    // Returns the time on the window's own clock. That clock runs slower than real time when the window must be
+    // lengthened, see Spacing.
+    private TimeSpan WindowTime(TimeSpan now)
     {
-        if (now <= _seen)
-            return _time;
+        if (now <= _lastRealTime)
+            return _windowTime;
         var needed = Spacing * (rule.MinimumOutcomes * 1.25);
-        _time += needed > rule.Span ? (now - _seen) * (rule.Span.Value / needed) : now - _seen;
-        _seen = now;
-        return _time;
+        _windowTime += needed > rule.Span ? (now - _lastRealTime) * (rule.Span.Value / needed) : now - _lastRealTime;
+        _lastRealTime = now;
+        return _windowTime;
     }
 }
 
-/// <summary>The latest outcomes, limited by number: a ring with one bit for each, which is set for a failure.</summary>
+/// <summary>A count-based window: a ring buffer with one bit for each outcome. A set bit is a failure.</summary>
 internal sealed class OutcomeBits(int capacity)
 {
     private readonly ulong[] _failed = new ulong[(capacity + 63) / 64];
@@ -149,7 +156,7 @@ internal sealed class OutcomeBits(int capacity)
         ref var word = ref _failed[_next / 64];
         var bit = 1UL << (_next % 64);
 
-        if ((word & bit) != 0) // The outcome that leaves was a failure. An unused bit is clear.
+        if ((word & bit) != 0) // The outcome being overwritten was a failure. Unused bits are 0.
             Failures--;
         word = failed ? word | bit : word & ~bit;
         if (failed)
@@ -160,17 +167,18 @@ internal sealed class OutcomeBits(int capacity)
     }
 }
 
-/// <summary>The outcomes of the latest span of time, counted in slices of that span.</summary>
+/// <summary>A time-based window, which counts outcomes in slices of equal length.</summary>
 internal sealed class OutcomeSlices(TimeSpan span)
 {
     /// <summary>
-    /// The number of slices in a span. An outcome stays in the window for more than 31 and at most 32 slices.
+    /// The number of slices in the window. An outcome stays in the window for more than 31 and at most 32 slice
+    /// lengths.
     /// </summary>
     public const int Slices = 32;
 
     private readonly long _length = Math.Max(1, span.Ticks / Slices);
 
-    // Allocated by the first outcome, because many circuits never have one.
+    // Allocated on first use, because many circuits never record an outcome.
     private Slice[]? _slices;
     private long _newest;
 
@@ -190,7 +198,7 @@ internal sealed class OutcomeSlices(TimeSpan span)
             return;
 
         ref var slice = ref SliceAt(now);
-        var room = (uint)Math.Min(count, uint.MaxValue - slice.Successes); // a slice stops counting at four billion
+        var room = (uint)Math.Min(count, uint.MaxValue - slice.Successes); // Saturates at uint.MaxValue.
         slice.Successes += room;
         Count += room;
     }
@@ -215,7 +223,8 @@ internal sealed class OutcomeSlices(TimeSpan span)
     private ref Slice SliceAt(TimeSpan now)
     {
         _slices ??= new Slice[Slices];
-        // The slice number never decreases: two callers may read the clock in one order and arrive in the other.
+        // Never move back to an earlier slice. Two threads may read the clock in one order and get here in the opposite
+        // order.
         var number = Math.Max(_newest, now.Ticks / _length);
         if (number - _newest >= Slices)
             Clear();

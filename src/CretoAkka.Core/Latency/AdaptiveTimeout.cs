@@ -10,10 +10,10 @@ namespace CretoAkka.Core.Latency;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class AdaptiveTimeout
 {
-    /// <summary>A sample counts for at most this many times the timeout in force.</summary>
+    /// <summary>A latency sample is limited to this multiple of the timeout in force.</summary>
     public const int ClipFactor = 2;
 
-    /// <summary>A peer's timeout is at most this many times the median of all peers.</summary>
+    /// <summary>A peer's timeout is limited to this multiple of the median timeout of all peers.</summary>
     public const int CapFactor = 4;
 
     /// <summary>
@@ -60,7 +60,8 @@ public static class AdaptiveTimeout
     }
 
     /// <summary>
-    /// Returns the median of the timeouts. With an even number of timeouts it is the shorter of the two in the middle.
+    /// Returns the median of the timeouts. For an even number of timeouts, returns the shorter of the two middle
+    /// values.
     /// </summary>
     /// <param name="timeouts">The timeouts, in any order.</param>
     /// <returns>Zero if there are no timeouts.</returns>
@@ -126,14 +127,16 @@ public sealed record AdaptiveTimeoutPolicy
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PeerTimeout
 {
-    // Samples expire a whole period at a time, so each lives for one to two periods and needs no timestamp.
+    // Samples expire in batches, once per period. A sample therefore lives for one to two periods and needs no
+    // timestamp.
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
 
     private AdaptiveTimeoutPolicy _policy;
     private TimeSpan _periodEnds;
     private int _samplesInPeriod;
 
-    // The timeout in force while there are too few samples: the base timeout, or that of an earlier incarnation.
+    // The timeout to use while there are too few samples: the base timeout, or the timeout that was in force when the
+    // samples were last cleared.
     private TimeSpan _inherited;
 
     /// <summary>Creates the timeout of a peer that has not answered yet. The base timeout is in force.</summary>
@@ -158,8 +161,8 @@ public sealed class PeerTimeout
     public TimeSpan InForce { get; private set; }
 
     /// <summary>
-    /// Whether the median of the peers can limit the timeout. It cannot while the samples suggest the base timeout or
-    /// less.
+    /// Whether the median timeout of all peers can affect this peer's timeout. False while the samples suggest at most
+    /// the base timeout, because the cap is never below the base timeout.
     /// </summary>
     public bool DependsOnMedian => UncappedTimeout > _policy.BaseTimeout;
 
@@ -170,8 +173,8 @@ public sealed class PeerTimeout
     /// Returns the median timeout of the peers that have enough samples, or of all peers if fewer than two have enough.
     /// </summary>
     /// <remarks>
-    /// Peers without samples have the base timeout. If they counted, peer names that never answer could raise the
-    /// median, and with it the limit for all others.
+    /// Peers with too few samples usually have the base timeout. If they were included, peers that never answer could
+    /// raise the median, and so raise the cap for all other peers.
     /// </remarks>
     /// <param name="peers">All peers.</param>
     /// <returns>Zero if there are no peers.</returns>
@@ -188,8 +191,8 @@ public sealed class PeerTimeout
     }
 
     /// <summary>
-    /// Adds a sample: the latency of an answer, or the timeout of a call that was cancelled. It counts for at most
-    /// twice the timeout in force.
+    /// Adds a sample: the latency of an answer, or the timeout of a call that timed out. The sample is limited to twice
+    /// the timeout in force.
     /// </summary>
     /// <param name="sample">The latency.</param>
     public void Record(TimeSpan sample)
@@ -199,12 +202,12 @@ public sealed class PeerTimeout
     }
 
     /// <summary>
-    /// Removes samples that are older than 10 to 20 seconds. The latest <see cref="AdaptiveTimeoutPolicy.MinSamples"/>
-    /// stay, however old they are. Call it after <see cref="Record"/>.
+    /// Removes samples that are older than 10 to 20 seconds, but always keeps the latest
+    /// <see cref="AdaptiveTimeoutPolicy.MinSamples"/> samples. Call this method after <see cref="Record"/>.
     /// </summary>
     /// <remarks>
-    /// Without this, a few slow answers would determine the timeout of a peer until newer samples have filled the
-    /// window. This can take minutes.
+    /// Without expiry, a few slow answers would determine the peer's timeout until newer samples had filled the window,
+    /// which can take minutes.
     /// </remarks>
     /// <param name="now">The current monotonic time.</param>
     public void Expire(TimeSpan now)
@@ -227,9 +230,9 @@ public sealed class PeerTimeout
 
     /// <summary>Applies new settings from the next <see cref="Recompute"/> on.</summary>
     /// <remarks>
-    /// The samples are kept, unless <see cref="AdaptiveTimeoutPolicy.MaxSamples"/> changes. If it does, the timeout in
-    /// force stays until there are enough new samples. If the base timeout is in force because there are too few
-    /// samples, the new base timeout replaces it.
+    /// The samples are kept unless <see cref="AdaptiveTimeoutPolicy.MaxSamples"/> changes. In that case the current
+    /// timeout stays in force until there are enough new samples. A peer that still uses the base timeout switches to
+    /// the new base timeout.
     /// </remarks>
     /// <param name="policy">The new settings.</param>
     /// <exception cref="ArgumentOutOfRangeException">

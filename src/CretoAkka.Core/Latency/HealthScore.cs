@@ -35,9 +35,11 @@ public static class HealthScore
     /// <param name="outcomes">
     /// The number of outcomes from which that share was calculated. Negative numbers count as 0.
     /// </param>
-    /// <param name="latency">A typical latency of the peer; null if none was measured.</param>
+    /// <param name="latency">A typical latency of the peer. Null if no latency was measured.</param>
     /// <param name="reference">The latency to compare with: the median of all peers, or the base timeout.</param>
-    /// <param name="sinceLastAnswer">The time since the peer's last answer; null if it never answered.</param>
+    /// <param name="sinceLastAnswer">
+    /// The time since the peer's last answer. Null if the peer has never answered.
+    /// </param>
     public static double Of(
         double successRate, long outcomes, TimeSpan? latency, TimeSpan reference, TimeSpan? sinceLastAnswer) =>
         SuccessWeight * Success(successRate, Math.Max(outcomes, 0))
@@ -46,7 +48,7 @@ public static class HealthScore
 
     private static double Success(double rate, long outcomes)
     {
-        // Comparisons with not-a-number are false, so it counts as 0.
+        // Every comparison with NaN is false, so a rate of NaN becomes 0.
         var clamped = rate >= 1 ? 1 : rate > 0 ? rate : 0;
         return (clamped * outcomes + Unknown * PriorOutcomes) / (outcomes + PriorOutcomes);
     }

@@ -4,33 +4,35 @@ using System.Numerics;
 namespace CretoAkka.Core.Latency;
 
 /// <summary>
-/// The latest latencies of one peer, with exact percentiles. Each is stored in whole microseconds, rounded up, and is
-/// at most 35 minutes.
+/// The latest latency samples of one peer, with exact percentiles. A sample is rounded up to whole microseconds and
+/// limited to 35 minutes.
 /// </summary>
 /// <remarks>
 /// <para>
-/// Adding a sample takes one vectorised pass over the window and one move within it. Reading a percentile or the mean
-/// takes one access. Neither allocates.
+/// Adding a sample takes one vectorised pass over the window and one block move. Reading a percentile or the mean takes
+/// constant time. Neither operation allocates.
 /// </para>
 /// <para>
-/// The samples are sorted, because each new sample is followed by a read. A heap or a sketch would be cheaper to write,
-/// but either inexact or slower to read. Each sample is stored only once, together with a 16-bit ring index that gives
-/// its age. This saves memory, because every peer has a window.
+/// The samples are kept sorted, because a percentile is read after each new sample. A heap or a sketch would make
+/// adding cheaper, but reading slower or inexact. Each sample is stored only once, together with a 16-bit ring index
+/// that gives its age. This saves memory, because every peer has a window.
 /// </para>
-/// <para>Mutable and not thread-safe.</para>
+/// <para>
+/// Mutable and not thread-safe.
+/// </para>
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LatencyWindow
 {
-    // Fills the unused slots. It is larger than every sample.
+    // Marks an unused slot. The value is larger than every sample, so unused slots sort last.
     private const int Empty = int.MaxValue;
 
-    // Slightly longer than the window, so that its last vector is complete.
+    // The samples in ascending order, padded to a multiple of the vector size.
     private readonly int[] _sorted;
 
-    // The ring index of each sample. A sample is replaced when _turn comes round to its index.
-    private readonly ushort[] _turns;
-    private int _turn;
+    // The ring index of each sample in _sorted. The next sample replaces the sample whose ring index equals _nextIndex.
+    private readonly ushort[] _ringIndexes;
+    private int _nextIndex;
     private long _sum;
 
     /// <summary>Creates a window without samples.</summary>
@@ -41,25 +43,25 @@ public sealed class LatencyWindow
         ArgumentOutOfRangeException.ThrowIfLessThan(capacity, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(capacity, ushort.MaxValue + 1);
         _sorted = new int[(capacity + Vector<int>.Count - 1) / Vector<int>.Count * Vector<int>.Count];
-        _turns = new ushort[capacity];
+        _ringIndexes = new ushort[capacity];
         Clear();
     }
 
     /// <summary>The number of latest samples that the window keeps.</summary>
-    public int Capacity => _turns.Length;
+    public int Capacity => _ringIndexes.Length;
 
     /// <summary>The number of samples in the window. At most <see cref="Capacity"/>.</summary>
     public int Count { get; private set; }
 
-    /// <summary>The mean of the samples; zero if there are none.</summary>
+    /// <summary>The mean of the samples, or zero if the window is empty.</summary>
     public TimeSpan Mean => Count == 0 ? TimeSpan.Zero : FromMicroseconds((_sum + Count / 2) / Count);
 
     /// <summary>Adds a sample. It replaces the oldest one if the window is full.</summary>
-    /// <param name="sample">The latency. A negative one counts as zero.</param>
+    /// <param name="sample">The latency. A negative value counts as zero.</param>
     public void Record(TimeSpan sample)
     {
         var added = ToMicroseconds(sample);
-        var from = _turns.AsSpan().IndexOf((ushort)_turn);
+        var from = _ringIndexes.AsSpan().IndexOf((ushort)_nextIndex);
         var removed = _sorted[from];
         _sum += added;
         if (removed == Empty)
@@ -67,7 +69,7 @@ public sealed class LatencyWindow
         else
             _sum -= removed;
         Replace(from, added);
-        _turn = _turn + 1 == Capacity ? 0 : _turn + 1;
+        _nextIndex = _nextIndex + 1 == Capacity ? 0 : _nextIndex + 1;
     }
 
     /// <summary>
@@ -84,7 +86,7 @@ public sealed class LatencyWindow
         if (Count == 0)
             return TimeSpan.Zero;
 
-        // Subtracts a rounding error, which would otherwise raise a whole rank by one.
+        // The epsilon keeps a floating-point error from rounding an exact rank up to the next integer.
         var rank = (int)Math.Ceiling(percent * Count / 100 - 1e-9);
         return FromMicroseconds(_sorted[Math.Max(rank, 1) - 1]);
     }
@@ -99,13 +101,13 @@ public sealed class LatencyWindow
         var kept = 0;
         for (var i = 0; i < Count; i++)
         {
-            if (Age(_turns[i]) > count)
+            if (Age(_ringIndexes[i]) > count)
             {
                 _sum -= _sorted[i];
                 continue;
             }
             _sorted[kept] = _sorted[i];
-            (_turns[kept], _turns[i]) = (_turns[i], _turns[kept]);
+            (_ringIndexes[kept], _ringIndexes[i]) = (_ringIndexes[i], _ringIndexes[kept]);
             kept++;
         }
         _sorted.AsSpan(kept, Count - kept).Fill(Empty);
@@ -116,13 +118,13 @@ public sealed class LatencyWindow
     public void Clear()
     {
         Array.Fill(_sorted, Empty);
-        for (var i = 0; i < _turns.Length; i++)
-            _turns[i] = (ushort)i;
-        (_turn, _sum, Count) = (0, 0, 0);
+        for (var i = 0; i < _ringIndexes.Length; i++)
+            _ringIndexes[i] = (ushort)i;
+        (_nextIndex, _sum, Count) = (0, 0, 0);
     }
 
     // Returns 1 for the latest sample, 2 for the previous sample, and so on.
-    private int Age(int turn) => turn < _turn ? _turn - turn : _turn - turn + Capacity;
+    private int Age(int index) => index < _nextIndex ? _nextIndex - index : _nextIndex - index + Capacity;
 
     private void Replace(int from, int added)
     {
@@ -132,17 +134,17 @@ public sealed class LatencyWindow
         else if (to < from)
             Move(to, to + 1, from - to);
         _sorted[to] = added;
-        _turns[to] = (ushort)_turn;
+        _ringIndexes[to] = (ushort)_nextIndex;
     }
 
     private void Move(int from, int to, int count)
     {
         Array.Copy(_sorted, from, _sorted, to, count);
-        Array.Copy(_turns, from, _turns, to, count);
+        Array.Copy(_ringIndexes, from, _ringIndexes, to, count);
     }
 
-    // Counts the smaller samples. The scan has no branches that a processor can mispredict; a binary search has one at
-    // each step.
+    // Counts the samples that are smaller than the given sample. A vectorised scan is used because a binary search
+    // would risk a branch misprediction at each step.
     private int Rank(int sample)
     {
         var (samples, below) = (new Vector<int>(sample), Vector<int>.Zero);

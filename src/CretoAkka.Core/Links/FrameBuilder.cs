@@ -4,8 +4,8 @@ using CretoAkka.Core.Sessions;
 namespace CretoAkka.Core.Links;
 
 /// <summary>
-/// Decides which messages of one session go into the next frame, and ends them when they are acknowledged. Not
-/// thread-safe.
+/// Decides which messages of one session go into the next frame, and completes messages when the peer acknowledges
+/// them. Not thread-safe.
 /// </summary>
 internal abstract class FrameBuilder<TItem>(Outbox<TItem> outbox, long incarnation)
 {
@@ -17,25 +17,32 @@ internal abstract class FrameBuilder<TItem>(Outbox<TItem> outbox, long incarnati
     /// <summary>The number of messages that were sent and are not acknowledged.</summary>
     public abstract int Outstanding { get; }
 
-    /// <summary>Whether the peer has yet to acknowledge a number, even one that was given up.</summary>
+    /// <summary>
+    /// Whether any sequence number is unacknowledged, including numbers of messages that were given up.
+    /// </summary>
     public virtual bool HasUnacknowledged => Outstanding > 0;
 
-    /// <summary>The bytes that have left the window so far.</summary>
+    /// <summary>The total number of bytes that acknowledgements have removed from the send window.</summary>
     public long AcknowledgedBytes { get; protected set; }
 
-    /// <summary>What the peer last said about the mailbox of its target.</summary>
+    /// <summary>The state of the target actor's mailbox, as the peer last reported it.</summary>
     public MailboxState Mailbox { get; protected set; }
 
     /// <summary>Whether the window has room for all waiting messages.</summary>
     public abstract bool HasRoomForAll { get; }
 
-    /// <summary>Whether a closed circuit could send a waiting message, but for the pace of a recovery.</summary>
+    /// <summary>
+    /// Whether a waiting message could be sent now, if the rate limit that follows a recovery (<see cref="DrainPace"/>)
+    /// is ignored.
+    /// </summary>
     public abstract bool CanSendNew { get; }
 
-    /// <summary>Whether <see cref="BuildBatch"/> would send or end a message.</summary>
+    /// <summary>Whether <see cref="BuildBatch"/> has a message to send or to drop.</summary>
     public abstract bool HasBatch { get; }
 
-    /// <summary>Whether new messages wait until a marker has shown which of the earlier ones were lost.</summary>
+    /// <summary>
+    /// Whether new messages are held back until an acknowledged marker shows which earlier messages were lost.
+    /// </summary>
     public bool AwaitsLossReport { get; protected set; }
 
     protected Outbox<TItem> Outbox => outbox;
@@ -46,10 +53,13 @@ internal abstract class FrameBuilder<TItem>(Outbox<TItem> outbox, long incarnati
 
     protected bool IsClosed => outbox.Circuit.IsClosed;
 
-    /// <summary>The most messages in a frame. A probe carries as many as its receiver acknowledges together.</summary>
+    /// <summary>
+    /// The maximum number of messages in a frame. While the circuit is not closed, a frame is also limited to the
+    /// number of messages that the receiver covers with one acknowledgement.
+    /// </summary>
     protected int MaxFrameMessages => IsClosed ? Policy.FrameMessages : Math.Min(Policy.FrameMessages, Policy.AckEvery);
 
-    /// <summary>How many frames that leave together share an acknowledgement.</summary>
+    /// <summary>The number of consecutive frames that share one acknowledgement.</summary>
     protected abstract int FramesPerAck { get; }
 
     public virtual void ApplySettings(SessionPolicy changed)
@@ -66,24 +76,32 @@ internal abstract class FrameBuilder<TItem>(Outbox<TItem> outbox, long incarnati
     {
     }
 
-    /// <summary>Records that new messages of the peer arrived. Its acknowledgements may wait behind more.</summary>
+    /// <summary>
+    /// Records that new messages arrived from the peer. The peer's acknowledgements may be queued behind more of its
+    /// messages, and so arrive late.
+    /// </summary>
     public virtual void OnPeerData(TimeSpan now)
     {
     }
 
-    /// <summary>Ends a message that is partly sent, if it is no longer worth sending.</summary>
-    public abstract void GiveUpUseless(TimeSpan now);
+    /// <summary>Drops a partly sent message if it has expired or is no longer needed.</summary>
+    public abstract void DropObsoletePartial(TimeSpan now);
 
-    /// <summary>Returns the next frames, with lost messages before waiting ones; null if nothing leaves.</summary>
+    /// <summary>
+    /// Returns the next frames to send, with retransmissions before new messages. Returns null if nothing can be sent.
+    /// </summary>
     public abstract List<LinkFrame<TItem>>? Build(int maxFrames, TimeSpan now);
 
-    /// <summary>Returns the frames of a rate-limited batch. A first message that is too large leaves alone.</summary>
+    /// <summary>
+    /// Returns the frames of one rate-limited batch. If the first message exceeds <paramref name="maxBytes"/>, the
+    /// batch contains only that message.
+    /// </summary>
     public abstract List<LinkFrame<TItem>> BuildBatch(int maxBytes, TimeSpan now, out int bytes);
 
-    /// <summary>Returns when the session's schedule asks for the next marker.</summary>
+    /// <summary>Returns the time at which the next marker is scheduled.</summary>
     public abstract TimeSpan MarkerDueAt(TimeSpan timeout);
 
-    /// <summary>Adds a marker to the last frame, and returns its number.</summary>
+    /// <summary>Adds a marker to the last frame, or to a new empty frame, and returns the marker's number.</summary>
     public long Mark(List<LinkFrame<TItem>> frames, TimeSpan timeout, TimeSpan now)
     {
         var number = AddMarker(timeout, now);
@@ -93,19 +111,23 @@ internal abstract class FrameBuilder<TItem>(Outbox<TItem> outbox, long incarnati
         return number;
     }
 
-    /// <summary>Hands frames to the transport, and announces those that may share an acknowledgement.</summary>
+    /// <summary>
+    /// Passes frames to the transport. Sets <see cref="LinkFrame{TItem}.IsFollowed"/> on each frame that may share an
+    /// acknowledgement with the next frame.
+    /// </summary>
     public void Send(List<LinkFrame<TItem>> frames)
     {
         for (var i = 1; i <= frames.Count; i++)
         {
-            // A frame with a single message may be of any size, so it never announces the next one.
+            // A frame with a single message may be very large, so the receiver is never asked to delay its
+            // acknowledgement.
             var frame = frames[i - 1];
             var isFollowed = i < frames.Count && frame.Messages.Length > 1 && i % FramesPerAck != 0;
             outbox.Transport.Tell(isFollowed ? frame with { IsFollowed = true } : frame);
         }
     }
 
-    /// <summary>Checks an acknowledgement, and ends the messages that it covers.</summary>
+    /// <summary>Validates an acknowledgement, and completes the messages that it covers.</summary>
     public abstract AckOutcome OnAck(in Acknowledgement acknowledgement, TimeSpan now);
 
     /// <summary>Returns all unacknowledged messages to the queue, because the session has ended.</summary>
@@ -117,9 +139,9 @@ internal abstract class FrameBuilder<TItem>(Outbox<TItem> outbox, long incarnati
 
     /// <summary>Returns whether a normal message should wait for more room in the window.</summary>
     /// <remarks>
-    /// A small frame costs about as much as a full one. It is also acknowledged alone, which makes room for just
-    /// another small one. So no frame begins in the last quarter of the window if the remaining room would make it
-    /// shorter (as in TCP: RFC 1122, 4.2.3.4). The next acknowledgement makes room.
+    /// A small frame costs about as much as a full frame. Its acknowledgement also frees only a little room, which
+    /// leads to another small frame (TCP's silly window syndrome, RFC 1122, 4.2.3.4). So a frame waits for the next
+    /// acknowledgement if less than a quarter of the window is free and the full frame does not fit.
     /// </remarks>
     protected bool WouldBeCutShort(int frameBytes, (int Room, int Size) messages, (int Room, int Size) bytes)
     {
@@ -133,8 +155,8 @@ internal abstract class FrameBuilder<TItem>(Outbox<TItem> outbox, long incarnati
         window.Room < frame && window.Room < window.Size / 4;
 }
 
-/// <summary>What an acknowledgement changed.</summary>
-/// <param name="Verdict">How it was judged.</param>
-/// <param name="Markers">The markers that it acknowledged.</param>
-/// <param name="HasDelivered">Whether it acknowledged a message for the first time.</param>
+/// <summary>The result of handling an acknowledgement.</summary>
+/// <param name="Verdict">Whether the acknowledgement was accepted, or why it was rejected.</param>
+/// <param name="Markers">The markers that were acknowledged.</param>
+/// <param name="HasDelivered">Whether any message was acknowledged for the first time.</param>
 internal readonly record struct AckOutcome(AckVerdict Verdict, IReadOnlyList<SettledMarker> Markers, bool HasDelivered);

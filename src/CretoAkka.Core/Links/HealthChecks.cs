@@ -4,32 +4,38 @@ using CretoAkka.Core.Sessions;
 
 namespace CretoAkka.Core.Links;
 
-/// <summary>Takes a permit for each marker, and reports the marker's outcome to the circuit. Not thread-safe.</summary>
+/// <summary>
+/// Gets a permit from the circuit for each marker, and reports the marker's outcome to the circuit. A marker is a
+/// numbered probe in a frame, which the peer must acknowledge in time. Not thread-safe.
+/// </summary>
 internal sealed class HealthChecks<TPermit>(LinkCircuit<TPermit> circuit)
 {
     private readonly Dictionary<long, TPermit> _permits = [];
     private TimeSpan _notBefore;
 
-    // Whether the next marker must leave at once, because there is a new connection.
+    // Whether the next marker must be sent at once, because there is a new connection.
     private bool _isUrgent;
 
-    // When to check the peer because other members report it; null: they do not. The second time limits how often
-    // reports cause a check. An earlier report takes effect at that time.
+    // _reportedCheck is the time of an extra marker, sent because other members report that the peer has failed. It is
+    // null if no report is pending. _nextReportedCheck rate-limits these markers: a report that arrives sooner takes
+    // effect at that time.
     private TimeSpan? _reportedCheck;
     private TimeSpan _nextReportedCheck;
 
-    /// <summary>Whether the circuit had no permit for the last marker.</summary>
+    /// <summary>Whether the circuit refused the permit for the last marker that was due.</summary>
     public bool LacksPermit { get; private set; }
 
     private ICircuitDoor<TPermit> Gate => circuit.Gate;
 
-    /// <summary>Returns when the next marker must leave.</summary>
-    /// <param name="scheduled">When it is due by the schedule of the session.</param>
+    /// <summary>Returns the time at which the next marker must be sent.</summary>
+    /// <param name="scheduled">The time at which the session's schedule asks for the next marker.</param>
     public TimeSpan DueAt(TimeSpan scheduled) => circuit.State == CircuitState.HalfOpen || _isUrgent
         ? _notBefore
         : Times.Min(_reportedCheck ?? TimeSpan.MaxValue, Times.Max(_notBefore, scheduled));
 
-    /// <summary>Takes the permit for a marker, if one is due and the circuit admits it.</summary>
+    /// <summary>
+    /// Gets a permit for a marker. Returns false if no marker is due or the circuit refuses the permit.
+    /// </summary>
     public bool TryAdmit(TimeSpan scheduled, TimeSpan now, [MaybeNullWhen(false)] out TPermit permit)
     {
         permit = default;
@@ -55,14 +61,20 @@ internal sealed class HealthChecks<TPermit>(LinkCircuit<TPermit> circuit)
         (_notBefore, _reportedCheck) = (TimeSpan.Zero, null);
     }
 
-    /// <summary>Lets the next marker leave as soon as it is scheduled.</summary>
+    /// <summary>
+    /// Removes the minimum delay before the next marker, so that only the session's schedule applies.
+    /// </summary>
     public void AllowAtOnce() => _notBefore = TimeSpan.Zero;
 
-    /// <summary>Does the same, or lets it leave at once.</summary>
+    /// <summary>
+    /// Removes the minimum delay before the next marker. If <paramref name="isUrgent"/> is true, the marker is due at
+    /// once, regardless of the session's schedule.
+    /// </summary>
     public void Reset(bool isUrgent) => (_notBefore, _isUrgent) = (TimeSpan.Zero, isUrgent);
 
     /// <summary>
-    /// Brings the next marker forward because other members report the peer, unless one is in flight.
+    /// Schedules an extra marker because other members report that the peer has failed. Does nothing if a marker is
+    /// already in flight.
     /// </summary>
     public void OnReportedFailure(TimeSpan now)
     {
@@ -70,8 +82,8 @@ internal sealed class HealthChecks<TPermit>(LinkCircuit<TPermit> circuit)
             _reportedCheck ??= Times.Max(now, _nextReportedCheck);
     }
 
-    /// <summary>Reports an acknowledged marker.</summary>
-    /// <returns>Whether it counted as a success.</returns>
+    /// <summary>Reports the outcome of an acknowledged marker to the circuit.</summary>
+    /// <returns>Whether the marker counted as a success.</returns>
     public bool Settle(in SettledMarker marker, bool isTargetStuck, TimeSpan now)
     {
         if (!_permits.Remove(marker.Number, out var permit))
@@ -98,7 +110,10 @@ internal sealed class HealthChecks<TPermit>(LinkCircuit<TPermit> circuit)
         }
     }
 
-    /// <summary>Reports one failure. If no permit is left, this uses the permit of a marker in flight.</summary>
+    /// <summary>
+    /// Reports one failure to the circuit. If the circuit refuses a new permit for it, the permit of a marker in flight
+    /// is used.
+    /// </summary>
     public void FailByLoss(TimeSpan now)
     {
         if (Gate.TryAdmit(now, circuit.Timeout, out var permit))
@@ -111,7 +126,9 @@ internal sealed class HealthChecks<TPermit>(LinkCircuit<TPermit> circuit)
         }
     }
 
-    /// <summary>Returns the permits of all markers without an outcome.</summary>
+    /// <summary>
+    /// Gives the permits of all markers in flight back to the circuit, as neither success nor failure.
+    /// </summary>
     public void Void(TimeSpan now)
     {
         foreach (var (_, permit) in _permits)

@@ -5,10 +5,12 @@ using CretoAkka.Core.Circuits;
 namespace CretoAkka.Core.Links;
 
 /// <summary>
-/// The peer's circuit as an <see cref="OutboundLink{TItem, TPermit}"/> uses it: the link asks it for permits and
-/// reports outcomes to it. Implement it to connect a link to your own circuit.
+/// The interface through which an <see cref="OutboundLink{TItem, TPermit}"/> gets permits from the peer's circuit and
+/// reports outcomes. Implement it to connect a link to your own circuit.
 /// </summary>
-/// <typeparam name="TPermit">The permit that an outcome returns to the circuit.</typeparam>
+/// <typeparam name="TPermit">
+/// The type of a permit. The link passes each permit back together with its outcome.
+/// </typeparam>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface ICircuitDoor<TPermit>
 {
@@ -26,28 +28,28 @@ public interface ICircuitDoor<TPermit>
     /// <summary>Asks for a permit to send a ping or a marker.</summary>
     /// <param name="now">The current monotonic time.</param>
     /// <param name="patience">How long the peer may take to answer.</param>
-    /// <param name="permit">The permit, if there is one.</param>
-    /// <returns>Whether there is a permit.</returns>
+    /// <param name="permit">The permit, if the method returns true.</param>
+    /// <returns>Whether the circuit granted a permit.</returns>
     bool TryAdmit(TimeSpan now, TimeSpan patience, [MaybeNullWhen(false)] out TPermit permit);
 
     /// <summary>Reports a success: the peer answered in time.</summary>
     /// <param name="permit">The permit of the ping or marker.</param>
-    /// <param name="latency">The measured latency; null if there is none.</param>
+    /// <param name="latency">The measured latency, or null if none was measured.</param>
     /// <param name="now">The current monotonic time.</param>
     void Succeed(TPermit permit, TimeSpan? latency, TimeSpan now);
 
     /// <summary>
-    /// Reports that the peer answered in time, but that this only shows that it is alive. It counts as neither success
-    /// nor failure.
+    /// Reports a timely answer that shows only that the peer is alive. The answer counts as neither success nor
+    /// failure.
     /// </summary>
     /// <param name="permit">The permit of the ping.</param>
     /// <param name="latency">The measured latency.</param>
     /// <param name="now">The current monotonic time.</param>
     void Hear(TPermit permit, TimeSpan latency, TimeSpan now);
 
-    /// <summary>Reports a failure: too many of the messages that were sent before had not arrived.</summary>
+    /// <summary>Reports a failure: too many of the messages sent before the marker were lost.</summary>
     /// <param name="permit">The permit of the marker.</param>
-    /// <param name="latency">The measured latency; null if the peer did not answer.</param>
+    /// <param name="latency">The measured latency, or null if the peer did not answer.</param>
     /// <param name="now">The current monotonic time.</param>
     void FailByLoss(TPermit permit, TimeSpan? latency, TimeSpan now);
 
@@ -57,29 +59,28 @@ public interface ICircuitDoor<TPermit>
     /// <param name="now">The current monotonic time.</param>
     void FailBySilence(TPermit permit, TimeSpan waited, TimeSpan now);
 
-    /// <summary>Returns a permit with an outcome that says nothing about the peer.</summary>
+    /// <summary>Gives a permit back to the circuit, as neither success nor failure.</summary>
     /// <param name="permit">The permit of the ping or marker.</param>
     /// <param name="now">The current monotonic time.</param>
     void Ignore(TPermit permit, TimeSpan now);
 
     /// <summary>
-    /// Reports an answer that came after the failure was reported, or that needed no permit. It gives a latency, but
-    /// counts as neither success nor failure.
+    /// Reports an answer that has no permit, for example because its deadline has already passed. The answer gives a
+    /// latency sample, but counts as neither success nor failure.
     /// </summary>
-    /// <param name="latency">The measured latency; null if there is none.</param>
+    /// <param name="latency">The measured latency, or null if none was measured.</param>
     /// <param name="now">The current monotonic time.</param>
     void Late(TimeSpan? latency, TimeSpan now);
 
     /// <summary>
-    /// Reports that the peer answered a ping that had no permit. An open circuit may become half-open early because of
-    /// this.
+    /// Reports that the peer answered a ping that had no permit. The answer may make an open circuit half-open early.
     /// </summary>
     /// <param name="generation">The circuit's generation when the ping was sent.</param>
     /// <param name="now">The current monotonic time.</param>
     void Answer(long generation, TimeSpan now);
 
-    /// <summary>Reports what happened to a bulk message.</summary>
-    /// <param name="arrived">Whether it arrived. If not, it was lost.</param>
+    /// <summary>Reports whether a bulk message arrived.</summary>
+    /// <param name="arrived">True if the message arrived, false if it was lost.</param>
     /// <param name="now">The current monotonic time.</param>
     void CountBulk(bool arrived, TimeSpan now);
 
@@ -89,13 +90,15 @@ public interface ICircuitDoor<TPermit>
 
     /// <summary>Reports that the peer's process has restarted.</summary>
     /// <param name="isTrusted">
-    /// Whether outstanding permits become void. False if the peer had already restarted shortly before: its unanswered
-    /// probes then count.
+    /// True if the outstanding permits become invalid. False if the peer has restarted twice in a short time; its
+    /// unanswered probes then still count as failures.
     /// </param>
     /// <param name="now">The current monotonic time.</param>
     void Renew(bool isTrusted, TimeSpan now);
 
-    /// <summary>Reports a failure: the peer answered that its target actor takes no messages.</summary>
+    /// <summary>
+    /// Reports a failure: the peer answered that its target actor has stopped processing its mailbox.
+    /// </summary>
     internal void FailByStuckTarget(TPermit permit, TimeSpan? latency, TimeSpan now) =>
         FailByLoss(permit, latency, now);
 }

@@ -5,38 +5,39 @@ using CretoAkka.Core.Sessions;
 namespace CretoAkka.Core.Links;
 
 /// <summary>
-/// The transport of an <see cref="OutboundLink{TItem, TPermit}"/>: it sends to the peer, and receives notice when
-/// messages end. Implement it to use a link with your own network code.
+/// The transport of an <see cref="OutboundLink{TItem, TPermit}"/>. It sends pings and frames to the peer, and is
+/// notified of each message's outcome. Implement it to use a link with your own network code.
 /// </summary>
 /// <typeparam name="TItem">The type of the messages.</typeparam>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IPeerWay<TItem>
 {
     /// <summary>
-    /// Whether the peer can join the parts of a large bulk message. False by default. If false, such a message leaves
-    /// in one frame, and later messages wait until all of it is sent.
+    /// Whether the peer can reassemble a large bulk message from parts. False by default. If false, a large message is
+    /// sent in one frame, and later messages wait until that frame has been sent.
     /// </summary>
     bool JoinsParts => false;
 
     /// <summary>
-    /// Whether messages can leave now. True by default. While false, messages wait, and pings and markers go nowhere,
-    /// so the circuit opens. Call <see cref="OutboundLink{TItem, TPermit}.Reconnected"/> when it becomes true.
+    /// Whether the transport can send now. True by default. While this is false, messages wait, and pings and markers
+    /// are lost, so the circuit opens. Call <see cref="OutboundLink{TItem, TPermit}.Reconnected"/> when the value
+    /// becomes true again.
     /// </summary>
     bool IsUp => true;
 
     /// <summary>
-    /// How long this node lets others go first when all of them want to ask the peer at the same time, for example
-    /// because it is back. Zero by default. See <see cref="Quorums.Membership.TurnOf"/>.
+    /// The delay that this node adds before a ping, so that the members do not all ping a recovering peer at the same
+    /// moment. Zero by default. See <see cref="Quorums.Membership.TurnOf"/>.
     /// </summary>
     TimeSpan Turn => TimeSpan.Zero;
 
-    /// <summary>Returns a number for a new session. No peer must be able to guess it.</summary>
+    /// <summary>Returns the nonce for a new session. No peer must be able to guess the nonce.</summary>
     ulong NextNonce();
 
-    /// <summary>Sends a ping. The first one of a session also opens the session.</summary>
+    /// <summary>Sends a ping. The first ping of a session also opens the session.</summary>
     /// <param name="nonce">The nonce of the session.</param>
     /// <param name="ping">The number of the ping.</param>
-    /// <param name="resolve">Whether to look up the peer's current address before.</param>
+    /// <param name="resolve">Whether to look up the peer's current address before sending.</param>
     void SayHello(ulong nonce, long ping, bool resolve);
 
     /// <summary>Sends a frame.</summary>
@@ -44,17 +45,17 @@ public interface IPeerWay<TItem>
     void Tell(LinkFrame<TItem> frame);
 
     /// <summary>
-    /// Called when a session has ended. What belongs only to that session, such as its keys, can be removed.
+    /// Called when a session has ended. The transport can discard that session's state, such as its keys.
     /// </summary>
     void Left();
 
-    /// <summary>Called when a message was taken out of the queue in its normal order.</summary>
+    /// <summary>Called when a message is dequeued for sending while the circuit is closed.</summary>
     /// <param name="message">The message.</param>
     void Taken(Pending<TItem> message);
 
-    /// <summary>Called when a message has ended.</summary>
+    /// <summary>Called when a message has reached its final outcome.</summary>
     /// <param name="message">The message.</param>
-    /// <param name="outcome">How it ended.</param>
+    /// <param name="outcome">The message's outcome.</param>
     void Ended(Pending<TItem> message, PendingOutcome outcome);
 
     /// <summary>
@@ -63,8 +64,8 @@ public interface IPeerWay<TItem>
     /// </summary>
     /// <param name="message">The message.</param>
     /// <param name="isUnreadable">
-    /// Whether the peer reports that it could not read the message. Otherwise the message has no target there, or the
-    /// peer gave no reason.
+    /// True if the peer could not read the message. False if the message has no target on the peer, or if the peer gave
+    /// no reason.
     /// </param>
     void NotTaken(Pending<TItem> message, bool isUnreadable)
     {
@@ -74,11 +75,16 @@ public interface IPeerWay<TItem>
     /// <param name="messages">The messages.</param>
     void Ended(IReadOnlyList<Ended<TItem>> messages);
 
-    /// <summary>Called with the reason, before a message that the peer cannot deliver ends as exhausted.</summary>
+    /// <summary>
+    /// Called with the reason why the peer cannot deliver a message. The message then ends as
+    /// <see cref="PendingOutcome.Exhausted"/>.
+    /// </summary>
     internal void Undelivered(Pending<TItem> message, DeliveryStatus status) =>
         NotTaken(message, isUnreadable: status != DeliveryStatus.NoTarget);
 
-    /// <summary>Called when the peer begins to leave messages with this node.</summary>
+    /// <summary>
+    /// Called when the peer starts to defer messages: it cannot accept them yet, so they wait on this node.
+    /// </summary>
     internal void Deferred(Deferral why)
     {
     }

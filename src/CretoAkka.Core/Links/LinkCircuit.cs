@@ -2,19 +2,21 @@ using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Core.Links;
 
-/// <summary>The state of a peer's circuit and the settings, as all parts of its link see them.</summary>
+/// <summary>The view of a peer's circuit, and the settings, that all parts of the peer's link share.</summary>
 internal abstract class LinkCircuit(LinkPolicy policy)
 {
     private readonly StallMemory _stalls = new();
 
     public LinkPolicy Policy { get; set; } = policy;
 
-    /// <summary>The state that the link was last told about.</summary>
+    /// <summary>The circuit state that was last passed to the link. It may lag behind the circuit.</summary>
     public CircuitState State { get; set; } = CircuitState.Closed;
 
     public bool IsClosed => State == CircuitState.Closed;
 
-    /// <summary>Whether the circuit is still in <see cref="State"/>. If not, the link sends nothing.</summary>
+    /// <summary>
+    /// Whether <see cref="State"/> still matches the circuit. The link sends nothing while the two differ.
+    /// </summary>
     public bool IsCurrent => Circuit.State == State;
 
     public CircuitMode Mode => Circuit.Mode;
@@ -25,7 +27,7 @@ internal abstract class LinkCircuit(LinkPolicy policy)
 
     public RecentSilence Silence => field ??= new(this);
 
-    /// <summary>The first open period of the circuit.</summary>
+    /// <summary>How long the circuit stays open after its first trip.</summary>
     public abstract TimeSpan OpenTimeout { get; }
 
     public TimeSpan MarkerInterval => Policy.Session.MarkerInterval(Timeout);
@@ -47,7 +49,9 @@ internal abstract class LinkCircuit(LinkPolicy policy)
     }
 }
 
-/// <summary>The same with the gate, for the parts that take permits and report outcomes.</summary>
+/// <summary>
+/// Extends <see cref="LinkCircuit"/> with the gate, for the parts of the link that get permits and report outcomes.
+/// </summary>
 internal sealed class LinkCircuit<TPermit>(ICircuitDoor<TPermit> gate, LinkPolicy policy) : LinkCircuit(policy)
 {
     public ICircuitDoor<TPermit> Gate => gate;

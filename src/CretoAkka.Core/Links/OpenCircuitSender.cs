@@ -5,21 +5,21 @@ using CretoAkka.Core.Sessions;
 namespace CretoAkka.Core.Links;
 
 /// <summary>
-/// Sends the most important messages at a limited rate while the circuit is not closed. With it, a healthy peer whose
-/// circuit an operator holds open keeps up with its protocol. Not thread-safe.
+/// Sends the most important messages at a limited rate while the circuit is open or half-open. This lets a healthy peer
+/// keep up with its protocol while an operator holds its circuit open. Not thread-safe.
 /// </summary>
 internal sealed class OpenCircuitSender<TItem>(LinkCircuit circuit, IPeerWay<TItem> transport)
 {
     private TricklePace _pace = new(circuit.Policy.ProbeInterval);
 
-    // The marker of the last batch. Its acknowledgement shows what arrived, but counts as neither success nor failure,
-    // because it has no permit.
+    // The number of the last batch's marker. The marker's acknowledgement shows which messages arrived. The marker has
+    // no permit, so it counts as neither success nor failure.
     private long _marker;
 
     /// <summary>The number of messages that were sent while the circuit was not closed.</summary>
     public long Messages { get; private set; }
 
-    /// <summary>Starts with a full allowance, because a closed circuit has opened.</summary>
+    /// <summary>Restores the full send allowance. Call it when a closed circuit opens.</summary>
     public void Reset() => _pace = new(circuit.Policy.ProbeInterval);
 
     public void EndSession() => _marker = 0;
@@ -35,10 +35,12 @@ internal sealed class OpenCircuitSender<TItem>(LinkCircuit circuit, IPeerWay<TIt
     /// <summary>Adds the messages of frames to <see cref="Messages"/>.</summary>
     public void Count(List<LinkFrame<TItem>>? frames) => Messages += frames?.Sum(f => f.Messages.Length) ?? 0;
 
-    /// <summary>Returns when <see cref="Send"/> has something to do; null if nothing waits.</summary>
+    /// <summary>
+    /// Returns the time at which <see cref="Send"/> can send next, or null if there is nothing to send.
+    /// </summary>
     public TimeSpan? NextDue(FrameBuilder<TItem> session, TimeSpan now) => HasWork(session) ? _pace.NextAt(now) : null;
 
-    /// <summary>Sends as many batches as the rate limit allows. Each ends with a marker.</summary>
+    /// <summary>Sends as many batches as the rate limit allows. Each batch ends with a marker.</summary>
     public void Send(FrameBuilder<TItem> session, TimeSpan now)
     {
         while (transport.IsUp && HasWork(session) && _pace.Allowance(now) is > 0 and var allowance)
@@ -56,8 +58,8 @@ internal sealed class OpenCircuitSender<TItem>(LinkCircuit circuit, IPeerWay<TIt
 
     private bool HasWork(FrameBuilder<TItem> session) => session.HasBatch || NeedsMarker(session);
 
-    // A circuit that an operator holds open has no probes, nor has one whose peer's target is stuck. Without this
-    // marker, lost messages or the target's recovery would never be noticed.
+    // No probes are sent while the circuit is forced open, or while it is open because the peer's target is stuck.
+    // Without a marker, the link would never learn that messages were lost or that the target has recovered.
     private bool NeedsMarker(FrameBuilder<TItem> session) => session.Markers.Log.Waiting == 0
         && (session.Mailbox == MailboxState.Stuck
             || (circuit.Mode == CircuitMode.ForcedOpen

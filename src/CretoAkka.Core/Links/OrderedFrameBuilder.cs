@@ -6,12 +6,13 @@ using CretoAkka.Core.Streams;
 namespace CretoAkka.Core.Links;
 
 /// <summary>
-/// Builds the frames of wire version 4. Each class is a stream with its own numbers and window, so a gap or a full
-/// window in one class holds back no higher class. A large message is a run of chunks in its stream.
+/// Builds the frames of wire version 4. Each message class is a stream with its own sequence numbers and window, so a
+/// gap or a full window in one class never blocks a higher class. A large message is sent as consecutive chunks in its
+/// stream.
 /// </summary>
 internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
 {
-    // A marker behind no more bytes than this measures the round trip.
+    // A marker measures the round-trip time only if at most this many bytes are in transit ahead of it.
     private const int QuietBytes = 4 * 1024;
 
     private readonly ulong _nonce;
@@ -22,10 +23,11 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     private readonly Action<Segment<TItem>, DeliveryStatus> _settle;
     private readonly List<Numbered<TItem>> _messages = [];
 
-    // The weight that had arrived at the receiver with the last acknowledged marker.
+    // The receiver's running total of arrived frame weights (StreamPosition.Weight), as reported with the last
+    // acknowledged marker.
     private long _arrived;
 
-    // The number of segments that were delivered, as opposed to given up.
+    // The number of segments that the peer reported as delivered. Segments that were given up do not count.
     private long _delivered;
 
     public OrderedFrameBuilder(Outbox<TItem> outbox, ulong nonce, long incarnation)
@@ -58,7 +60,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     public override TimeSpan MarkerDueAt(TimeSpan timeout) =>
         IsDrained ? TimeSpan.Zero : Markers.DueAt(Policy, timeout, HasUnacknowledged);
 
-    // The next marker is the first probe. What the outage has lost must not count against it.
+    // The next marker will be the first probe. Messages lost during the outage must not make that probe fail.
     public override void OnTrip(TimeSpan now)
     {
         Markers.ForgetSends();
@@ -67,9 +69,9 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     public override void OnPeerData(TimeSpan now) => PostponeMarkers(Policy.MaxWaitBehindData, now);
 
-    // A newer version does not end a message that is partly sent. If versions came faster than one can be sent, none
-    // would ever arrive.
-    public override void GiveUpUseless(TimeSpan now)
+    // A partly sent message is not replaced by a newer version. Otherwise, if new versions came faster than the link
+    // can send them, no version would ever arrive completely.
+    public override void DropObsoletePartial(TimeSpan now)
     {
         if (_roundTrip.DrainDeadline <= now)
             EndDrain(now);
@@ -124,7 +126,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     public override AckOutcome OnAck(in Acknowledgement acknowledgement, TimeSpan now)
     {
-        if (Judge(acknowledgement) is not AckVerdict.Accepted and var verdict)
+        if (Validate(acknowledgement) is not AckVerdict.Accepted and var verdict)
             return new(verdict, [], false);
         var hasNewMarker = acknowledgement.Marker > Markers.Log.LastAnswered;
         if (acknowledgement.Marker >= Markers.Log.LastAnswered)
@@ -149,11 +151,11 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     {
         var number = Markers.Mark(Policy, timeout, HasUnacknowledged, through: 0, now);
         if (IsDrained || _streams.Sum(static stream => stream.BytesInLink) <= QuietBytes)
-            _roundTrip.Time(number);
+            _roundTrip.MeasureWith(number);
         if (IsDrained)
             EndDrain(now);
         foreach (var stream in _streams)
-            stream.Trim(); // Only with a marker, because a busy window is often empty for a moment.
+            stream.Trim(); // Not on every ack: a busy stream is often briefly empty, and would reallocate its ring.
         return number;
     }
 
@@ -161,18 +163,21 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     // Sending.
 
-    // While the circuit is not closed, bulk messages wait and the most important normal ones are sent first. Critical
-    // messages do not wait for a full mailbox, because its actor may be waiting for one of them.
+    // While the circuit is not closed, bulk messages wait and the most important normal messages are sent first.
+    // Critical messages are sent even if the target's mailbox is full, because the target may be waiting for one.
     private bool MaySend(OutboundStream<TItem> stream) => stream.Class == MessageClass.Critical
         || (Mailbox == MailboxState.Normal && (IsClosed || stream.Class == MessageClass.Normal));
 
     private Pending<TItem>? NextMessage(OutboundStream<TItem> stream) => stream.Partial
-        ?? (IsClosed || stream.Class != MessageClass.Normal ? Queue.HeadOf(stream.Class) : Queue.OrderedTrickleHead);
+        ?? (IsClosed || stream.Class != MessageClass.Normal
+            ? Queue.HeadOf(stream.Class)
+            : Queue.OrderedRateLimitedHead);
 
     private bool IsBacklogged(OutboundStream<TItem> stream) => MaySend(stream)
         && (stream.IsRewound || stream.Partial is not null || Queue.HeadOf(stream.Class) is not null);
 
-    // A stream may wait for memory of the receiver that an unfinished message of a lower class holds.
+    // A stream that waits for the receiver's memory must not block lower classes. A partly received message of a lower
+    // class may hold that memory, and frees it only when the message is complete.
     private bool BlocksLowerClasses(OutboundStream<TItem> stream) =>
         stream.Deferral != Deferral.NoRoom && IsBacklogged(stream);
 
@@ -193,7 +198,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         ? ChunkBytes(stream)
         : Policy.FrameBytesFor(stream.Window.Bytes(Policy));
 
-    // A slow link gets small chunks, so that acknowledgements come often and other classes wait little.
+    // A slow link gets small chunks, so that acknowledgements come often and other classes do not wait long.
     private int ChunkBytes(OutboundStream<TItem> stream) => Math.Min(
         stream.Class == MessageClass.Bulk ? Math.Max(Policy.FrameBytes, Policy.FrameMaxBytes) : Policy.ChunkMaxBytes,
         Math.Max(StreamWindow.MinBulkBytes, stream.Window.Bytes(Policy) / 4));
@@ -210,7 +215,8 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
             ((int)(bytes - stream.BytesInFlight), bytes));
     }
 
-    // The first segment of a first frame may be larger than the limit. A chunk has a frame of its own.
+    // If isFirst is true, the first segment may exceed maxBytes, so that a large segment is not blocked forever. A
+    // chunk always gets a frame of its own.
     private LinkFrame<TItem>? BuildFrame(
         OutboundStream<TItem> stream, int maxBytes, bool isFirst, TimeSpan now, out int bytes)
     {
@@ -235,7 +241,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         return Frame([.. _messages], new(stream.Class, after, Lowest) { Chunk = chunk, Weight = weight });
     }
 
-    // Returns whether the stream's next segment may leave: one that is sent again, or else a new one.
+    // Selects the stream's next segment, a retransmission before a new segment, and returns whether it may be sent.
     private bool TryPrepareNext(OutboundStream<TItem> stream, int room, bool mayBeChunk, TimeSpan now)
     {
         if (!MaySend(stream))
@@ -263,7 +269,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
             return false;
         if (message != stream.Partial)
         {
-            if (IsClosed && !Outbox.Pace.TryTake(now))
+            if (IsClosed && !Outbox.Pace.TryConsume(now))
                 return false;
             Outbox.Dequeue(message);
         }
@@ -274,7 +280,8 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     private LinkFrame<TItem> Frame(ImmutableArray<Numbered<TItem>> messages, StreamPosition position) =>
         new(_nonce, Incarnation, 0, 0, position.Class == MessageClass.Bulk, messages) { Position = position };
 
-    // Measuring the round trip. Only streams that fill the link are paused for it, and never for a lower class.
+    // Round-trip measurement. To measure without queueing delay, the stream with the full window is paused until its
+    // data is acknowledged. Lower classes with much data in transit are paused too; higher classes never are.
 
     private void MeasureIfDue(OutboundStream<TItem> full, TimeSpan now)
     {
@@ -293,7 +300,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     // Acknowledgements.
 
-    private AckVerdict Judge(in Acknowledgement acknowledgement)
+    private AckVerdict Validate(in Acknowledgement acknowledgement)
     {
         if (acknowledgement.Nonce != _nonce)
             return AckVerdict.WrongNonce;
@@ -360,8 +367,9 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
             Outbox.End(stream.Next.Message, outcome);
     }
 
-    // A peer that makes progress is alive, although its markers wait behind data or its route has become longer. A
-    // marker's deadline already covers one round trip, so a peer that hangs is found as early as without this.
+    // A peer that makes progress is alive, even if its markers are delayed by queued data or a longer route, so their
+    // deadlines are extended. The progress was sent up to one round trip ago, and that time is subtracted. A peer that
+    // hangs is therefore detected no later than without the extension.
     private void PostponeMarkers(TimeSpan maxWait, TimeSpan now)
     {
         if (Markers.Log.Waiting == 0)

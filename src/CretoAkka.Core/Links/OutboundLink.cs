@@ -6,8 +6,8 @@ using CretoAkka.Core.Sessions;
 namespace CretoAkka.Core.Links;
 
 /// <summary>
-/// The sending side of the connection to one peer. It opens a session, sends the waiting messages, checks with markers
-/// and pings whether the peer receives them, and begins a new session when the peer has restarted.
+/// The sending side of the connection to one peer. The link opens a session, sends the waiting messages, and checks
+/// with markers and pings whether the peer receives them. It begins a new session when the peer has restarted.
 /// </summary>
 /// <remarks>
 /// <para>
@@ -16,16 +16,17 @@ namespace CretoAkka.Core.Links;
 /// </para>
 /// <para>
 /// Call <see cref="Elapse"/> and then <see cref="Advance"/> after every event, and at the time that
-/// <see cref="NextDue"/> returns. Call <see cref="Entered"/> for every change of the circuit's state, in their order.
-/// Mutable and not thread-safe.
+/// <see cref="NextDue"/> returns. Call <see cref="Entered"/> for every change of the circuit's state, in the order of
+/// the changes. Mutable and not thread-safe.
 /// </para>
 /// </remarks>
 /// <typeparam name="TItem">The type of the messages.</typeparam>
-/// <typeparam name="TPermit">The permit that the outcome of a probe returns to the circuit.</typeparam>
+/// <typeparam name="TPermit">The type of the permits that the circuit grants for pings and markers.</typeparam>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OutboundLink<TItem, TPermit>
 {
-    // If a wake-up is later than this, this process was paused, and its peers are not the cause of missed deadlines.
+    // A wake-up that is late by more than this means that this process was paused. Deadlines missed during the pause
+    // are not the peer's fault.
     private static readonly TimeSpan MaxWakeUpDelay = TimeSpan.FromMilliseconds(250);
 
     private readonly LinkCircuit<TPermit> _circuit;
@@ -66,7 +67,7 @@ public sealed class OutboundLink<TItem, TPermit>
     /// <summary>Whether the session is open, because the peer has answered.</summary>
     public bool IsEstablished => _session is not null;
 
-    /// <summary>Identifies the peer's process in this session; null if the session is not open.</summary>
+    /// <summary>Identifies the peer's process in this session. Null if the session is not open.</summary>
     public long? Incarnation => _session?.Incarnation;
 
     /// <summary>The number of messages that were sent and are not acknowledged.</summary>
@@ -75,7 +76,7 @@ public sealed class OutboundLink<TItem, TPermit>
     /// <summary>The number of messages that were sent while the circuit was not closed.</summary>
     public long Trickled => _whileOpen.Messages;
 
-    /// <summary>Whether all waiting messages would be sent at once.</summary>
+    /// <summary>Whether all waiting messages could be sent right now.</summary>
     public bool HasRoomForAll => _circuit.IsClosed
         && _circuit.IsCurrent
         && _transport.IsUp
@@ -85,15 +86,17 @@ public sealed class OutboundLink<TItem, TPermit>
     /// <summary>The bytes that the peer has acknowledged in this session, including chunks.</summary>
     internal long AcknowledgedBytes => _session?.AcknowledgedBytes ?? 0;
 
-    /// <summary>Whether the peer says that its target actor takes no messages.</summary>
+    /// <summary>Whether the peer reports that its target actor has stopped processing its mailbox.</summary>
     internal bool IsTargetStuck => _session?.Mailbox == MailboxState.Stuck;
 
-    // The session, if markers may be sent in it: the circuit is closed, or half-open and its first ping was answered.
+    // The session if markers may be sent, otherwise null. Markers may be sent while the circuit is closed, and while it
+    // is half-open once the first ping has been answered.
     private FrameBuilder<TItem>? Active =>
         _circuit.State != CircuitState.Open && _pings.IsProbeAnswered ? _session : null;
 
-    // The session, if messages leave in it at a limited rate. While the circuit is half-open, messages leave with
-    // probes instead, unless the first probe is still to come or calls hold all permits.
+    // The session if messages are sent at a limited rate, otherwise null. The rate limit applies while the circuit is
+    // open. A half-open circuit normally sends messages with its probes instead; it uses the rate limit only while the
+    // first probe is still to be sent or calls hold all permits.
     private FrameBuilder<TItem>? RateLimited => _transport.IsUp
         && _circuit is { IsCurrent: true, Mode: not CircuitMode.Quarantined }
         && (_circuit.State == CircuitState.Open
@@ -105,7 +108,7 @@ public sealed class OutboundLink<TItem, TPermit>
     /// <summary>Applies new settings to the session.</summary>
     /// <param name="changed">The new settings.</param>
     /// <exception cref="ArgumentException">
-    /// The session is open, and <see cref="SessionPolicy.WindowMessages"/> differs.
+    /// The session is open, and the new settings change <see cref="SessionPolicy.WindowMessages"/>.
     /// </exception>
     public void Follow(SessionPolicy changed)
     {
@@ -113,13 +116,13 @@ public sealed class OutboundLink<TItem, TPermit>
         _session?.ApplySettings(changed);
     }
 
-    /// <summary>Sends everything that is due. Call <see cref="Elapse"/> before.</summary>
+    /// <summary>Sends everything that is due. Call <see cref="Elapse"/> first.</summary>
     /// <param name="now">The current monotonic time.</param>
     public void Advance(TimeSpan now)
     {
         if (!_circuit.IsCurrent)
             return;
-        _session?.GiveUpUseless(now);
+        _session?.DropObsoletePartial(now);
         if (_circuit.State == CircuitState.Open)
             _pings.PingOpenPeer(Nonce, IsEstablished, now);
         else if (Active is null)
@@ -131,12 +134,15 @@ public sealed class OutboundLink<TItem, TPermit>
     }
 
     /// <summary>
-    /// Returns when to call <see cref="Advance"/> next. If the next call is much later, the link assumes that this
-    /// process was paused.
+    /// Returns when to call <see cref="Advance"/> next. If the call comes much later than that, the link assumes that
+    /// this process was paused.
     /// </summary>
     /// <param name="now">The current monotonic time.</param>
-    /// <param name="besides">When the owner will call in any case; null if it has no such time.</param>
-    /// <returns>Null if there is nothing to do before something else happens.</returns>
+    /// <param name="besides">
+    /// The time of a wake-up that the owner needs for its own purposes, or null. The result is never later than this
+    /// time.
+    /// </param>
+    /// <returns>Null if the link has nothing to do until the next event.</returns>
     public TimeSpan? NextDue(TimeSpan now, TimeSpan? besides = null)
     {
         var deadline = Times.Earliest(_pings.NextDeadline, _session?.Markers.Log.NextDeadline);
@@ -157,7 +163,7 @@ public sealed class OutboundLink<TItem, TPermit>
         _pings.Enter(state, _restarts.IsDistrusted, now);
         _circuit.State = state;
         if (state == CircuitState.Closed)
-            _session?.Markers.MeasureAnew();
+            _session?.Markers.RestartMeasurement();
         else if (state == CircuitState.Open)
             _session?.OnTrip(now);
     }
@@ -173,8 +179,8 @@ public sealed class OutboundLink<TItem, TPermit>
     }
 
     /// <summary>
-    /// Cancels the deadlines if this process was paused, because the peer could not have met them. Call it before you
-    /// handle an answer.
+    /// Cancels the running deadlines if this process was paused, because a timely answer could not have been seen. Call
+    /// this method before you handle an answer.
     /// </summary>
     /// <param name="now">The current monotonic time.</param>
     public void VoidAfterPause(TimeSpan now)
@@ -188,12 +194,15 @@ public sealed class OutboundLink<TItem, TPermit>
 
     /// <summary>Applies an acknowledgement. Call it only while <see cref="IsEstablished"/> is true.</summary>
     /// <param name="acknowledgement">The acknowledgement.</param>
-    /// <param name="isProven">Whether it is authenticated, so that only the peer can have sent it.</param>
+    /// <param name="isProven">
+    /// Whether the acknowledgement is authenticated, so that only the peer can have sent it.
+    /// </param>
     /// <param name="now">The current monotonic time.</param>
     /// <returns>
-    /// <see cref="AckVerdict.Accepted"/>: it was applied. <see cref="AckVerdict.WrongNonce"/>: it was ignored.
-    /// <see cref="AckVerdict.OtherIncarnation"/>: the peer has restarted, and a new session begins.
-    /// <see cref="AckVerdict.Malformed"/>: it cannot be true. This counts as a failure, and a new session begins.
+    /// <see cref="AckVerdict.Accepted"/> if the acknowledgement was applied. <see cref="AckVerdict.WrongNonce"/> if it
+    /// was ignored. <see cref="AckVerdict.OtherIncarnation"/> if the peer has restarted; a new session then begins.
+    /// <see cref="AckVerdict.Malformed"/> if the acknowledgement is invalid; this counts as a failure, and a new
+    /// session begins.
     /// </returns>
     public AckVerdict Take(in Acknowledgement acknowledgement, bool isProven, TimeSpan now)
     {
@@ -208,7 +217,7 @@ public sealed class OutboundLink<TItem, TPermit>
                 foreach (var marker in markers)
                     Settle(marker, now);
                 if (!isProven || hasDelivered || markers.Count > 0)
-                    Hear(now); // A replayed acknowledgement settles nothing.
+                    Hear(now); // An authenticated ack without news may be a replay, so it is no sign of life.
                 return AckVerdict.Accepted;
             case AckVerdict.OtherIncarnation when !isProven:
                 Restart(acknowledgement.Incarnation, now);
@@ -222,8 +231,8 @@ public sealed class OutboundLink<TItem, TPermit>
     }
 
     /// <summary>
-    /// Counts a failure and begins a new session. Call it if the peer contradicts itself, for example if it
-    /// acknowledges what was never sent: its other answers cannot be trusted either.
+    /// Counts a failure and begins a new session. Call this method if the peer contradicts itself, for example by
+    /// acknowledging a message that was never sent. The peer's other answers in this session cannot be trusted either.
     /// </summary>
     /// <param name="now">The current monotonic time.</param>
     public void FailAndBegin(TimeSpan now)
@@ -233,7 +242,8 @@ public sealed class OutboundLink<TItem, TPermit>
     }
 
     /// <summary>
-    /// Begins a new session after the owner has ended all messages in the queue. Nothing is in flight any more.
+    /// Discards the current session and begins a new session. Call this method after the owner has ended all messages
+    /// in the queue, including those in flight.
     /// </summary>
     /// <param name="now">The current monotonic time.</param>
     public void Abandon(TimeSpan now)
@@ -243,16 +253,17 @@ public sealed class OutboundLink<TItem, TPermit>
         _transport.Left();
     }
 
-    /// <summary>Begins a new session, because the peer says that it does not know this one.</summary>
+    /// <summary>Begins a new session, because the peer reports that it does not know the current session.</summary>
     /// <remarks>
     /// <para>
-    /// This is normal once, for example if the peer has removed this node and added it again. If it happens again
-    /// within the open timeout, it counts as a failure. Otherwise a peer could escape everything that it leaves
-    /// unacknowledged.
+    /// A single such report is normal, for example if the peer has removed this node and added it again. A second
+    /// report within the open timeout counts as a failure. Otherwise a peer could avoid every failure by claiming to
+    /// have forgotten the session.
     /// </para>
     /// <para>
-    /// A third party can cause this too, by opening sessions in this node's name, or, if messages are signed, by
-    /// repeating old ones. So it is only a failure if the peer has acknowledged nothing in between.
+    /// A third party can also make the peer forget the session, by opening sessions in this node's name or by replaying
+    /// signed handshakes. So the second report is a failure only if the peer has acknowledged no marker since the
+    /// first.
     /// </para>
     /// </remarks>
     /// <param name="incarnation">Identifies the peer's process.</param>
@@ -264,8 +275,8 @@ public sealed class OutboundLink<TItem, TPermit>
     }
 
     /// <summary>
-    /// Records that the peer sent something. If the circuit is open, the next ping may leave at once, but only one in
-    /// each generation.
+    /// Records that the peer sent something. If the circuit is open, this brings the next ping forward, at most once
+    /// per generation.
     /// </summary>
     /// <param name="now">The current monotonic time.</param>
     public void Hear(TimeSpan now)
@@ -276,25 +287,23 @@ public sealed class OutboundLink<TItem, TPermit>
     }
 
     /// <summary>
-    /// Records that somebody else reports something about the peer. If the circuit is open, the next ping may leave at
-    /// once. Nothing else changes.
+    /// Records a hint about the peer from another source, such as Akka.Remote. If the circuit is open, this brings the
+    /// next ping forward. A hint has no other effect.
     /// </summary>
     /// <remarks>
-    /// Each of the two hints can do this once in each generation. So reports that the peer is gone do not use up the
-    /// ping that is needed when it is back.
+    /// Each of the two kinds of hint brings a ping forward at most once per generation. The kinds are limited
+    /// separately, so hints that the peer is gone cannot use up the early ping that is needed when the peer is back.
     /// </remarks>
-    /// <param name="mayBeBack">Whether the peer may be back. If false, it may be gone.</param>
+    /// <param name="mayBeBack">True if the peer may be back, false if the peer may be gone.</param>
     /// <param name="now">The current monotonic time.</param>
     public void Hint(bool mayBeBack, TimeSpan now) => _pings.OnHint(mayBeBack, now);
 
     /// <summary>
-    /// Records that more members than may be faulty report that their circuits to the peer have opened. If this circuit
-    /// is closed and no answer is awaited, the next marker leaves at once. Its outcome counts as that of any marker.
-    /// The reports themselves count as neither success nor failure.
+    /// Records that more than f members (the number that may be faulty) report that their circuits to the peer have
+    /// opened. If this circuit is closed and no marker is in flight, a marker is sent at once, and its outcome counts
+    /// as usual. The reports themselves count as neither success nor failure.
     /// </summary>
-    /// <remarks>
-    /// This happens at most once in each <see cref="LinkPolicy.ProbeInterval"/>, however many reports there are.
-    /// </remarks>
+    /// <remarks>Reports cause at most one extra marker per <see cref="LinkPolicy.ProbeInterval"/>.</remarks>
     /// <param name="now">The current monotonic time.</param>
     public void HearOfFailure(TimeSpan now)
     {
@@ -303,18 +312,16 @@ public sealed class OutboundLink<TItem, TPermit>
     }
 
     /// <summary>
-    /// Records that more members than may be faulty report that their circuits to the peer have closed again. If this
-    /// circuit is open, the next ping leaves when it is this node's turn.
+    /// Records that more than f members (the number that may be faulty) report that their circuits to the peer have
+    /// closed again. If this circuit is open, the next ping is sent after <see cref="IPeerWay{TItem}.Turn"/>.
     /// </summary>
-    /// <remarks>
-    /// This happens at most once in each <see cref="LinkPolicy.ProbeInterval"/>, however many reports there are.
-    /// </remarks>
+    /// <remarks>Reports cause at most one early ping per <see cref="LinkPolicy.ProbeInterval"/>.</remarks>
     /// <param name="now">The current monotonic time.</param>
     public void HearOfReturn(TimeSpan now) => _pings.OnReportedReturn(now);
 
     /// <summary>
-    /// Records that the transport has a new connection. What was sent over the earlier one may be lost. So the peer is
-    /// asked at once what arrived, and the lost messages leave before those that wait.
+    /// Records that the transport has a new connection. Messages sent over the old connection may be lost, so the link
+    /// asks the peer at once which messages arrived. Lost messages are sent again before waiting messages.
     /// </summary>
     /// <param name="now">The current monotonic time.</param>
     public void Reconnected(TimeSpan now)
@@ -330,8 +337,8 @@ public sealed class OutboundLink<TItem, TPermit>
     }
 
     /// <summary>
-    /// Forgets earlier trips, because an operator has reset the circuit. After the next one, the peer is pinged as
-    /// often as after the first.
+    /// Forgets the peer's earlier outages and stalls, because an operator has reset the circuit. The next trip is
+    /// treated like a first trip.
     /// </summary>
     public void ForgetTrips() => _circuit.ForgetHistory();
 
@@ -344,7 +351,7 @@ public sealed class OutboundLink<TItem, TPermit>
     /// <param name="incarnation">Identifies the peer's process.</param>
     /// <param name="fits">Whether the answer uses the same keys as the answer that opened the session.</param>
     /// <param name="now">The current monotonic time.</param>
-    /// <returns>False if the ping is unknown. The answer was then ignored.</returns>
+    /// <returns>False if the ping is unknown, in which case the answer is ignored.</returns>
     public bool Welcome(long number, long incarnation, bool fits, TimeSpan now)
     {
         if (!_pings.TryRemove(number, out var ping))
@@ -356,7 +363,7 @@ public sealed class OutboundLink<TItem, TPermit>
             BeginForgotten(incarnation, now);
             return true;
         }
-        Recognize(incarnation, now);
+        RecordIncarnation(incarnation, now);
         if (_session is null)
         {
             _session = _circuit.Policy.Session.IsOrdered
@@ -368,15 +375,21 @@ public sealed class OutboundLink<TItem, TPermit>
         return true;
     }
 
-    /// <summary>Sends the waiting messages for which the window has room. Checks and sets no deadline.</summary>
-    /// <remarks>Call it while answers may still wait in the owner's mailbox, behind more messages to send.</remarks>
+    /// <summary>Sends the waiting messages for which the window has room. Does not check or set any deadline.</summary>
+    /// <remarks>
+    /// Use this method instead of <see cref="Elapse"/> and <see cref="Advance"/> while the owner's mailbox has a
+    /// backlog, because a timely answer may still be waiting in that backlog.
+    /// </remarks>
     internal void SendWaiting(TimeSpan now)
     {
         if (_circuit is { IsClosed: true, IsCurrent: true } && _session?.Build(int.MaxValue, now) is { } frames)
             _session.Send(frames);
     }
 
-    /// <summary>Records that new messages of the peer arrived. Its acknowledgements may wait behind more.</summary>
+    /// <summary>
+    /// Records that new messages arrived from the peer. The peer's acknowledgements may be queued behind more of its
+    /// messages, and so arrive late.
+    /// </summary>
     internal void OnPeerData(TimeSpan now) => _session?.OnPeerData(now);
 
     private TimeSpan? NextSend(TimeSpan now)
@@ -386,16 +399,17 @@ public sealed class OutboundLink<TItem, TPermit>
         var limited = RateLimited is { } open ? _whileOpen.NextDue(open, now) : null;
         if (Active is not { } session)
             return Times.Earliest(_pings.NextPing, limited);
-        // The pace only matters if a message may leave. Otherwise Advance would not use it, and its time would be due
-        // at once again and again.
+        // Wake up for the drain rate limit only if a message can be sent. Otherwise Advance would not consume a token,
+        // the wake-up time would stay in the past, and the owner would spin.
         var next = Times.Earliest(_checks.DueAt(session.MarkerDueAt(_circuit.Timeout)), limited);
         return _circuit.IsClosed && _outbox.Pace.NextAt > TimeSpan.Zero && _transport.IsUp && session.CanSendNew
             ? Times.Earliest(next, _outbox.Pace.NextAt)
             : next;
     }
 
-    // A peer that has just answered a ping is known to have this session, so the second probe need not wait for the
-    // first. That saves a round trip. Without streams it must wait, because messages would overtake lost ones.
+    // A peer that has just answered a ping is known to have this session, so the second probe is sent without waiting
+    // for the answer to the first. That saves a round trip. Before wire version 4 the second probe must wait, because
+    // its messages would overtake lost messages.
     private void Probe(TimeSpan now)
     {
         if (!_pings.TryProbe(Nonce, now, out var isFirst) || !isFirst)
@@ -407,21 +421,21 @@ public sealed class OutboundLink<TItem, TPermit>
             _pings.SkipFirstAnswer();
     }
 
-    // A half-open circuit sends one frame with each probe.
+    // A closed circuit sends as many frames as the window allows. A half-open circuit sends one frame with each probe.
     private void SendFrames(FrameBuilder<TItem> session, TimeSpan now)
     {
         var isMarked = _checks.TryAdmit(session.MarkerDueAt(_circuit.Timeout), now, out var permit);
         var frames = session.Build(_circuit.IsClosed ? int.MaxValue : isMarked ? 1 : 0, now);
         if (!_circuit.IsClosed)
             _whileOpen.Count(frames);
-        if (frames is not null && !isMarked) // Messages on an idle link make a marker due, and carry it.
+        if (frames is not null && !isMarked) // Sending on an idle link can make a marker due, so check again.
             isMarked = _checks.TryAdmit(session.MarkerDueAt(_circuit.Timeout), now, out permit);
         if (isMarked)
             _checks.Add(session.Mark(frames ??= new(1), _circuit.Timeout, now), permit!);
         if (frames is not null)
             session.Send(frames);
         if (isMarked && _circuit.IsClosed && session.Build(int.MaxValue, now) is { } more)
-            session.Send(more); // These waited behind a marker that measures the round trip.
+            session.Send(more); // The marker may have ended a pause for a round-trip measurement.
     }
 
     private void Settle(in SettledMarker marker, TimeSpan now)
@@ -445,7 +459,7 @@ public sealed class OutboundLink<TItem, TPermit>
         _checks.Void(now);
     }
 
-    // Returns unacknowledged messages to the queue, and begins a session with another nonce.
+    // Returns unacknowledged messages to the queue, and begins a session with a new nonce.
     private void Restart(long? incarnation, TimeSpan now)
     {
         VoidProbes(now);
@@ -455,12 +469,12 @@ public sealed class OutboundLink<TItem, TPermit>
         _whileOpen.EndSession();
         (_session, Nonce) = (null, _transport.NextNonce());
         if (incarnation is { } process)
-            Recognize(process, now);
+            RecordIncarnation(process, now);
     }
 
-    // A restart of the peer begins a new generation. Answers to earlier pings then no longer make the circuit
-    // half-open, so the next ping is due at once.
-    private void Recognize(long incarnation, TimeSpan now)
+    // A restart of the peer begins a new generation, so answers to earlier pings can no longer make the circuit
+    // half-open. A new ping is therefore sent at once, or after one marker interval if the peer is distrusted.
+    private void RecordIncarnation(long incarnation, TimeSpan now)
     {
         if (_restarts.DetectRestart(incarnation, now))
             _pings.PingAt(_restarts.IsDistrusted ? now + _circuit.MarkerInterval : now);
@@ -469,7 +483,9 @@ public sealed class OutboundLink<TItem, TPermit>
 
 /// <summary>The settings of an <see cref="OutboundLink{TItem, TPermit}"/>.</summary>
 /// <param name="Session">The settings of the session.</param>
-/// <param name="Bounds">Contains the age and the number of retries after which a lost message is given up.</param>
+/// <param name="Bounds">
+/// The queue limits, which include the maximum age and number of retries of a lost message.
+/// </param>
 /// <param name="ProbeInterval">
 /// The first interval between pings to a peer whose circuit is open. It doubles with each failed probe, up to the open
 /// timeout.

@@ -3,7 +3,9 @@ using CretoAkka.Core.Sessions;
 
 namespace CretoAkka.Core.Links;
 
-/// <summary>Takes a link's messages out of its queue, ends them, and tells the transport. Not thread-safe.</summary>
+/// <summary>
+/// Dequeues and completes the messages of a link, and notifies the transport of each step. Not thread-safe.
+/// </summary>
 internal sealed class Outbox<TItem>(
     LinkCircuit circuit,
     OutboundQueue<TItem> queue,
@@ -21,7 +23,7 @@ internal sealed class Outbox<TItem>(
 
     public IPeerWay<TItem> Transport => transport;
 
-    /// <summary>Takes a waiting message out of the queue. It is then in flight.</summary>
+    /// <summary>Moves a waiting message from the queue to the messages in flight.</summary>
     public void Dequeue(Pending<TItem> message)
     {
         queue.Dequeue(message);
@@ -29,9 +31,11 @@ internal sealed class Outbox<TItem>(
             transport.Taken(message);
     }
 
-    /// <summary>Returns how a message in flight ends if it is no longer worth sending; null if it still is.</summary>
+    /// <summary>
+    /// Returns the outcome with which to drop a message in flight, or null if the message is still worth sending.
+    /// </summary>
     /// <param name="message">The message.</param>
-    /// <param name="retries">How often it was sent again before this loss; null if it was not lost.</param>
+    /// <param name="retries">The number of retransmissions before this loss. Null if the message was not lost.</param>
     /// <param name="now">The current monotonic time.</param>
     public PendingOutcome? WhyGiveUp(Pending<TItem> message, int? retries, TimeSpan now)
     {
@@ -52,7 +56,9 @@ internal sealed class Outbox<TItem>(
         End(message, PendingOutcome.Exhausted);
     }
 
-    /// <summary>Ends a message, unless it has ended before.</summary>
+    /// <summary>
+    /// Completes a message with the given outcome. Does nothing if the message already has an outcome.
+    /// </summary>
     public void End(Pending<TItem> message, PendingOutcome outcome)
     {
         if (queue.End(message, outcome))
@@ -63,10 +69,12 @@ internal sealed class Outbox<TItem>(
     public void Requeue(IEnumerable<Pending<TItem>> messages, TimeSpan now) =>
         transport.Ended(queue.Requeue(messages, now));
 
-    /// <summary>Reports whether a bulk message arrived. Its loss opens no circuit.</summary>
+    /// <summary>
+    /// Reports to the circuit whether a bulk message arrived. A lost bulk message never opens the circuit.
+    /// </summary>
     public void CountBulk(bool arrived, TimeSpan now) => countBulk(arrived, now);
 
-    /// <summary>Ends the messages that are too old.</summary>
+    /// <summary>Drops the messages that have expired.</summary>
     public void Expire(TimeSpan now)
     {
         if (queue.NextExpiry <= now)
@@ -74,8 +82,8 @@ internal sealed class Outbox<TItem>(
         if (now < _inFlightCheckedAt + circuit.Policy.ProbeInterval)
             return;
         _inFlightCheckedAt = now;
-        // Nothing else ends messages in flight if the peer never comes back. While the circuit is closed, their
-        // acknowledgement is probably on its way.
+        // Messages in flight must expire too, or they would be kept forever if the peer never comes back. While the
+        // circuit is closed they get one more open timeout, because their acknowledgement is probably on its way.
         transport.Ended(queue.ExpireInFlight(circuit.IsClosed ? now - circuit.OpenTimeout : now));
     }
 }

@@ -3,17 +3,17 @@ using System.Diagnostics.CodeAnalysis;
 namespace CretoAkka.Core.Links;
 
 /// <summary>
-/// The pings that are not answered yet. It also keeps the latest pings that have failed, because a late answer still
-/// opens a session and gives a latency.
+/// Tracks the unanswered pings. The latest timed-out pings are kept too, because a late answer still opens a session
+/// and gives a latency sample.
 /// </summary>
 internal sealed class PingLog<TPermit>
 {
-    private const int MostKept = 32;
+    private const int MaxKept = 32;
 
     private readonly SortedDictionary<long, Ping<TPermit>> _pings = [];
     private long _last;
 
-    /// <summary>The earliest deadline; null if no ping waits.</summary>
+    /// <summary>The earliest deadline of a ping, or null if no ping has a deadline.</summary>
     public TimeSpan? NextDeadline { get; private set; }
 
     /// <summary>Adds a ping that is sent now.</summary>
@@ -21,7 +21,7 @@ internal sealed class PingLog<TPermit>
     public long Add(in Ping<TPermit> ping)
     {
         _pings[++_last] = ping;
-        while (_pings.Count > MostKept && _pings.First() is { Value.Deadline: null } oldest)
+        while (_pings.Count > MaxKept && _pings.First() is { Value.Deadline: null } oldest)
             _pings.Remove(oldest.Key);
         Recount();
         return _last;
@@ -30,23 +30,25 @@ internal sealed class PingLog<TPermit>
     /// <summary>Returns whether a ping was sent and is not answered yet.</summary>
     public bool Knows(long number) => _pings.ContainsKey(number);
 
-    /// <summary>Removes a ping that was answered. False if it is unknown, or was removed before.</summary>
-    public bool TryTake(long number, [MaybeNullWhen(false)] out Ping<TPermit> ping)
+    /// <summary>Removes an answered ping. Returns false if the ping is unknown or was already removed.</summary>
+    public bool TryRemove(long number, [MaybeNullWhen(false)] out Ping<TPermit> ping)
     {
         var isKnown = _pings.Remove(number, out ping);
         Recount();
         return isKnown;
     }
 
-    /// <summary>Returns the pings whose deadline has passed. Each is returned once.</summary>
+    /// <summary>Returns the pings whose deadline has passed. Each ping is returned only once.</summary>
     public IReadOnlyList<Ping<TPermit>> Expire(TimeSpan now) =>
-        NextDeadline <= now ? EndThoseDueBy(now) : Array.Empty<Ping<TPermit>>();
+        NextDeadline <= now ? EndDueBy(now) : Array.Empty<Ping<TPermit>>();
 
-    /// <summary>Makes sure that no ping can have an outcome from now on.</summary>
-    /// <returns>The pings that were waiting.</returns>
+    /// <summary>
+    /// Clears the deadlines and permits of all pings, so that none of them can count as a success or failure.
+    /// </summary>
+    /// <returns>The pings that still had a deadline.</returns>
     public IReadOnlyList<Ping<TPermit>> EndAll() => NextDeadline is null
         ? Array.Empty<Ping<TPermit>>()
-        : EndThose(static ping => ping.Deadline is not null);
+        : EndWhere(static ping => ping.Deadline is not null);
 
     /// <summary>Removes all pings.</summary>
     public void Clear()
@@ -55,11 +57,11 @@ internal sealed class PingLog<TPermit>
         NextDeadline = null;
     }
 
-    // A method of its own, because the lambda captures the time. Inside Expire, which runs after every input, it would
-    // allocate at each call.
-    private List<Ping<TPermit>> EndThoseDueBy(TimeSpan now) => EndThose(ping => ping.Deadline <= now);
+    // This is a separate method because the lambda captures `now`. Inside Expire, which runs after every input, the
+    // closure would be allocated on every call.
+    private List<Ping<TPermit>> EndDueBy(TimeSpan now) => EndWhere(ping => ping.Deadline <= now);
 
-    private List<Ping<TPermit>> EndThose(Func<Ping<TPermit>, bool> isOver)
+    private List<Ping<TPermit>> EndWhere(Func<Ping<TPermit>, bool> isOver)
     {
         var ended = new List<Ping<TPermit>>();
         foreach (var (number, ping) in _pings.Where(p => isOver(p.Value)).ToList())
@@ -80,10 +82,12 @@ internal sealed class PingLog<TPermit>
 }
 
 /// <summary>A ping that is not answered yet.</summary>
-/// <param name="SentAt">When it was sent.</param>
-/// <param name="Deadline">When it fails, if it is a probe; null if it can have no outcome any more.</param>
-/// <param name="Generation">The circuit's generation when it was sent.</param>
-/// <param name="IsProbe">Whether it has a permit. If not, it does not matter when the answer stays out.</param>
-/// <param name="Permit">The permit, which its outcome returns to the circuit.</param>
+/// <param name="SentAt">When the ping was sent.</param>
+/// <param name="Deadline">When the ping times out. Null once the ping has timed out or was cancelled.</param>
+/// <param name="Generation">The circuit's generation when the ping was sent.</param>
+/// <param name="IsProbe">
+/// Whether the ping has a permit. A ping without a permit is no failure if it goes unanswered.
+/// </param>
+/// <param name="Permit">The permit, which is passed back to the circuit with the ping's outcome.</param>
 internal readonly record struct Ping<TPermit>(
     TimeSpan SentAt, TimeSpan? Deadline, long Generation, bool IsProbe, TPermit? Permit);

@@ -13,29 +13,35 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
 
     private readonly PingLog<TPermit> _log = new();
 
-    // The generation in which each kind of hint last brought a ping forward.
+    // For each kind of hint, the generation in which it last brought a ping forward. Each kind may do so once per
+    // generation.
     private long _activityUsedIn = -1;
     private long _backHintUsedIn = -1;
     private long _goneHintUsedIn = -1;
 
-    // Limits how often reports of other members bring a ping forward. An earlier report takes effect at this time.
+    // Rate-limits the early pings that reports of other members cause. A report that arrives sooner takes effect at
+    // this time.
     private TimeSpan _nextReportedReturn;
 
-    // The trips of the current outage.
+    // The number of trips in the current outage. The ping interval doubles with each trip.
     private int _trips;
     private bool _mustResolve;
 
-    // Nothing brings a ping forward beyond this.
+    // The lower bound of NextPing. No hint or report can schedule a ping before this time.
     private TimeSpan _earliestPing;
 
     public TimeSpan NextPing { get; private set => field = Times.Max(value, _earliestPing); }
 
     public TimeSpan? NextDeadline => _log.NextDeadline;
 
-    /// <summary>False from a trip until a probe of the half-open circuit is answered.</summary>
+    /// <summary>
+    /// Whether a probe has been answered since the last trip. Always true while the circuit is closed.
+    /// </summary>
     public bool IsProbeAnswered { get; private set; } = true;
 
-    /// <summary>Whether the first ping of a half-open circuit still waits for its turn or for a permit.</summary>
+    /// <summary>
+    /// Whether the first ping of a half-open circuit is still unsent, because it is delayed or has no permit yet.
+    /// </summary>
     public bool IsFirstProbeDue { get; private set; }
 
     private ICircuitDoor<TPermit> Gate => circuit.Gate;
@@ -58,7 +64,9 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
             (NextPing, _mustResolve, IsFirstProbeDue) = (now + WaitForTurn(), true, true);
     }
 
-    /// <summary>Forgets the pings of the last session. The first ping of the next one is due at once.</summary>
+    /// <summary>
+    /// Forgets the pings of the previous session, and makes the first ping of the new session due at once.
+    /// </summary>
     public void StartSession(TimeSpan now)
     {
         _log.Clear();
@@ -67,12 +75,13 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
 
     public void PingAt(TimeSpan at) => NextPing = at;
 
-    /// <summary>Lets markers follow the first probe without waiting for its answer.</summary>
+    /// <summary>Allows markers to be sent without waiting for the answer to the first probe.</summary>
     public void SkipFirstAnswer() => IsProbeAnswered = true;
 
     public bool Knows(long ping) => _log.Knows(ping);
 
-    public bool TryRemove(long number, [MaybeNullWhen(false)] out Ping<TPermit> ping) => _log.TryTake(number, out ping);
+    public bool TryRemove(long number, [MaybeNullWhen(false)] out Ping<TPermit> ping) =>
+        _log.TryRemove(number, out ping);
 
     public void OnPeerActivity(TimeSpan now) => BringForward(ref _activityUsedIn, now);
 
@@ -86,21 +95,25 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
             (NextPing, _nextReportedReturn) = (at, at + circuit.Policy.ProbeInterval);
     }
 
-    /// <summary>Pings a peer whose circuit is open, if a ping is due. An answer may end the open period.</summary>
+    /// <summary>
+    /// Pings a peer whose circuit is open, if a ping is due. The peer's answer may end the open period.
+    /// </summary>
     public void PingOpenPeer(ulong nonce, bool hasSession, TimeSpan now)
     {
         if (now < NextPing)
             return;
         NextPing = now + Interval(_trips - 1);
-        // A circuit that is forced open needs a session for its rate-limited sending.
+        // A circuit that is forced open pings only to establish the session that its rate-limited sending needs.
         if (circuit.Mode == CircuitMode.Automatic || (circuit.Mode == CircuitMode.ForcedOpen && !hasSession))
             SendPing(nonce, circuit.Timeout, isProbe: false, default, now);
     }
 
-    /// <summary>Sends a ping with a permit, if one is due and the circuit admits it.</summary>
+    /// <summary>
+    /// Sends a ping with a permit. Returns false if no ping is due or the circuit refuses the permit.
+    /// </summary>
     /// <param name="nonce">The nonce of the session.</param>
     /// <param name="now">The current monotonic time.</param>
-    /// <param name="isFirst">Whether it is the first probe of a half-open circuit.</param>
+    /// <param name="isFirst">Whether the ping is the first probe of a half-open circuit.</param>
     public bool TryProbe(ulong nonce, TimeSpan now, out bool isFirst)
     {
         isFirst = IsFirstProbeDue;
@@ -116,8 +129,8 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
     }
 
     /// <summary>
-    /// Reports an answered ping. The answer of a distrusted peer is no success. If its target is stuck, the answer does
-    /// not end the open period either.
+    /// Reports an answered ping to the circuit. The answer does not count as a success if the peer is distrusted or its
+    /// target actor is stuck. If the target actor is stuck, the answer does not end the open period either.
     /// </summary>
     public void Settle(in Ping<TPermit> ping, bool isDistrusted, bool isStuck, TimeSpan now)
     {
@@ -145,7 +158,9 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
         }
     }
 
-    /// <summary>Returns the permits of all probes without an outcome.</summary>
+    /// <summary>
+    /// Gives the permits of all unanswered probes back to the circuit, as neither success nor failure.
+    /// </summary>
     public void Void(TimeSpan now)
     {
         foreach (var ping in _log.EndAll())
@@ -161,16 +176,19 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
             (usedIn, NextPing) = (circuit.Circuit.Generation, Times.Min(NextPing, now + transport.Turn));
     }
 
-    // Circuits that opened together do not ping together. The first ping leaves earlier by this, and all later ones
-    // follow it. It still waits for at least half an interval, so that the peer stays cut off for a while.
+    // Staggers the pings of members whose circuits opened at the same time. The first ping is sent earlier by this
+    // offset, which shifts all later pings too. The offset is less than half an interval, so that the circuit stays
+    // open for at least the other half.
     private TimeSpan TurnWithinInterval() =>
         TimeSpan.FromTicks(transport.Turn.Ticks % Math.Max(1, Interval(0).Ticks / 2));
 
-    // Open periods that began together end together. An answered ping has waited for its turn already.
+    // Open periods that began at the same time also end at the same time, so the members stagger their first probes. If
+    // an answered ping ended the open period, that ping was already staggered.
     private TimeSpan WaitForTurn() =>
         circuit.Circuit.Cause == TransitionCause.OpenExpired ? transport.Turn : TimeSpan.Zero;
 
-    // A peer has failed for up to two timeouts when its circuit opens, unless its connection has ended.
+    // Detecting a silent peer takes up to two timeouts, so the outage is assumed to have begun that long before the
+    // trip. A lost connection is detected at once.
     private void BeginOutage(TimeSpan now)
     {
         _trips = 0;
@@ -183,7 +201,8 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
     {
         _earliestPing = circuit.Mode == CircuitMode.Automatic ? now + circuit.Silence.Penalty : TimeSpan.Zero;
         NextPing = now + Interval(_trips) - (_trips == 0 ? TurnWithinInterval() : TimeSpan.Zero);
-        // Otherwise a peer that contradicts itself at each probe would change the state twice in each round trip.
+        // Allow no early ping to a peer that has just contradicted itself. A peer that did so at every probe could
+        // otherwise make the circuit change its state twice per round trip.
         if (isDistrusted && circuit.Circuit is { Cause: TransitionCause.ProbeFailed, LastFailure: FailureCause.Loss })
             _earliestPing = NextPing;
         if (Interval(_trips - 1) < circuit.OpenTimeout)

@@ -1,41 +1,47 @@
 namespace CretoAkka.Core.Links;
 
 /// <summary>
-/// Measures how much of the recent past a peer was silent, and derives how long its next trip lasts at least. A peer
-/// that is rarely silent gets no penalty, however often it trips. Not thread-safe.
+/// Measures how long a peer was silent and how long it was responsive in the recent past, and derives a penalty: the
+/// minimum length of its next open period. A peer that is rarely silent gets almost no penalty, however often its
+/// circuit trips. Not thread-safe.
 /// </summary>
-/// <remarks>Both times decay exponentially, with the open timeout as their time constant.</remarks>
+/// <remarks>
+/// The silent time and the responsive time decay exponentially, with the open timeout as the time constant.
+/// </remarks>
 internal sealed class RecentSilence(LinkCircuit circuit)
 {
     // An outage counts for at most this many probe intervals. Otherwise a penalty would count as silence and
     // cause the next penalty, and a single long outage would make a peer look unstable.
     private const int MaxIntervalsPerOutage = 2;
 
-    // The penalty is the recent silence times the ratio of silent to responsive time. This limits that ratio.
+    // The penalty is the silent time multiplied by the ratio of silent to responsive time. This constant caps the
+    // ratio.
     private const double MaxOdds = 2;
 
-    // A long healthy past counts for at most this many times the silence, or it would hide a peer that begins to flap.
+    // The responsive time is capped at this multiple of the silent time. Otherwise a long healthy past would hide that
+    // a peer has begun to flap.
     private const double MaxCredit = 10;
 
     // An unstable peer's timeout is at most this many times its shortest latency.
     private const double TimeoutPerLatency = 4;
 
-    // Both in seconds.
+    // The recent silent time and responsive time, in seconds.
     private double _silent;
     private double _responsive;
     private TimeSpan _closedAt;
     private TimeSpan? _silentSince;
 
-    // The shortest latency since the last trip, as long as the peer counts as unstable; otherwise null.
+    // The shortest latency since the last trip. Null unless the peer counts as unstable.
     private TimeSpan? _minLatency;
     private bool _isUnstable;
 
-    /// <summary>How long the peer is not pinged after each trip of its current outage.</summary>
+    /// <summary>The time after each trip of the current outage during which the peer is not pinged.</summary>
     public TimeSpan Penalty { get; private set; }
 
     /// <summary>
-    /// The longest timeout; null: no limit. The late answers of a peer that flaps would otherwise raise its timeout
-    /// until its outages go unnoticed. A peer that is slow has no fast answers, so it keeps a long timeout.
+    /// The upper limit of an unstable peer's timeout, or null if no limit applies. Without the limit, the late answers
+    /// of a flapping peer would raise its timeout until its outages went unnoticed. The limit is based on the shortest
+    /// latency, so a peer that is always slow keeps a long timeout.
     /// </summary>
     public TimeSpan? MaxTimeout => circuit.IsClosed ? _minLatency * TimeoutPerLatency : null;
 
@@ -45,7 +51,7 @@ internal sealed class RecentSilence(LinkCircuit circuit)
         _minLatency = _isUnstable ? Times.Earliest(_minLatency, latency) : null;
     }
 
-    /// <summary>Records that a closed circuit has opened by itself.</summary>
+    /// <summary>Records that a closed circuit has opened automatically.</summary>
     /// <param name="silentSince">When the peer began to fail.</param>
     public void OnTrip(TimeSpan silentSince)
     {

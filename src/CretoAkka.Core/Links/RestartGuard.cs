@@ -1,7 +1,7 @@
 namespace CretoAkka.Core.Links;
 
 /// <summary>
-/// Keeps a peer from escaping its failures by restarting, forgetting its session or contradicting itself. Not
+/// Prevents a peer from avoiding failures by restarting, by forgetting its session or by contradicting itself. Not
 /// thread-safe.
 /// </summary>
 internal sealed class RestartGuard<TPermit>(LinkCircuit<TPermit> circuit, HealthChecks<TPermit> checks)
@@ -9,12 +9,13 @@ internal sealed class RestartGuard<TPermit>(LinkCircuit<TPermit> circuit, Health
     private TimeSpan? _restartedAt;
     private TimeSpan? _forgotAt;
 
-    /// <summary>Identifies the peer's latest process; null if it has never answered.</summary>
+    /// <summary>Identifies the peer's latest process. Null if the peer has never answered.</summary>
     public long? Incarnation { get; private set; }
 
     /// <summary>
-    /// Whether an answered ping is no success, until the peer acknowledges a marker again. Otherwise each new session
-    /// would compensate for the last failure.
+    /// Whether the peer has recently contradicted itself, forgotten its session or restarted repeatedly. Until the peer
+    /// acknowledges a marker again, its answers to pings do not count as successes. Otherwise the ping that opens each
+    /// new session would reset the count of consecutive failures.
     /// </summary>
     public bool IsDistrusted { get; private set; }
 
@@ -40,8 +41,9 @@ internal sealed class RestartGuard<TPermit>(LinkCircuit<TPermit> circuit, Health
     }
 
     /// <summary>
-    /// Records which process has answered. A second restart within the open timeout is a failure, and the probes in
-    /// flight still count. Otherwise a peer could escape all of them by naming another process each time.
+    /// Records which process of the peer has answered. A second restart within the open timeout counts as a failure,
+    /// and does not cancel the probes in flight. Otherwise a peer could cancel every probe by claiming a new
+    /// incarnation each time.
     /// </summary>
     /// <returns>Whether the peer has restarted.</returns>
     public bool DetectRestart(long incarnation, TimeSpan now)

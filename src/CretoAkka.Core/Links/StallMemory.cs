@@ -1,41 +1,45 @@
 namespace CretoAkka.Core.Links;
 
 /// <summary>
-/// Keeps a session's timeout steady on a link that stalls again and again, as TCP does when it retransmits. The
-/// adaptive timeout is very long after a stall, and short again when the next one comes. Not thread-safe.
+/// Keeps a session's timeout steady on a link that stalls repeatedly, for example because of TCP retransmissions. The
+/// adaptive timeout alone does not help: it is very long right after a stall, but short again by the time of the next
+/// stall. Not thread-safe.
 /// </summary>
-/// <remarks>A single stall is not remembered, so neither a slow start nor one pause has a lasting effect.</remarks>
+/// <remarks>
+/// A single stall does not change the timeout, so neither a slow start nor one pause has a lasting effect.
+/// </remarks>
 internal sealed class StallMemory
 {
-    // A stall is an answer that is late by these factors of the usual timeout. A shorter delay opens no circuit, and a
-    // longer one is an outage.
+    // A stall is an answer whose latency is between MinFactor and MaxFactor times the usual timeout. A shorter delay
+    // does not open the circuit, and a longer delay is an outage.
     private const double MinFactor = 1.25;
     private const double MaxFactor = 4;
 
-    // On a link that stalls, the timeout stays between this and MaxFactor times the usual timeout.
+    // On a link that stalls repeatedly, the timeout stays between MinGrowth and MaxFactor times the usual timeout.
     private const double MinGrowth = 2;
 
-    // Late answers that are closer together belong to one stall, or to a peer that flaps.
+    // Late answers that are less than this far apart belong to the same stall, or come from a flapping peer.
     private static readonly TimeSpan MinGap = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan Retention = TimeSpan.FromMinutes(30);
 
-    // The adaptive timeout forgets a stall within this time, so its shortest value in a period is the usual one.
+    // The adaptive timeout recovers from a stall within this period, so the shortest timeout of a period is taken as
+    // the usual timeout.
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(30);
 
-    // The shortest timeouts of this period and of the one before.
+    // The shortest timeouts of the current period and of the previous period.
     private (TimeSpan Ends, TimeSpan Current, TimeSpan Previous) _shortest = (default, TimeSpan.MaxValue, default);
     private TimeSpan? _lastStall;
     private bool _isRepeated;
 
     private TimeSpan Usual => Times.Min(_shortest.Current, _shortest.Previous);
 
-    /// <summary>Returns the timeout to use in the place of the adaptive one.</summary>
+    /// <summary>Returns the adaptive timeout, clamped to a steady range if the link stalls repeatedly.</summary>
     public TimeSpan Steady(TimeSpan timeout) =>
         _isRepeated ? Times.Min(Times.Max(timeout, Usual * MinGrowth), Usual * MaxFactor) : timeout;
 
     /// <summary>Records the latency of a marker.</summary>
     /// <param name="latency">The latency.</param>
-    /// <param name="timeout">The session's timeout without this memory.</param>
+    /// <param name="timeout">The session's timeout before <see cref="Steady"/> is applied.</param>
     /// <param name="now">The current monotonic time.</param>
     public void Record(TimeSpan latency, TimeSpan timeout, TimeSpan now)
     {

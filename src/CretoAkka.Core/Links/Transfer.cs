@@ -4,24 +4,27 @@ using CretoAkka.Core.Sessions;
 namespace CretoAkka.Core.Links;
 
 /// <summary>
-/// The large bulk message that is being sent in parts to a peer of wire version 2 or 3. Each part leaves after the one
-/// before is acknowledged, so other messages wait for one part at most. Not thread-safe.
+/// Tracks the large bulk message that is being sent in parts to a peer of wire version 2 or 3. Each part is sent after
+/// the previous part is acknowledged, so other messages wait for at most one part. Not thread-safe.
 /// </summary>
 internal sealed class Transfer<TItem>
 {
-    /// <summary>The message; null if there is none.</summary>
+    /// <summary>The message being sent, or null if no transfer is in progress.</summary>
     public Pending<TItem>? Message { get; private set; }
 
     /// <summary>The part that is in flight, or is sent next.</summary>
     public MessagePart? Part { get; private set; }
 
-    /// <summary>Whether the part is not sent yet.</summary>
+    /// <summary>Whether <see cref="Part"/> has yet to be sent.</summary>
     public bool IsWaiting { get; private set; }
 
-    /// <summary>The first number of the last message that was given up. The peer then removes its parts.</summary>
+    /// <summary>
+    /// The sequence number of the first part of the last message that was given up, or 0. It tells the peer to discard
+    /// that message's parts.
+    /// </summary>
     public long Abandoned { get; private set; }
 
-    /// <summary>The size of the part.</summary>
+    /// <summary>The size of <see cref="Part"/> in bytes.</summary>
     public int Bytes => Part!.SizeIn(Message!.Bytes);
 
     /// <summary>Records that the first part of a message is sent.</summary>
@@ -30,7 +33,10 @@ internal sealed class Transfer<TItem>
 
     public void OnPartSent() => IsWaiting = false;
 
-    /// <summary>Moves to the next part, if the acknowledged message has one.</summary>
+    /// <summary>
+    /// Advances to the next part after an acknowledgement. Returns false if the acknowledged message is not the message
+    /// being transferred, or has no more parts.
+    /// </summary>
     public bool TryContinue(Pending<TItem> acknowledged)
     {
         if (Message != acknowledged || Part!.IsLast)

@@ -5,8 +5,8 @@ using CretoAkka.Core.Sessions;
 namespace CretoAkka.Core.Links;
 
 /// <summary>
-/// Builds the frames of wire versions 1 to 3. All classes share one sequence of numbers, the receiver delivers each
-/// message as it arrives, and only lost messages are sent again.
+/// Builds the frames of wire versions 1 to 3. All message classes share one range of sequence numbers, the receiver
+/// delivers each message as it arrives, and only lost messages are sent again.
 /// </summary>
 internal sealed class UnorderedFrameBuilder<TItem> : FrameBuilder<TItem>
 {
@@ -49,13 +49,14 @@ internal sealed class UnorderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     public override TimeSpan MarkerDueAt(TimeSpan timeout) => _sender.MarkerDueAt(timeout);
 
-    // Between two parts nothing of the message is in flight, so no loss can end it. Its limits are checked here.
-    public override void GiveUpUseless(TimeSpan now)
+    // A message is normally checked for expiry when it is lost. Between two parts nothing is in flight that could be
+    // lost, so the check is made here.
+    public override void DropObsoletePartial(TimeSpan now)
     {
         if (_transfer.Message is not { } message)
             return;
         if (message.State == PendingState.Ended)
-            _transfer.End(isComplete: false); // It expired while the circuit was open.
+            _transfer.End(isComplete: false); // The message expired while the circuit was open.
         else if (_transfer.IsWaiting && Outbox.WhyGiveUp(message, null, now) is { } outcome)
             End(message, outcome);
     }
@@ -185,7 +186,8 @@ internal sealed class UnorderedFrameBuilder<TItem> : FrameBuilder<TItem>
     private bool Fits(Pending<TItem> message, int maxBytes) =>
         _bytes == 0 || (!IsBulk(message) && _bytes + message.Bytes <= maxBytes);
 
-    // Critical messages never wait for this, and a bulk message is a frame of its own.
+    // Only normal messages are held back to fill a frame. Critical messages must not wait, and a bulk message always
+    // has a frame of its own.
     private bool IsHeldBack(int frameBytes) => Head is { Class: MessageClass.Normal } && WouldBeCutShort(
         frameBytes, (_sender.RoomMessages, Policy.WindowMessages), (_sender.RoomBytes, _sender.WindowBytes));
 
@@ -194,7 +196,7 @@ internal sealed class UnorderedFrameBuilder<TItem> : FrameBuilder<TItem>
             ? ((message.Bytes - 1) / Queue.MaxBulkBytes) + 1
             : 1;
 
-    // The size of the first part, or of the whole message.
+    // The size of the message's first part, or of the whole message if it is not split.
     private int FirstBytes(Pending<TItem> message) => message.Bytes / PartsOf(message);
 
     private bool TryGiveUp(in LostMessage<Pending<TItem>> lost, TimeSpan now)
@@ -208,7 +210,7 @@ internal sealed class UnorderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     private void EndUndeliverable(AckResult<Pending<TItem>> result)
     {
-        var unreadable = 0; // Both lists are in the order of numbers.
+        var unreadable = 0; // Both lists are sorted by sequence number, so one pass is enough.
         foreach (var message in result.Undeliverable)
         {
             var isUnreadable = unreadable < result.Unreadable.Count && result.Unreadable[unreadable] == message;

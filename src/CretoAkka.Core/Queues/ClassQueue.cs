@@ -8,11 +8,11 @@ internal sealed class ClassQueue<TItem>(
     StepCount steps,
     Action<Pending<TItem>, PendingOutcome>? whenEnded = null)
 {
-    // Simple messages expire in the order in which they leave, so one list is enough for them.
+    // Simple messages (Pending.IsSimple) expire in the order in which they are sent, so one list holds both orders.
     private readonly PendingList<TItem> _simple = new();
 
-    // The other waiting messages, ordered by position (keyed, unkeyed and reserved) and by expiry. The two orders
-    // differ when a newer version takes the position of an older message.
+    // All other waiting messages are ordered twice: by position, in one of three chains, and by expiry, in _due. The
+    // two orders differ when a newer version takes the position of an older message.
     private readonly SortedChain<Pending<TItem>> _keyed = new(steps);
     private readonly SortedChain<Pending<TItem>> _unkeyed = new(steps);
     private readonly SortedChain<Pending<TItem>> _reserved = new(steps);
@@ -46,7 +46,9 @@ internal sealed class ClassQueue<TItem>(
     /// <summary>Whether <see cref="QueuePolicy.MaxCount"/> applies.</summary>
     public bool LimitsCount { get; set; } = true;
 
-    /// <summary>Called with true when a message begins to wait, and with false when it no longer does.</summary>
+    /// <summary>
+    /// Called with true when a message starts waiting, and with false when the message stops waiting.
+    /// </summary>
     public Action<TItem, bool>? WaitingChanged { get; set; }
 
     public bool IsBusy => _isBusy;
@@ -57,7 +59,7 @@ internal sealed class ClassQueue<TItem>(
 
     public bool Fits(int bytes) => bytes <= policy.MaxBytes;
 
-    /// <summary>Accepts a new message. The oldest other messages make room for it.</summary>
+    /// <summary>Accepts a new message. If the queue is full, the oldest messages are dropped to make room.</summary>
     public void Accept(Pending<TItem> message, TimeSpan now, ref List<Ended<TItem>>? ended)
     {
         _ledger = _ledger with { Accepted = _ledger.Accepted + 1 };
@@ -69,7 +71,7 @@ internal sealed class ClassQueue<TItem>(
             return;
         }
         message.Lane = lanes.Find(message.Label.Lane);
-        if (IsPassed(message))
+        if (IsSuperseded(message))
         {
             Finish(message, PendingOutcome.Superseded, ref ended);
             return;
@@ -81,21 +83,24 @@ internal sealed class ClassQueue<TItem>(
     /// <summary>Counts a message that was not accepted.</summary>
     public void Refuse() => _ledger = _ledger with { Refused = _ledger.Refused + 1 };
 
-    /// <summary>Dequeues a waiting message, which is then in flight.</summary>
+    /// <summary>Dequeues a waiting message and marks it as in flight.</summary>
     public void Send(Pending<TItem> message)
     {
         RemoveWaiting(message);
-        message.Key?.Sent(message);
+        message.Key?.AddInFlight(message);
         message.State = PendingState.InFlight;
         _inFlight.AddAfter(_inFlight.Last, message);
     }
 
-    /// <summary>Returns a message in flight to its position, if it is still useful.</summary>
+    /// <summary>
+    /// Puts a message in flight back at its position in the queue. Drops the message instead if it is superseded, has
+    /// expired or has no retries left.
+    /// </summary>
     public void Return(Pending<TItem> message, TimeSpan now, ref List<Ended<TItem>>? ended)
     {
         RemoveInFlight(message);
         message.State = PendingState.Queued;
-        if (IsPassed(message))
+        if (IsSuperseded(message))
             Finish(message, PendingOutcome.Superseded, ref ended);
         else if (IsExpired(message, now))
             Finish(message, PendingOutcome.Expired, ref ended);
@@ -133,7 +138,7 @@ internal sealed class ClassQueue<TItem>(
             End(first, PendingOutcome.Expired, ref ended);
     }
 
-    /// <summary>Ends the messages in flight that are too old.</summary>
+    /// <summary>Drops the messages in flight that have expired.</summary>
     public void ExpireInFlight(TimeSpan now, ref List<Ended<TItem>>? ended)
     {
         for (var next = _inFlight.First; next is { } message;)
@@ -145,10 +150,12 @@ internal sealed class ClassQueue<TItem>(
         }
     }
 
-    /// <summary>Ends messages until the others are within the limits, see <see cref="FirstToDrop"/>.</summary>
-    /// <param name="spared">The new message for which the others make room; null if there is none.</param>
-    /// <param name="now">The time.</param>
-    /// <param name="ended">Receives the messages that ended.</param>
+    /// <summary>
+    /// Drops messages until the queue is within its limits. <see cref="FirstToDrop"/> chooses the messages.
+    /// </summary>
+    /// <param name="spared">The new message for which room is being made, or null if no message is being added.</param>
+    /// <param name="now">The current monotonic time.</param>
+    /// <param name="ended">Receives the dropped messages.</param>
     public void Shrink(Pending<TItem>? spared, TimeSpan now, ref List<Ended<TItem>>? ended)
     {
         while (((LimitsCount && Waiting > policy.MaxCount) || (Footprint > policy.MaxBytes && Waiting > 1))
@@ -157,33 +164,39 @@ internal sealed class ClassQueue<TItem>(
     }
 
     /// <summary>
-    /// Returns the message to drop when the queue is full: the oldest without a key, then the oldest with a key. Keys
-    /// mark messages that a protocol needs, such as votes, so other traffic must not displace them.
+    /// Returns the message to drop when the queue is full: the oldest message without a key, or else the oldest with a
+    /// key. Keys mark messages that a protocol needs, such as votes, so other traffic must not displace them.
     /// </summary>
     /// <param name="spared">
-    /// A new message. It is dropped only if it has no key and all others have one, or if all others are reserved.
+    /// The message that was just added. It is returned only if no other message can be dropped in its place: it has no
+    /// key and all other messages have a key, or all other messages are reserved.
     /// </param>
     /// <returns>Null if the queue is empty or holds only reserved messages.</returns>
-    // A new message without a key is spared anyway, because it waits behind all others.
+    // A new message without a key needs no special case, because it is the last of the messages without a key.
     public Pending<TItem>? FirstToDrop(Pending<TItem>? spared = null) =>
         FirstUnkeyed ?? Oldest(_keyed, spared) ?? _keyed.First?.Value;
 
-    /// <summary>Ends a message because there is no room, or because it has expired anyway.</summary>
+    /// <summary>
+    /// Drops a message to make room. The outcome is Expired instead of Overflowed if the message has already expired.
+    /// </summary>
     public void Drop(Pending<TItem> message, TimeSpan now, ref List<Ended<TItem>>? ended) =>
         End(message, IsExpired(message, now) ? PendingOutcome.Expired : PendingOutcome.Overflowed, ref ended);
 
-    /// <summary>Decides whether senders should slow down. Call it at the end of an operation.</summary>
+    /// <summary>
+    /// Updates <see cref="IsBusy"/>, which tells senders to slow down. Call this method after each change to the queue.
+    /// </summary>
     public void UpdateBusy()
     {
-        var most = _isBusy ? outbound.CalmBelow : outbound.BusyAbove;
-        _isBusy = Waiting > most * policy.MaxCount || Footprint > most * policy.MaxBytes;
+        var threshold = _isBusy ? outbound.CalmBelow : outbound.BusyAbove;
+        _isBusy = Waiting > threshold * policy.MaxCount || Footprint > threshold * policy.MaxBytes;
     }
 
     /// <summary>
-    /// Returns whether a newer version or a watermark makes a message useless. The message must not be waiting.
+    /// Returns whether a message is obsolete because of a newer version or a watermark. Do not call it for a waiting
+    /// message.
     /// </summary>
-    public bool IsPassed(Pending<TItem> message) =>
-        message.Lane?.Pass(message.Label.Instance) == true || _keys.Pass(message.Label);
+    public bool IsSuperseded(Pending<TItem> message) =>
+        message.Lane?.IsSuperseded(message.Label.Instance) == true || _keys.IsSuperseded(message.Label);
 
     private static Pending<TItem>? Oldest(SortedChain<Pending<TItem>> order, Pending<TItem>? spared) =>
         order.First is { } first && first.Value == spared ? first.Next?.Value : order.First?.Value;
@@ -217,7 +230,8 @@ internal sealed class ClassQueue<TItem>(
         steps.Value++;
     }
 
-    // Inserts a message at its own position, or supersedes an older version and takes that version's position.
+    // Inserts a message at its own position. If an older version of its key is waiting, the message supersedes that
+    // version and takes its position.
     private void InsertWaiting(Pending<TItem> message, ref List<Ended<TItem>>? ended)
     {
         message.Key = message.Label.Key is { } key ? _keys.Of(key) : null;
@@ -281,7 +295,7 @@ internal sealed class ClassQueue<TItem>(
     private void RemoveInFlight(Pending<TItem> message)
     {
         _inFlight.Remove(message);
-        message.Key?.Landed(message);
+        message.Key?.RemoveInFlight(message);
         steps.Value++;
     }
 
@@ -305,33 +319,34 @@ internal sealed class ClassQueue<TItem>(
     }
 }
 
-/// <summary>The current numbers of one class of messages in an <see cref="OutboundQueue{TItem}"/>.</summary>
+/// <summary>The current statistics of one message class in an <see cref="OutboundQueue{TItem}"/>.</summary>
 /// <param name="Waiting">The number of messages that wait.</param>
 /// <param name="WaitingBytes">The number of bytes that wait.</param>
 /// <param name="InFlight">The number of messages that were taken out to be sent and have not ended.</param>
 /// <param name="IsBusy">Whether senders should slow down, see <see cref="OutboundPolicy.BusyAbove"/>.</param>
-/// <param name="Ledger">What happened to all messages so far.</param>
+/// <param name="Ledger">The counts of all messages so far, by outcome.</param>
 public readonly record struct ClassStats(
     int Waiting, long WaitingBytes, int InFlight, bool IsBusy, PendingLedger Ledger);
 
 /// <summary>
-/// The waiting messages of one class that are not simple, ordered by expiry. Adding at either end, removing, and
-/// reading the first one are O(1). Adding elsewhere is O(log n) on average.
+/// Orders waiting messages by expiry, except the simple messages (<see cref="Pending{TItem}.IsSimple"/>), which have
+/// their own list. Adding at either end, removing, and reading the first message are O(1). Adding elsewhere is O(log n)
+/// on average.
 /// </summary>
 /// <remarks>
-/// Nearly all messages have the same maximum age, so they arrive in order of expiry. These are in a plain list, which
-/// uses links that every message has anyway. Messages with an expiry of their own, and messages that return, may belong
-/// in between. Each of them gets a link in a sorted chain.
+/// Nearly all messages have the same maximum age, so they arrive in order of expiry. These messages go into an
+/// intrusive linked list, which allocates nothing. A message that has its own expiry time or is requeued may belong in
+/// the middle of that list, and goes into a separate sorted chain instead.
 /// </remarks>
 internal sealed class DueOrder<TItem>(StepCount steps)
 {
     private readonly PendingList<TItem> _inOrder = new();
     private readonly SortedChain<Pending<TItem>> _outOfOrder = new(steps);
 
-    /// <summary>The message that expires first; null if none waits.</summary>
+    /// <summary>The message that expires first, or null if no message is waiting.</summary>
     public Pending<TItem>? First => FirstToExpire(_inOrder.First, _outOfOrder.First?.Value);
 
-    /// <summary>Returns the message that expires first; null if both are null.</summary>
+    /// <summary>Returns whichever of two messages expires first, or null if both are null.</summary>
     public static Pending<TItem>? FirstToExpire(Pending<TItem>? one, Pending<TItem>? other) =>
         one is null || (other is not null && RankOf(other) < RankOf(one)) ? other : one;
 

@@ -7,10 +7,10 @@ namespace CretoAkka.Core.Queues;
 /// just recovered.
 /// </summary>
 /// <remarks>
-/// The limit ends when as many messages have left as were waiting when the circuit closed. Later messages are therefore
-/// not delayed forever. Mutable and not thread-safe. Time is an argument and must never go back.
+/// The limit ends once as many messages have been sent as were waiting when the circuit closed, so it does not delay
+/// later traffic forever. Mutable and not thread-safe. The times passed in must never decrease.
 /// </remarks>
-/// <param name="perSecond">The number of messages per second; 0: after a short pause, there is no limit.</param>
+/// <param name="perSecond">The number of messages per second. 0 means no limit after a short initial pause.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DrainPace(int perSecond)
 {
@@ -23,8 +23,8 @@ public sealed class DrainPace(int perSecond)
     private TimeSpan _filledAt;
 
     /// <summary>
-    /// Starts the limit, because the peer has recovered. No message leaves immediately: the application first has a
-    /// chance to replace the waiting messages.
+    /// Starts the rate limit, because the peer has recovered. The first message is delayed briefly, so that the
+    /// application has a chance to replace the waiting messages.
     /// </summary>
     /// <param name="waiting">The number of messages that wait.</param>
     /// <param name="now">The current monotonic time.</param>
@@ -46,7 +46,7 @@ public sealed class DrainPace(int perSecond)
         return _tokens >= 1;
     }
 
-    /// <summary>Records that a message left.</summary>
+    /// <summary>Records that a message was sent.</summary>
     public void Take()
     {
         if (_left == 0)
@@ -56,7 +56,7 @@ public sealed class DrainPace(int perSecond)
     }
 
     /// <summary>Takes a token for one message; returns false if the rate limit allows none.</summary>
-    internal bool TryTake(TimeSpan now)
+    internal bool TryConsume(TimeSpan now)
     {
         if (!Allows(now))
             return false;
@@ -64,7 +64,7 @@ public sealed class DrainPace(int perSecond)
         return true;
     }
 
-    /// <summary>The time at which the next message may leave; zero if it may leave now.</summary>
+    /// <summary>The time at which the next message may be sent. Zero if a message may be sent now.</summary>
     public TimeSpan NextAt
     {
         get

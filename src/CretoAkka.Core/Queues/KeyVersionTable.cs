@@ -1,16 +1,18 @@
 namespace CretoAkka.Core.Queues;
 
-/// <summary>The keys of one class that have a message which waits or is in flight.</summary>
+/// <summary>
+/// Tracks the versions of each key of one message class, as long as a message with that key is waiting or in flight.
+/// </summary>
 internal sealed class KeyVersionTable<TItem>(StepCount steps)
 {
     private readonly Dictionary<string, KeyVersions<TItem>> _keys = new(StringComparer.Ordinal);
 
     public int Count => _keys.Count;
 
-    public bool Pass(in MessageLabel label)
+    public bool IsSuperseded(in MessageLabel label)
     {
         steps.Value++;
-        return label.Key is { } key && _keys.TryGetValue(key, out var versions) && versions.Pass(label.Version);
+        return label.Key is { } key && _keys.TryGetValue(key, out var versions) && versions.IsSuperseded(label.Version);
     }
 
     public KeyVersions<TItem> Of(string key)
@@ -29,11 +31,13 @@ internal sealed class KeyVersionTable<TItem>(StepCount steps)
     }
 }
 
-/// <summary>The known versions of one key, while one of them waits or is in flight.</summary>
+/// <summary>
+/// The known versions of one key. The record exists only while a message with that key is waiting or in flight.
+/// </summary>
 /// <remarks>
-/// After that, no message of the key can return to the queue, so the record is removed. So memory is bounded by the
-/// queue and the window. The messages in flight are ordered by version, because an older one is not accepted after a
-/// newer one.
+/// Once no such message is left, none can return to the queue, so the record is not needed. Memory is therefore bounded
+/// by the queue and the window. The messages in flight are ordered by version, because an older version is not accepted
+/// after a newer version.
 /// </remarks>
 internal sealed class KeyVersions<TItem>(string key)
 {
@@ -48,14 +52,14 @@ internal sealed class KeyVersions<TItem>(string key)
     public bool IsPending => Waiting is not null || _newestInFlight is not null;
 
     /// <summary>
-    /// Returns whether a version is useless: the same or a newer one waits, or a newer one is in flight or was
-    /// delivered.
+    /// Returns whether a version is obsolete: the same or a newer version is waiting, or a newer version is in flight
+    /// or was delivered.
     /// </summary>
-    /// <remarks>The same version may be sent again while it is in flight, because it may be lost.</remarks>
-    public bool Pass(long version) =>
+    /// <remarks>A version that is in flight may be queued again, because the first copy may be lost.</remarks>
+    public bool IsSuperseded(long version) =>
         Waiting?.Label.Version >= version || _newestInFlight?.Label.Version > version || _delivered > version;
 
-    public void Sent(Pending<TItem> message)
+    public void AddInFlight(Pending<TItem> message)
     {
         Waiting = null;
         message.OlderInFlight = _newestInFlight;
@@ -64,7 +68,7 @@ internal sealed class KeyVersions<TItem>(string key)
         _newestInFlight = message;
     }
 
-    public void Landed(Pending<TItem> message)
+    public void RemoveInFlight(Pending<TItem> message)
     {
         if (message.NewerInFlight is null)
             _newestInFlight = message.OlderInFlight;

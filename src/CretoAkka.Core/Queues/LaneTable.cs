@@ -1,6 +1,9 @@
 namespace CretoAkka.Core.Queues;
 
-/// <summary>The lanes of a queue. Lanes are added on first use, up to a limit.</summary>
+/// <summary>
+/// The lanes of a queue. A lane is a named group of messages that share a watermark. Lanes are added on first use, up
+/// to a limit.
+/// </summary>
 internal sealed class LaneTable<TItem>(int maxLanes, StepCount steps)
 {
     private readonly Dictionary<string, Lane<TItem>> _lanes = new(StringComparer.Ordinal);
@@ -8,7 +11,10 @@ internal sealed class LaneTable<TItem>(int maxLanes, StepCount steps)
     /// <summary>How often a new lane was refused because the table was full.</summary>
     public long Refused { get; private set; }
 
-    /// <summary>Returns a lane, and adds it if it is new. Null if there is no name, or no room.</summary>
+    /// <summary>
+    /// Returns the named lane, and adds it if it is new. Returns null if the name is null, or if the lane is new and
+    /// the table is full.
+    /// </summary>
     public Lane<TItem>? Find(string? name)
     {
         steps.Value++;
@@ -26,7 +32,8 @@ internal sealed class LaneTable<TItem>(int maxLanes, StepCount steps)
     }
 
     /// <summary>
-    /// Returns the message with the lowest instance of all lanes in a class; null if none waits in a lane.
+    /// Returns the waiting message of a class that has the lowest instance across all lanes. Returns null if no lane
+    /// has a waiting message of that class.
     /// </summary>
     public Pending<TItem>? Lowest(MessageClass of)
     {
@@ -55,12 +62,12 @@ internal sealed class Lane<TItem>(StepCount steps)
 
     private long? _watermark;
 
-    public bool Pass(long instance) => instance <= _watermark;
+    public bool IsSuperseded(long instance) => instance <= _watermark;
 
-    /// <summary>Raises the watermark. A lower one changes nothing.</summary>
+    /// <summary>Raises the watermark. A value below the current watermark is ignored.</summary>
     public void Advance(long instance)
     {
-        if (!Pass(instance))
+        if (!IsSuperseded(instance))
             _watermark = instance;
     }
 

@@ -3,18 +3,18 @@ using System.ComponentModel;
 namespace CretoAkka.Core.Queues;
 
 /// <summary>
-/// Describes a message to an <see cref="OutboundQueue{TItem}"/>. The default is a normal message that no other message
-/// replaces and that has no expiry of its own.
+/// Describes a message to an <see cref="OutboundQueue{TItem}"/>. The default value describes a normal message that is
+/// never superseded and has no expiry time of its own.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct MessageLabel
 {
-    /// <summary>The class, which determines what is sent first.</summary>
+    /// <summary>The message class, which determines the order of sending.</summary>
     public MessageClass Class { get; init; }
 
     /// <summary>
-    /// The key under which newer versions supersede this message; null if there is none. Within a class, a newer
-    /// version replaces a waiting older one with the same key. Keys are compared by ordinal.
+    /// The key by which a newer version supersedes this message, or null if the message is never superseded. Within a
+    /// class, a newer version replaces a waiting older version with the same key. Keys are compared ordinally.
     /// </summary>
     public string? Key { get; init; }
 
@@ -22,21 +22,26 @@ public readonly record struct MessageLabel
     public long Version { get; init; }
 
     /// <summary>
-    /// The name of the lane to which the message belongs; null if there is none.
-    /// <see cref="OutboundQueue{TItem}.AdvanceWatermark"/> ends messages by lane, in all classes.
+    /// The name of the message's lane, or null if it has no lane. <see cref="OutboundQueue{TItem}.AdvanceWatermark"/>
+    /// drops the obsolete messages of a lane, in all classes.
     /// </summary>
     public string? Lane { get; init; }
 
     /// <summary>
-    /// The position of the message in its <see cref="Lane"/>. The message ends when the lane's watermark reaches this
-    /// number.
+    /// The position of the message in its <see cref="Lane"/>, such as a consensus sequence number. The message is
+    /// dropped when the lane's watermark reaches this number.
     /// </summary>
     public long Instance { get; init; }
 
-    /// <summary>The time from which the message is useless; null if only the queue's own limit applies.</summary>
+    /// <summary>
+    /// The time at which the message expires. Null if only the queue's <see cref="QueuePolicy.MaxAge"/> applies.
+    /// </summary>
     public TimeSpan? ExpiresAt { get; init; }
 
-    /// <summary>Whether the sender has waited for room, so that the message is never dropped to make room.</summary>
+    /// <summary>
+    /// Whether the sender waited for room in the queue. A reserved message is never dropped to make room for another
+    /// message.
+    /// </summary>
     internal bool IsReserved { get; init; }
 }
 
@@ -57,7 +62,7 @@ internal static class MessageClasses
 {
     extension(MessageClass of)
     {
-        /// <summary>The position of the class among all classes, from 0.</summary>
+        /// <summary>The zero-based index of the class, in order of priority.</summary>
         public int Index => of is >= MessageClass.Critical and <= MessageClass.Bulk
             ? of - MessageClass.Critical
             : throw new ArgumentOutOfRangeException(nameof(of), of, "not a class of messages");

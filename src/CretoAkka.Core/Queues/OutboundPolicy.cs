@@ -19,7 +19,7 @@ public sealed record OutboundPolicy
     public QueuePolicy Bulk { get; init; } = QueuePolicy.Default;
 
     /// <summary>
-    /// The size in bytes above which a bulk message is sent in parts, if the peer can join them. At least 1.
+    /// The size in bytes above which a bulk message is sent in parts, if the peer can reassemble them. At least 1.
     /// </summary>
     public int MaxBulkBytes { get; init; } = 16 * 1024;
 
@@ -29,12 +29,14 @@ public sealed record OutboundPolicy
     public int MaxLanes { get; init; } = 16;
 
     /// <summary>
-    /// The share of a class's limit, in messages or bytes, above which its queue is busy. From 0 to 1, and at least
-    /// <see cref="CalmBelow"/>.
+    /// A class becomes busy when its waiting messages exceed this fraction of its count limit or byte limit. From 0 to
+    /// 1, and at least <see cref="CalmBelow"/>.
     /// </summary>
     public double BusyAbove { get; init; } = 0.75;
 
-    /// <summary>The share of both limits to which a busy queue must fall to be no longer busy. From 0 to 1.</summary>
+    /// <summary>
+    /// A class stops being busy when its waiting messages fall to this fraction of both limits. From 0 to 1.
+    /// </summary>
     public double CalmBelow { get; init; } = 0.5;
 
     /// <summary>The overhead of each waiting message in bytes, which counts toward the byte limits.</summary>
@@ -47,7 +49,7 @@ public sealed record OutboundPolicy
 /// The number of bytes that may wait. At least 1. A single message that is larger is refused.
 /// </param>
 /// <param name="MaxAge">How long a message may wait after it was accepted. Longer than zero.</param>
-/// <param name="MaxRetries">How often a message may return to the queue. At least 0.</param>
+/// <param name="MaxRetries">How often a lost message may be requeued. At least 0.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record QueuePolicy(int MaxCount, long MaxBytes, TimeSpan MaxAge, int MaxRetries)
 {

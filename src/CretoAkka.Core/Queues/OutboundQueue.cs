@@ -4,29 +4,33 @@ using System.Diagnostics.CodeAnalysis;
 namespace CretoAkka.Core.Queues;
 
 /// <summary>
-/// The messages that wait to be sent to one peer. It limits their number, bytes and age for each class, and every
-/// accepted message ends exactly once.
+/// The queue of messages to one peer. It limits the number, size and age of the messages in each class. Every accepted
+/// message ends exactly once, with a <see cref="PendingOutcome"/>.
 /// </summary>
 /// <remarks>
 /// <para>
-/// <see cref="Enqueue"/> accepts a message, and <see cref="TryDequeue"/> or <see cref="TakeTrickle"/> takes it out. The
-/// message is then in flight, until <see cref="End"/> ends it or <see cref="Requeue"/> returns it to its position.
+/// <see cref="Enqueue"/> accepts a message, and <see cref="TryDequeue"/> or <see cref="TakeTrickle"/> dequeues it. The
+/// message is then in flight until <see cref="End"/> completes it or <see cref="Requeue"/> puts it back at its
+/// position.
 /// </para>
 /// <para>
-/// A newer version of a key replaces the waiting older one and takes its position, so the order is kept. A version ends
-/// at once, when it is enqueued or returns, if a newer one waits, is in flight or was delivered, or if the same version
-/// waits. Messages in flight are not recalled. The queue remembers a delivered version only while another message of
-/// its key waits or is in flight, so memory is bounded. The same key in two classes is two keys.
+/// A newer version of a key replaces the waiting older version and takes its position, so the order is kept. A message
+/// is superseded as soon as it is enqueued or requeued if the same version is waiting, or if a newer version is
+/// waiting, is in flight or was delivered. Messages in flight are not recalled. The queue remembers a delivered version
+/// only while another message with its key is waiting or in flight, so memory is bounded. Each class has its own keys.
 /// </para>
 /// <para>
-/// A waiting message also ends when the watermark of its lane reaches it, when it expires, or when its class is full
-/// and it is the oldest without a key, or the oldest if all have one.
+/// A waiting message is also dropped when the watermark of its lane reaches it, or when it expires. A full class drops
+/// its oldest message without a key, or its oldest message if all have keys.
 /// </para>
 /// <para>
-/// Operations are O(1) on average, plus the messages that they end or take out. A message that arrives or returns out
-/// of the order of instances, expiries or positions costs O(log n), amortized. <see cref="Steps"/> counts this.
+/// Operations take O(1) on average, plus the cost of each message that they drop or dequeue. Enqueueing or requeueing a
+/// message out of order (by instance, expiry or position) takes amortized O(log n). <see cref="Steps"/> measures this
+/// cost.
 /// </para>
-/// <para>Mutable and not thread-safe.</para>
+/// <para>
+/// Mutable and not thread-safe.
+/// </para>
 /// </remarks>
 /// <typeparam name="TItem">The type of the messages.</typeparam>
 /// <example>
@@ -59,7 +63,7 @@ public sealed class OutboundQueue<TItem>
     /// <summary>Creates an empty queue that calls a function for each message that ends.</summary>
     /// <param name="policy">The limits.</param>
     /// <param name="whenEnded">
-    /// Called once for each message, during the operation that ends it. It must not use the queue.
+    /// Called once for each message, during the operation that ends the message. The callback must not call the queue.
     /// </param>
     public OutboundQueue(OutboundPolicy policy, Action<Pending<TItem>, PendingOutcome>? whenEnded)
     {
@@ -83,17 +87,19 @@ public sealed class OutboundQueue<TItem>
     /// </summary>
     public bool IsBusy => _critical.IsBusy || _normal.IsBusy || _bulk.IsBusy;
 
-    /// <summary>The earliest time at which <see cref="Expire"/> may end a message; null if none waits.</summary>
+    /// <summary>
+    /// The earliest time at which <see cref="Expire"/> may drop a message. Null if no message is waiting.
+    /// </summary>
     public TimeSpan? NextExpiry => Count == 0 ? null
         : Min(_critical.NextExpiry, Min(_normal.NextExpiry, _bulk.NextExpiry));
 
-    /// <summary>What happened to all messages so far, in all classes.</summary>
+    /// <summary>The counts of all messages so far, by outcome, summed over all classes.</summary>
     public PendingLedger Ledger => _critical.Ledger + _normal.Ledger + _bulk.Ledger;
 
     /// <summary>
-    /// The number of times that a label or a watermark named a lane for which there was no room, see
-    /// <see cref="OutboundPolicy.MaxLanes"/>. Such a message is queued without a lane, and such a watermark ends
-    /// nothing.
+    /// How often a label or a watermark named a new lane when the queue already had
+    /// <see cref="OutboundPolicy.MaxLanes"/> lanes. Such a message is queued without a lane, and such a watermark has
+    /// no effect.
     /// </summary>
     public long RefusedLanes => _lanes.Refused;
 
@@ -105,10 +111,10 @@ public sealed class OutboundQueue<TItem>
     /// <inheritdoc cref="OutboundPolicy.MaxBulkBytes"/>
     internal int MaxBulkBytes => _policy.MaxBulkBytes;
 
-    /// <summary>The number of messages that were taken out and have not ended.</summary>
+    /// <summary>The number of messages that were dequeued and have no outcome yet.</summary>
     internal int InFlight => _critical.InFlight + _normal.InFlight + _bulk.InFlight;
 
-    /// <summary>The bytes that wait, with <see cref="OutboundPolicy.MessageOverhead"/> for each message.</summary>
+    /// <summary>The size of the waiting messages, plus <see cref="OutboundPolicy.MessageOverhead"/> for each.</summary>
     internal long Footprint => _critical.Footprint + _normal.Footprint + _bulk.Footprint;
 
     /// <inheritdoc cref="ClassQueue{TItem}.WaitingChanged"/>
@@ -117,7 +123,7 @@ public sealed class OutboundQueue<TItem>
         init => _critical.WaitingChanged = _normal.WaitingChanged = _bulk.WaitingChanged = value;
     }
 
-    /// <summary>Turns the limit on the number of waiting messages on or off. It is on in a new queue.</summary>
+    /// <summary>Turns the limit on the number of waiting messages on or off. The limit is on in a new queue.</summary>
     internal void LimitCount(bool isOn, TimeSpan now)
     {
         if (_normal.LimitsCount == isOn)
@@ -126,20 +132,22 @@ public sealed class OutboundQueue<TItem>
         Shrink(now, null);
     }
 
-    /// <summary>Returns the first waiting message of a class; null if none waits.</summary>
+    /// <summary>Returns the first waiting message of a class, or null if the class has no waiting message.</summary>
     internal Pending<TItem>? HeadOf(MessageClass of) => _classes[of.Index].Head;
 
-    /// <summary>Returns whether the watermark of a message's lane has reached it.</summary>
-    internal static bool IsBelowWatermark(Pending<TItem> message) => message.Lane?.Pass(message.Label.Instance) == true;
+    /// <summary>Returns whether the watermark of the message's lane has reached the message's instance.</summary>
+    internal static bool IsBelowWatermark(Pending<TItem> message) =>
+        message.Lane?.IsSuperseded(message.Label.Instance) == true;
 
-    /// <summary>Returns the current numbers of one class.</summary>
+    /// <summary>Returns the current statistics of one class.</summary>
     /// <param name="of">The class.</param>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="of"/> is not a defined value.</exception>
     public ClassStats Stats(MessageClass of) => _classes[of.Index].Stats;
 
     /// <summary>
-    /// Accepts a message. It goes behind all others of its class, or takes the position of an older version. If the
-    /// class is full, its oldest other messages end, those without a key first. The message itself may end at once.
+    /// Adds a message at the end of its class, or at the position of an older version with the same key. If the class
+    /// is full, its oldest messages are dropped, starting with those that have no key. The new message itself may be
+    /// superseded or dropped at once.
     /// </summary>
     /// <param name="item">The message.</param>
     /// <param name="bytes">The size in bytes. At least 0.</param>
@@ -180,7 +188,7 @@ public sealed class OutboundQueue<TItem>
         return ended is null ? Array.Empty<Ended<TItem>>() : ended;
     }
 
-    // Called once at the end of each operation, because intermediate counts do not matter.
+    // Called once at the end of each operation, so that intermediate counts cannot change the busy state.
     private void UpdateBusy()
     {
         foreach (var queue in _classes)
@@ -190,16 +198,17 @@ public sealed class OutboundQueue<TItem>
     private static TimeSpan Min(TimeSpan a, TimeSpan b) => a < b ? a : b;
 
     /// <summary>
-    /// The message that <see cref="TryDequeue"/> takes next; null if none may leave now. Critical messages come before
-    /// normal ones. A bulk message may leave only when nothing else waits and no other bulk message is in flight.
+    /// The message that <see cref="TryDequeue"/> returns next, or null if no message may be sent now. Critical messages
+    /// come before normal messages. A bulk message may be sent only when nothing else is waiting and no other bulk
+    /// message is in flight.
     /// </summary>
     public Pending<TItem>? Head =>
         _critical.Head ?? _normal.Head ?? (_bulk.FirstInFlight is null ? _bulk.Head : null);
 
     /// <summary>
-    /// Takes out <see cref="Head"/>. This does not check for expiry: call <see cref="Expire"/> before.
+    /// Dequeues <see cref="Head"/>. This method does not check for expiry, so call <see cref="Expire"/> first.
     /// </summary>
-    /// <param name="message">The message; null if none may leave now.</param>
+    /// <param name="message">The dequeued message, or null if no message may be sent now.</param>
     /// <returns>Whether there was a message.</returns>
     public bool TryDequeue([NotNullWhen(true)] out Pending<TItem>? message)
     {
@@ -210,7 +219,7 @@ public sealed class OutboundQueue<TItem>
         return true;
     }
 
-    /// <summary>Takes out a waiting message.</summary>
+    /// <summary>Dequeues a waiting message, which is then in flight.</summary>
     internal void Dequeue(Pending<TItem> message)
     {
         var queue = _classes[message.Class.Index];
@@ -218,16 +227,18 @@ public sealed class OutboundQueue<TItem>
         queue.UpdateBusy();
     }
 
-    /// <summary>Takes out the messages that a peer with an open circuit should receive first.</summary>
+    /// <summary>
+    /// Dequeues a batch of the most important messages, for rate-limited sending to a peer whose circuit is open.
+    /// </summary>
     /// <remarks>
-    /// These are the critical messages, then the newest normal message of each key: first those in lanes, beginning
-    /// with the lowest instance, then the others. Bulk messages are never taken out.
+    /// Critical messages come first. Normal messages that have a lane follow, lowest instance first, and then the other
+    /// normal messages. Bulk messages are never dequeued.
     /// </remarks>
     /// <param name="maxBytes">
-    /// The number of bytes to take out. A first message that is larger is taken out alone. If this is less than 1,
-    /// nothing is taken out.
+    /// The maximum size of the batch in bytes. If the first message is larger, the batch contains only that message. A
+    /// value below 1 gives an empty batch.
     /// </param>
-    /// <param name="maxMessages">The number of messages to take out.</param>
+    /// <param name="maxMessages">The maximum number of messages in the batch.</param>
     /// <returns>The messages, in the order in which to send them.</returns>
     public IReadOnlyList<Pending<TItem>> TakeTrickle(int maxBytes, int maxMessages = int.MaxValue)
     {
@@ -245,27 +256,29 @@ public sealed class OutboundQueue<TItem>
         return taken is null ? Array.Empty<Pending<TItem>>() : taken;
     }
 
-    /// <summary>The message that <see cref="TakeTrickle"/> takes out first; null if there is none.</summary>
-    // Only the newest version of a key waits. If no message waits in a lane, the head of the queue is next.
+    /// <summary>
+    /// The first message that <see cref="TakeTrickle"/> would dequeue, or null if there is no such message.
+    /// </summary>
+    // No check for versions is needed, because only the newest version of a key is ever waiting.
     public Pending<TItem>? TrickleHead => _critical.Head ?? _lanes.Lowest(MessageClass.Normal) ?? _normal.Head;
 
     /// <summary>
     /// The next normal message for a rate-limited send. A message without a key never overtakes another message.
     /// </summary>
-    internal Pending<TItem>? OrderedTrickleHead =>
+    internal Pending<TItem>? OrderedRateLimitedHead =>
         _lanes.Lowest(MessageClass.Normal) is { Key: not null } lowest ? lowest : _normal.Head;
 
     private void Send(Pending<TItem> message) => _classes[message.Class.Index].Send(message);
 
     /// <summary>
-    /// Returns lost messages to the queue. Each goes back to its position, before all messages of its class that were
-    /// accepted later. Messages that are not in flight are ignored.
+    /// Returns lost messages to the queue. Each message goes back to its original position, ahead of all messages of
+    /// its class that were accepted later. Messages that are not in flight are ignored.
     /// </summary>
     /// <param name="messages">The lost messages.</param>
     /// <param name="now">The current monotonic time.</param>
     /// <returns>
-    /// The messages that ended instead: a newer version or a watermark replaced them, they expired, they returned more
-    /// often than <see cref="QueuePolicy.MaxRetries"/> allows, or there was no room.
+    /// The messages that were dropped: those that are superseded, have expired or have used up
+    /// <see cref="QueuePolicy.MaxRetries"/>, and those for which there was no room.
     /// </returns>
     public IReadOnlyList<Ended<TItem>> Requeue(IEnumerable<Pending<TItem>> messages, TimeSpan now)
     {
@@ -282,7 +295,7 @@ public sealed class OutboundQueue<TItem>
     /// Returns all messages in flight to the queue, because the peer's process has restarted and does not know them.
     /// </summary>
     /// <param name="now">The current monotonic time.</param>
-    /// <returns>The messages that ended instead, see <see cref="Requeue"/>.</returns>
+    /// <returns>The messages that were dropped, as in <see cref="Requeue"/>.</returns>
     public IReadOnlyList<Ended<TItem>> RequeueAll(TimeSpan now)
     {
         List<Ended<TItem>>? ended = null;
@@ -295,17 +308,17 @@ public sealed class OutboundQueue<TItem>
     }
 
     /// <summary>
-    /// Returns whether a message in flight would end as superseded if it returned to the queue. It is useless to send
-    /// it again then.
+    /// Returns whether a message in flight has been superseded by a newer version or a watermark. Such a message need
+    /// not be sent again.
     /// </summary>
     /// <param name="message">The message.</param>
     public bool IsPassed(Pending<TItem> message) =>
-        message.State == PendingState.InFlight && _classes[message.Class.Index].IsPassed(message);
+        message.State == PendingState.InFlight && _classes[message.Class.Index].IsSuperseded(message);
 
     /// <summary>Ends a message, whether it waits or is in flight.</summary>
     /// <param name="message">The message.</param>
-    /// <param name="outcome">How it ended.</param>
-    /// <returns>False if it had already ended.</returns>
+    /// <param name="outcome">The message's outcome.</param>
+    /// <returns>False if the message had already ended.</returns>
     public bool End(Pending<TItem> message, PendingOutcome outcome)
     {
         if (message.State == PendingState.Ended)
@@ -317,7 +330,7 @@ public sealed class OutboundQueue<TItem>
     }
 
     /// <summary>Ends all messages that wait or are in flight.</summary>
-    /// <param name="outcome">How they ended.</param>
+    /// <param name="outcome">The outcome that every message gets.</param>
     /// <returns>The messages that ended.</returns>
     public IReadOnlyList<Ended<TItem>> EndAll(PendingOutcome outcome)
     {
@@ -331,30 +344,29 @@ public sealed class OutboundQueue<TItem>
     }
 
     /// <summary>
-    /// Ends the waiting messages of a lane up to an instance as superseded, because the protocol no longer needs them.
-    /// Messages of these instances that are enqueued or return later end too.
+    /// Drops the waiting messages of a lane up to and including an instance, because the protocol no longer needs them.
+    /// Messages of these instances that are enqueued or requeued later are dropped too. All end as
+    /// <see cref="PendingOutcome.Superseded"/>.
     /// </summary>
-    /// <remarks>
-    /// Messages in flight are not recalled. A watermark that is not higher than the last one changes nothing.
-    /// </remarks>
+    /// <remarks>Messages in flight are not recalled. The watermark never decreases.</remarks>
     /// <param name="lane">The name of the lane.</param>
     /// <param name="instance">The highest instance that is no longer needed.</param>
     /// <returns>The messages that ended, ordered by class and instance.</returns>
     public IReadOnlyList<Ended<TItem>> AdvanceWatermark(string lane, long instance)
     {
         List<Ended<TItem>>? ended = null;
-        if (_lanes.Find(lane) is not { } passed)
+        if (_lanes.Find(lane) is not { } found)
             return [];
-        passed.Advance(instance);
+        found.Advance(instance);
         for (var of = MessageClass.Critical; of <= MessageClass.Bulk; of++)
         {
-            while (passed.Lowest(of) is { } lowest && passed.Pass(lowest.Label.Instance))
+            while (found.Lowest(of) is { } lowest && found.IsSuperseded(lowest.Label.Instance))
                 _classes[of.Index].End(lowest, PendingOutcome.Superseded, ref ended);
         }
         return Settle(ended);
     }
 
-    /// <summary>Ends the waiting messages that are too old.</summary>
+    /// <summary>Drops the waiting messages that have expired.</summary>
     /// <param name="now">The current monotonic time.</param>
     /// <returns>The messages that ended.</returns>
     public IReadOnlyList<Ended<TItem>> Expire(TimeSpan now)
@@ -366,8 +378,8 @@ public sealed class OutboundQueue<TItem>
     }
 
     /// <summary>
-    /// Ends the messages in flight that are too old. Use it for a peer that seems to be gone. The cost grows with the
-    /// number of messages in flight.
+    /// Drops the messages in flight that have expired. Use this method for a peer that seems to be gone. Its cost is
+    /// linear in the number of messages in flight.
     /// </summary>
     /// <param name="now">The current monotonic time.</param>
     /// <returns>The messages that ended.</returns>
@@ -380,11 +392,12 @@ public sealed class OutboundQueue<TItem>
     }
 
     /// <summary>
-    /// Ends the oldest message of the least important class in which one waits, to make room elsewhere. One without a
-    /// key ends before any with a key. It ends as overflowed, or as expired if it is too old.
+    /// Drops one waiting message to free memory for other queues. The message comes from the least important class that
+    /// has waiting messages, and is the oldest without a key, or the oldest if all have keys. It ends as overflowed, or
+    /// as expired if it has already expired.
     /// </summary>
     /// <param name="now">The current monotonic time.</param>
-    /// <returns>The message that ended; null if none waits.</returns>
+    /// <returns>The dropped message, or null if there is no message to drop.</returns>
     public Ended<TItem>? DropOldest(TimeSpan now)
     {
         if ((_bulk.FirstToDrop() ?? _normal.FirstToDrop() ?? _critical.FirstToDrop()) is not { } oldest)
@@ -405,13 +418,14 @@ public sealed class OutboundQueue<TItem>
 
 /// <summary>The result of <see cref="OutboundQueue{TItem}.Enqueue"/>.</summary>
 /// <param name="Message">
-/// The accepted message; null if it was refused, because it is larger than its class allows.
+/// The accepted message. Null if the message was refused because it exceeds the byte limit of its class.
 /// </param>
 /// <param name="Position">
-/// The number of messages of its class that wait now, including this one; 0 if it was refused or has ended.
+/// The number of waiting messages in the message's class, including the new message. 0 if the new message was refused
+/// or ended at once.
 /// </param>
 /// <param name="Ended">
-/// The messages that ended: the oldest to make room, an older version, or the message itself.
+/// The messages that ended: old messages dropped to make room, a superseded older version, or the new message itself.
 /// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct EnqueueResult<TItem>(

@@ -6,25 +6,27 @@ namespace CretoAkka.Core.Queues;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum PendingState
 {
-    /// <summary>It waits in the queue.</summary>
+    /// <summary>The message is waiting in the queue.</summary>
     Queued,
 
-    /// <summary>It was taken out to be sent, and has not ended yet.</summary>
+    /// <summary>The message was dequeued for sending, and has no outcome yet.</summary>
     InFlight,
 
-    /// <summary>It has ended, see <see cref="PendingOutcome"/>.</summary>
+    /// <summary>The message has its final <see cref="PendingOutcome"/>.</summary>
     Ended,
 }
 
 /// <summary>
-/// A message that an <see cref="OutboundQueue{TItem}"/> accepted. Not thread-safe: use it only where you use its queue.
+/// A message that an <see cref="OutboundQueue{TItem}"/> accepted. Not thread-safe: synchronize access to it in the same
+/// way as access to its queue.
 /// </summary>
 /// <typeparam name="TItem">The type of the message.</typeparam>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Pending<TItem>
 {
-    // Null while the message is simple, which saves more than half of its memory. Setting any detail allocates this
-    // object, so no setter may be called while the message is in the list of simple messages.
+    // Null while the message is simple (see IsSimple), which saves more than half of its memory. Setting any detail
+    // allocates this object and makes IsSimple false, so no such setter may be called while the message is in
+    // ClassQueue's list of simple messages.
     private Details? _details;
 
     internal Pending(TItem item, int bytes, long sequence, TimeSpan enqueuedAt, in MessageLabel label)
@@ -40,19 +42,23 @@ public sealed class Pending<TItem>
     /// <summary>The size in bytes.</summary>
     public int Bytes { get; }
 
-    /// <summary>The number of the message among all that the queue accepted, from 1. It never changes.</summary>
+    /// <summary>
+    /// The position of the message in the order in which the queue accepted messages, starting at 1. It never changes.
+    /// </summary>
     public long Sequence { get; }
 
     /// <summary>The time at which the queue accepted the message.</summary>
     public TimeSpan EnqueuedAt { get; }
 
-    /// <summary>The time from which the message is useless; null if only the queue's own limit applies.</summary>
+    /// <summary>
+    /// The time at which the message expires. Null if only the queue's <see cref="QueuePolicy.MaxAge"/> applies.
+    /// </summary>
     public TimeSpan? ExpiresAt => _details?.Label.ExpiresAt;
 
     /// <summary>The description with which the message was enqueued.</summary>
     public MessageLabel Label => _details?.Label ?? new() { Class = Class };
 
-    /// <summary>The number of times that the message returned to the queue.</summary>
+    /// <summary>The number of times that the message was requeued.</summary>
     public int Retries { get; internal set; }
 
     /// <summary>The current state.</summary>
@@ -67,7 +73,7 @@ public sealed class Pending<TItem>
     internal MessageClass Class { get; }
 
     /// <summary>
-    /// Whether the message's label has only a class, and the message has never been in a sorted chain.
+    /// Whether the message needs no indexing: its label sets only the class, and it has never been in a sorted chain.
     /// </summary>
     internal bool IsSimple => _details is null;
 
@@ -75,7 +81,8 @@ public sealed class Pending<TItem>
     internal TimeSpan DueAt { get; set; }
 
     /// <summary>
-    /// The position in its class's queue: its own sequence number, or that of the version it replaced.
+    /// The message's position in the queue of its class: its own <see cref="Sequence"/>, or the position of the version
+    /// that it replaced.
     /// </summary>
     internal long Position { get => _details?.Position ?? Sequence; set => Detailed.Position = value; }
 
@@ -87,7 +94,7 @@ public sealed class Pending<TItem>
 
     internal Lane<TItem>? Lane { get => _details?.Lane; set => Detailed.Lane = value; }
 
-    /// <summary>The versions of its key; null if it has no key, or has ended.</summary>
+    /// <summary>The known versions of the message's key. Null if the message has no key or has ended.</summary>
     internal KeyVersions<TItem>? Key { get => _details?.Key; set => Detailed.Key = value; }
 
     internal Pending<TItem>? OlderInFlight { get => _details?.Older; set => Detailed.Older = value; }
@@ -110,14 +117,14 @@ public sealed class Pending<TItem>
     }
 }
 
-/// <summary>A message that ended, and how.</summary>
+/// <summary>A message that has ended, with its outcome.</summary>
 /// <param name="Message">The message.</param>
-/// <param name="Outcome">How it ended.</param>
+/// <param name="Outcome">The message's outcome.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Ended<TItem>(Pending<TItem> Message, PendingOutcome Outcome);
 
 /// <summary>
-/// A linked list of messages in the order in which the caller adds them. Removing any of them is O(1).
+/// An intrusive linked list of messages, in an order that the caller chooses. Removing any message is O(1).
 /// </summary>
 internal sealed class PendingList<TItem>
 {
@@ -127,7 +134,9 @@ internal sealed class PendingList<TItem>
 
     public int Count { get; private set; }
 
-    /// <summary>Adds a message behind another one, or at the front if that is null.</summary>
+    /// <summary>
+    /// Inserts a message after <paramref name="before"/>, or at the front if <paramref name="before"/> is null.
+    /// </summary>
     public void AddAfter(Pending<TItem>? before, Pending<TItem> added)
     {
         var after = before is null ? First : before.Next;

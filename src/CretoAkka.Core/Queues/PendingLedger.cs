@@ -14,7 +14,7 @@ public readonly record struct PendingLedger
     /// <summary>The number of messages that wait.</summary>
     public long Queued { get; init; }
 
-    /// <summary>The number of messages that were taken out to be sent and have not ended.</summary>
+    /// <summary>The number of messages that were dequeued for sending and have no outcome yet.</summary>
     public long InFlight { get; init; }
 
     /// <summary>The number of messages that were delivered to their target.</summary>
@@ -23,18 +23,16 @@ public readonly record struct PendingLedger
     /// <summary>The number of messages that ended because a newer version or a watermark replaced them.</summary>
     public long Superseded { get; init; }
 
-    /// <summary>The number of messages that became too old.</summary>
+    /// <summary>The number of messages that expired.</summary>
     public long Expired { get; init; }
 
     /// <summary>The number of messages that a full queue dropped.</summary>
     public long Overflowed { get; init; }
 
-    /// <summary>The number of messages that were given to another peer.</summary>
+    /// <summary>The number of messages that were forwarded to another peer.</summary>
     public long Forwarded { get; init; }
 
-    /// <summary>
-    /// The number of messages that were sent as often as allowed, or that the peer could not deliver.
-    /// </summary>
+    /// <summary>The number of messages that used up their retries, or that the peer could not deliver.</summary>
     public long Exhausted { get; init; }
 
     /// <summary>The number of messages that ended because their peer was removed.</summary>
@@ -50,7 +48,10 @@ public readonly record struct PendingLedger
     public long Ended =>
         Delivered + Superseded + Expired + Overflowed + Forwarded + Exhausted + Removed + ShutDown;
 
-    /// <summary>Whether every accepted message is accounted for. This is always true, and tests can check it.</summary>
+    /// <summary>
+    /// Whether <see cref="Accepted"/> equals <see cref="Pending"/> plus <see cref="Ended"/>. This invariant always
+    /// holds for the ledger of a queue; the property lets tests assert it.
+    /// </summary>
     public bool Balances => Accepted == Pending + Ended;
 
     /// <summary>The number of messages that ended with one outcome.</summary>
@@ -110,25 +111,25 @@ public readonly record struct PendingLedger
 /// <summary>How an accepted message ended. Each message ends exactly once.</summary>
 public enum PendingOutcome
 {
-    /// <summary>It was delivered to its target.</summary>
+    /// <summary>The message was delivered to its target.</summary>
     Delivered,
 
-    /// <summary>A newer version replaced it, or the watermark of its lane reached it.</summary>
+    /// <summary>A newer version replaced the message, or the watermark of its lane reached its instance.</summary>
     Superseded,
 
-    /// <summary>It became too old, by the queue's limit or by its own expiry.</summary>
+    /// <summary>The message exceeded the queue's maximum age or its own expiry time.</summary>
     Expired,
 
-    /// <summary>The queue was full and dropped it as the oldest message.</summary>
+    /// <summary>The message was dropped to make room in a full queue.</summary>
     Overflowed,
 
-    /// <summary>It was given to another peer.</summary>
+    /// <summary>The message was forwarded to another peer.</summary>
     Forwarded,
 
-    /// <summary>It was sent as often as allowed, or the peer could not deliver it.</summary>
+    /// <summary>The message used up its retries, or the peer could not deliver it.</summary>
     Exhausted,
 
-    /// <summary>Its peer was removed.</summary>
+    /// <summary>The message's peer was removed.</summary>
     Removed,
 
     /// <summary>The system shut down.</summary>

@@ -1,21 +1,22 @@
 namespace CretoAkka.Core.Queues;
 
 /// <summary>
-/// Values ordered by rank. Adding at either end, removing, and reading the first value are O(1). Adding elsewhere is
-/// O(log n). Both are amortized, and averages over the random priorities of the tree.
+/// A collection of values ordered by rank. Adding at either end, removing, and reading the first value take O(1).
+/// Adding elsewhere takes O(log n). These costs are amortized and expected, because the tree is randomized.
 /// </summary>
 /// <remarks>
-/// A linked list holds the order, and a treap over the same nodes finds a position in it. A heap would need less
-/// memory. But then every message would cost O(log n), not only the few that arrive out of order, and so would every
-/// message of a purge. Links that are added at the end enter the treap only when a search must pass them, so a chain
-/// that is used as a plain queue builds no tree.
+/// A linked list holds the order, and a treap over the same nodes finds the position for an insertion. A heap would
+/// need less memory, but every removal would cost O(log n); here only the few out-of-order insertions do. A link that
+/// is appended enters the treap only when a later search has to pass it, so a chain that is used as a plain queue
+/// builds no tree.
 /// </remarks>
 internal sealed class SortedChain<TValue>(StepCount steps)
 {
     private Link? _root;
     private ulong _added;
 
-    // The first link that is not in the tree yet. No later link is either. Null if all links are in the tree.
+    // The first link that is not in the tree yet. All links after it are outside the tree too. Null if all links are in
+    // the tree.
     private Link? _unindexed;
 
     public Link? First { get; private set; }
@@ -25,7 +26,8 @@ internal sealed class SortedChain<TValue>(StepCount steps)
     public int Count { get; private set; }
 
     /// <summary>
-    /// Adds a link, which must not be in a chain, behind all links of lower rank. No two ranks may be equal.
+    /// Inserts a link after all links of lower rank. The link must not be in any chain, and its rank must be unique in
+    /// this chain.
     /// </summary>
     public void Add(Link link, Rank rank)
     {
@@ -153,7 +155,7 @@ internal sealed class SortedChain<TValue>(StepCount steps)
 
         public Rank Rank { get; set; }
 
-        /// <summary>The chain that contains the link; null if none does.</summary>
+        /// <summary>The chain that contains the link, or null if the link is in no chain.</summary>
         public SortedChain<TValue>? Chain { get; set; }
 
         public Link? Previous { get; set; }

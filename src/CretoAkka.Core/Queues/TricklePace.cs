@@ -5,20 +5,24 @@ namespace CretoAkka.Core.Queues;
 /// <summary>The rate limit for sending to a peer whose circuit is not closed: a token bucket.</summary>
 /// <remarks>
 /// <para>
-/// The bucket starts with four tokens. Each allows one frame of <see cref="FrameBytes"/>. While the last frame is
-/// acknowledged, a new token comes every 250 ms. So a healthy peer whose circuit an operator holds open receives nearly
-/// all important messages.
+/// The bucket starts with four tokens. Each token allows one frame of <see cref="FrameBytes"/>. Tokens are refilled,
+/// one every 250 ms, only while the most recent frame is acknowledged. A healthy peer whose circuit an operator holds
+/// open therefore receives nearly all important messages.
 /// </para>
 /// <para>
-/// Once a frame is acknowledged, its round trip also counts toward the refill, for at most one token. So a token comes
-/// every 250 ms even if the peer is far away, and a peer that acknowledges slowly does not collect tokens for a burst.
+/// When a frame is acknowledged, its round-trip time is credited to the refill, up to one token. A distant peer
+/// therefore does not lose the time that the frame was in flight, and a peer that acknowledges slowly cannot collect
+/// tokens for a burst.
 /// </para>
 /// <para>
-/// Without tokens and without an acknowledgement, one frame of at most <see cref="ProbeBytes"/> may leave in each probe
-/// interval. The interval doubles with each such frame, up to 8 s, and returns to its first value when the peer sends
-/// something. A message that is larger than this limit leaves alone, and the next frame waits correspondingly longer.
+/// If the bucket is empty and the last frame is unacknowledged, one frame of at most <see cref="ProbeBytes"/> may be
+/// sent per probe interval. The interval doubles with each such frame, up to 8 s, and is reset when the peer sends
+/// something. A message larger than <see cref="ProbeBytes"/> is sent alone, and the next frame waits proportionally
+/// longer.
 /// </para>
-/// <para>Immutable. Time is an argument and must never go back.</para>
+/// <para>
+/// Immutable. The times passed in must never decrease.
+/// </para>
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TricklePace
@@ -43,16 +47,16 @@ public sealed record TricklePace
 
     private bool IsAcknowledged { get; init; }
 
-    private bool IsHeard { get; init; }
+    private bool HasPeerActivity { get; init; }
 
-    // The number of tokens at RefilledAt. Credit is the time already earned toward the next one.
+    // Tokens is the number of tokens at the time RefilledAt. Credit is the time already earned toward the next token.
     private int Tokens { get; init; } = MaxTokens;
 
     private TimeSpan Credit { get; init; }
 
     private TimeSpan RefilledAt { get; init; }
 
-    /// <summary>Creates the pace for a peer to which nothing was sent yet.</summary>
+    /// <summary>Creates the rate limit for a peer to which nothing has been sent yet.</summary>
     /// <param name="probeInterval">The first interval between frames for a peer that does not answer.</param>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="probeInterval"/> is zero or negative.</exception>
     public TricklePace(TimeSpan probeInterval)
@@ -61,16 +65,20 @@ public sealed record TricklePace
         (_probeInterval, Interval) = (probeInterval, probeInterval);
     }
 
-    /// <summary>The number of the last frame, from 1; 0 if none was sent.</summary>
+    /// <summary>
+    /// The number of the last frame sent. Frames are numbered from 1; 0 means that no frame was sent.
+    /// </summary>
     public long Frame { get; private init; }
 
-    /// <summary>Returns how many bytes a frame may contain that leaves now.</summary>
+    /// <summary>Returns the maximum size in bytes of a frame that is sent now.</summary>
     /// <param name="now">The current monotonic time.</param>
-    /// <returns>0 if no frame may leave now.</returns>
+    /// <returns>0 if no frame may be sent now.</returns>
     public int Allowance(TimeSpan now) =>
         Refill(now).Tokens > 0 ? FrameBytes : !IsAcknowledged && now >= NextProbe ? ProbeBytes : 0;
 
-    /// <summary>Returns the earliest time at which a frame may leave, if the peer sends nothing before.</summary>
+    /// <summary>
+    /// Returns the earliest time at which a frame may be sent, assuming that nothing arrives from the peer until then.
+    /// </summary>
     /// <param name="now">The current monotonic time.</param>
     public TimeSpan NextAt(TimeSpan now)
     {
@@ -81,7 +89,7 @@ public sealed record TricklePace
         return next > now ? next : now;
     }
 
-    /// <summary>Records that a frame left.</summary>
+    /// <summary>Records that a frame was sent.</summary>
     /// <param name="bytes">
     /// The size of the frame. It may exceed <see cref="Allowance"/> only if the frame contains a single message.
     /// </param>
@@ -94,17 +102,17 @@ public sealed record TricklePace
         {
             Frame = Frame + 1,
             Tokens = takesToken ? counted.Tokens - 1 : 0,
-            Interval = takesToken ? Interval : IsHeard ? _probeInterval : Doubled(Interval),
+            Interval = takesToken ? Interval : HasPeerActivity ? _probeInterval : Doubled(Interval),
             IntervalsDue = takesToken ? 1 : Math.Max(1, (bytes + ProbeBytes - 1) / ProbeBytes),
             LastSentAt = now,
             IsAcknowledged = false,
-            IsHeard = false,
+            HasPeerActivity = false,
         };
     }
 
     /// <summary>
-    /// Records that the peer acknowledged all messages of a frame. For an earlier frame than the last, this only shows
-    /// that the peer is alive.
+    /// Records that the peer acknowledged all messages of a frame. Only the acknowledgement of the most recent frame
+    /// resumes the refill; that of an older frame only shows that the peer is alive.
     /// </summary>
     /// <param name="frame">The number of the frame, see <see cref="Frame"/>.</param>
     /// <param name="now">The current monotonic time.</param>
@@ -118,9 +126,10 @@ public sealed record TricklePace
     }
 
     /// <summary>
-    /// Records that the peer sent something. This shows that it is alive, but not that it receives what is sent to it.
+    /// Records that the peer sent something, which resets the probe interval. No tokens are added, because this does
+    /// not show that the peer receives frames.
     /// </summary>
-    public TricklePace Heard() => this with { Interval = _probeInterval, IsHeard = true };
+    public TricklePace Heard() => this with { Interval = _probeInterval, HasPeerActivity = true };
 
     private TimeSpan NextProbe => LastSentAt + (Interval * IntervalsDue);
 
@@ -139,7 +148,7 @@ public sealed record TricklePace
 
     private TimeSpan Doubled(TimeSpan interval)
     {
-        var longest = _probeInterval > MaxInterval ? _probeInterval : MaxInterval;
-        return interval * 2 < longest ? interval * 2 : longest;
+        var max = _probeInterval > MaxInterval ? _probeInterval : MaxInterval;
+        return interval * 2 < max ? interval * 2 : max;
     }
 }

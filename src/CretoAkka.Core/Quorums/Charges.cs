@@ -3,7 +3,10 @@ using System.ComponentModel;
 
 namespace CretoAkka.Core.Quorums;
 
-/// <summary>The peers that are proven faulty. Each is counted once, however often it is charged. Immutable.</summary>
+/// <summary>
+/// The set of peers that are charged, which means proven faulty. A peer counts once, however often it is charged.
+/// Immutable.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Charges
 {
@@ -26,14 +29,14 @@ public sealed class Charges
     /// <returns>The same object if the peer is already charged.</returns>
     public Charges Add(string peer) => Contains(peer) ? this : new(_peers.Add(peer));
 
-    /// <summary>Removes a peer from the charged ones.</summary>
+    /// <summary>Removes the charge against a peer.</summary>
     /// <param name="peer">The name of the peer.</param>
     /// <returns>The same object if the peer is not charged.</returns>
     public Charges Forgive(string peer) => Contains(peer) ? new(_peers.Remove(peer)) : this;
 
     /// <summary>
-    /// Returns whether the charged peers weigh more than the protocol tolerates. If so, the protocol no longer
-    /// guarantees anything.
+    /// Returns whether the total weight of the charged peers exceeds f, the faulty weight that the protocol tolerates.
+    /// If so, the protocol's guarantees no longer hold.
     /// </summary>
     /// <param name="membership">Contains the weights and the tolerated weight.</param>
     public bool ExceedFaults(Membership membership) =>

@@ -21,13 +21,13 @@ internal sealed class IsolatedPeers
         ImmutableDictionary<string, IsolationHolder> all, ImmutableSortedSet<IsolationHolder> evictable, Int128 weight)
         => (_all, _evictable, Weight) = (all, evictable, weight);
 
-    /// <summary>The sum of their weights.</summary>
+    /// <summary>The total weight of the isolated peers.</summary>
     public Int128 Weight { get; }
 
     /// <summary>All isolated peers, in no particular order.</summary>
     public IEnumerable<IsolationHolder> All => _all.Values;
 
-    /// <summary>The members whose circuits opened by themselves, in the order in which they were isolated.</summary>
+    /// <summary>The members whose circuits opened automatically, in the order in which they were isolated.</summary>
     public IEnumerable<IsolationHolder> Evictable => _evictable;
 
     /// <summary>Looks up a peer.</summary>
@@ -43,7 +43,7 @@ internal sealed class IsolatedPeers
             others.Weight + weight);
     }
 
-    /// <summary>Removes a peer, if present. The weight must be the one it was added with.</summary>
+    /// <summary>Removes a peer, if present. Pass the same weight with which the peer was added.</summary>
     public IsolatedPeers Remove(string peer, long weight) =>
         TryGet(peer, out var held) ? new(_all.Remove(peer), _evictable.Remove(held), Weight - weight) : this;
 

@@ -10,15 +10,18 @@ namespace CretoAkka.Core.Quorums;
 /// </summary>
 /// <remarks>
 /// <para>
-/// When a circuit opens, the peer's weight is charged to the budget, and is released when the circuit closes. If the
-/// budget does not suffice, the circuit stays closed, unless other circuits can close to make room.
+/// When a circuit opens, the peer's weight is taken from the budget. The weight is released when the circuit closes. If
+/// the remaining budget is too small, the circuit stays closed, unless other circuits can be closed (evicted) to make
+/// room.
 /// </para>
 /// <para>
-/// So the members with closed circuits, including this node, always weigh at least a quorum, unless an operator command
-/// overrides the budget. Peers that are not members weigh nothing, and without a membership there is no limit. The
-/// budget limits only what this node blocks; it says nothing about which members are alive.
+/// The members with closed circuits, including this node, therefore always form a quorum, unless an operator command
+/// overrides the budget. A peer that is not a member has no weight, and without a membership there is no limit. The
+/// budget limits only which members this node blocks; it does not know which members are alive.
 /// </para>
-/// <para>Immutable. Threads that share a budget must replace it by compare-and-swap.</para>
+/// <para>
+/// Immutable. Threads that share a budget must replace it by compare-and-swap.
+/// </para>
 /// </remarks>
 /// <example>
 /// <code>
@@ -35,9 +38,9 @@ public sealed class IsolationBudget
     private readonly IsolationPolicy _policy;
     private readonly IsolatedPeers _isolated;
 
-    /// <summary>Creates a budget from which no peer has taken anything.</summary>
+    /// <summary>Creates a budget in which no peer is isolated.</summary>
     /// <param name="policy">The settings.</param>
-    /// <param name="membership">The members; null if they are not known, which means that there is no limit.</param>
+    /// <param name="membership">The members. Null if they are not known, in which case the budget has no limit.</param>
     public IsolationBudget(IsolationPolicy policy, Membership? membership = null)
         : this(policy, membership, IsolatedPeers.None, false)
     {
@@ -50,16 +53,16 @@ public sealed class IsolationBudget
         IsLocalIsolationSuspected = isLocalIsolationSuspected;
     }
 
-    /// <summary>The members; null if they are not known, which means that there is no limit.</summary>
+    /// <summary>The members. Null if they are not known, in which case the budget has no limit.</summary>
     public Membership? Membership { get; }
 
     /// <summary>
-    /// Whether this node itself seems to be isolated. No circuit may open by itself then. See
-    /// <see cref="SelfSuspicion"/>.
+    /// Whether this node itself seems to be cut off from the network. While this is true, no circuit may open
+    /// automatically. See <see cref="SelfSuspicion"/>.
     /// </summary>
     public bool IsLocalIsolationSuspected { get; }
 
-    /// <summary>The weight that may be isolated at the same time; null if there is no limit.</summary>
+    /// <summary>The total weight that may be isolated at the same time. Null if there is no limit.</summary>
     public Int128? Limit => Membership?.Rule is not { } rule ? null
         : Int128.Min(_policy.MaxOpen ?? rule.Faulty, rule.Total - rule.Quorum);
 
@@ -84,14 +87,14 @@ public sealed class IsolationBudget
     /// <summary>Decides whether a peer may be isolated, and which circuits must close first.</summary>
     /// <remarks>
     /// <para>
-    /// Only circuits that opened by themselves can be closed to make room: half-open ones before open ones, and among
-    /// these the peer with the best outcomes first.
+    /// Only circuits that opened automatically can be evicted, that is, closed to make room. Half-open circuits are
+    /// evicted before open circuits, and within each group the peer with the best outcomes is evicted first.
     /// </para>
     /// <para>
-    /// A quarantine or an operator command evicts such circuits at once. A circuit that opens by itself evicts them
-    /// only if they have been isolated for <see cref="IsolationPolicy.Hold"/>, and if its own peer is worse by
-    /// <see cref="IsolationPolicy.Margin"/>. A circuit that has been half-open for the hold time is evicted for any
-    /// request, because without traffic it might stay half-open forever.
+    /// A quarantine or an operator command may evict any such circuit. An automatic trip may evict a circuit only if
+    /// that circuit's peer has been isolated for <see cref="IsolationPolicy.Hold"/>, and the requested peer's outcomes
+    /// are worse by <see cref="IsolationPolicy.Margin"/>. The margin does not apply to a circuit that has been
+    /// half-open for the hold time, because without traffic that circuit might stay half-open forever.
     /// </para>
     /// </remarks>
     /// <param name="request">The peer to isolate.</param>
@@ -111,14 +114,15 @@ public sealed class IsolationBudget
     }
 
     /// <summary>
-    /// Isolates a peer, if no other circuit must close first. If the peer is already isolated, only its rank changes.
+    /// Isolates a peer, if that is possible without closing another circuit. If the peer is already isolated, only its
+    /// rank changes.
     /// </summary>
     /// <param name="request">The peer to isolate.</param>
     /// <param name="now">The current monotonic time.</param>
-    /// <param name="next">The changed budget; null if the peer may not be isolated.</param>
+    /// <param name="next">The changed budget, or null if the peer may not be isolated.</param>
     /// <returns>
-    /// Whether the peer is isolated in <paramref name="next"/>. If not, <see cref="Plan"/> tells why, and which
-    /// circuits can close to make room.
+    /// True if the peer is isolated in <paramref name="next"/>. If false, call <see cref="Plan"/> to learn the reason,
+    /// and which circuits could be closed to make room.
     /// </returns>
     public bool TryTake(in IsolationRequest request, TimeSpan now, [NotNullWhen(true)] out IsolationBudget? next)
     {
@@ -149,7 +153,7 @@ public sealed class IsolationBudget
     public IsolationBudget GiveBack(string peer) =>
         TryGet(peer, out _) ? With(_isolated.Remove(peer, WeightOf(peer))) : this;
 
-    /// <summary>Applies new settings. The isolated peers stay.</summary>
+    /// <summary>Applies new settings. Peers that are already isolated stay isolated.</summary>
     /// <param name="policy">The new settings.</param>
     public IsolationBudget Under(IsolationPolicy policy) =>
         policy == _policy ? this : new(policy, Membership, _isolated, IsLocalIsolationSuspected);
@@ -172,13 +176,14 @@ public sealed class IsolationBudget
     /// <summary>Applies the membership of a new epoch.</summary>
     /// <param name="membership">The new membership.</param>
     /// <param name="evictions">
-    /// The circuits that must close because the new limit is smaller, the peer with the best outcomes first. Only
-    /// circuits that opened by themselves are among them.
+    /// The circuits that must close because the new limit is smaller, in the order of eviction (see
+    /// <see cref="Plan"/>). The list contains only circuits that opened automatically.
     /// </param>
     /// <returns>
-    /// The new budget. All isolated peers are still in it: call <see cref="GiveBack"/> for each circuit that closes.
+    /// The new budget, which still contains all isolated peers. Call <see cref="GiveBack"/> for each circuit that you
+    /// close.
     /// </returns>
-    /// <exception cref="ArgumentException">The epoch is not later than the current one.</exception>
+    /// <exception cref="ArgumentException">The new epoch is not higher than the current epoch.</exception>
     public IsolationBudget Under(Membership membership, out IReadOnlyList<IsolationHolder> evictions)
     {
         if (membership.Epoch <= Membership?.Epoch)
@@ -196,8 +201,8 @@ public sealed class IsolationBudget
         return next;
     }
 
-    // The weight that the request needs beyond what is free. Only members have a weight, and a peer that is already
-    // isolated needs nothing more.
+    // Returns how much more weight the request needs than the budget has free. Zero or less means that the request
+    // fits. A non-member and a peer that is already isolated need no weight.
     private Int128 MissingWeight(in IsolationRequest request)
     {
         if (Limit is not { } limit || request.IsOverride || TryGet(request.Peer, out _))
@@ -213,8 +218,8 @@ public sealed class IsolationBudget
                 (holder.Rank == IsolationRank.HalfOpen && now - holder.RankedSince >= _policy.Hold)
                 || request.Badness - holder.Badness >= _policy.Margin);
 
-    // Chooses as few circuits as possible: a candidate stays isolated if a heavier one, chosen later, makes its
-    // eviction unnecessary. Returns null if evicting all candidates would not make enough room.
+    // Chooses candidates in eviction order until enough weight is free, and then spares each candidate whose eviction
+    // turns out to be unnecessary. Returns null if evicting all candidates would not free enough weight.
     private List<IsolationHolder>? ChooseEvictions(Int128 missing, IEnumerable<IsolationHolder> candidates)
     {
         var evicted = new List<IsolationHolder>();
@@ -260,13 +265,13 @@ public readonly record struct IsolationRequest(
 
 /// <summary>An isolated peer, which has taken its weight from the budget.</summary>
 /// <param name="Peer">The name of the peer.</param>
-/// <param name="Rank">The reason why it is isolated.</param>
+/// <param name="Rank">The reason why the peer is isolated.</param>
 /// <param name="Badness">
-/// The average of its outcomes when it was isolated, from 0 (all successes) to 1 (all failures).
+/// The average of the peer's outcomes at the time it was isolated, from 0 (all successes) to 1 (all failures).
 /// </param>
-/// <param name="HeldSince">The time since which it has been isolated.</param>
-/// <param name="RankedSince">The time since which it has had this rank.</param>
-/// <param name="IsOverride">Whether an operator command isolated it even though the budget did not allow it.</param>
+/// <param name="HeldSince">When the peer was isolated.</param>
+/// <param name="RankedSince">When the peer got its current rank.</param>
+/// <param name="IsOverride">Whether an operator command isolated the peer regardless of the budget.</param>
 public readonly record struct IsolationHolder(
     string Peer,
     IsolationRank Rank,
@@ -276,13 +281,15 @@ public readonly record struct IsolationHolder(
     bool IsOverride)
 {
     /// <summary>
-    /// Whether its circuit opened by itself. Only such a circuit can be closed to make room for another.
+    /// Whether the peer's circuit opened automatically. Only such a circuit can be closed to make room for another.
     /// </summary>
     public bool IsAutomatic => Rank is IsolationRank.Open or IsolationRank.HalfOpen;
 }
 
 /// <summary>The answer of a budget to an <see cref="IsolationRequest"/>.</summary>
-/// <param name="Refusal">Why the peer may not be isolated; <see cref="IsolationRefusal.None"/> if it may.</param>
+/// <param name="Refusal">
+/// Why the peer may not be isolated, or <see cref="IsolationRefusal.None"/> if the request is granted.
+/// </param>
 /// <param name="Evictions">The circuits that must close first.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct IsolationPlan(IsolationRefusal Refusal, IReadOnlyList<IsolationHolder> Evictions)
@@ -291,31 +298,31 @@ public readonly record struct IsolationPlan(IsolationRefusal Refusal, IReadOnlyL
     public bool IsGranted => Refusal == IsolationRefusal.None;
 }
 
-/// <summary>Why a peer is isolated. Lower ranks make room for others first.</summary>
+/// <summary>Why a peer is isolated. Peers of a lower rank are evicted first when the budget needs room.</summary>
 public enum IsolationRank
 {
-    /// <summary>Its circuit is half-open and probes it.</summary>
+    /// <summary>The peer's circuit is half-open.</summary>
     HalfOpen,
 
-    /// <summary>Its circuit opened by itself.</summary>
+    /// <summary>The peer's circuit opened automatically.</summary>
     Open,
 
-    /// <summary>An operator command holds its circuit open. It never makes room for others.</summary>
+    /// <summary>An operator command holds the peer's circuit open. The peer is never evicted.</summary>
     ForcedOpen,
 
-    /// <summary>It is proven faulty. It never makes room for others.</summary>
+    /// <summary>The peer is proven faulty. It is never evicted.</summary>
     Quarantined,
 }
 
 /// <summary>Why a peer may not be isolated.</summary>
 public enum IsolationRefusal
 {
-    /// <summary>It may be isolated.</summary>
+    /// <summary>The peer may be isolated.</summary>
     None,
 
     /// <summary>
-    /// The isolated peers use up the budget, and too few of them can make room. Also returned for this node itself,
-    /// which is never isolated.
+    /// The budget is used up, and evicting other peers would not free enough of it. Also returned for a request to
+    /// isolate this node itself.
     /// </summary>
     BudgetSpent,
 
@@ -325,14 +332,19 @@ public enum IsolationRefusal
 
 /// <summary>The settings of an <see cref="IsolationBudget"/>.</summary>
 /// <param name="MaxOpen">
-/// The weight that may be isolated at the same time. At least 0; null means as much as the protocol tolerates. The rest
-/// always remains a quorum, even if this value is larger.
+/// The total weight that may be isolated at the same time. At least 0. Null means f, the faulty weight that the
+/// protocol tolerates. A larger value is capped, so that the remaining members always form a quorum.
 /// </param>
-/// <param name="Hold">How long a peer stays isolated before another peer can take its place.</param>
-/// <param name="Margin">How much worse the outcomes of that other peer must be. From 0 to 1.</param>
+/// <param name="Hold">How long a peer must have been isolated before another peer's trip can evict it.</param>
+/// <param name="Margin">
+/// How much worse a peer's <see cref="OutcomeAverage"/> must be than an isolated peer's in order to evict that peer.
+/// From 0 to 1.
+/// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record IsolationPolicy(long? MaxOpen, TimeSpan Hold, double Margin = 0.2)
 {
-    /// <summary>A suspected peer is trusted again when the average of its outcomes falls below this value.</summary>
+    /// <summary>
+    /// A suspected peer is trusted again when its <see cref="OutcomeAverage"/> falls below this value.
+    /// </summary>
     public const double TrustBelow = 0.2;
 }

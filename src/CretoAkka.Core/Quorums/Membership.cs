@@ -14,7 +14,7 @@ public sealed class Membership
     /// <param name="epoch">The number of the epoch. It grows from one membership to the next.</param>
     /// <param name="self">The name of this node. It must be one of the members.</param>
     /// <param name="weights">The weight of each member, including this node. Each is at least 1.</param>
-    /// <param name="model">What faulty members may do.</param>
+    /// <param name="model">The kind of faults that the protocol tolerates.</param>
     /// <exception cref="ArgumentException">A weight is less than 1, or this node is not one of the members.</exception>
     public Membership(long epoch, string self, IReadOnlyDictionary<string, long> weights, FaultModel model)
         : this(epoch, self, weights, model, StringComparer.Ordinal)
@@ -39,22 +39,22 @@ public sealed class Membership
         _weights = weights.ToFrozenDictionary(names);
     }
 
-    /// <summary>The number of the epoch. A later membership has a higher one.</summary>
+    /// <summary>The number of the epoch. A later membership has a higher number.</summary>
     public long Epoch { get; }
 
     /// <summary>The name of this node.</summary>
     public string Self { get; }
 
-    /// <summary>What faulty members may do.</summary>
+    /// <summary>The kind of faults that the protocol tolerates.</summary>
     public FaultModel Model { get; }
 
     /// <summary>The weight of a quorum, and the weight that may be faulty.</summary>
     public QuorumRule Rule { get; }
 
     /// <summary>
-    /// The weight of members whose reports must agree before this node believes them. Byzantine faults: more than f, so
-    /// that one reporter is correct. Crash faults: no member lies, so the reporters and this node need only weigh a
-    /// quorum.
+    /// The total weight of members that must report the same thing before this node believes it. With Byzantine faults
+    /// this is f + 1, so that at least one reporter is correct. With crash faults no member lies, so it is enough that
+    /// the reporters and this node together form a quorum.
     /// </summary>
     internal Int128 EnoughReports => Model == FaultModel.Byzantine
         ? Rule.Faulty + 1
@@ -72,10 +72,10 @@ public sealed class Membership
     /// Returns how long this node delays its ping when all members want to ping the same peer at once.
     /// </summary>
     /// <remarks>
-    /// The members take their turns in the order of their names, beginning after the peer. So each member calculates a
-    /// different turn without coordination, and no member is first for every peer. The turns are 50 ms apart, or less,
-    /// so that the last one comes after at most 1.5 s. The first member waits too, because an answer in transit may
-    /// make its ping unnecessary.
+    /// The members take turns in the order of their names, beginning after the peer's name. Each member therefore
+    /// calculates a different delay without coordination, and no member is first for every peer. The turns are 50 ms
+    /// apart, or closer if the last turn would otherwise come after more than 1.5 s. The first member waits too,
+    /// because an answer that is already in transit may make its ping unnecessary.
     /// </remarks>
     /// <param name="peer">The name of the peer.</param>
     /// <returns>Zero if the peer is not a member.</returns>
@@ -93,7 +93,7 @@ public sealed class Membership
         return turn * (apart < TurnSpacing ? apart : TurnSpacing);
     }
 
-    // Whether a name lies between two others in circular order, in which the first name follows the last.
+    // Whether `name` lies between `from` and `to` when all names are sorted in a ring.
     private static bool IsBetween(string from, string name, string to) => IsBefore(from, to)
         ? IsBefore(from, name) && IsBefore(name, to)
         : IsBefore(from, name) || IsBefore(name, to);

@@ -12,10 +12,12 @@ public readonly record struct OutcomeAverage(double Value)
 {
     private const double Weight = 0.2;
 
-    // Outcomes before the latest 20 together make up 1 % of the average.
+    // Outcomes older than the latest 20 make up only about 1 % of the average.
     private const int MaxCount = 20;
 
-    /// <summary>The number of outcomes in the average. It stops at 20, because older ones hardly count.</summary>
+    /// <summary>
+    /// The number of outcomes in the average. The count stops at 20, because older outcomes have almost no weight.
+    /// </summary>
     public int Count { get; private init; }
 
     /// <summary>Adds one failure.</summary>

@@ -8,11 +8,12 @@ namespace CretoAkka.Core.Quorums;
 /// </summary>
 /// <remarks>
 /// <para>
-/// A claim is believed once so many members report it that one of them must be correct. A peer's report about itself
-/// does not count. Each report expires, and replaces its author's previous report, so only the author can withdraw it.
+/// This node believes a claim about a peer once so many members report it that at least one reporter must be correct. A
+/// peer's report about itself does not count. Each report has an expiry time and replaces its author's previous report,
+/// so only the author can withdraw a report.
 /// </para>
 /// <para>
-/// A believed claim only decides when to ping the peer. It counts as neither success nor failure. See
+/// A believed claim affects only when the peer is pinged. It counts as neither success nor failure. See
 /// <see cref="Links.OutboundLink{TItem, TPermit}.HearOfFailure"/>.
 /// </para>
 /// </remarks>
@@ -27,10 +28,15 @@ public sealed class PeerReports
     private PeerReports(Membership? membership, ImmutableDictionary<string, MemberReport> reports) =>
         (Membership, _reports) = (membership, reports);
 
-    /// <summary>The members, whose reports count; null: none are declared, and no report counts.</summary>
+    /// <summary>
+    /// The members whose reports count. Null if no members are declared, in which case no report counts.
+    /// </summary>
     public Membership? Membership { get; }
 
-    /// <summary>Applies a membership. Earlier reports are dropped; their authors will repeat them.</summary>
+    /// <summary>
+    /// Applies a new membership. Earlier reports are dropped, which is safe because their authors repeat them
+    /// periodically.
+    /// </summary>
     /// <param name="membership">The membership.</param>
     public PeerReports Under(Membership membership) =>
         ReferenceEquals(membership, Membership) ? this : new(membership, None._reports);
@@ -38,7 +44,8 @@ public sealed class PeerReports
     /// <summary>Records a report, which replaces its author's previous report.</summary>
     /// <param name="author">The authenticated sender.</param>
     /// <param name="failing">
-    /// All peers to which the circuits of the author have opened. Its earlier reports about other peers are withdrawn.
+    /// All peers whose circuits have opened on the author's node. Peers that the author reported earlier and that are
+    /// missing here count as recovered.
     /// </param>
     /// <param name="until">When the report expires, unless its author repeats it.</param>
     /// <param name="now">The current monotonic time.</param>
@@ -55,8 +62,9 @@ public sealed class PeerReports
             failing.Where(peer => peer != author && members.WeightOf(peer) > 0), before, until, now);
         var next = new PeerReports(members, _reports.SetItem(author, report));
 
-        // Every new reporter counts, even if there were enough before: some of the earlier ones may have lied, and the
-        // peer fails only now. A repeated report is not news, and checking it each time would be expensive.
+        // A peer is returned for each new reporter, even if enough members had already reported it: some earlier
+        // reporters may have lied, and the peer may be failing only now. Repeated reports are skipped, because they add
+        // nothing and would be expensive to check.
         var named = report.Failing.Keys.Where(peer => !before.ReportsFailing(peer, now));
         var withdrawn = report.Back.Keys.Where(peer => before.ReportsFailing(peer, now));
         return new(
@@ -88,7 +96,7 @@ public sealed class PeerReports
 
     /// <summary>One member's report, with the expiry time of each entry.</summary>
     /// <param name="Failing">The peers that the member cannot reach.</param>
-    /// <param name="Back">The peers that it reaches again.</param>
+    /// <param name="Back">The peers that the member can reach again.</param>
     private sealed record MemberReport(
         ImmutableDictionary<string, TimeSpan> Failing, ImmutableDictionary<string, TimeSpan> Back)
     {
@@ -112,12 +120,12 @@ public sealed class PeerReports
 }
 
 /// <summary>The result of <see cref="PeerReports.Take"/>.</summary>
-/// <param name="Next">The reports from now on.</param>
+/// <param name="Next">The updated reports.</param>
 /// <param name="Failing">
-/// The peers that the author newly reports, if enough members now report that their circuits to them have opened.
+/// The peers that the author newly reports as failing, and that enough members now report as failing.
 /// </param>
 /// <param name="Back">
-/// The peers that the author no longer reports, if enough members now report that their circuits to them closed again.
+/// The peers that the author no longer reports as failing, and that enough members now report as recovered.
 /// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ReportStep(PeerReports Next, IReadOnlyList<string> Failing, IReadOnlyList<string> Back);

@@ -4,22 +4,22 @@ using System.ComponentModel;
 namespace CretoAkka.Core.Quorums;
 
 /// <summary>
-/// Advice about the primary, the member that leads the protocol in the current view: whether it seems to have failed.
-/// Immutable.
+/// Decides whether to advise the application that the primary seems to have failed. The primary is the member that
+/// leads the protocol in the current view. Immutable.
 /// </summary>
 /// <remarks>
 /// <para>
-/// The advice stands while this node suspects the primary, and so many other members report the same that one of them
-/// must be correct. The primary's own report does not count.
+/// The advice is given while this node suspects the primary, and enough other members report the same suspicion. The
+/// primary's own report does not count.
 /// </para>
 /// <para>
-/// Byzantine faults: the reporters weigh more than f. So the faulty members cannot raise the advice. Nor can they
-/// prevent it, because only its author withdraws a report. Crash faults: nobody lies, so it is enough that the
-/// reporters and this node weigh a quorum, which a new primary needs too.
+/// With Byzantine faults, the reporters must weigh more than f, so the faulty members alone cannot trigger the advice.
+/// They cannot suppress it either, because a report can be withdrawn only by its author. With crash faults no member
+/// lies, so it is enough that the reporters and this node form a quorum, which a new primary needs anyway.
 /// </para>
 /// <para>
-/// Each report names the primary and the view, and expires. So no report from one view counts in the next. At most one
-/// report of each member is kept.
+/// Each report names the primary and the view, so a report from one view never counts in the next. Reports expire, and
+/// at most one report of each member is kept.
 /// </para>
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -38,10 +38,12 @@ public sealed class PrimaryAdvice
         (Membership, Primary, View, IsSuspectedHere, _reports) =
             (before.Membership, before.Primary, before.View, before.IsSuspectedHere, before._reports);
 
-    /// <summary>The members, whose reports count; null: none are declared, and the advice never stands.</summary>
+    /// <summary>
+    /// The members whose reports count. Null if no members are declared, in which case the advice is never given.
+    /// </summary>
     public Membership? Membership { get; private init; }
 
-    /// <summary>The name of the primary; null: the application has named none yet.</summary>
+    /// <summary>The name of the primary. Null if the application has not named a primary yet.</summary>
     public string? Primary { get; private init; }
 
     /// <summary>The view that the primary leads.</summary>
@@ -50,7 +52,9 @@ public sealed class PrimaryAdvice
     /// <summary>Whether this node suspects the primary.</summary>
     public bool IsSuspectedHere { get; private init; }
 
-    /// <summary>The latest report of each member that has not withdrawn it. Some may have expired.</summary>
+    /// <summary>
+    /// The latest report of each member, unless the member has withdrawn it. Some reports may have expired.
+    /// </summary>
     public IReadOnlyDictionary<string, PrimaryReport> Reports => _reports;
 
     /// <summary>Applies a membership. Reports of former members are dropped.</summary>
@@ -63,24 +67,24 @@ public sealed class PrimaryAdvice
             _reports = _reports.RemoveRange(_reports.Keys.Where(author => membership.WeightOf(author) == 0)),
         };
 
-    /// <summary>Begins a view. This node does not suspect its primary yet.</summary>
+    /// <summary>Begins a new view, and clears this node's suspicion of the primary.</summary>
     /// <param name="primary">The name of the primary.</param>
     /// <param name="view">The number of the view.</param>
-    /// <returns>The same object if this view, or a later one, has begun already.</returns>
+    /// <returns>The same object if this view or a later view has already begun.</returns>
     public PrimaryAdvice Begin(string primary, long view) => Primary is not null && view <= View
         ? this
         : new(this) { Primary = primary, View = view, IsSuspectedHere = false };
 
     /// <summary>Records whether this node suspects the primary.</summary>
-    /// <param name="isSuspected">Whether it suspects the primary.</param>
+    /// <param name="isSuspected">Whether this node suspects the primary.</param>
     /// <returns>The same object if nothing changed.</returns>
     public PrimaryAdvice Suspect(bool isSuspected) =>
         isSuspected == IsSuspectedHere ? this : new(this) { IsSuspectedHere = isSuspected };
 
     /// <summary>Records a report, which replaces its author's previous report.</summary>
     /// <param name="author">The authenticated sender.</param>
-    /// <param name="report">The report; null: the member withdraws its earlier one.</param>
-    /// <returns>The same object if the author is this node or no member, or if nothing changed.</returns>
+    /// <param name="report">The report. Null withdraws the author's earlier report.</param>
+    /// <returns>The same object if the author is this node or is not a member, or if nothing changed.</returns>
     public PrimaryAdvice Take(string author, PrimaryReport? report)
     {
         if (Membership is not { } members || author == members.Self || members.WeightOf(author) == 0)
@@ -89,7 +93,7 @@ public sealed class PrimaryAdvice
         return ReferenceEquals(reports, _reports) ? this : new(this) { _reports = reports };
     }
 
-    /// <summary>Returns whether the advice stands: the primary seems to have failed.</summary>
+    /// <summary>Returns whether this node and enough other members suspect the primary of the current view.</summary>
     /// <param name="now">The current monotonic time.</param>
     public bool Stands(TimeSpan now)
     {
@@ -106,10 +110,10 @@ public sealed class PrimaryAdvice
 }
 
 /// <summary>A member's report that it suspects a primary.</summary>
-/// <param name="Primary">The name of the primary.</param>
+/// <param name="Primary">The name of the suspected primary.</param>
 /// <param name="View">The view that the primary leads.</param>
 /// <param name="Until">
-/// When the report expires, unless its author repeats it. On the clock of the node that received it.
+/// When the report expires unless its author repeats it, measured on the receiving node's clock.
 /// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct PrimaryReport(string Primary, long View, TimeSpan Until);

@@ -12,7 +12,7 @@ namespace CretoAkka.Core.Quorums;
 public readonly record struct QuorumRule(Int128 Total, Int128 Faulty, Int128 Quorum)
 {
     /// <summary>Calculates the rule for a membership.</summary>
-    /// <param name="model">What faulty members may do.</param>
+    /// <param name="model">The kind of faults that the protocol tolerates.</param>
     /// <param name="total">The weight of all members.</param>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="total"/> is less than 1.</exception>
     public static QuorumRule Of(FaultModel model, Int128 total)
@@ -27,12 +27,12 @@ public readonly record struct QuorumRule(Int128 Total, Int128 Faulty, Int128 Quo
     }
 }
 
-/// <summary>What faulty members may do.</summary>
+/// <summary>The kind of faults that a protocol tolerates.</summary>
 public enum FaultModel
 {
-    /// <summary>Anything, for example send false or contradictory messages.</summary>
+    /// <summary>A faulty member may do anything, for example send false or contradictory messages.</summary>
     Byzantine,
 
-    /// <summary>Only stop.</summary>
+    /// <summary>A faulty member stops, but never sends false messages.</summary>
     Crash,
 }

@@ -3,18 +3,19 @@ using System.ComponentModel;
 namespace CretoAkka.Core.Quorums;
 
 /// <summary>
-/// Detects that this node itself is isolated: more members are silent at the same time than a working quorum allows.
-/// Immutable.
+/// Detects that this node itself is probably cut off from the network, because so many members are silent that the
+/// others cannot form a quorum. Immutable.
 /// </summary>
-/// <param name="Since">The time since which this node has suspected itself; null if it does not.</param>
+/// <param name="Since">When this node began to suspect that it is cut off. Null if there is no such suspicion.</param>
 /// <remarks>
 /// <para>
-/// The suspicion begins when the silent members weigh more than n - Q, so that the rest do not form a quorum. A member
-/// counts as silent if it has left requests unanswered for a full window, and if its circuit is closed or opened within
-/// the latest window.
+/// The suspicion begins when the silent members weigh more than n - Q (the total weight minus the quorum). A member
+/// counts as silent if it has left requests unanswered for a full window. A member whose circuit has been open for
+/// longer than the window does not count.
 /// </para>
 /// <para>
-/// The suspicion ends when members that weigh Q, including this node, have acknowledged something since it began.
+/// The suspicion ends when enough members have acknowledged something since it began to form a quorum together with
+/// this node.
 /// </para>
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -23,7 +24,7 @@ public readonly record struct SelfSuspicion(TimeSpan? Since)
     /// <summary>Whether this node suspects that it is isolated.</summary>
     public bool IsSuspected => Since is not null;
 
-    /// <summary>Checks all members again.</summary>
+    /// <summary>Re-evaluates the suspicion from the current liveness of all members.</summary>
     /// <param name="rule">The rule of the membership.</param>
     /// <param name="ownWeight">The weight of this node.</param>
     /// <param name="others">The other members.</param>
@@ -35,8 +36,8 @@ public readonly record struct SelfSuspicion(TimeSpan? Since)
     {
         if (Since is { } since)
         {
-            var heard = Sum(others, m => m.HeardAt >= since);
-            return heard >= rule.Quorum - ownWeight ? default : this;
+            var responsive = Sum(others, m => m.HeardAt >= since);
+            return responsive >= rule.Quorum - ownWeight ? default : this;
         }
         var silent = Sum(others, m => IsSilent(m, now, window));
         return silent > rule.Total - rule.Quorum ? new(now) : this;
@@ -53,12 +54,12 @@ public readonly record struct SelfSuspicion(TimeSpan? Since)
 
 /// <summary>The liveness of one other member as this node sees it, for <see cref="SelfSuspicion.Look"/>.</summary>
 /// <param name="Weight">The weight of the member.</param>
-/// <param name="IsClosed">Whether its circuit is closed.</param>
-/// <param name="TrippedAt">When its circuit last opened by itself; null if it never did.</param>
+/// <param name="IsClosed">Whether the member's circuit is closed.</param>
+/// <param name="TrippedAt">When the member's circuit last opened automatically. Null if it never has.</param>
 /// <param name="SilentSince">
-/// The time since which it has left requests unanswered; null if it owes no answer, or is never asked.
+/// The time since which the member has left requests unanswered. Null if no request to the member is unanswered.
 /// </param>
-/// <param name="HeardAt">When it last acknowledged something; null if it never did.</param>
+/// <param name="HeardAt">When the member last acknowledged something. Null if it never has.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct MemberSigns(
     long Weight, bool IsClosed, TimeSpan? TrippedAt, TimeSpan? SilentSince, TimeSpan? HeardAt);

@@ -8,12 +8,14 @@ namespace CretoAkka.Core.Sessions;
 /// <see cref="Missing"/> ones.
 /// </summary>
 /// <param name="Nonce">
-/// The secret number that the sender chose for this session. It proves that the message comes from a receiver of the
-/// session.
+/// The secret number that the sender chose for this session. It proves that the acknowledgement comes from a node that
+/// has received this session's messages.
 /// </param>
-/// <param name="Incarnation">Identifies the receiver's process. A restarted process has another one.</param>
-/// <param name="Marker">The highest marker that arrived; 0 if none did.</param>
-/// <param name="Highest">The highest sequence number that this acknowledgement covers; 0 if there is none.</param>
+/// <param name="Incarnation">Identifies the receiver's process. The value changes when the process restarts.</param>
+/// <param name="Marker">The highest marker that arrived, or 0 if no marker has arrived.</param>
+/// <param name="Highest">
+/// The highest sequence number that this acknowledgement covers, or 0 if it covers no message.
+/// </param>
 /// <param name="Missing">The covered numbers that did not arrive, in ascending order.</param>
 /// <param name="Undeliverable">The covered numbers that arrived but had no target, in ascending order.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -32,21 +34,29 @@ public readonly record struct Acknowledgement(
     public ImmutableArray<NumberRange> Undeliverable { get => field.IsDefault ? [] : field; init; } = Undeliverable;
 
     /// <summary>
-    /// Those of the <see cref="Undeliverable"/> numbers whose messages could not be read, in ascending order. Empty if
-    /// the receiver runs an older version, which does not report them.
+    /// The subset of <see cref="Undeliverable"/> whose messages could not be read, in ascending order. Empty if the
+    /// receiver runs an older version that does not report unreadable messages.
     /// </summary>
     public ImmutableArray<NumberRange> Unreadable { get => field.IsDefault ? [] : field; init; }
 
-    /// <summary>From wire version 4 on, these reports take the place of <see cref="Highest"/> and the ranges.</summary>
+    /// <summary>
+    /// One report for each stream. From wire version 4 on, these reports replace <see cref="Highest"/> and the ranges.
+    /// </summary>
     internal ImmutableArray<StreamReport> Streams { get => field.IsDefault ? [] : field; init; }
 
-    /// <summary>From wire version 4 on, the weight of the frames that had arrived with <see cref="Marker"/>.</summary>
+    /// <summary>
+    /// The sum of <see cref="StreamPosition.Weight"/> over all frames that had arrived when <see cref="Marker"/>
+    /// arrived. The sender derives the loss rate from this sum. Used from wire version 4 on.
+    /// </summary>
     internal long Arrived { get; init; }
 
-    /// <summary>From wire version 4 on, whether the target keeps up.</summary>
+    /// <summary>The state of the target actor's mailbox. Used from wire version 4 on.</summary>
     internal MailboxState Mailbox { get; init; }
 
-    /// <summary>Returns whether the content is valid. Checks no more ranges than the policy allows.</summary>
+    /// <summary>
+    /// Returns whether the content is valid. The lengths of the lists are checked first, so an oversized list is never
+    /// scanned.
+    /// </summary>
     internal bool IsWellFormed(SessionPolicy policy) =>
         Marker >= 0
         && Highest >= 0
@@ -62,7 +72,8 @@ public readonly record struct Acknowledgement(
         Missing.Length >= policy.MaxMissingRanges || Undeliverable.Length >= policy.MaxMissingRanges;
 
     /// <summary>
-    /// Returns whether more than the allowed share is missing between the first missing number and the highest one.
+    /// Returns whether the share of missing messages exceeds the allowed loss, counted from the first missing sequence
+    /// number to <see cref="Highest"/>.
     /// </summary>
     internal bool ShowsLoss(SessionPolicy policy)
     {
@@ -100,12 +111,14 @@ public readonly record struct NumberRange(long First, long Last)
     }
 }
 
-/// <summary>Checks whether ascending numbers are in ordered ranges. Each range is visited once.</summary>
+/// <summary>Tests an ascending series of numbers against sorted ranges in a single pass.</summary>
 internal struct RangeCursor(ImmutableArray<NumberRange> ranges)
 {
     private int _at;
 
-    /// <summary>Returns whether a number is in a range. The number must not be lower than in the last call.</summary>
+    /// <summary>
+    /// Returns whether a number is in any of the ranges. The number must not be lower than in the previous call.
+    /// </summary>
     public bool Covers(long number)
     {
         while (_at < ranges.Length && ranges[_at].Last < number)

@@ -1,12 +1,13 @@
 namespace CretoAkka.Core.Sessions;
 
 /// <summary>
-/// Decides how many bytes may be unacknowledged: as many as the peer acknowledged in the last period. A fast link is
-/// then kept full, and little waits in a slow link or for a peer that hangs. Mutable and not thread-safe.
+/// Sizes the send window, the number of bytes that may be unacknowledged. The window is as large as the amount that the
+/// peer acknowledged in the last period. This keeps a fast link full, and keeps little data queued in a slow link or
+/// for a peer that hangs. Mutable and not thread-safe.
 /// </summary>
 /// <remarks>
-/// A period lasts 100 ms, or two round trips if that is longer. While only the window limits the sender, a period
-/// therefore sees at least two windows acknowledged, and the window grows.
+/// A period lasts 100 ms, or two round trips if that is longer. If the window is the only bottleneck, the peer
+/// acknowledges at least two windows in each period, so the window grows.
 /// </remarks>
 internal struct AdaptiveWindow
 {
@@ -17,7 +18,8 @@ internal struct AdaptiveWindow
     private long _acknowledged;
     private long _acknowledgedBefore;
 
-    // The marker that measures the round trip, chosen because few bytes were in flight ahead of it; 0: none.
+    // The marker in flight that measures the round-trip time, or 0. It was chosen because few bytes were in flight
+    // ahead of it.
     private long _timedMarker;
 
     /// <summary>Returns the size of the window, within the bounds of a policy.</summary>
@@ -31,10 +33,11 @@ internal struct AdaptiveWindow
             _timedMarker = marker;
     }
 
-    /// <summary>Learns the round trip from a marker that was acknowledged.</summary>
+    /// <summary>Updates the round-trip time from an acknowledged marker.</summary>
     public void Measured(in SettledMarker marker)
     {
-        // Exclude the session's own queueing delay: it would lengthen the period, and so lengthen the queue again.
+        // Latencies that include the session's own queueing delay are ignored. They would lengthen the period, which
+        // would enlarge the window, which would lengthen the queue further.
         if (marker is { Outcome: not MarkerOutcome.Late, Latency: { } latency }
             && (marker.Number == _timedMarker || latency < _roundTrip))
             _roundTrip = latency;

@@ -1,20 +1,22 @@
 namespace CretoAkka.Core.Sessions;
 
-/// <summary>The markers that are not acknowledged yet, oldest first, including expired ones.</summary>
+/// <summary>The unacknowledged markers, oldest first, including markers whose deadline has passed.</summary>
 /// <remarks>
-/// Their numbers have no gaps: the acknowledgement of one marker settles all earlier ones. Not thread-safe.
+/// The marker numbers in the log have no gaps, because acknowledging a marker also acknowledges all earlier markers.
+/// Not thread-safe.
 /// </remarks>
 internal sealed class MarkerLog
 {
-    // Limits the expired markers that are kept to measure the latency of late acknowledgements.
+    // Expired markers are kept to measure the latency of late acknowledgements. They are discarded once the log has
+    // this many entries.
     private const int MaxEntries = 64;
 
     private readonly List<Entry> _entries = [];
 
-    /// <summary>The last marker that was sent; 0 if none was.</summary>
+    /// <summary>The number of the last marker sent, or 0 if no marker was sent.</summary>
     public long Last { get; private set; }
 
-    /// <summary>The last marker that was acknowledged; 0 if none was.</summary>
+    /// <summary>The number of the last acknowledged marker, or 0 if no marker was acknowledged.</summary>
     public long LastAnswered { get; private set; }
 
     /// <summary>The highest sequence number that was sent before the last acknowledged marker.</summary>
@@ -23,7 +25,7 @@ internal sealed class MarkerLog
     /// <summary>The number of markers whose deadline has not passed.</summary>
     public int Waiting { get; private set; }
 
-    /// <summary>The earliest deadline of a waiting marker; null if none waits.</summary>
+    /// <summary>The earliest deadline that has not expired yet, or null if no marker is waiting.</summary>
     public TimeSpan? NextDeadline { get; private set; }
 
     /// <summary>Adds a marker and returns its number.</summary>
@@ -42,15 +44,21 @@ internal sealed class MarkerLog
         return Last;
     }
 
-    /// <summary>Records that a message did not arrive, although this marker was sent after it and did arrive.</summary>
+    /// <summary>Counts one lost message against a marker: the first marker that was sent after the message.</summary>
     public void CountMissing(long marker)
     {
         if (_entries.Count > 0 && marker >= _entries[0].Number && marker <= Last)
             _entries[(int)(marker - _entries[0].Number)].Missing++;
     }
 
-    /// <summary>Records how many messages arrived before a marker, since the last acknowledged one.</summary>
-    /// <remarks>A transport loses runs of frames. If this marker arrived, the earliest messages are missing.</remarks>
+    /// <summary>
+    /// Derives each marker's count of lost messages from the number of messages that arrived between the last
+    /// acknowledged marker and <paramref name="marker"/>.
+    /// </summary>
+    /// <remarks>
+    /// The receiver does not report which messages arrived. A transport loses consecutive frames, and
+    /// <paramref name="marker"/> did arrive, so the loss is attributed to the earliest messages.
+    /// </remarks>
     public void CountArrived(long marker, long arrived)
     {
         for (var i = _entries.Count - 1; i >= 0; i--)
@@ -63,8 +71,10 @@ internal sealed class MarkerLog
     }
 
     /// <summary>Moves the deadlines, so that the oldest waiting marker fails no earlier than a given time.</summary>
-    /// <param name="until">The time. Later markers keep their distance to the oldest.</param>
-    /// <param name="maxWait">No deadline moves further than this from the time at which its marker was sent.</param>
+    /// <param name="until">
+    /// The earliest deadline for the oldest waiting marker. Each later marker gets as much time as the oldest.
+    /// </param>
+    /// <param name="maxWait">The maximum time from sending a marker to its postponed deadline.</param>
     public void Postpone(TimeSpan until, TimeSpan maxWait)
     {
         if (!(NextDeadline < until))
@@ -110,12 +120,13 @@ internal sealed class MarkerLog
         return AnsweredThrough;
     }
 
-    /// <summary>Ends all markers up to the one that was acknowledged.</summary>
+    /// <summary>Removes the acknowledged marker and all earlier markers, and returns their outcomes.</summary>
     /// <param name="marker">The acknowledged marker.</param>
     /// <param name="now">When the acknowledgement arrived.</param>
-    /// <param name="policy">Says which share of the messages may be missing.</param>
+    /// <param name="policy">Contains the share of the messages that may be missing.</param>
     /// <param name="judged">
-    /// Whether the markers fail by loss, if that is already decided; null to decide it for each marker.
+    /// True if all these markers fail because of loss, false if none does. Null decides for each marker from its own
+    /// count of missing messages.
     /// </param>
     public IReadOnlyList<SettledMarker> Settle(long marker, TimeSpan now, SessionPolicy policy, bool? judged)
     {
@@ -135,7 +146,7 @@ internal sealed class MarkerLog
         return settled;
     }
 
-    /// <summary>Removes all markers without an outcome.</summary>
+    /// <summary>Removes all markers, so that they count as neither success nor failure.</summary>
     /// <returns>The markers whose deadline had not passed.</returns>
     public IReadOnlyList<long> Void()
     {

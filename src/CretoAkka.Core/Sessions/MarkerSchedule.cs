@@ -5,9 +5,10 @@ internal sealed class MarkerSchedule
 {
     private long _sendsSinceMarker;
 
-    // When the last marker was due, or when it was sent if that was far from its due time. So a late wake-up delays one
-    // marker, but not the following ones.
-    private TimeSpan _beat;
+    // The time from which the next marker is scheduled. This is normally when the last marker was due, so that a late
+    // wake-up delays only one marker. If the last marker was sent early or a whole interval late, it is the time of
+    // sending.
+    private TimeSpan _scheduledFrom;
 
     // The last marker that was sent before latency measurement restarted.
     private long _measuredFrom;
@@ -22,12 +23,14 @@ internal sealed class MarkerSchedule
     public void ForgetSends() => _sendsSinceMarker = 0;
 
     /// <summary>
-    /// Sends the next markers as often as the first ones of a session, see <see cref="SessionPolicy.FirstMarkers"/>.
-    /// Call it when the peer has recovered, because the timeout then needs new samples.
+    /// Restarts the faster marker rate of a new session, see <see cref="SessionPolicy.FirstMarkers"/>. Call this method
+    /// when the peer has recovered, because the adaptive timeout then needs new samples.
     /// </summary>
-    public void MeasureAnew() => _measuredFrom = Log.Last;
+    public void RestartMeasurement() => _measuredFrom = Log.Last;
 
-    /// <summary>Returns when the next marker must leave. The first one is due at once, so the time is zero.</summary>
+    /// <summary>
+    /// Returns when the next marker must be sent. Returns zero for the first marker, which is due at once.
+    /// </summary>
     /// <param name="policy">The settings of the session.</param>
     /// <param name="timeout">The timeout in force.</param>
     /// <param name="hasOutstanding">Whether any message is unacknowledged.</param>
@@ -36,11 +39,12 @@ internal sealed class MarkerSchedule
         if (Log.Last == 0)
             return TimeSpan.Zero;
         if (Log.Last - _measuredFrom < policy.FirstMarkers)
-            return _beat + policy.MarkerInterval(Times.Min(timeout, policy.MinTimeout));
+            return _scheduledFrom + policy.MarkerInterval(Times.Min(timeout, policy.MinTimeout));
 
-        // Expired markers count too. So a peer that became silent while idle is checked as often as a busy one.
+        // An expired marker also makes the session count as busy, so an idle peer that falls silent is checked as often
+        // as a busy peer.
         var isBusy = _sendsSinceMarker > 0 || hasOutstanding || Log.Last > Log.LastAnswered;
-        return _beat + (isBusy ? policy.MarkerInterval(timeout) : policy.KeepAlive);
+        return _scheduledFrom + (isBusy ? policy.MarkerInterval(timeout) : policy.KeepAlive);
     }
 
     /// <summary>Records that a marker is sent, and returns its number.</summary>
@@ -52,8 +56,8 @@ internal sealed class MarkerSchedule
     public long Mark(SessionPolicy policy, TimeSpan timeout, bool hasOutstanding, long through, TimeSpan now)
     {
         var late = now - DueAt(policy, timeout, hasOutstanding);
-        var isOffBeat = late < TimeSpan.Zero || late >= policy.MarkerInterval(timeout) || Log.Last == 0;
-        _beat = isOffBeat ? now : now - late;
+        var isOffSchedule = late < TimeSpan.Zero || late >= policy.MarkerInterval(timeout) || Log.Last == 0;
+        _scheduledFrom = isOffSchedule ? now : now - late;
         var number = Log.Add(now, now + timeout, _sendsSinceMarker, through);
         _sendsSinceMarker = 0;
         return number;

@@ -2,27 +2,31 @@ using System.ComponentModel;
 
 namespace CretoAkka.Core.Sessions;
 
-/// <summary>Joins the parts of a large message. A session receives the parts of only one message at a time.</summary>
+/// <summary>
+/// Reassembles a large message from its parts. A session receives the parts of only one message at a time.
+/// </summary>
 /// <remarks>
 /// <para>
-/// A correct sender sends a part only after the one before was acknowledged, so the parts arrive in order. But parts
-/// come from the network and may be malicious. So nothing here throws, no more than one message of the largest size is
-/// stored, and memory grows only with the data that has arrived, not with the announced size.
+/// A correct sender sends a part only after the previous part was acknowledged, so the parts arrive in order. But parts
+/// come from the network and may be malicious. Therefore no method throws, at most one message of the maximum size is
+/// stored, and memory grows with the data that has arrived, not with the announced size.
 /// </para>
-/// <para>Mutable and not thread-safe.</para>
+/// <para>
+/// Mutable and not thread-safe.
+/// </para>
 /// </remarks>
 /// <param name="maxBytes">The size of the largest message, in bytes.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PartJoiner(int maxBytes)
 {
-    // The latest message that began or was abandoned. Parts of older ones are ignored.
+    // The first sequence number of the latest message that was begun or abandoned. Parts of older messages are ignored.
     private long _first;
 
-    // The part that must come next; null if the message is complete, broken or abandoned.
+    // The part that must come next. Null if the message is complete, invalid or abandoned.
     private MessagePart? _next;
     private byte[] _buffer = [];
 
-    /// <summary>The number of bytes that have arrived of an incomplete message.</summary>
+    /// <summary>The number of bytes received so far for the incomplete message.</summary>
     public int Bytes { get; private set; }
 
     /// <summary>Adds a part.</summary>
@@ -31,8 +35,8 @@ public sealed class PartJoiner(int maxBytes)
     /// <param name="data">The bytes of the part.</param>
     /// <param name="message">The whole message if this part completes it; otherwise null.</param>
     /// <returns>
-    /// False if the part does not follow the last one, or makes the message too large. The parts of the message are
-    /// then removed. Also false for a part of an older message, which changes nothing.
+    /// False if the part is not the expected next part or makes the message too large; the incomplete message is then
+    /// discarded. Also false for a part of an older message, which is ignored.
     /// </returns>
     public bool TryAdd(long number, MessagePart part, ReadOnlySpan<byte> data, out byte[]? message)
     {
@@ -60,8 +64,8 @@ public sealed class PartJoiner(int maxBytes)
     }
 
     /// <summary>
-    /// Removes the parts of a message that its sender has given up, and ignores any further part of it or of an older
-    /// message.
+    /// Discards the parts of a message that its sender has given up. Further parts of that message or of older messages
+    /// are ignored.
     /// </summary>
     /// <param name="first">The number of the first part of the message.</param>
     public void Abandon(long first)

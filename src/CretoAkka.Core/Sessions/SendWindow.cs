@@ -1,7 +1,7 @@
 namespace CretoAkka.Core.Sessions;
 
 /// <summary>
-/// The messages that were sent and are neither acknowledged nor given up. Finds each by its number in O(1).
+/// The messages that were sent and are neither acknowledged nor given up. Lookup by sequence number is O(1).
 /// </summary>
 /// <remarks>
 /// The messages are in a ring that grows with the range of outstanding numbers.
@@ -17,7 +17,7 @@ internal sealed class SendWindow<TItem>(int span)
     /// <summary>The lowest outstanding number, or the next number if nothing is outstanding.</summary>
     public long Lowest { get; private set; } = 1;
 
-    /// <summary>The highest sequence number that was assigned; 0 if there is none.</summary>
+    /// <summary>The highest sequence number that was assigned, or 0 if no message was added yet.</summary>
     public long Last { get; private set; }
 
     public int Count { get; private set; }
@@ -31,7 +31,8 @@ internal sealed class SendWindow<TItem>(int span)
     public ref Slot this[long number] => ref _slots[number & (_slots.Length - 1)];
 
     /// <summary>
-    /// Returns the first outstanding sequence number in a range, or <paramref name="through"/> + 1 if there is none.
+    /// Returns the first outstanding sequence number in a range, or <paramref name="through"/> + 1 if the range has no
+    /// outstanding number.
     /// </summary>
     public long Next(long from, long through) => _present.Next(true, from, through);
 
@@ -60,7 +61,7 @@ internal sealed class SendWindow<TItem>(int span)
         return item;
     }
 
-    /// <summary>Releases a large ring if it is empty.</summary>
+    /// <summary>Frees the ring buffer if it is large and empty.</summary>
     public void Trim()
     {
         if (Count == 0 && _slots.Length > MaxIdleCapacity)
@@ -81,18 +82,19 @@ internal sealed class SendWindow<TItem>(int span)
         public int Bytes;
         public int Retries;
 
-        // The first marker after the message was last sent. If that marker arrived and the message did not, it is lost.
+        // The first marker sent after the message's last transmission. If that marker arrived and the message did not,
+        // the message is lost.
         public long JudgedBy;
         public bool IsLost;
 
-        // Whether the loss of the message counts against the session.
+        // Whether losing the message counts toward a marker's loss rate. False for bulk messages.
         public bool Counts;
     }
 }
 
 /// <summary>
-/// Applies one acknowledgement: sorts the outstanding messages into delivered, undeliverable and lost ones. Used only
-/// during the call that handles the acknowledgement.
+/// Applies one acknowledgement: classifies the outstanding messages as delivered, undeliverable or lost. An instance
+/// lives only for the call that handles the acknowledgement.
 /// </summary>
 internal struct Settlement<TItem>(
     SessionPolicy policy, SendWindow<TItem> window, MarkerLog markers, Acknowledgement acknowledgement)
@@ -121,8 +123,8 @@ internal struct Settlement<TItem>(
 
     public AckResult<TItem> Result(TimeSpan now, IReadOnlyList<ExpiredMarker> expired)
     {
-        // A truncated acknowledgement does not show the loss for each marker, so the loss in the part that it covers
-        // decides for all markers.
+        // A truncated acknowledgement cannot show the loss for each marker separately. All markers are then judged by
+        // the loss rate of the range that the acknowledgement does cover.
         bool? shown = _cutShort ? acknowledgement.ShowsLoss(policy) : null;
         var settled = markers.Settle(acknowledgement.Marker, now, policy, shown);
         return new AckResult<TItem>(
@@ -147,8 +149,8 @@ internal struct Settlement<TItem>(
     private readonly int MaxDeliveredFrom(long number) =>
         (int)Math.Min(window.Count, acknowledgement.Highest - number + 1);
 
-    // The message may also be missing because the acknowledgement is old, or left before the message arrived. Only a
-    // marker that was sent after the message proves that the message should have arrived.
+    // A message may be reported as missing only because the acknowledgement was sent before the message arrived. The
+    // message counts as lost only if a marker that was sent after it has been acknowledged.
     private void Miss(long number)
     {
         ref var slot = ref window[number];

@@ -15,14 +15,15 @@ public sealed record SessionPolicy
     public int WindowMessages { get; init; } = 2048;
 
     /// <summary>
-    /// The number of bytes that may be unacknowledged. At least 1. A larger message is sent when no other is
-    /// unacknowledged.
+    /// The number of bytes that may be unacknowledged. At least 1. A larger message is sent only when no other message
+    /// is unacknowledged.
     /// </summary>
     public int WindowBytes { get; init; } = 128 * 1024;
 
     /// <summary>
-    /// The size up to which the window grows from <see cref="WindowBytes"/>. It grows to what the peer acknowledged in
-    /// the last 100 ms, or in two round trips if these take longer. The default, 0, keeps the window fixed.
+    /// The upper limit of the window in bytes. Starting at <see cref="WindowBytes"/>, the window grows to the amount
+    /// that the peer acknowledged in the last 100 ms, or in the last two round trips if that is longer. The default, 0,
+    /// keeps the window fixed.
     /// </summary>
     public int WindowMaxBytes { get; init; }
 
@@ -39,18 +40,18 @@ public sealed record SessionPolicy
     public int MarkersPerTimeout { get; init; } = 5;
 
     /// <summary>
-    /// How many markers are sent at a faster rate, as if the timeout were <see cref="MinTimeout"/>, at the start of a
-    /// session and after each recovery of the peer. At least 0.
+    /// The number of markers that are sent at a faster rate at the start of a session and after each recovery of the
+    /// peer. They are spaced as if the timeout were <see cref="MinTimeout"/>. At least 0.
     /// </summary>
     /// <remarks>
-    /// An adaptive timeout needs samples. With these markers it has them after about a second, instead of after several
-    /// of the long timeouts that apply until then.
+    /// An adaptive timeout needs latency samples. These markers provide the samples in about a second. Without them,
+    /// collecting the samples would take several of the long initial timeouts.
     /// </remarks>
     public int FirstMarkers { get; init; }
 
     /// <summary>
-    /// The share of the messages before a marker that may be missing without making the marker fail. From 0 to less
-    /// than 1.
+    /// The tolerated loss rate. A marker fails if a larger share of the messages sent since the previous marker is
+    /// missing. From 0 to less than 1.
     /// </summary>
     public double MaxLoss { get; init; } = 0.10;
 
@@ -58,9 +59,9 @@ public sealed record SessionPolicy
     public TimeSpan KeepAlive { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// The number of messages after which a receiver sends an acknowledgement at once. At least 1. If a quarter of
-    /// <see cref="WindowMessages"/> is less, that number applies. The acknowledgement may wait for the next frame if
-    /// <see cref="Links.LinkFrame{TItem}.IsFollowed"/> announces one.
+    /// The number of unacknowledged messages at which a receiver sends an acknowledgement at once. At least 1, and
+    /// capped at a quarter of <see cref="WindowMessages"/>. The acknowledgement may still wait for the next frame if
+    /// <see cref="Links.LinkFrame{TItem}.IsFollowed"/> is set.
     /// </summary>
     public int AckEvery { get; init; } = 32;
 
@@ -70,29 +71,31 @@ public sealed record SessionPolicy
     public TimeSpan AckDelay { get; init; } = TimeSpan.FromMilliseconds(50);
 
     /// <summary>
-    /// The number of ranges in each list of an acknowledgement. At least 1. It must be the same on every node, because
-    /// a list of this length is treated as incomplete.
+    /// The maximum number of ranges in each list of an acknowledgement. At least 1. The value must be the same on every
+    /// node, because a list of this length is treated as truncated.
     /// </summary>
     public int MaxMissingRanges { get; init; } = 16;
 
     /// <summary>
-    /// The number of messages in a frame. At least 1. It must be the same on every node, because a receiver refuses a
-    /// frame with more.
+    /// The maximum number of messages in a frame. At least 1. The value must be the same on every node, because a
+    /// receiver refuses a frame with more messages.
     /// </summary>
     public int FrameMessages { get; init; } = 128;
 
-    /// <summary>The initial number of bytes in a frame. A larger message gets a frame of its own.</summary>
+    /// <summary>The initial size limit of a frame in bytes. A larger message gets a frame of its own.</summary>
     public int FrameBytes { get; init; } = 32 * 1024;
 
     /// <summary>
-    /// The number of bytes up to which a frame grows, by the same factor as the window. A fast link then needs fewer
-    /// frames and acknowledgements. Frames do not grow if this is not above <see cref="FrameBytes"/>.
+    /// The maximum size limit of a frame in bytes. The limit grows from <see cref="FrameBytes"/> in proportion to the
+    /// window, so a fast link needs fewer frames and acknowledgements. Frames do not grow unless this value exceeds
+    /// <see cref="FrameBytes"/>.
     /// </summary>
     public int FrameMaxBytes { get; init; }
 
     /// <summary>
     /// The time within which a receiver acknowledges a message: <see cref="AckDelay"/>, or a quarter of
-    /// <see cref="MinTimeout"/> if that is shorter. The receiver does not know the sender's timeout, only its minimum.
+    /// <see cref="MinTimeout"/> if that is shorter. The minimum timeout is used because the receiver does not know the
+    /// sender's current timeout.
     /// </summary>
     public TimeSpan AckWithin => AckDelay < MinTimeout / 4 ? AckDelay : MinTimeout / 4;
 
@@ -102,22 +105,23 @@ public sealed record SessionPolicy
     /// <summary>Whether a stream's message limit grows in proportion to its window in bytes.</summary>
     internal bool WindowMessagesGrow { get; init; }
 
-    /// <summary>The size up to which the chunks of a large message grow with the window.</summary>
+    /// <summary>The maximum size of a chunk of a large message. Chunks grow with the window up to this size.</summary>
     internal int ChunkMaxBytes { get; init; } = 32 * 1024;
 
-    /// <summary>The largest message that a peer without streams can receive.</summary>
+    /// <summary>The size of the largest message that a peer of wire version 1 to 3 can receive.</summary>
     internal int UnorderedMaxBytes { get; init; } = int.MaxValue;
 
-    /// <summary>How long a marker may stay unacknowledged while new messages of the peer keep arriving.</summary>
+    /// <summary>How long a marker may stay unacknowledged while new messages keep arriving from the peer.</summary>
     internal TimeSpan MaxWaitBehindData { get; init; }
 
-    // Acknowledgements may delay at most a quarter of the messages or bytes that fill the window.
+    // A receiver acknowledges at the latest after a quarter of the window, in messages or in bytes, so that a delayed
+    // acknowledgement does not stall the sender.
     internal int AckAfterMessages => Math.Max(1, Math.Min(WindowMessages / 4, AckEvery));
 
     internal int AckAfterBytes => Math.Min(WindowBytes / 4, FrameBytes);
 
     /// <summary>
-    /// The largest distance between two sequence numbers that either side can store: twice
+    /// The largest distance between two sequence numbers that the sender or the receiver can track at once: twice
     /// <see cref="WindowMessages"/>.
     /// </summary>
     public int Span => 2 * WindowMessages;
@@ -132,10 +136,10 @@ public sealed record SessionPolicy
 
     /// <summary>Returns the interval between markers while anything is unacknowledged.</summary>
     /// <remarks>
-    /// <see cref="MarkersPerTimeout"/> markers are sent within four fifths of a timeout. The last fifth is reserve for
-    /// late timers, so that a silent peer is detected within two timeouts. The interval is at most
-    /// <see cref="KeepAlive"/>. Longer intervals would give few samples, so the timeout would stay high long after the
-    /// peer has become fast again.
+    /// <see cref="MarkersPerTimeout"/> markers are sent within four fifths of a timeout. The last fifth is a reserve
+    /// for late timers, so that a silent peer is detected within two timeouts. The interval is at most
+    /// <see cref="KeepAlive"/>. Longer intervals would give few latency samples, so the timeout would stay high long
+    /// after the peer has become fast again.
     /// </remarks>
     /// <param name="timeout">The timeout in force.</param>
     public TimeSpan MarkerInterval(TimeSpan timeout)
@@ -148,10 +152,14 @@ public sealed record SessionPolicy
     internal int FrameBytesFor(int windowBytes) => (int)Math.Max(
         FrameBytes, Math.Min(FrameMaxBytes, (long)FrameBytes * windowBytes / Math.Max(1, WindowBytes)));
 
-    /// <summary>Returns how many frames that leave together share an ack: half a window on a fast link.</summary>
+    /// <summary>
+    /// Returns how many consecutive frames share one acknowledgement. If the frames have grown because the link is
+    /// fast, this is half a window, but at most five frames. Otherwise it is one.
+    /// </summary>
     internal int FramesPerAck(int windowMessages, int windowBytes)
     {
-        // On a long link, a window has hundreds of frames. Rare acknowledgements would make it send in bursts.
+        // On a long link, a window holds hundreds of frames. One acknowledgement per half window would make the sender
+        // send in bursts.
         const int Max = 5;
         var frame = FrameBytesFor(windowBytes);
         return frame > FrameBytes
@@ -159,6 +167,6 @@ public sealed record SessionPolicy
             : 1;
     }
 
-    // Allows for rounding: a product of doubles may be slightly less than the exact integer.
+    // The epsilon allows for rounding: a product of doubles may be slightly less than the exact integer.
     internal bool IsLoss(long missing, long sent) => missing > MaxLoss * sent + 1e-9;
 }

@@ -11,11 +11,12 @@ namespace CretoAkka.Core.Sessions;
 /// <remarks>
 /// <para>
 /// For each frame, call <see cref="Advance"/>, then <see cref="Accept"/> for each message (followed by
-/// <see cref="Undeliverable"/> or <see cref="Unreadable"/> if you cannot deliver it), then <see cref="Mark"/>.
+/// <see cref="Undeliverable"/> or <see cref="Unreadable"/> if you cannot deliver the message), then <see cref="Mark"/>.
 /// </para>
 /// <para>
-/// All sequence numbers come from the network and may be malicious. So no method throws, memory is limited by the
-/// window, and a call costs no more than the numbers that it covers. Mutable and not thread-safe.
+/// All sequence numbers come from the network and may be malicious. Therefore no method throws, memory is bounded by
+/// the window, and the cost of a call is at most linear in the sequence numbers that it covers. Mutable and not
+/// thread-safe.
 /// </para>
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -28,10 +29,10 @@ public sealed class SessionReceiver
     private readonly ulong _nonce;
     private readonly long _incarnation;
 
-    // Received numbers above the first gap.
+    // The received sequence numbers above the first gap.
     private readonly NumberRing _received;
 
-    // Received numbers without a target, from _lowest on.
+    // The sequence numbers, from _lowest on, of received messages that could not be delivered.
     private readonly NumberRing _undeliverable;
 
     // The undeliverable sequence numbers whose messages could not be read.
@@ -47,7 +48,7 @@ public sealed class SessionReceiver
     /// <summary>Creates a session in which nothing has arrived.</summary>
     /// <param name="policy">The settings of the session.</param>
     /// <param name="nonce">The sender's nonce, which each acknowledgement returns.</param>
-    /// <param name="incarnation">Identifies this process. Use another number after each start.</param>
+    /// <param name="incarnation">Identifies this process. Use a new number after each restart.</param>
     public SessionReceiver(SessionPolicy policy, ulong nonce, long incarnation)
     {
         (_policy, _nonce, _incarnation) = (policy, nonce, incarnation);
@@ -56,11 +57,13 @@ public sealed class SessionReceiver
     }
 
     /// <summary>
-    /// The time at which the next acknowledgement must leave; null if there is nothing to acknowledge.
+    /// The time by which the next acknowledgement must be sent. Null if there is nothing to acknowledge.
     /// </summary>
     public TimeSpan? AckDueAt { get; private set; }
 
-    /// <summary>Records that the sender no longer waits for acknowledgements below a number.</summary>
+    /// <summary>
+    /// Records that the sender no longer expects acknowledgements for sequence numbers below <paramref name="lowest"/>.
+    /// </summary>
     /// <param name="lowest">
     /// The lowest outstanding number of the sender, see <see cref="SessionSender{TItem}.Lowest"/>.
     /// </param>
@@ -90,7 +93,7 @@ public sealed class SessionReceiver
         if (number < 1 || number > MaxSequenceNumber || number - _lowest >= _policy.Span)
             return Reception.OutOfWindow;
 
-        // A duplicate is acknowledged again: it came because an acknowledgement was lost.
+        // A duplicate is acknowledged again, because the sender has probably missed the first acknowledgement.
         (_unacknowledged, _unacknowledgedBytes) = (_unacknowledged + 1, _unacknowledgedBytes + bytes);
         var isMuch = _unacknowledged >= _policy.AckAfterMessages || _unacknowledgedBytes >= _policy.AckAfterBytes;
         DueBy(isMuch ? now : now + _policy.AckWithin);
@@ -113,7 +116,7 @@ public sealed class SessionReceiver
     public bool IsNew(long number) =>
         number >= 1 && number <= MaxSequenceNumber && number - _lowest < _policy.Span && !IsReceived(number);
 
-    /// <summary>Records that a message, which was just accepted, has no target.</summary>
+    /// <summary>Records that a message that was just accepted has no target.</summary>
     /// <param name="number">The sequence number of the message.</param>
     public void Undeliverable(long number)
     {
@@ -122,7 +125,7 @@ public sealed class SessionReceiver
     }
 
     /// <summary>
-    /// Records that a message, which was just accepted, could not be read. It is reported as undeliverable too.
+    /// Records that a message that was just accepted could not be read. The message is also reported as undeliverable.
     /// </summary>
     /// <param name="number">The sequence number of the message.</param>
     public void Unreadable(long number)
@@ -143,14 +146,14 @@ public sealed class SessionReceiver
         DueBy(now);
     }
 
-    /// <summary>Makes sure that the next acknowledgement leaves no later than a given time.</summary>
+    /// <summary>Makes the next acknowledgement due no later than a given time.</summary>
     /// <param name="at">The latest time.</param>
     public void DueBy(TimeSpan at) => AckDueAt = AckDueAt < at ? AckDueAt : at;
 
     /// <summary>Creates an acknowledgement of everything that has arrived, and clears <see cref="AckDueAt"/>.</summary>
     /// <remarks>
-    /// If its lists have no room for all ranges, it covers fewer numbers. So it never acknowledges a message that did
-    /// not arrive.
+    /// If there are more ranges than fit into its lists, the acknowledgement covers fewer sequence numbers. It
+    /// therefore never acknowledges a message that did not arrive.
     /// </remarks>
     public Acknowledgement TakeAck()
     {
@@ -188,7 +191,7 @@ public sealed class SessionReceiver
         return runs?.DrainToImmutable() ?? [];
     }
 
-    // Moves the contiguous range up over the numbers that arrived early.
+    // Advances _contiguous past the numbers that had arrived out of order and now follow without a gap.
     private void Extend()
     {
         var end = _received.Next(false, _contiguous + 1, _highest);
@@ -201,23 +204,26 @@ public sealed class SessionReceiver
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum Reception
 {
-    /// <summary>Deliver it to its target.</summary>
+    /// <summary>Deliver the message to its target.</summary>
     New,
 
-    /// <summary>Drop it: it arrived before, or its sender has given it up.</summary>
+    /// <summary>Drop the message: it has already arrived, or its sender has given it up.</summary>
     Duplicate,
 
-    /// <summary>Drop it: a sender that respects its window never uses this number. It is not acknowledged.</summary>
+    /// <summary>
+    /// Drop the message: its sequence number is outside the window, which a correct sender never exceeds. The message
+    /// is not acknowledged.
+    /// </summary>
     OutOfWindow,
 }
 
 /// <summary>
-/// A set of sequence numbers within a limited range. Each takes one bit, at the position of the number modulo the
+/// A set of sequence numbers within a sliding range, stored as a bitmap that is indexed by the number modulo the
 /// capacity.
 /// </summary>
 /// <remarks>
-/// Before you add a number, remove all numbers that are lower by the capacity or more. Allocates memory when the first
-/// number is added. Mutable and not thread-safe.
+/// Numbers that differ by the capacity share a bit. Before you add a number n, remove all numbers up to n minus the
+/// capacity. The bitmap is allocated when the first number is added. Mutable and not thread-safe.
 /// </remarks>
 internal sealed class NumberRing(int span)
 {
@@ -253,10 +259,10 @@ internal sealed class NumberRing(int span)
     }
 
     /// <summary>
-    /// Returns the first number from <paramref name="first"/> to <paramref name="last"/> that is in the set, or that is
-    /// not in it.
+    /// Returns the first number from <paramref name="first"/> to <paramref name="last"/> that is in the set (if
+    /// <paramref name="present"/> is true) or missing from the set (if it is false).
     /// </summary>
-    /// <returns>One more than <paramref name="last"/> if there is none.</returns>
+    /// <returns><paramref name="last"/> + 1 if there is no such number.</returns>
     public long Next(bool present, long first, long last)
     {
         var number = first;

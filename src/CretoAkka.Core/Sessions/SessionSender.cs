@@ -8,18 +8,19 @@ namespace CretoAkka.Core.Sessions;
 /// </summary>
 /// <remarks>
 /// <para>
-/// A frame contains <see cref="Lowest"/>, then messages, then sometimes a marker. The receiver must handle them in this
+/// A frame contains <see cref="Lowest"/>, then messages, then an optional marker. The receiver must handle them in this
 /// order.
 /// </para>
 /// <para>
-/// A marker is a request for an acknowledgement. Only markers succeed or fail. A marker succeeds if it is acknowledged
-/// before its deadline, and if no more than <see cref="SessionPolicy.MaxLoss"/> of the messages sent since the last
-/// marker are missing. A message is missing if a later marker arrived and the message did not. It counts only for that
-/// marker, so a thousand messages that are lost together are one failure.
+/// A marker is a request for an acknowledgement. Only markers count as successes or failures. A marker succeeds if it
+/// is acknowledged before its deadline, and if no more than <see cref="SessionPolicy.MaxLoss"/> of the messages sent
+/// since the previous marker are missing. A message is missing if a later marker arrived and the message did not. A
+/// missing message counts only against the first marker after it, so a thousand messages that are lost together are one
+/// failure.
 /// </para>
 /// <para>
-/// Acknowledgements come from the network and may be malicious. So none of them causes an exception, and none costs
-/// more than the outstanding numbers. Mutable and not thread-safe.
+/// Acknowledgements come from the network and may be malicious. Therefore no acknowledgement can cause an exception,
+/// and the cost of handling one is bounded by the outstanding sequence numbers. Mutable and not thread-safe.
 /// </para>
 /// </remarks>
 /// <typeparam name="TItem">The type of the messages.</typeparam>
@@ -43,10 +44,10 @@ public sealed class SessionSender<TItem>
     /// <summary>Creates a session in which nothing was sent.</summary>
     /// <param name="policy">The settings of the session.</param>
     /// <param name="nonce">
-    /// A secret number that only the two sides know. Acknowledgements with another one are ignored.
+    /// A secret number that only the two sides know. Acknowledgements with a different nonce are ignored.
     /// </param>
     /// <param name="incarnation">
-    /// Identifies the receiver's process; null to take it from the first acknowledgement.
+    /// Identifies the receiver's process. If null, the value is taken from the first acknowledgement.
     /// </param>
     public SessionSender(SessionPolicy policy, ulong nonce, long? incarnation = null)
     {
@@ -57,7 +58,7 @@ public sealed class SessionSender<TItem>
     /// <summary>Applies new settings. Markers that are already sent keep their deadlines.</summary>
     /// <param name="policy">The new settings.</param>
     /// <exception cref="ArgumentException">
-    /// <see cref="SessionPolicy.WindowMessages"/> differs. That requires a new session.
+    /// The new settings change <see cref="SessionPolicy.WindowMessages"/>, which requires a new session.
     /// </exception>
     public void Follow(SessionPolicy policy)
     {
@@ -69,13 +70,13 @@ public sealed class SessionSender<TItem>
     /// <summary>The markers of the session.</summary>
     internal MarkerSchedule Schedule { get; } = new();
 
-    /// <summary>Identifies the receiver's process; null if it is not known yet.</summary>
+    /// <summary>Identifies the receiver's process. Null if it is not known yet.</summary>
     public long? Incarnation { get; private set; }
 
     /// <summary>The number of messages that are neither acknowledged nor given up.</summary>
     public int OutstandingMessages => _window.Count;
 
-    /// <summary>The number of bytes in these messages.</summary>
+    /// <summary>The total size of the outstanding messages in bytes.</summary>
     public int OutstandingBytes => _window.Bytes;
 
     /// <summary>The number of further messages for which the window has room.</summary>
@@ -94,18 +95,18 @@ public sealed class SessionSender<TItem>
     internal int FrameBytes => _policy.FrameBytesFor(WindowBytes);
 
     /// <summary>
-    /// The lowest outstanding sequence number, or the next number if nothing is outstanding. Every frame must contain
-    /// it.
+    /// The lowest outstanding sequence number, or the next number if nothing is outstanding. Every frame must carry
+    /// this value.
     /// </summary>
     public long Lowest => _window.Lowest;
 
-    /// <summary>The highest sequence number that was sent; 0 if nothing was sent.</summary>
+    /// <summary>The highest sequence number that was sent, or 0 if nothing was sent.</summary>
     public long Highest => _window.Last;
 
     /// <summary>The number of markers that are not acknowledged and whose deadline has not passed.</summary>
     public int Markers => Schedule.Log.Waiting;
 
-    /// <summary>The earliest deadline of a marker; null if none is waiting.</summary>
+    /// <summary>The earliest deadline of a marker, or null if no marker is waiting.</summary>
     public TimeSpan? NextDeadline => Schedule.Log.NextDeadline;
 
     /// <summary>
@@ -122,11 +123,11 @@ public sealed class SessionSender<TItem>
     /// <param name="item">The message.</param>
     /// <param name="bytes">The size of the message. At least 0.</param>
     /// <param name="counts">
-    /// Whether the loss of the message counts against the session. Use false for bulk messages.
+    /// Whether losing the message counts toward a marker's loss rate. Use false for bulk messages.
     /// </param>
     /// <returns>The sequence number of the message.</returns>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="bytes"/> is negative.</exception>
-    /// <exception cref="InvalidOperationException">The window is full. Check <see cref="HasRoom"/> before.</exception>
+    /// <exception cref="InvalidOperationException">The window is full. Check <see cref="HasRoom"/> first.</exception>
     public long Add(TItem item, int bytes, bool counts = true)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(bytes);
@@ -138,7 +139,7 @@ public sealed class SessionSender<TItem>
     }
 
     /// <summary>
-    /// Returns the time at which the next marker must leave. The first one is due at once, so the time is zero.
+    /// Returns when the next marker must be sent. Returns zero for the first marker, which is due at once.
     /// </summary>
     /// <param name="timeout">The timeout in force, see <see cref="SessionPolicy.TimeoutFor"/>.</param>
     public TimeSpan MarkerDueAt(TimeSpan timeout) => Schedule.DueAt(_policy, timeout, _window.Count > 0);
@@ -150,18 +151,19 @@ public sealed class SessionSender<TItem>
     public long Mark(TimeSpan now, TimeSpan timeout)
     {
         var number = Schedule.Mark(_policy, timeout, _window.Count > 0, _window.Last, now);
-        _window.Trim(); // Only with a marker, because a busy window is often empty for a moment.
+        _window.Trim(); // Not on every ack: a busy window is often briefly empty, and would reallocate its ring.
         _size.Marked(number, _window.Bytes, _policy);
         return number;
     }
 
-    /// <summary>Returns the markers whose deadline has passed. Each is returned once.</summary>
+    /// <summary>Returns the markers whose deadline has passed. Each marker is returned only once.</summary>
     /// <param name="now">The current monotonic time.</param>
     public IReadOnlyList<ExpiredMarker> Expire(TimeSpan now) => Schedule.Log.Expire(now);
 
     /// <summary>
-    /// Removes all markers without an outcome. Call it after this process was paused, because missed deadlines then say
-    /// nothing about the peer. The next marker detects lost messages instead.
+    /// Cancels all markers, so that they count as neither success nor failure. Call this method after this process was
+    /// paused, because missed deadlines then say nothing about the peer. The next marker still detects any lost
+    /// messages.
     /// </summary>
     /// <returns>The markers whose deadline had not passed.</returns>
     public IReadOnlyList<long> VoidMarkers() => Schedule.Log.Void();
@@ -173,7 +175,7 @@ public sealed class SessionSender<TItem>
     public AckResult<TItem> Take(in Acknowledgement acknowledgement, TimeSpan now)
     {
         var expired = Schedule.Log.Expire(now);
-        var verdict = Judge(acknowledgement);
+        var verdict = Validate(acknowledgement);
         if (verdict != AckVerdict.Accepted)
             return new AckResult<TItem>(verdict, [], [], [], [], expired);
 
@@ -190,7 +192,9 @@ public sealed class SessionSender<TItem>
 
     /// <summary>Records that a lost message is sent again, with the same number.</summary>
     /// <param name="number">The sequence number of the message, see <see cref="LostMessage{TItem}.Number"/>.</param>
-    /// <returns>False if the message has arrived meanwhile or was given up. Do not send it then.</returns>
+    /// <returns>
+    /// False if the message has since arrived or was given up. In that case, do not send the message.
+    /// </returns>
     public bool Resend(long number)
     {
         if (!_window.Contains(number) || !_window[number].IsLost)
@@ -206,7 +210,8 @@ public sealed class SessionSender<TItem>
     }
 
     /// <summary>
-    /// Stops waiting for the acknowledgement of a message. The receiver learns this from <see cref="Lowest"/>.
+    /// Stops waiting for the acknowledgement of a message. The receiver learns of this from the <see cref="Lowest"/>
+    /// value in the next frame.
     /// </summary>
     /// <param name="number">The sequence number of the message.</param>
     /// <returns>False if the message was not outstanding.</returns>
@@ -228,7 +233,7 @@ public sealed class SessionSender<TItem>
         return items;
     }
 
-    private AckVerdict Judge(in Acknowledgement acknowledgement)
+    private AckVerdict Validate(in Acknowledgement acknowledgement)
     {
         if (acknowledgement.Nonce != _nonce)
             return AckVerdict.WrongNonce;
@@ -240,25 +245,31 @@ public sealed class SessionSender<TItem>
     }
 }
 
-/// <summary>How a sender judges an acknowledgement.</summary>
+/// <summary>The result of validating an acknowledgement.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum AckVerdict
 {
-    /// <summary>It is valid and was applied.</summary>
+    /// <summary>The acknowledgement is valid and was applied.</summary>
     Accepted,
 
-    /// <summary>It belongs to another session, or is forged. Ignore and count it.</summary>
+    /// <summary>
+    /// The acknowledgement belongs to another session or is forged. Count it in your statistics, and otherwise ignore
+    /// it.
+    /// </summary>
     WrongNonce,
 
     /// <summary>
-    /// It comes from another process of the peer. Return the outstanding messages to the queue and begin a new session.
+    /// The acknowledgement comes from another process of the peer. Return the outstanding messages to the queue and
+    /// begin a new session.
     /// </summary>
     OtherIncarnation,
 
-    /// <summary>It acknowledges something that was never sent. Count a failure and begin a new session.</summary>
+    /// <summary>
+    /// The acknowledgement covers a message or marker that was never sent. Count a failure and begin a new session.
+    /// </summary>
     BeyondSent,
 
-    /// <summary>Its content is contradictory. Count a failure and begin a new session.</summary>
+    /// <summary>The acknowledgement is inconsistent. Count a failure and begin a new session.</summary>
     Malformed,
 }
 
@@ -266,35 +277,38 @@ public enum AckVerdict
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum MarkerOutcome
 {
-    /// <summary>A success: it was acknowledged in time, and enough of the messages before it had arrived.</summary>
+    /// <summary>
+    /// A success: the marker was acknowledged in time, and enough of the messages before it had arrived.
+    /// </summary>
     Success,
 
     /// <summary>
-    /// A failure: it was acknowledged in time, but too many of the messages sent since the last marker were missing.
+    /// A failure: the marker was acknowledged in time, but too many of the messages sent since the previous marker were
+    /// missing.
     /// </summary>
     Loss,
 
     /// <summary>
-    /// It was acknowledged after its deadline. Its failure was already returned as an <see cref="ExpiredMarker"/>, so
-    /// do not count it again.
+    /// The marker was acknowledged after its deadline. Its failure was already returned as an
+    /// <see cref="ExpiredMarker"/>, so do not count the failure again.
     /// </summary>
     Late,
 }
 
 /// <summary>A marker that was acknowledged.</summary>
 /// <param name="Number">The number of the marker.</param>
-/// <param name="Outcome">How it ended.</param>
+/// <param name="Outcome">The marker's outcome.</param>
 /// <param name="Latency">
-/// The time from sending to acknowledgement, even if it was late. Null if the acknowledgement was for a later marker
-/// and only covers this one, so that there is nothing to measure.
+/// The time from sending the marker to its acknowledgement, even if the acknowledgement was late. Null if the marker
+/// was acknowledged only implicitly, by the acknowledgement of a later marker.
 /// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct SettledMarker(long Number, MarkerOutcome Outcome, TimeSpan? Latency);
 
 /// <summary>A marker that was not acknowledged before its deadline. This is a failure.</summary>
 /// <param name="Number">The number of the marker.</param>
-/// <param name="SentAt">When it was sent.</param>
-/// <param name="Deadline">When it failed.</param>
+/// <param name="SentAt">When the marker was sent.</param>
+/// <param name="Deadline">The deadline that the marker missed.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct ExpiredMarker(long Number, TimeSpan SentAt, TimeSpan Deadline);
 
@@ -303,7 +317,7 @@ public readonly record struct ExpiredMarker(long Number, TimeSpan SentAt, TimeSp
 /// The sequence number of the message. Resend it with the same number, so that the receiver can detect a duplicate.
 /// </param>
 /// <param name="Item">The message.</param>
-/// <param name="Retries">How often it was sent again before.</param>
+/// <param name="Retries">How often the message has already been sent again.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct LostMessage<TItem>(long Number, TItem Item, int Retries);
 
@@ -311,8 +325,7 @@ public readonly record struct LostMessage<TItem>(long Number, TItem Item, int Re
 /// What an acknowledgement changed. All lists are ordered by number, and each message or marker is reported only once.
 /// </summary>
 /// <param name="Verdict">
-/// How the acknowledgement was judged. Unless this is <see cref="AckVerdict.Accepted"/>, only
-/// <paramref name="Expired"/> can have content.
+/// Whether the acknowledgement was accepted. If it was not, all lists except <paramref name="Expired"/> are empty.
 /// </param>
 /// <param name="Delivered">The messages that were delivered to their target.</param>
 /// <param name="Undeliverable">The messages that arrived but had no target.</param>
@@ -331,6 +344,6 @@ public sealed record AckResult<TItem>(
     IReadOnlyList<SettledMarker> Settled,
     IReadOnlyList<ExpiredMarker> Expired)
 {
-    /// <summary>The undeliverable messages that the peer could not read, in the same order.</summary>
+    /// <summary>The subset of <see cref="Undeliverable"/> that the peer could not read, in the same order.</summary>
     public IReadOnlyList<TItem> Unreadable { get; init; } = Array.Empty<TItem>();
 }

@@ -8,9 +8,14 @@ namespace CretoAkka.Core.Sessions;
 /// sequence numbers of its own, which the receiver accepts only in order.
 /// </summary>
 /// <param name="Class">The class of the stream.</param>
-/// <param name="Received">No number up to this one must be sent again.</param>
-/// <param name="Through">All numbers up to this one were delivered, except <paramref name="Exceptions"/>.</param>
-/// <param name="Deferral">Why the receiver does not accept the next number now.</param>
+/// <param name="Received">
+/// The highest sequence number received in order. The sender need not resend this number or any lower number.
+/// </param>
+/// <param name="Through">
+/// All sequence numbers up to and including this number were delivered to the target, except
+/// <paramref name="Exceptions"/>.
+/// </param>
+/// <param name="Deferral">Why the receiver cannot accept the next sequence number yet.</param>
 /// <param name="Exceptions">The numbers that were not delivered, in ascending order.</param>
 internal readonly record struct StreamReport(
     MessageClass Class, long Received, long Through, Deferral Deferral, ImmutableArray<StatusRange> Exceptions)
@@ -18,7 +23,7 @@ internal readonly record struct StreamReport(
     /// <summary>The maximum number of ranges in a report. It is part of the wire format.</summary>
     public const int MaxRanges = 256;
 
-    /// <summary>Whether a correct receiver can have written this report.</summary>
+    /// <summary>Whether the report is consistent. A correct receiver never sends an inconsistent report.</summary>
     public bool IsWellFormed
     {
         get
@@ -37,7 +42,7 @@ internal readonly record struct StreamReport(
     }
 }
 
-/// <summary>Sequence numbers with the same status, from the first to the last.</summary>
+/// <summary>A range of sequence numbers with the same status. Both ends are included.</summary>
 internal readonly record struct StatusRange(long First, long Last, DeliveryStatus Status);
 
 /// <summary>What happened to a message that was received. The values are part of the wire format.</summary>
@@ -45,13 +50,15 @@ internal enum DeliveryStatus
 {
     Delivered = 0,
 
-    /// <summary>The target has the message, and has confirmed a later one but not this one yet.</summary>
+    /// <summary>
+    /// The target has received the message but not confirmed it yet, although it has confirmed a later message.
+    /// </summary>
     Open = 1,
 
     /// <summary>There was no actor at the target's path.</summary>
     NoTarget = 2,
 
-    /// <summary>The receiver could not join or deserialize the message.</summary>
+    /// <summary>The receiver could not reassemble or deserialize the message.</summary>
     Unreadable = 3,
 
     /// <summary>The target got the message, and did not confirm it in time.</summary>
@@ -73,33 +80,46 @@ internal enum Deferral
     NoRoom = 2,
 }
 
-/// <summary>Whether the target of a session keeps up. The values are part of the wire format.</summary>
+/// <summary>
+/// Whether the target actor of a session keeps up with its messages. The values are part of the wire format.
+/// </summary>
 internal enum MailboxState
 {
     Normal = 0,
 
-    /// <summary>Its mailbox holds enough of the sender's messages. Only critical ones may follow.</summary>
+    /// <summary>
+    /// The mailbox holds too many of the sender's messages. The sender may send only critical messages.
+    /// </summary>
     Full = 1,
 
-    /// <summary>The same, because it has taken no message for a long time. The sender's circuit opens.</summary>
+    /// <summary>
+    /// The target has processed no message for a long time. The sender may send only critical messages, and its circuit
+    /// opens.
+    /// </summary>
     Stuck = 2,
 }
 
 /// <summary>The position of a frame in the streams of its session.</summary>
 /// <param name="Class">The stream of the frame's messages.</param>
 /// <param name="After">
-/// The number that was sent before the frame's first one. The frame is in order if that number was received. Numbers
-/// between the two, and between the messages of the frame, were given up.
+/// The sequence number that was sent just before the frame's first message. The frame is in order if the receiver has
+/// that number. Any numbers skipped after it, or between the frame's messages, were given up.
 /// </param>
-/// <param name="Lowest">For each stream, the lowest number that the sender still waits for.</param>
+/// <param name="Lowest">
+/// For each stream, the lowest sequence number for which the sender still expects an acknowledgement.
+/// </param>
 internal sealed record StreamPosition(MessageClass Class, long After, PerClass<long> Lowest)
 {
-    /// <summary>The bytes of a large message that the frame carries; null if it carries whole messages.</summary>
+    /// <summary>
+    /// The piece of a large message that the frame carries. Null if the frame carries whole messages.
+    /// </summary>
     public Chunk? Chunk { get; init; }
 
     /// <summary>
-    /// The frame's weight in the loss rate. The receiver adds up the weights that arrive. Segments
-    /// that are sent again count as one, or each loss would dilute itself. Bulk segments do not count.
+    /// The number of messages that the frame counts for in the loss rate. The receiver reports the sum of the weights
+    /// that arrived, and the sender compares it with the sum that was sent. All retransmitted segments in a frame
+    /// together count as one; otherwise the retransmissions after a loss would lower the loss rate. Bulk segments do
+    /// not count.
     /// </summary>
     public int Weight { get; init; }
 }

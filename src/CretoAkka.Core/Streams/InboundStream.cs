@@ -5,33 +5,37 @@ using CretoAkka.Core.Sessions;
 namespace CretoAkka.Core.Streams;
 
 /// <summary>
-/// The receiving side of one stream. It accepts numbers only in order, and keeps nothing that arrives behind a gap.
-/// Numbers come from the network and may be wrong on purpose, so no method throws. Not thread-safe.
+/// The receiving side of one stream. It accepts sequence numbers only in order, and discards anything that arrives
+/// after a gap. The numbers come from the network and may be malicious, so no method throws. Not thread-safe.
 /// </summary>
 internal sealed class InboundStream(MessageClass of)
 {
-    // The highest valid number. It is so low that additions cannot overflow.
+    // The highest valid sequence number, low enough that additions cannot overflow.
     private const long MaxNumber = 1L << 62;
 
-    // The received numbers that were not delivered, until the sender has learned that.
+    // The status of each received sequence number that was not delivered. An entry is kept until the sender's Lowest
+    // has passed it.
     private SortedDictionary<long, DeliveryStatus>? _exceptions;
     private Deferral _deferral;
 
     /// <summary>The highest number that was accepted, or that the sender has given up.</summary>
     public long Received { get; private set; }
 
-    /// <summary>The lowest number that the sender still waits for.</summary>
+    /// <summary>The lowest sequence number for which the sender still expects an acknowledgement.</summary>
     public long Lowest { get; private set; } = 1;
 
-    /// <summary>The deliveries that the target has neither confirmed nor overtaken, oldest first.</summary>
+    /// <summary>
+    /// The deliveries that await the target's confirmation, oldest first. A delivery leaves this queue when the target
+    /// confirms it or a later delivery, or when it expires.
+    /// </summary>
     public Queue<OpenDelivery> Open { get; } = [];
 
-    /// <summary>How many numbers take memory here.</summary>
+    /// <summary>The number of sequence numbers for which this stream stores an entry.</summary>
     public int Stored => Open.Count + (_exceptions?.Count ?? 0);
 
     public bool HasReport => Received > 0 || _deferral != Deferral.None;
 
-    /// <summary>Records that the sender no longer waits for numbers below this one.</summary>
+    /// <summary>Records that the sender no longer expects acknowledgements below <paramref name="lowest"/>.</summary>
     public void Advance(long lowest)
     {
         if (lowest <= Lowest || lowest > MaxNumber)
@@ -43,15 +47,19 @@ internal sealed class InboundStream(MessageClass of)
             _exceptions.Remove(first);
     }
 
-    /// <summary>Returns whether a frame that follows a number leaves no gap.</summary>
+    /// <summary>
+    /// Returns whether a frame is in order, given the sequence number that was sent just before the frame.
+    /// </summary>
     public bool IsInOrder(long after) => after <= Received;
 
     public bool IsNew(long number) => number > Received && number <= MaxNumber;
 
-    /// <summary>Accepts a new number of a frame that is in order.</summary>
+    /// <summary>Accepts a new sequence number. Its frame must be in order.</summary>
     public void Accept(long number) => (Received, _deferral) = (number, Deferral.None);
 
-    /// <summary>Leaves the next message with its sender.</summary>
+    /// <summary>
+    /// Records why the next message cannot be accepted yet. The sender keeps the message and tries again.
+    /// </summary>
     public void Defer(Deferral why) => _deferral = why;
 
     /// <summary>Sets the status of an accepted number.</summary>
@@ -63,7 +71,9 @@ internal sealed class InboundStream(MessageClass of)
             (_exceptions ??= [])[number] = status;
     }
 
-    /// <summary>Creates the report. If it has no room for all ranges, it covers fewer numbers.</summary>
+    /// <summary>
+    /// Creates the stream's report. If there are more ranges than fit, the report covers fewer sequence numbers.
+    /// </summary>
     public StreamReport Report()
     {
         var through = Open.TryPeek(out var oldest) ? Math.Max(oldest.Number, Lowest) - 1 : Received;
@@ -85,8 +95,11 @@ internal sealed class InboundStream(MessageClass of)
     }
 }
 
-/// <summary>A message that its target has got and must confirm.</summary>
-/// <param name="Delivery">The number that the target confirms. It grows across all streams and sessions.</param>
+/// <summary>A message that was delivered to its target and awaits the target's confirmation.</summary>
+/// <param name="Delivery">
+/// The delivery number, with which the target confirms the message. Delivery numbers increase across all streams and
+/// sessions.
+/// </param>
 /// <param name="Class">The stream of the message.</param>
 /// <param name="Number">The sequence number of the message.</param>
 /// <param name="Bytes">The size of the message.</param>

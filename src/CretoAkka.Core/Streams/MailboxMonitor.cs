@@ -3,38 +3,45 @@ using CretoAkka.Core.Sessions;
 namespace CretoAkka.Core.Streams;
 
 /// <summary>
-/// Decides from readings of a target's mailbox whether one peer must pause, and whether the target is stuck. Any
-/// message that the target takes is progress, whoever sent it. Not thread-safe.
+/// Decides from readings of a target actor's mailbox whether a peer must pause sending, and whether the target is
+/// stuck. Every message that the target dequeues counts as progress, regardless of its sender. Not thread-safe.
 /// </summary>
 /// <remarks>
-/// The peer may have one window in the mailbox, or what the target took of its messages in the last second if that is
-/// more. So a fast target does not run dry while the peer learns that it may go on.
+/// The mailbox may hold one window of the peer's messages, or as much as the target dequeued from this peer in the last
+/// second if that is more. The larger limit keeps a fast target busy until the peer learns that it may resume.
 /// </remarks>
 /// <param name="policy">Contains the size of a window.</param>
-/// <param name="stuckTimeout">How long the target may take nothing while messages wait.</param>
+/// <param name="stuckTimeout">
+/// How long the target may leave waiting messages in its mailbox without dequeuing any, before it counts as stuck.
+/// </param>
 internal sealed class MailboxMonitor(SessionPolicy policy, TimeSpan stuckTimeout)
 {
-    // A longer time between two readings may be a pause of the whole process, so only this part of the timeout counts.
+    // A long gap between two readings may be a pause of the whole process. Each gap therefore counts for at most
+    // stuckTimeout / MinReadings.
     private const int MinReadings = 4;
 
-    // Messages that have waited less than this may only wait for a thread.
+    // A message that has waited less than this may only be waiting for a dispatcher thread, so it does not make the
+    // mailbox count as full.
     private static readonly TimeSpan MinWait = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan RatePeriod = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan FullInterval = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan StuckInterval = TimeSpan.FromMilliseconds(250);
 
-    // The peer's frames in the mailbox. Each has left it when the target has taken so many messages.
+    // The peer's frames that are still in the mailbox. A frame has left the mailbox once _dequeued reaches the frame's
+    // Position.
     private readonly Queue<(long Position, long Bytes, TimeSpan At)> _frames = [];
     private long _waitingBytes;
-    private long _taken;
-    private (TimeSpan Ends, long Current, long Previous) _takenBytes;
+    private long _dequeued;
+    private (TimeSpan Ends, long Current, long Previous) _dequeuedBytes;
     private MailboxReading _last;
     private TimeSpan _readAt;
     private TimeSpan _withoutProgress;
 
     public MailboxState State { get; private set; }
 
-    /// <summary>When to call <see cref="Update"/> again; null: with the next frame.</summary>
+    /// <summary>
+    /// When to call <see cref="Update"/> again. Null if no reading is needed before the next frame arrives.
+    /// </summary>
     public TimeSpan? NextReading => State switch
     {
         MailboxState.Full => _readAt + FullInterval,
@@ -44,7 +51,7 @@ internal sealed class MailboxMonitor(SessionPolicy policy, TimeSpan stuckTimeout
 
     /// <summary>Applies a reading.</summary>
     /// <param name="reading">The reading.</param>
-    /// <param name="added">What the peer has put into the mailbox since the last one.</param>
+    /// <param name="added">The messages that the peer has added to the mailbox since the previous reading.</param>
     /// <param name="now">The current monotonic time.</param>
     public void Update(MailboxReading reading, (int Messages, long Bytes) added, TimeSpan now)
     {
@@ -52,42 +59,45 @@ internal sealed class MailboxMonitor(SessionPolicy policy, TimeSpan stuckTimeout
         _withoutProgress = isWaiting
             ? _withoutProgress + Times.Min(now - _readAt, stuckTimeout / MinReadings)
             : TimeSpan.Zero;
-        _taken += (reading.Taken - _last.Taken) & int.MaxValue;
+        _dequeued += (reading.Taken - _last.Taken) & int.MaxValue;
         (_last, _readAt) = (reading, now);
         if (added.Messages > 0)
         {
-            // Small messages fill a window by their number.
+            // A window is limited in messages as well as bytes, so each small message counts for at least its share of
+            // the byte limit.
             var bytes = Math.Max(added.Bytes, (long)added.Messages * policy.WindowBytes / policy.WindowMessages);
-            _frames.Enqueue((_taken + reading.Waiting, bytes, now));
+            _frames.Enqueue((_dequeued + reading.Waiting, bytes, now));
             _waitingBytes += bytes;
         }
-        RemoveTaken(now);
+        RemoveDequeued(now);
         State = _withoutProgress >= stuckTimeout ? MailboxState.Stuck
             : IsFull(now) ? MailboxState.Full
             : MailboxState.Normal;
     }
 
-    private void RemoveTaken(TimeSpan now)
+    private void RemoveDequeued(TimeSpan now)
     {
-        if (now >= _takenBytes.Ends)
-            _takenBytes = (now + RatePeriod, 0, now < _takenBytes.Ends + RatePeriod ? _takenBytes.Current : 0);
-        while (_frames.TryPeek(out var oldest) && (oldest.Position <= _taken || _last.Waiting == 0))
+        if (now >= _dequeuedBytes.Ends)
+            _dequeuedBytes = (now + RatePeriod, 0, now < _dequeuedBytes.Ends + RatePeriod ? _dequeuedBytes.Current : 0);
+        while (_frames.TryPeek(out var oldest) && (oldest.Position <= _dequeued || _last.Waiting == 0))
         {
             _waitingBytes -= _frames.Dequeue().Bytes;
-            _takenBytes.Current += oldest.Bytes;
+            _dequeuedBytes.Current += oldest.Bytes;
         }
     }
 
     private bool IsFull(TimeSpan now)
     {
-        var limit = Math.Max(policy.WindowBytes, _takenBytes.Current + _takenBytes.Previous);
+        var limit = Math.Max(policy.WindowBytes, _dequeuedBytes.Current + _dequeuedBytes.Previous);
         return State == MailboxState.Normal
             ? _waitingBytes >= limit && now - _frames.Peek().At >= MinWait
             : _waitingBytes > limit / 2;
     }
 }
 
-/// <summary>What a mailbox shows at one moment.</summary>
-/// <param name="Taken">Grows by one with each message that the actor takes, and wraps around to 0.</param>
+/// <summary>A snapshot of a mailbox's counters.</summary>
+/// <param name="Taken">
+/// The number of messages that the actor has dequeued. It wraps around to 0 after <see cref="int.MaxValue"/>.
+/// </param>
 /// <param name="Waiting">The number of messages in the mailbox.</param>
 internal readonly record struct MailboxReading(int Taken, int Waiting);

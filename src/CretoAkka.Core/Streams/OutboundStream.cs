@@ -5,19 +5,19 @@ namespace CretoAkka.Core.Streams;
 
 /// <summary>
 /// The sending side of one stream. It numbers segments, and keeps them until they are acknowledged. After a loss it
-/// goes back to the first missing number and sends all later ones again (go-back-N), because the receiver keeps nothing
-/// that arrives behind a gap. Not thread-safe.
+/// resends everything from the first missing sequence number on (go-back-N), because the receiver discards anything
+/// that arrives after a gap. Not thread-safe.
 /// </summary>
 /// <remarks>
-/// A message is given up by ending it in its queue. Its segments are then skipped, and stay in the window until the
-/// receiver has learned that from <see cref="Lowest"/>.
+/// To give up a message, end it in its queue. The stream then skips the message's segments. They stay in the window
+/// until the receiver has learned from <see cref="Lowest"/> that they were given up.
 /// </remarks>
 internal sealed class OutboundStream<TItem>(MessageClass of)
 {
     private const int MinRing = 16;
     private const int MaxIdleRing = 256;
 
-    // The segments from _first to Last.
+    // A ring buffer of the segments with the sequence numbers _first to Last.
     private Segment<TItem>[] _ring = [];
     private long _first = 1;
     private long _firstWanted = 1;
@@ -30,25 +30,32 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     private long _openBytes;
 
     private int _partialOffset;
-    private bool _hasAsked;
+    private bool _isRetryInFlight;
 
     public MessageClass Class => of;
 
     public StreamWindow Window { get; } = new(of == MessageClass.Bulk);
 
-    /// <summary>The highest number that was assigned; 0 if there is none.</summary>
+    /// <summary>The highest sequence number that was assigned, or 0 if no segment was added yet.</summary>
     public long Last { get; private set; }
 
-    /// <summary>The number that the next segment follows, see <see cref="StreamPosition.After"/>.</summary>
+    /// <summary>
+    /// The sequence number that was sent just before the next segment, see <see cref="StreamPosition.After"/>.
+    /// </summary>
     public long After { get; private set; }
 
-    /// <summary>The message of which only some chunks have numbers yet; null if there is none.</summary>
+    /// <summary>
+    /// The large message that is only partly split into chunks so far, or null if there is no such message.
+    /// </summary>
     public Pending<TItem>? Partial { get; private set; }
 
-    /// <summary>Why the receiver leaves messages with this sender. One message for each marker asks again.</summary>
+    /// <summary>
+    /// Why the receiver is not accepting messages. While it is not, the stream retries with a single segment after each
+    /// acknowledged marker.
+    /// </summary>
     public Deferral Deferral { get; private set; }
 
-    /// <summary>Whether nothing is sent, because the link is drained for a measurement.</summary>
+    /// <summary>Whether sending is paused to let the link drain for a round-trip measurement.</summary>
     public bool IsPaused { get; set; }
 
     public bool HasUnacknowledged => _first <= Last || _open?.Count > 0;
@@ -56,14 +63,19 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     /// <summary>Whether segments wait to be sent again.</summary>
     public bool IsRewound => _next <= Last;
 
-    /// <summary>The bytes that are on their way, or in the mailbox of a target that confirms them.</summary>
+    /// <summary>
+    /// The bytes that are in transit, or that are in the mailbox of a target that must still confirm them.
+    /// </summary>
     public long BytesInLink => PositionOf(_next) - PositionOf(_first);
 
     public long BytesInFlight => BytesInLink + _openBytes;
 
     public int SegmentsInFlight => (int)(_next - _first) + (_open?.Count ?? 0);
 
-    /// <summary>The lowest number whose message has not ended, or the next number if there is none.</summary>
+    /// <summary>
+    /// The lowest sequence number whose message is still in flight, or the next number to assign if no message is in
+    /// flight.
+    /// </summary>
     public long Lowest
     {
         get
@@ -87,9 +99,12 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
 
     private ref Segment<TItem> this[long number] => ref _ring[number & (_ring.Length - 1)];
 
-    /// <summary>Returns whether a segment may leave now. One that is larger than the window leaves alone.</summary>
+    /// <summary>
+    /// Returns whether the window has room for a segment. A segment that is larger than the window may be sent when
+    /// nothing else is in flight.
+    /// </summary>
     public bool HasRoom(int bytes, SessionPolicy policy) => !IsPaused
-        && !_hasAsked
+        && !_isRetryInFlight
         && (SegmentsInFlight == 0
             || (BytesInFlight + bytes <= Window.Bytes(policy) && SegmentsInFlight < Window.Messages(policy)));
 
@@ -97,7 +112,10 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     public int NextBytes(Pending<TItem> message, int chunkBytes) =>
         Math.Min(chunkBytes, message.Bytes - (message == Partial ? _partialOffset : 0));
 
-    /// <summary>Numbers the next bytes of a message. They become the <see cref="Next"/> segment.</summary>
+    /// <summary>
+    /// Creates a segment from the next bytes of a message and gives it a sequence number. It becomes the
+    /// <see cref="Next"/> segment.
+    /// </summary>
     public void Add(Pending<TItem> message, int bytes)
     {
         var offset = message == Partial ? _partialOffset : 0;
@@ -109,7 +127,8 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     }
 
     /// <summary>
-    /// Skips a number for the ended <see cref="Partial"/> message, so that the peer frees its chunks.
+    /// Abandons the <see cref="Partial"/> message after it was given up. This uses up a sequence number that is never
+    /// sent, which tells the peer to discard the chunks that it has.
     /// </summary>
     public void AbandonPartial()
     {
@@ -118,15 +137,15 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     }
 
     /// <summary>Records that the <see cref="Next"/> segment is sent, and returns its number.</summary>
-    /// <param name="marker">The first marker that will follow it.</param>
+    /// <param name="marker">The number of the first marker that will be sent after the segment.</param>
     public long Send(long marker)
     {
         Next.JudgedBy = marker;
-        _hasAsked = Deferral != Deferral.None;
+        _isRetryInFlight = Deferral != Deferral.None;
         return After = _next++;
     }
 
-    /// <summary>Passes over the <see cref="Next"/> segment, whose message has ended.</summary>
+    /// <summary>Skips the <see cref="Next"/> segment, because its message has ended.</summary>
     public void Skip() => _next++;
 
     /// <summary>Applies a valid report.</summary>
@@ -137,7 +156,7 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     {
         if (report.Received >= _received)
         {
-            _hasAsked &= report.Received == _received && report.Deferral != Deferral.None;
+            _isRetryInFlight &= report.Received == _received && report.Deferral != Deferral.None;
             (_received, Deferral) = (report.Received, report.Deferral);
             (_next, After) = (Math.Max(_next, _received + 1), Math.Max(After, _received));
         }
@@ -157,11 +176,14 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
         return (segments - SegmentsInFlight, bytes - BytesInFlight);
     }
 
-    /// <summary>Goes back to the first missing number, if a marker that was sent after it has arrived.</summary>
+    /// <summary>
+    /// Rewinds the stream to the first missing sequence number, if a marker that was sent after that number has been
+    /// acknowledged.
+    /// </summary>
     /// <param name="marker">The acknowledged marker.</param>
     /// <returns>
-    /// Whether the <see cref="Next"/> segment was lost. Later ones may only have arrived behind it, and deferred ones
-    /// did arrive.
+    /// True if the <see cref="Next"/> segment counts as lost. False if the stream was not rewound, if the receiver
+    /// deferred the segment, or if the receiver may have discarded it only because of an earlier gap.
     /// </returns>
     public bool RewindIfMissing(long marker)
     {
@@ -170,12 +192,12 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
             missing++;
         if (missing == _next || this[missing].JudgedBy > marker)
             return false;
-        (_next, After, _hasAsked) = (missing, _received, false);
+        (_next, After, _isRetryInFlight) = (missing, _received, false);
         return missing == _received + 1 && Deferral == Deferral.None;
     }
 
     /// <summary>
-    /// Returns the messages that have segments here, in order. A large one is returned several times.
+    /// Returns the message of each stored segment, in order. A message with several chunks is returned several times.
     /// </summary>
     public IEnumerable<Pending<TItem>> Messages()
     {
@@ -187,7 +209,7 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
             yield return partial;
     }
 
-    /// <summary>Releases a large ring if it is empty.</summary>
+    /// <summary>Frees the ring buffer if it is large and empty.</summary>
     public void Trim()
     {
         if (_first > Last && _ring.Length > MaxIdleRing)
@@ -230,7 +252,7 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
         _ring = larger;
     }
 
-    // Finds the status of ascending numbers. Each range is visited once.
+    // Looks up the status of an ascending series of sequence numbers in a single pass over the ranges.
     private struct StatusCursor(StreamReport report)
     {
         private int _at;
@@ -245,7 +267,7 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     }
 }
 
-/// <summary>What one sequence number stands for: a whole message, or a chunk of a large one.</summary>
+/// <summary>The data that one sequence number covers: a whole message, or a chunk of a large message.</summary>
 internal struct Segment<TItem>
 {
     public Pending<TItem> Message;
@@ -255,7 +277,8 @@ internal struct Segment<TItem>
     // The bytes of all earlier segments of the stream.
     public long Position;
 
-    // The first marker after the segment was last sent. If that marker arrived and the segment did not, it is missing.
+    // The first marker sent after the segment's last transmission. If that marker arrived and the segment did not, the
+    // segment is missing.
     public long JudgedBy;
     public int Retries;
 

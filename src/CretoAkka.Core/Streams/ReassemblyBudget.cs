@@ -1,24 +1,34 @@
 namespace CretoAkka.Core.Streams;
 
 /// <summary>
-/// Joins the chunks of large messages, and bounds the memory of unfinished ones over all peers. Thread-safe.
+/// Reassembles large messages from their chunks, and limits the total memory of incomplete messages across all peers.
+/// Thread-safe.
 /// </summary>
 /// <remarks>
-/// A message reserves its whole size with its first chunk, so every message that has begun can end. Memory is
-/// allocated only as data arrives. A message that finds no room stays with its sender, who asks again; senders get room
-/// in the order in which they first asked. While one waits, a reservation that is older than the timeout is revoked. So
-/// a peer that never finishes its messages delays the large messages of others, but cannot stop them.
+/// <para>
+/// A message reserves its whole size when its first chunk arrives, so every message that has begun has room to
+/// complete. Memory is allocated only as data arrives.
+/// </para>
+/// <para>
+/// If there is no room, the sender keeps the message and tries again. Senders get room in the order in which they first
+/// asked. While a sender is waiting, reservations older than the timeout are revoked. A peer that never completes its
+/// messages can therefore delay the large messages of other peers, but cannot block them.
+/// </para>
 /// </remarks>
 /// <param name="maxBytes">The limit for all reservations together.</param>
-/// <param name="timeout">How long a message may keep its reservation while others wait.</param>
+/// <param name="timeout">How long a message may keep its reservation while other messages wait for room.</param>
 internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
 {
-    /// <summary>Messages up to this size need no reservation. One frame of Akka.Remote could hold as much.</summary>
+    /// <summary>
+    /// Messages up to this size need no reservation, because a single Akka.Remote frame could already use this much
+    /// memory.
+    /// </summary>
     public const int FreeBytes = 128 * 1024;
 
     private const int Growth = 4;
 
-    // A sender asks again with each marker, at least once in a keep-alive interval.
+    // A waiting sender tries again after each marker, so at least once per keep-alive interval. A sender that is silent
+    // for this long loses its position in the waiting list.
     private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
@@ -29,8 +39,10 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
     /// <summary>The bytes that unfinished messages have reserved.</summary>
     public long Reserved => Volatile.Read(ref _reserved);
 
-    /// <summary>Begins a message; null if there is no room for it now.</summary>
-    /// <param name="stream">Identifies who asks, so that it keeps its position among those that wait.</param>
+    /// <summary>Begins to reassemble a message. Returns null if there is no room for the message now.</summary>
+    /// <param name="stream">
+    /// Identifies the requesting stream, so that it keeps its position in the waiting list between attempts.
+    /// </param>
     /// <param name="total">The size of the message. At most the limit of this budget.</param>
     /// <param name="now">The current monotonic time.</param>
     public Reassembly? TryBegin(object stream, int total, TimeSpan now)
@@ -57,7 +69,7 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
         }
     }
 
-    /// <summary>Removes a stream that has ended from those that wait.</summary>
+    /// <summary>Removes a stream from the waiting list, because the stream has ended.</summary>
     public void StopWaiting(object stream)
     {
         lock (_lock)
@@ -105,10 +117,11 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
     }
 }
 
-/// <summary>A message of which some chunks have arrived. Only its <see cref="ReassemblyBudget"/> changes it.</summary>
+/// <summary>A partly received message. Only its <see cref="ReassemblyBudget"/> may change it.</summary>
 internal sealed class Reassembly(int total, TimeSpan beganAt)
 {
-    // Null once the message is released, which another thread may do.
+    // Null once the message has been released. Another thread may release the message at any time by revoking its
+    // reservation.
     internal byte[]? Buffer = [];
 
     public int Total => total;

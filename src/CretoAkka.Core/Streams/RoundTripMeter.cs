@@ -2,11 +2,14 @@ using CretoAkka.Core.Sessions;
 
 namespace CretoAkka.Core.Streams;
 
-/// <summary>Measures the round trip of a link without the time that data waits in it. Not thread-safe.</summary>
+/// <summary>
+/// Measures the round-trip time of a link, excluding the time that data spends queued in the link. Not thread-safe.
+/// </summary>
 /// <remarks>
-/// A window that followed the latency under load would lengthen the link's queue, and so itself, without end. Only a
-/// marker that leaves behind almost no data measures the round trip. Under constant load there is none, so the sender
-/// drains the link now and then, as BBR does. That costs one round trip in twenty or less.
+/// If the window were sized from the latency under load, a larger window would lengthen the queue, which would enlarge
+/// the window again without end. So the round trip is measured only by a marker that has almost no data ahead of it.
+/// Under constant load no such marker occurs, so the sender periodically lets the link drain, as BBR does. This costs
+/// at most one round trip in twenty.
 /// </remarks>
 internal sealed class RoundTripMeter
 {
@@ -17,16 +20,19 @@ internal sealed class RoundTripMeter
     private TimeSpan _latestLatency;
     private TimeSpan _measuredAt;
 
-    // The marker that measures the round trip; 0 if none is in flight.
+    // The marker in flight that measures the round-trip time, or 0.
     private long _timedMarker;
 
-    /// <summary>The round trip; zero before the first marker is acknowledged.</summary>
+    /// <summary>The round-trip time. Zero until the first marker is acknowledged.</summary>
     public TimeSpan Value { get; private set; }
 
-    /// <summary>When to stop waiting for the link to drain; null if it is not being drained.</summary>
+    /// <summary>When to stop waiting for the link to drain. Null if the link is not being drained.</summary>
     public TimeSpan? DrainDeadline { get; private set; }
 
-    /// <summary>Begins to drain the link if the last measurement is old. Call it when a window is full.</summary>
+    /// <summary>
+    /// Begins to drain the link if the last measurement is old, and returns whether draining began. Call this method
+    /// when a window is full.
+    /// </summary>
     public bool TryBeginDrain(TimeSpan now)
     {
         if (DrainDeadline is not null || _timedMarker != 0 || Value == TimeSpan.Zero
@@ -38,8 +44,11 @@ internal sealed class RoundTripMeter
 
     public void EndDrain(TimeSpan now) => (DrainDeadline, _measuredAt) = (null, now);
 
-    /// <summary>Records that a marker leaves behind almost no data.</summary>
-    public void Time(long marker)
+    /// <summary>
+    /// Chooses a marker to measure the round-trip time, unless a measurement is already running. Call it for a marker
+    /// that has almost no data ahead of it.
+    /// </summary>
+    public void MeasureWith(long marker)
     {
         if (_timedMarker == 0)
             _timedMarker = marker;

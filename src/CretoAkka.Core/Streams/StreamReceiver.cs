@@ -9,14 +9,16 @@ namespace CretoAkka.Core.Streams;
 /// confirmation. It decides when to acknowledge. Not thread-safe.
 /// </summary>
 /// <remarks>
-/// A marker is answered when the target has confirmed every earlier delivery, or a later one. A target that confirms a
-/// later delivery is working, so the overtaken ones hold nothing back, and end as unconfirmed at their deadline.
+/// A marker is acknowledged once the target has confirmed every delivery before the marker, or any delivery after it. A
+/// target that confirms a later delivery is evidently working. So the earlier deliveries that it has skipped (the
+/// overtaken deliveries) do not delay markers; they end as unconfirmed at their deadline.
 /// </remarks>
 internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long incarnation)
 {
     private const int MaxExpiredPerTimeout = 32;
 
-    // Markers come from the network, so their number needs a bound. A later marker also covers the earlier ones.
+    // Markers come from the network, so the number of stored markers must be bounded. Dropping the oldest is safe,
+    // because a later marker also covers earlier markers.
     private const int MaxWaitingMarkers = 64;
     private const int MinStored = 16_384;
 
@@ -30,12 +32,15 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     private long _lastDelivery;
     private long _expired;
 
-    // The weight of the frames that arrived, in any order. The sender compares this with what it sent.
+    // The total weight of the frames that have arrived, in order or not. The sender compares it with the weight that it
+    // sent to get the loss rate.
     private long _arrived;
     private (long Number, long Arrived) _marker;
     private (int Messages, long Bytes) _unacknowledged;
 
-    /// <summary>When the next acknowledgement must leave; null if there is nothing to acknowledge.</summary>
+    /// <summary>
+    /// The time by which the next acknowledgement must be sent. Null if there is nothing to acknowledge.
+    /// </summary>
     public TimeSpan? AckDueAt { get; private set; }
 
     public InboundStream this[MessageClass of] => _streams[of.Index];
@@ -48,10 +53,14 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
         _arrived += Math.Clamp(position.Weight, 0, policy.FrameMessages);
     }
 
-    /// <summary>Returns whether a stream has memory for another number that is open or not delivered.</summary>
+    /// <summary>
+    /// Returns whether a stream has room to store another unconfirmed or undelivered sequence number.
+    /// </summary>
     public bool HasRoom(MessageClass of) => this[of].Stored < Math.Max(MinStored, policy.Span);
 
-    /// <summary>Schedules the acknowledgement of a segment that needs no confirmation, or has one.</summary>
+    /// <summary>
+    /// Schedules the acknowledgement of a segment that needs no further confirmation from the target.
+    /// </summary>
     public void Acknowledge(int bytes, TimeSpan now)
     {
         _unacknowledged = (_unacknowledged.Messages + 1, _unacknowledged.Bytes + bytes);
@@ -81,10 +90,16 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
         _lastDelivery = delivery.Delivery;
     }
 
-    /// <summary>Records a delivery that nothing waits for. Its confirmation still overtakes earlier ones.</summary>
+    /// <summary>
+    /// Records a delivery whose confirmation is not awaited. If the target confirms it anyway, earlier deliveries still
+    /// count as overtaken.
+    /// </summary>
     public void Skip(long delivery) => _lastDelivery = delivery;
 
-    /// <summary>Records a confirmation of the target. One for a delivery that is not open changes nothing.</summary>
+    /// <summary>
+    /// Records that the target has confirmed a delivery. Earlier deliveries that are still unconfirmed count as
+    /// overtaken.
+    /// </summary>
     public void Confirm(long delivery, TimeSpan now)
     {
         if (_overtaken?.Remove(delivery, out var late) == true)
@@ -104,11 +119,13 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
         AnswerWaitingMarkers(now);
     }
 
-    /// <summary>Returns when <see cref="Expire"/> has something to do; null if no delivery is open.</summary>
+    /// <summary>
+    /// Returns the next time at which <see cref="Expire"/> must be called. Null if no delivery awaits confirmation.
+    /// </summary>
     public TimeSpan? NextExpiry(TimeSpan timeout) =>
         Times.Earliest(_overtakenSince, OldestOpen() is { } oldest ? WaitsSince(oldest) : null) + timeout;
 
-    /// <summary>Ends the deliveries that were not confirmed in time, and returns their number.</summary>
+    /// <summary>Ends the deliveries that were not confirmed in time, and returns how many there were.</summary>
     public int Expire(TimeSpan timeout, TimeSpan now)
     {
         var count = _overtakenSince + timeout <= now ? ExpireOvertaken(timeout, now) : 0;
@@ -139,8 +156,9 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
         };
     }
 
-    // A target that confirms nothing may be stuck. If all its deliveries ended together, its sender would fill its
-    // mailbox with another window. So only a few end in each timeout, unless the sender has given them up.
+    // Returns the time from which a delivery's timeout runs. A target that confirms nothing may be stuck. If all its
+    // deliveries expired together, the sender would add another full window to its mailbox. So the timeout restarts
+    // after every MaxExpiredPerTimeout expiries, except for deliveries that the sender has given up.
     private TimeSpan WaitsSince(in OpenDelivery oldest) =>
         oldest.Number < this[oldest.Class].Lowest ? oldest.At : Times.Max(oldest.At, _lastExpiry);
 

@@ -3,24 +3,28 @@ using CretoAkka.Core.Sessions;
 namespace CretoAkka.Core.Streams;
 
 /// <summary>
-/// Decides how much of one stream may be unacknowledged: what the peer acknowledged in the last two round trips. That
-/// is twice the link's bandwidth times its round trip, so the link stays full, and little waits in a slow one. While
-/// only the window limits the sender, it grows by about 60 % in each round trip. Not thread-safe.
+/// Sizes the send window of one stream. The window is the amount that the peer acknowledged in the last two round
+/// trips, which is twice the bandwidth-delay product. This keeps the link full, and keeps little data queued in a slow
+/// link. If the window is the only bottleneck, it grows by about 60 % per round trip. Not thread-safe.
 /// </summary>
-/// <param name="isBulk">Whether the stream gives way to others. Its window then keeps the link's queue short.</param>
+/// <param name="isBulk">
+/// Whether this is the bulk stream. Its window is kept smaller, so that bulk data queued in the link does not delay
+/// other classes.
+/// </param>
 internal sealed class StreamWindow(bool isBulk)
 {
     /// <summary>The smallest window of the bulk stream, and the smallest chunk.</summary>
     public const int MinBulkBytes = 16 * 1024;
 
-    // On a short link, two round trips are less than the delays in both processes. So the window covers a longer
-    // period there, up to a size beyond which loopback gets no faster.
+    // On a short link, the processing delays at both ends exceed two round trips, so the window covers MinPeriod
+    // instead. That larger window is capped at this size, beyond which loopback gets no faster.
     private const int MaxShortLinkBytes = 768 * 1024;
     private const int BulkShareOfPeriod = 5;
     private const int BucketsPerPeriod = 16;
 
-    // 1 Mbit/s in bytes. The window is at least what such a link carries in one period, so that bulk messages speed up
-    // sooner on a long link. If the link is that slow, other messages wait behind them for two round trips.
+    // 1 Mbit/s, in bytes per second. The window is at least what such a link carries in one period (up to WindowBytes),
+    // so that bulk transfers speed up sooner on a long link. The price: if the link really is that slow, other messages
+    // wait behind bulk data for two round trips.
     private const int SlowLinkRate = 125_000;
 
     private static readonly TimeSpan MinPeriod = TimeSpan.FromMilliseconds(100);
@@ -38,10 +42,11 @@ internal sealed class StreamWindow(bool isBulk)
         ? (int)Math.Max(policy.WindowMessages, (long)policy.WindowMessages * Bytes(policy) / policy.WindowBytes)
         : policy.WindowMessages;
 
-    /// <summary>Records an acknowledgement, which may cover nothing new.</summary>
+    /// <summary>Resizes the window after an acknowledgement. The acknowledgement may cover nothing new.</summary>
     public void OnAck(int messages, long bytes, SessionPolicy policy, TimeSpan roundTrip, TimeSpan now)
     {
-        // Small messages fill the window by their number, so they count as if they had filled its bytes.
+        // A window is limited in messages as well as bytes, so each small message counts for at least its share of the
+        // byte limit.
         if (policy.WindowMessagesGrow)
             bytes = Math.Max(bytes, (long)messages * policy.WindowBytes / policy.WindowMessages);
         var period = Times.Max(MinPeriod, 2 * roundTrip);
@@ -52,7 +57,7 @@ internal sealed class StreamWindow(bool isBulk)
         _wanted = Math.Max(_wanted, (long)Math.Min(policy.WindowBytes, SlowLinkRate * period.TotalSeconds));
     }
 
-    // Returns the bytes that were acknowledged within the period.
+    // Adds acknowledged bytes, and returns the total acknowledged within the last period.
     private long Add(long bytes, TimeSpan period, TimeSpan now)
     {
         if (now - _current.Start >= period / BucketsPerPeriod)

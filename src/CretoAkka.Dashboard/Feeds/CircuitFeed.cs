@@ -7,8 +7,9 @@ using CretoAkka.Dashboard.Json;
 namespace CretoAkka.Dashboard.Feeds;
 
 /// <summary>
-/// While a client is connected, reads the circuits periodically and after each change, and sends every client the same
-/// frame. A slow client loses older frames instead of delaying the others. Thread-safe.
+/// Streams the state of the circuits to the connected clients. While any client is connected, the feed reads the
+/// circuits periodically and after each change, and sends all clients the same frame. A slow client loses older frames
+/// instead of delaying other clients. Thread-safe.
 /// </summary>
 internal sealed class CircuitFeed : IDisposable
 {
@@ -28,20 +29,25 @@ internal sealed class CircuitFeed : IDisposable
 
     /// <summary>Creates a feed without clients.</summary>
     /// <param name="source">The circuits to read.</param>
-    /// <param name="clientLimit">Limits the number of clients, together with the other feeds that share it.</param>
+    /// <param name="clientLimit">
+    /// The limit on the number of clients, which this feed shares with the node's other feeds.
+    /// </param>
     public CircuitFeed(CircuitSource source, ClientLimit clientLimit)
     {
         (_source, _clientLimit) = (source, clientLimit);
         source.Timeline.OnAdded = Wake;
     }
 
-    /// <summary>Identifies this timeline: a new process has another value.</summary>
+    /// <summary>
+    /// A random id of the timeline. It changes when the process restarts, which tells a client that the entry numbers
+    /// have started again.
+    /// </summary>
     public string Instance { get; } = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(6));
 
     /// <summary>The number of connected clients.</summary>
     public int Clients => _clients.Length;
 
-    /// <summary>Connects a client; null if the maximum is reached or the host is stopping.</summary>
+    /// <summary>Connects a client. Returns null if the client limit is reached or the host is stopping.</summary>
     public FeedClient? Join()
     {
         lock (_lock)
@@ -86,8 +92,8 @@ internal sealed class CircuitFeed : IDisposable
     /// <summary>Reads the current state as a frame.</summary>
     public FeedFrame Read()
     {
-        // Read the entry number before the state. An entry that is added in between is reflected in this state, and is
-        // sent with the next frame.
+        // Read the number of the last entry before reading the state, so that a client never gets an entry that its
+        // state does not reflect yet. An entry that is added in between is sent with the next frame.
         var last = _source.Timeline.Last;
         var node = _source.Read();
         var state = JsonSerializer.Serialize(node, DashboardJson.Default.NodeJson);
@@ -122,8 +128,8 @@ internal sealed class CircuitFeed : IDisposable
             _changed.Release();
     }
 
-    // Publishes a frame and returns the time until the next; null if the host's code threw, as it may while a node
-    // restarts. The next tick tries again, and until then the page shows that its frame is stale.
+    // Publishes a frame and returns the time until the next frame. Returns null if the host's code throws, which may
+    // happen while a node restarts. The next tick tries again; until then the page shows its frame as stale.
     private TimeSpan? Offer()
     {
         try
@@ -160,17 +166,18 @@ internal sealed class CircuitFeed : IDisposable
 
 /// <summary>A state of the node that is sent to clients. Immutable; all clients share it.</summary>
 /// <param name="State">The node, as JSON.</param>
-/// <param name="LastEntry">The number of the newest timeline entry at that time.</param>
+/// <param name="LastEntry">The number of the newest timeline entry when the state was read.</param>
 /// <param name="Peers">The number of circuits in the state.</param>
 internal sealed record FeedFrame(string State, long LastEntry, int Peers);
 
 /// <summary>
-/// One connected client and the frames that wait for it. If too many wait, a new frame replaces the oldest.
+/// One connected client and its queue of frames. If the queue is full, a new frame replaces the oldest frame.
 /// </summary>
 internal sealed class FeedClient
 {
     /// <summary>
-    /// The maximum number of waiting frames. Dropping an old one loses nothing: a newer frame holds the whole state.
+    /// The maximum number of queued frames. Dropping an old frame loses nothing, because each frame holds the whole
+    /// state.
     /// </summary>
     public const int Capacity = 4;
 
@@ -192,8 +199,8 @@ internal sealed class FeedClient
 }
 
 /// <summary>
-/// Limits how many clients may be connected to a node at once, over all its feeds, because they all use the resources
-/// of the same node. Thread-safe.
+/// Limits the number of clients that are connected to a node at once. All feeds of the node share one limit, because
+/// they use the same resources. Thread-safe.
 /// </summary>
 /// <param name="maxClients">The maximum.</param>
 internal sealed class ClientLimit(int maxClients)
@@ -203,7 +210,7 @@ internal sealed class ClientLimit(int maxClients)
 
     private int _free = maxClients;
 
-    /// <summary>Acquires a slot; false if none is free.</summary>
+    /// <summary>Acquires a slot. Returns false if no slot is free.</summary>
     public bool TryAcquire()
     {
         if (Interlocked.Decrement(ref _free) >= 0)

@@ -4,10 +4,10 @@ using CretoAkka.Dashboard.Json;
 namespace CretoAkka.Dashboard.Feeds;
 
 /// <summary>
-/// Finds the circuits to show, also after the node has restarted, and keeps their timeline. Thread-safe.
+/// Finds the circuits to show, even after the node has restarted, and holds their timeline. Thread-safe.
 /// </summary>
 /// <param name="options">The options that the host has set.</param>
-/// <param name="circuits">Returns the circuits; null while the node is down.</param>
+/// <param name="circuits">Returns the circuits, or null while the node is down.</param>
 /// <param name="timeline">The timeline of the circuits.</param>
 /// <param name="watch">Subscribes to the events of the circuits.</param>
 internal sealed class CircuitSource(
@@ -26,21 +26,21 @@ internal sealed class CircuitSource(
         options.Settings ?? (Find() ?? _last)?.Settings.Dashboard ?? DashboardSettings.ReadOnly;
 
     /// <summary>
-    /// The additional commands of the application; null if there are none, or if control is not allowed.
+    /// The additional commands of the application. Null if there are no such commands or control is not allowed.
     /// </summary>
     public DashboardPanel? Panel => Settings.AllowControl ? options.Panel : null;
 
     /// <summary>
-    /// The instance of the circuits, also while the node is down; empty: the circuits without a name.
+    /// The instance name of the circuits, which is remembered while the node is down. Empty for the unnamed instance.
     /// </summary>
     public string Instance => _last?.Instance ?? "";
 
-    /// <summary>Returns the circuits and subscribes to their events; null while the node is down.</summary>
+    /// <summary>Returns the circuits and subscribes to their events. Returns null while the node is down.</summary>
     public PeerCircuits? Find()
     {
         if (circuits() is not { } now || now.ActorSystem.WhenTerminated.IsCompleted)
             return null;
-        watch.Follow(now.ActorSystem);
+        watch.Subscribe(now.ActorSystem);
         return _last = now;
     }
 
@@ -71,11 +71,11 @@ internal sealed class CircuitSource(
             var evidence = quorum.Charged.Contains(peer.Peer)
                 ? Timeline.EvidenceAgainst(peer.Peer)?.ToString() ?? "Reported"
                 : null;
-            var lately = Timeline.Recent.Of(peer);
+            var recent = Timeline.Recent.Of(peer);
             return CircuitReading.Read(peer, quorum.Membership, evidence) with
             {
-                Trouble = Troubles.Of(peer, evidence, lately, Timeline.Outages, runbook),
-                Lately = lately,
+                Trouble = Troubles.Of(peer, evidence, recent, Timeline.Outages, runbook),
+                Lately = recent,
             };
         }
     }

@@ -2,13 +2,14 @@ using System.Collections.Concurrent;
 
 namespace CretoAkka.Dashboard.Feeds;
 
-/// <summary>Circuits that the page can show, and the feed of their state.</summary>
+/// <summary>One instance of circuits that the page can show, with the feed of its state.</summary>
 /// <param name="Source">The circuits.</param>
 /// <param name="Feed">Sends their state to clients.</param>
 internal sealed record CircuitView(CircuitSource Source, CircuitFeed Feed);
 
 /// <summary>
-/// Holds the circuits that the host has chosen, and every named instance of the same actor system. Thread-safe.
+/// Holds a view of the circuits that the host has chosen, and of each named instance in the same actor system.
+/// Thread-safe.
 /// </summary>
 internal sealed class CircuitViews : IDisposable
 {
@@ -18,7 +19,7 @@ internal sealed class CircuitViews : IDisposable
     private readonly CircuitDashboardOptions _options;
     private readonly Timelines _timelines;
     private readonly SystemWatch _watch;
-    private bool _disposed; // Under the lock.
+    private bool _disposed; // Guarded by _lock.
 
     public CircuitViews(CircuitDashboardOptions options, Func<PeerCircuits?> circuits, TimeProvider time)
     {
@@ -31,8 +32,8 @@ internal sealed class CircuitViews : IDisposable
     /// <summary>The view for requests that name no instance.</summary>
     public CircuitView Main { get; }
 
-    /// <summary>Returns the view of an instance; null if there is no such instance.</summary>
-    /// <param name="instance">The name of the instance; null: the circuits that the host has chosen.</param>
+    /// <summary>Returns the view of an instance, or null if there is no such instance.</summary>
+    /// <param name="instance">The name of the instance. Null selects the circuits that the host has chosen.</param>
     public CircuitView? Of(string? instance)
     {
         if (instance is null)

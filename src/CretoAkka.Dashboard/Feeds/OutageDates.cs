@@ -4,24 +4,26 @@ using CretoAkka.Core.Circuits;
 namespace CretoAkka.Dashboard.Feeds;
 
 /// <summary>
-/// Assigns wall-clock start times to the outages of peers. An outage keeps its start time however often it is read, so
-/// the time identifies the readings and events of one outage. Thread-safe.
+/// Assigns wall-clock start times to the outages of peers. Every reading of an outage gets the same start time, so that
+/// time identifies which readings and events belong to the same outage. Thread-safe.
 /// </summary>
 internal sealed class OutageDates(TimeProvider time)
 {
     /// <summary>
-    /// A circuit with more outages than this within <see cref="FlappingWindow"/> is flapping, as in the alert.
+    /// A circuit is flapping if it has more outages than this within <see cref="FlappingWindow"/>. The CircuitFlapping
+    /// alert uses the same rule.
     /// </summary>
     private const int FlappingAbove = 3;
 
     private static readonly TimeSpan FlappingWindow = TimeSpan.FromMinutes(15);
 
-    // Two readings of one outage's start differ by the delay between reading the circuit and the wall clock.
+    // Two calculations of the same outage's start time differ slightly, because the circuit and the wall clock are not
+    // read at the same moment. Start times within this tolerance count as equal.
     private static readonly TimeSpan Tolerance = TimeSpan.FromSeconds(5);
 
     private readonly ConcurrentDictionary<PeerId, DatedOutage> _last = new();
 
-    /// <summary>Returns the outage that a peer is in, with its date; null if there is none.</summary>
+    /// <summary>Returns a peer's current outage with its start time, or null if the peer has no outage.</summary>
     public DatedOutage? Date(PeerId peer, in CircuitStats stats)
     {
         if (stats.Outage is not { } outage)
@@ -35,7 +37,10 @@ internal sealed class OutageDates(TimeProvider time)
         return IsSame(kept, dated) ? kept with { FailedProbes = outage.FailedProbes } : dated;
     }
 
-    /// <summary>Marks a peer's last outage as over and returns it; null if it was already marked.</summary>
+    /// <summary>
+    /// Marks a peer's last outage as over and returns it. Returns null if the peer has had no outage, or the outage was
+    /// already marked.
+    /// </summary>
     public DatedOutage? End(PeerId peer)
     {
         if (!_last.TryGetValue(peer, out var last) || last.IsOver)
@@ -45,8 +50,8 @@ internal sealed class OutageDates(TimeProvider time)
     }
 
     /// <summary>
-    /// Like <see cref="End"/>, but only if the peer was suspected rather than cut off. No event announces the end of a
-    /// suspicion.
+    /// Like <see cref="End"/>, but only if the peer was suspected rather than cut off. The caller has to poll for this,
+    /// because no event announces the end of a suspicion.
     /// </summary>
     public DatedOutage? EndSuspicion(PeerId peer) =>
         _last.TryGetValue(peer, out var last) && last.IsSuspected ? End(peer) : null;
@@ -66,7 +71,7 @@ internal sealed class OutageDates(TimeProvider time)
             _last.TryRemove(gone, out _);
     }
 
-    // An event may belong to an older outage than the latest reading does.
+    // An event may arrive late and belong to an earlier outage than the stored outage. The newer outage is kept.
     private static DatedOutage Merge(DatedOutage last, DatedOutage next)
     {
         if (IsSame(last, next))
@@ -83,11 +88,11 @@ internal sealed class OutageDates(TimeProvider time)
         one.Number == other.Number && (one.Since - other.Since).Duration() < Tolerance;
 }
 
-/// <summary>An outage of a peer, by the wall clock. Immutable.</summary>
+/// <summary>An outage of a peer, with its wall-clock start time. Immutable.</summary>
 /// <param name="Number">The circuit's number for this outage.</param>
-/// <param name="Since">When it began.</param>
-/// <param name="FailedProbes">How many probes have failed since.</param>
-/// <param name="Begins">The start times of the latest outages, ending with this one.</param>
+/// <param name="Since">When the outage began.</param>
+/// <param name="FailedProbes">How many probes have failed during the outage.</param>
+/// <param name="Begins">The start times of the peer's latest outages, oldest first and including this outage.</param>
 internal sealed record DatedOutage(long Number, DateTimeOffset Since, long FailedProbes, DateTimeOffset[] Begins)
 {
     /// <summary>Whether the timeline has recorded the end of the outage.</summary>

@@ -5,7 +5,8 @@ using CretoAkka.Quorums;
 namespace CretoAkka.Dashboard.Feeds;
 
 /// <summary>
-/// Keeps an actor in the node's actor system that collects events, also after the node has restarted. Thread-safe.
+/// Runs an actor that collects events in the node's actor system, and starts a new actor when the node has restarted.
+/// Thread-safe.
 /// </summary>
 internal sealed class SystemWatch(Timelines timelines) : IDisposable
 {
@@ -15,9 +16,10 @@ internal sealed class SystemWatch(Timelines timelines) : IDisposable
     private bool _disposed;
 
     /// <summary>
-    /// Subscribes to the events of an actor system. The actor in the previous system has stopped with that system.
+    /// Subscribes to the events of an actor system. The previous actor need not be stopped, because it stopped with its
+    /// own system.
     /// </summary>
-    public void Follow(ActorSystem system)
+    public void Subscribe(ActorSystem system)
     {
         lock (_lock)
         {
@@ -52,8 +54,9 @@ internal sealed class SystemWatch(Timelines timelines) : IDisposable
 
 /// <summary>Passes the events of circuits and quorum to the timelines, in order.</summary>
 /// <remarks>
-/// Not a ReceiveActor: those share compiled handlers among all actors that receive the same types. If an actor of the
-/// application registered an <c>Action</c> of a base class for these types, the shared handler could not be cast here.
+/// This is not a ReceiveActor, because Akka shares compiled handlers among all ReceiveActors that receive the same
+/// types. If an actor of the application registered an <c>Action</c> of a base class for these types, casting the
+/// shared handler would fail here.
 /// </remarks>
 internal sealed class TimelineWatcher : UntypedActor, IWithTimers
 {
@@ -62,7 +65,7 @@ internal sealed class TimelineWatcher : UntypedActor, IWithTimers
 
     private readonly Timelines _timelines;
 
-    /// <summary>For <see cref="Props"/> only.</summary>
+    /// <summary>Public only so that <see cref="Props"/> can create the actor.</summary>
     public TimelineWatcher(Timelines timelines) => _timelines = timelines;
 
     /// <inheritdoc/>
@@ -74,13 +77,13 @@ internal sealed class TimelineWatcher : UntypedActor, IWithTimers
         if (message is not Tick)
             _timelines.Record(message);
         else
-            KeepCounters();
+            SampleCounters();
     }
 
     /// <inheritdoc/>
     protected override void PreStart()
     {
-        Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, TimeSpan.Zero, RecentUse.Interval);
+        Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, TimeSpan.Zero, RecentActivity.Interval);
         Context.System.EventStream.Subscribe(Self, typeof(CircuitProtocol.IEvent));
         Context.System.EventStream.Subscribe(Self, typeof(QuorumProtocol.IEvent));
         Context.System.EventStream.Subscribe(Self, typeof(InstanceEvent));
@@ -89,10 +92,10 @@ internal sealed class TimelineWatcher : UntypedActor, IWithTimers
     /// <inheritdoc/>
     protected override void PostStop() => Context.System.EventStream.Unsubscribe(Self);
 
-    private void KeepCounters()
+    private void SampleCounters()
     {
         foreach (var circuits in PeerCircuits.FindAll(Context.System))
-            _timelines.Of(circuits.Instance).Keep(circuits.GetPeers());
+            _timelines.Of(circuits.Instance).Sample(circuits.GetPeers());
     }
 
     private sealed class Tick : IPossiblyHarmful, INoSerializationVerificationNeeded

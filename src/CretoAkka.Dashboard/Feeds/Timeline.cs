@@ -6,15 +6,15 @@ using CretoAkka.Quorums;
 
 namespace CretoAkka.Dashboard.Feeds;
 
-/// <summary>The latest events of some circuits, numbered from 1. Thread-safe.</summary>
+/// <summary>The latest events of one instance of circuits, numbered from 1. Thread-safe.</summary>
 internal sealed class Timeline(TimeProvider time)
 {
     /// <summary>The maximum number of entries. The oldest are removed first.</summary>
     public const int Capacity = 256;
 
     /// <summary>
-    /// The maximum number of entries for one outage. Its first entry, which gives the cause, and its latest entries are
-    /// kept, so that a peer that is probed for hours does not fill the timeline.
+    /// The maximum number of entries for one outage, so that a peer that is probed for hours does not fill the
+    /// timeline. The outage's first entry, which gives the cause, and its latest entries are kept.
     /// </summary>
     public const int MaxEntriesPerOutage = 4;
 
@@ -26,38 +26,43 @@ internal sealed class Timeline(TimeProvider time)
     /// <summary>Called after each new entry, on any thread. Must not block.</summary>
     public Action? OnAdded { get; set; }
 
-    /// <summary>The number of the newest entry; 0: there is none.</summary>
+    /// <summary>The number of the newest entry, or 0 if the timeline is empty.</summary>
     public long Last => Interlocked.Read(ref _last);
 
     /// <summary>The current time, by the wall clock.</summary>
     public DateTimeOffset Now => time.GetUtcNow();
 
-    /// <summary>The dates of the outages of these circuits.</summary>
+    /// <summary>The start times of the outages of these circuits.</summary>
     public OutageDates Outages { get; } = new(time);
 
     /// <summary>The peers' activity over the last minute.</summary>
-    public RecentUse Recent { get; } = new(time);
+    public RecentActivity Recent { get; } = new(time);
 
-    /// <summary>Returns the latest evidence against a peer, as far as the timeline saw it.</summary>
+    /// <summary>
+    /// Returns the latest evidence against a peer, or null if the timeline has recorded no evidence against the peer.
+    /// </summary>
     public EvidenceKind? EvidenceAgainst(PeerId peer) =>
         _evidence.TryGetValue(peer, out var kind) ? kind : null;
 
     /// <summary>Adds an event of the circuits or the quorum.</summary>
-    public void Record(object happened)
+    public void Record(object message)
     {
-        if (happened is QuorumProtocol.EvidenceReported evidence)
+        if (message is QuorumProtocol.EvidenceReported evidence)
             _evidence[evidence.Peer] = evidence.Kind;
-        if (Entries.Of(happened) is { } entry)
-            Add(OutageOf(happened) is not { } outage ? entry : entry with
+        if (Entries.Of(message) is { } entry)
+            Add(OutageOf(message) is not { } outage ? entry : entry with
             {
                 Since = outage.Since, FailedProbes = outage.FailedProbes,
             });
     }
 
-    /// <summary>Samples the peers' counters for <see cref="Recent"/>. Call it at each interval.</summary>
-    public void Keep(IReadOnlyCollection<PeerReport> peers)
+    /// <summary>
+    /// Samples the peers' counters for <see cref="Recent"/>, and records the suspicions that have ended. Call this
+    /// method once per <see cref="RecentActivity.Interval"/>.
+    /// </summary>
+    public void Sample(IReadOnlyCollection<PeerReport> peers)
     {
-        Recent.Keep(peers);
+        Recent.Sample(peers);
         Outages.Retain(peers.Select(peer => peer.Peer));
         foreach (var peer in peers)
         {
@@ -81,7 +86,8 @@ internal sealed class Timeline(TimeProvider time)
     }
 
     /// <summary>
-    /// Returns the entries after one number, up to and including another, oldest first. Removed entries are missing.
+    /// Returns the entries with numbers above <paramref name="after"/> and up to <paramref name="upTo"/>, oldest first.
+    /// Entries that were already removed are skipped.
     /// </summary>
     public EntryJson[] Between(long after, long upTo)
     {
@@ -99,7 +105,7 @@ internal sealed class Timeline(TimeProvider time)
             _entries.RemoveAt(0);
     }
 
-    private DatedOutage? OutageOf(object happened) => happened switch
+    private DatedOutage? OutageOf(object message) => message switch
     {
         CircuitProtocol.CircuitOpened e => Outages.Date(e.Peer, e.Stats),
         CircuitProtocol.CircuitHalfOpened e => Outages.Date(e.Peer, e.Stats),
@@ -108,7 +114,8 @@ internal sealed class Timeline(TimeProvider time)
         _ => null,
     };
 
-    // A circuit that may not open asks again after each further failure, which would fill the timeline.
+    // A circuit that the isolation budget keeps closed asks again as the peer keeps failing. The repeated refusals
+    // would fill the timeline.
     private bool IsRefusedAgain(EntryJson entry) =>
         entry.Kind == EntryKind.Refused
         && _entries.LastOrDefault(before => before.Peer == entry.Peer) is { Kind: EntryKind.Refused } last
@@ -131,26 +138,29 @@ internal sealed class Timelines(TimeProvider time)
     public bool IsMain(string instance) => instance == _main;
 
     /// <summary>
-    /// Returns the timeline of an instance. The names come from events of this node, so their number is bounded.
+    /// Returns the timeline of an instance, and creates it on first use. The names come from this node's own instances,
+    /// so the number of timelines is bounded.
     /// </summary>
     public Timeline Of(string instance) =>
         IsMain(instance) ? Main : _others.GetOrAdd(instance, static (_, clock) => new Timeline(clock), time);
 
     /// <summary>Adds an event to the timeline of its instance.</summary>
-    public void Record(object happened)
+    public void Record(object message)
     {
-        if (happened is InstanceEvent { Instance: var instance, Event: var inner })
+        if (message is InstanceEvent { Instance: var instance, Event: var inner })
             Of(instance).Record(inner);
         else
-            Of("").Record(happened);
+            Of("").Record(message);
     }
 }
 
 /// <summary>Converts events to entries of a timeline.</summary>
 internal static class Entries
 {
-    /// <summary>Returns the entry for an event; null if it duplicates another event.</summary>
-    public static EntryJson? Of(object happened) => happened switch
+    /// <summary>
+    /// Returns the entry for an event, or null if the event is not shown because it duplicates another event.
+    /// </summary>
+    public static EntryJson? Of(object message) => message switch
     {
         CircuitProtocol.CircuitOpened e => Moved(e.Peer, "Open", e.Cause) with { Failure = FailureOf(e) },
         CircuitProtocol.CircuitHalfOpened e => Moved(e.Peer, "HalfOpen", e.Cause),

@@ -3,17 +3,17 @@ using CretoAkka.Dashboard.Json;
 
 namespace CretoAkka.Dashboard.Feeds;
 
-/// <summary>Finds what is wrong with a peer.</summary>
+/// <summary>Diagnoses a peer, and chooses the matching alert.</summary>
 internal static class Troubles
 {
-    /// <summary>Returns the peer's trouble; null if the peer is healthy.</summary>
+    /// <summary>Returns the peer's problem, or null if the peer is healthy.</summary>
     /// <param name="peer">The report on the peer.</param>
-    /// <param name="evidence">The proven fault of the peer; null: there is none.</param>
-    /// <param name="lately">Its activity over the last minute; null: not known.</param>
-    /// <param name="dates">Dates its outages.</param>
+    /// <param name="evidence">The peer's proven fault, or null if there is no evidence against the peer.</param>
+    /// <param name="recent">The peer's activity over the last minute, or null if it is not known.</param>
+    /// <param name="dates">Provides the start times of the peer's outages.</param>
     /// <param name="runbook">Where the runbook is.</param>
     public static TroubleJson? Of(
-        PeerReport peer, string? evidence, LatelyJson? lately, OutageDates dates, string runbook)
+        PeerReport peer, string? evidence, RecentActivityJson? recent, OutageDates dates, string runbook)
     {
         var outage = peer.Stats.Outage;
         var dated = dates.Date(peer.Peer, peer.Stats);
@@ -25,7 +25,7 @@ internal static class Troubles
             { IsSuspected: true } => Alerts.PeerSuspected,
             _ when flapping is not null => Alerts.CircuitFlapping,
             { State: not CircuitState.Closed } => Alerts.CircuitOpen,
-            _ when lately is { Overflowed: > 0 } => Alerts.QueueOverflowing,
+            _ when recent is { Overflowed: > 0 } => Alerts.QueueOverflowing,
             _ => null,
         };
         return alert is null ? null : new TroubleJson

@@ -11,8 +11,9 @@ using Microsoft.AspNetCore.Routing;
 namespace CretoAkka.Dashboard.Http;
 
 /// <summary>
-/// <c>GET /api/circuits</c> returns the state of every circuit. <c>GET /api/circuits/stream</c> sends that state
-/// repeatedly, and the timeline, as the server-sent events <c>hello</c>, <c>entries</c> and <c>state</c>.
+/// Serves the read-only API. <c>GET /api/circuits</c> returns the state of every circuit. <c>GET
+/// /api/circuits/stream</c> streams that state and the timeline as the server-sent events <c>hello</c>, <c>entries</c>
+/// and <c>state</c>.
 /// </summary>
 internal sealed class CircuitEndpoints
 {
@@ -35,10 +36,10 @@ internal sealed class CircuitEndpoints
 
     private Task WriteAsync(HttpContext context)
     {
-        if (AskedInstance.Of(context, _views) is not { Source: var source })
-            return AskedInstance.RefuseAsync(context);
-        Answers.SetNoStoreHeaders(context);
-        Answers.SetCorsHeaders(context, source.Settings);
+        if (RequestedInstance.Of(context, _views) is not { Source: var source })
+            return RequestedInstance.RefuseAsync(context);
+        Responses.SetNoStoreHeaders(context);
+        Responses.SetCorsHeaders(context, source.Settings);
         context.Response.ContentType = "application/json; charset=utf-8";
         return JsonSerializer.SerializeAsync(
             context.Response.Body, source.Read(), DashboardJson.Default.NodeJson, context.RequestAborted);
@@ -46,15 +47,15 @@ internal sealed class CircuitEndpoints
 
     private async Task StreamAsync(HttpContext context)
     {
-        if (AskedInstance.Of(context, _views) is not { } view)
+        if (RequestedInstance.Of(context, _views) is not { } view)
         {
-            await AskedInstance.RefuseAsync(context);
+            await RequestedInstance.RefuseAsync(context);
             return;
         }
-        Answers.SetCorsHeaders(context, view.Source.Settings);
+        Responses.SetCorsHeaders(context, view.Source.Settings);
         if (view.Feed.Join() is not { } client)
         {
-            await Answers.WriteTextAsync(
+            await Responses.WriteTextAsync(
                 context,
                 StatusCodes.Status503ServiceUnavailable,
                 $"This node serves at most {ClientLimit.MaxPerNode} pages at a time, or is stopping. Try again later.");
@@ -79,7 +80,7 @@ internal sealed class CircuitEndpoints
         yield return new SseItem<string>(Hello(view), "hello") { ReconnectionInterval = ReconnectDelay };
         await foreach (var frame in client.ReadAsync(cancellation))
         {
-            // The entries come from the timeline, so dropped frames lose no entries.
+            // The entries are read from the timeline, not from the frame, so a dropped frame loses no entries.
             var entries = view.Source.Timeline.Between(seen, frame.LastEntry);
             if (entries.Length > 0)
                 yield return new SseItem<string>(
@@ -108,7 +109,8 @@ internal sealed class CircuitEndpoints
         return JsonSerializer.Serialize(hello, DashboardJson.Default.HelloJson);
     }
 
-    // A client that was connected to an earlier process has seen nothing of this timeline.
+    // A Last-Event-ID from an earlier process refers to another timeline, so that client starts again from the first
+    // entry.
     private static long LastSeenEntry(CircuitView view, string? lastEvent) =>
         lastEvent?.Split('-') is [var instance, var number]
         && instance == view.Feed.Instance

@@ -6,7 +6,10 @@ using Microsoft.AspNetCore.Http;
 
 namespace CretoAkka.Dashboard.Http;
 
-/// <summary>The result of a command: a reply, or a sentence that says why there is none.</summary>
+/// <summary>
+/// The result of a command: an HTTP status with a JSON reply, or with an error sentence if the command could not be
+/// run.
+/// </summary>
 internal readonly record struct ActOutcome(int Status, string Sentence, ActReplyJson? Reply = null);
 
 /// <summary>Runs operator commands, logs them and adds them to the timeline.</summary>

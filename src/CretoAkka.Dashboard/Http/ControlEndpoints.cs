@@ -49,27 +49,27 @@ internal sealed class ControlEndpoints
     }
 
     // Returns the circuits that the request may change. If the request is refused, responds with the reason and returns
-    // null. Only clients with a valid token learn that an instance does not exist.
+    // null. The token is checked first, so only an authorized client learns that an instance does not exist.
     private async Task<CircuitSource?> AuthorizeAsync(HttpContext context)
     {
-        var source = AskedInstance.Of(context, _views)?.Source;
+        var source = RequestedInstance.Of(context, _views)?.Source;
         if (ControlGuard.Refuse(context, (source ?? _views.Main.Source).Settings) is not var (status, sentence))
         {
             if (source is null)
-                await AskedInstance.RefuseAsync(context);
+                await RequestedInstance.RefuseAsync(context);
             return source;
         }
         if (status == StatusCodes.Status401Unauthorized)
             context.Response.Headers.WWWAuthenticate = "Bearer";
-        await Answers.WriteTextAsync(context, status, sentence);
+        await Responses.WriteTextAsync(context, status, sentence);
         return null;
     }
 
     private static Task ReplyAsync(HttpContext context, ActOutcome outcome)
     {
         if (outcome.Reply is not { } reply)
-            return Answers.WriteTextAsync(context, outcome.Status, outcome.Sentence);
-        Answers.SetNoStoreHeaders(context);
+            return Responses.WriteTextAsync(context, outcome.Status, outcome.Sentence);
+        Responses.SetNoStoreHeaders(context);
         context.Response.StatusCode = outcome.Status;
         context.Response.ContentType = "application/json; charset=utf-8";
         return JsonSerializer.SerializeAsync(
@@ -91,7 +91,7 @@ internal static class ActBody
         "The body must be empty, or JSON such as {\"seconds\": 60, \"overrideBudget\": false}, with "
         + "seconds from 0.001 to 86400.";
 
-    /// <summary>Returns the options; null if the body is not valid, after responding with the reason.</summary>
+    /// <summary>Returns the options. If the body is not valid, responds with the reason and returns null.</summary>
     public static async Task<ActBodyJson?> ReadAsync(HttpContext context)
     {
         var buffer = new byte[MaxBytes + 1];
@@ -101,7 +101,7 @@ internal static class ActBody
                 buffer, buffer.Length, throwOnEndOfStream: false, context.RequestAborted);
         if (length > MaxBytes)
         {
-            await Answers.WriteTextAsync(
+            await Responses.WriteTextAsync(
                 context, StatusCodes.Status413PayloadTooLarge, $"A body has at most {MaxBytes} bytes.");
             return null;
         }
@@ -109,7 +109,7 @@ internal static class ActBody
             return new ActBodyJson();
         if (Parse(buffer.AsSpan(0, length)) is { Seconds: null or >= MinSeconds and <= MaxSeconds } body)
             return body;
-        await Answers.WriteTextAsync(context, StatusCodes.Status400BadRequest, Expected);
+        await Responses.WriteTextAsync(context, StatusCodes.Status400BadRequest, Expected);
         return null;
     }
 
@@ -131,7 +131,7 @@ internal static class ControlGuard
 {
     private const string Scheme = "Bearer ";
 
-    /// <summary>Returns the status and the reason for refusing a request; null if it is allowed.</summary>
+    /// <summary>Returns the status and the reason for refusing a request, or null if the request is allowed.</summary>
     public static (int Status, string Sentence)? Refuse(HttpContext context, DashboardSettings settings)
     {
         if (!settings.AllowControl)
@@ -145,7 +145,8 @@ internal static class ControlGuard
             : (StatusCodes.Status401Unauthorized, "The bearer token, creto.dashboard.token, is missing or wrong.");
     }
 
-    // A browser always sends the origin of the page. A request without an origin does not come from a page.
+    // A browser always sends the Origin header with a POST. A request without that header does not come from a web
+    // page, so it cannot be cross-site.
     private static bool IsSameOrigin(HttpRequest request) =>
         request.Headers.Origin.Count == 0
         || request.Headers.Origin is [var origin] && origin == $"{request.Scheme}://{request.Host}";
@@ -166,8 +167,8 @@ internal static class PathSegments
 {
     /// <summary>Returns the values of <c>{id}/{act}</c> at the end of the path, unescaped.</summary>
     /// <remarks>
-    /// Routing keeps an escaped slash escaped, so it cannot tell <c>a/b</c> from <c>a%2Fb</c>. A peer may have either
-    /// name.
+    /// The raw path is parsed because ASP.NET Core's routing leaves an escaped slash escaped, and so cannot distinguish
+    /// the names <c>a/b</c> and <c>a%2Fb</c>. A peer may have either name.
     /// </remarks>
     public static (string Id, string Act) OfLastTwo(HttpContext context)
     {

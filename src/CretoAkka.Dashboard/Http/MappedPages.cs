@@ -12,7 +12,9 @@ internal sealed class MappedPages
     private readonly HashSet<(IEndpointRouteBuilder Routes, string Path)> _pages = [];
 
     /// <summary>Adds a page, and returns how many pages the host had before.</summary>
-    /// <exception cref="InvalidOperationException">The path, or that of the page's API, is taken.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The page's path, or the path of its API, is already in use.
+    /// </exception>
     public static int Add(IEndpointRouteBuilder routes, string path)
     {
         var pages = Hosts.GetOrCreateValue(routes.ServiceProvider)._pages;

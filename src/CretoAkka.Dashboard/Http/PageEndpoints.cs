@@ -20,7 +20,7 @@ internal sealed class PageEndpoints
 
     /// <summary>Maps the endpoints.</summary>
     /// <param name="routes">Where to map them.</param>
-    /// <param name="path">The path of the page, with a slash before it.</param>
+    /// <param name="path">The path of the page, with a leading slash.</param>
     /// <param name="hasOwnApi">
     /// Whether the page uses the API below its own path, instead of the host's shared API.
     /// </param>
@@ -36,15 +36,15 @@ internal sealed class PageEndpoints
 
     private Task WritePageAsync(HttpContext context)
     {
-        if (AskedInstance.Of(context, _views) is not { } view)
-            return AskedInstance.RefuseAsync(context);
+        if (RequestedInstance.Of(context, _views) is not { } view)
+            return RequestedInstance.RefuseAsync(context);
         var nodes = string.Concat(view.Source.Settings.Nodes.Select(node => " " + node));
         context.Response.Headers.ContentSecurityPolicy =
             $"default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'{nodes}; "
             + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
         context.Response.Headers.XFrameOptions = "DENY";
         context.Response.Headers["Referrer-Policy"] = "no-referrer";
-        Answers.SetNoStoreHeaders(context);
+        Responses.SetNoStoreHeaders(context);
         context.Response.ContentType = "text/html; charset=utf-8";
         var page = PageLink(context.Request);
         return context.Response.WriteAsync(
@@ -54,8 +54,8 @@ internal sealed class PageEndpoints
             context.RequestAborted);
     }
 
-    // Returns the page's link to itself, the base for the links to its files. The link is relative, because a proxy may
-    // have stripped a prefix from the path that the browser uses.
+    // Returns the URL of the page itself, which is the base for the links to its files. The URL is relative, because a
+    // proxy may have stripped a prefix from the path that the browser uses.
     private static string PageLink(HttpRequest request)
     {
         var path = request.PathBase.Add(request.Path).ToUriComponent();

@@ -7,7 +7,9 @@ internal sealed record CircuitJson
 {
     public required string Peer { get; init; }
 
-    /// <summary>The path of the actor that receives the peer's messages; null: it takes calls only.</summary>
+    /// <summary>
+    /// The path of the actor that receives the messages sent to the peer. Null if the peer is used only for calls.
+    /// </summary>
     public required string? Address { get; init; }
 
     public required string State { get; init; }
@@ -24,13 +26,13 @@ internal sealed record CircuitJson
     /// <summary>Whether the circuit can only close after the node or the peer has restarted.</summary>
     public required bool NeedsRestart { get; init; }
 
-    /// <summary>The time since a silent peer's last answer; null if the peer is not silent.</summary>
+    /// <summary>The time since a silent peer's last answer. Null if the peer is not silent.</summary>
     public double? SilentFor { get; init; }
 
-    /// <summary>The proven fault of the peer; null: there is none.</summary>
+    /// <summary>The peer's proven fault, or null if there is no evidence against the peer.</summary>
     public required string? Evidence { get; init; }
 
-    /// <summary>The weight of the peer in the membership; 0: it is not a member.</summary>
+    /// <summary>The weight of the peer in the membership, or 0 if the peer is not a member.</summary>
     public required long Weight { get; init; }
 
     public required long Generation { get; init; }
@@ -101,11 +103,11 @@ internal sealed record CircuitJson
 
     public required QueueJson Bulk { get; init; }
 
-    /// <summary>What is wrong with the peer; null: nothing.</summary>
+    /// <summary>The peer's current problem, or null if the peer is healthy.</summary>
     public TroubleJson? Trouble { get; init; }
 
-    /// <summary>What the peer did over the last minute; null: not known yet.</summary>
-    public LatelyJson? Lately { get; init; }
+    /// <summary>The peer's activity over the last minute, or null if it is not known yet.</summary>
+    public RecentActivityJson? Lately { get; init; }
 }
 
 /// <summary>The queue and the counters of one message class, as JSON.</summary>

@@ -6,8 +6,8 @@ namespace CretoAkka.Dashboard.Json;
 internal static class CircuitReading
 {
     /// <param name="report">The report.</param>
-    /// <param name="members">The membership; null: none is declared.</param>
-    /// <param name="evidence">The proven fault of the peer; null: there is none.</param>
+    /// <param name="members">The membership, or null if no members are declared.</param>
+    /// <param name="evidence">The peer's proven fault, or null if there is no evidence against the peer.</param>
     public static CircuitJson Read(PeerReport report, Membership? members, string? evidence)
     {
         var ((_, settings, stats, latency, messages), policy) = (report, report.Settings.Circuit);

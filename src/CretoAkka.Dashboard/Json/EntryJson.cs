@@ -43,7 +43,7 @@ internal sealed record EntryJson
     /// <summary>The kind, one of <see cref="EntryKind"/>.</summary>
     public required string Kind { get; init; }
 
-    /// <summary>The peer; null: the entry concerns all of them.</summary>
+    /// <summary>The peer, or null if the entry concerns the whole membership.</summary>
     public string? Peer { get; init; }
 
     /// <summary>The event in one word: the new state, or the name of the command.</summary>
@@ -52,21 +52,21 @@ internal sealed record EntryJson
     /// <summary>The cause of the event, or the result of the command.</summary>
     public required string Cause { get; init; }
 
-    /// <summary>The last failure before the event; null: not known.</summary>
+    /// <summary>The kind of the last failure before the event, or null if it is not known.</summary>
     public string? Failure { get; init; }
 
     /// <summary>
-    /// The start of the outage that the entry belongs to; null if there is none. All entries of one outage have the
-    /// same value.
+    /// The start time of the outage that the entry belongs to, or null if it belongs to no outage. All entries of one
+    /// outage have the same value.
     /// </summary>
     public DateTimeOffset? Since { get; init; }
 
-    /// <summary>How many probes had failed in that outage.</summary>
+    /// <summary>How many probes had failed in the entry's outage.</summary>
     public long FailedProbes { get; init; }
 
     /// <summary>The address that a command came from.</summary>
     public string? From { get; init; }
 
-    /// <summary>Whether an operator command caused it.</summary>
+    /// <summary>Whether an operator command caused the event.</summary>
     public bool IsManual { get; init; }
 }

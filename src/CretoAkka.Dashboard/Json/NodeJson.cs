@@ -4,11 +4,13 @@ namespace CretoAkka.Dashboard.Json;
 
 /// <summary>The state of a node, as JSON.</summary>
 /// <param name="Node">The name of the node.</param>
-/// <param name="Instance">The instance name of these circuits; empty: they have none.</param>
-/// <param name="Instances">The instance names of all circuits of the node, including these.</param>
-/// <param name="Running">Whether the node is up. If not, the rest is unknown.</param>
+/// <param name="Instance">The instance name of these circuits. Empty for the unnamed instance.</param>
+/// <param name="Instances">The names of all instances on the node, including this instance.</param>
+/// <param name="Running">
+/// Whether the node is up. If false, the instances, the quorum and the circuits are empty.
+/// </param>
 /// <param name="Time">The time of the reading, by the wall clock of the node.</param>
-/// <param name="Quorum">The state of the membership; null: none is declared.</param>
+/// <param name="Quorum">The state of the membership, or null if no members are declared.</param>
 /// <param name="Circuits">The state of each circuit, sorted by peer.</param>
 internal sealed record NodeJson(
     string Node,
@@ -28,9 +30,7 @@ internal sealed record NodeJson(
 /// <param name="Total">The weight of all members, n.</param>
 /// <param name="Faulty">The weight of faulty members that the protocol tolerates, f.</param>
 /// <param name="Quorum">The weight of a quorum, Q.</param>
-/// <param name="Reached">
-/// The weight of this node and of the members whose circuits are closed and not suspected.
-/// </param>
+/// <param name="Reached">The total weight of this node and the members that it can reach.</param>
 /// <param name="Cut">The weight that is cut off now.</param>
 /// <param name="Limit">The weight that may be cut off.</param>
 /// <param name="Margin">The weight that may still be cut off. Negative if an operator overrode the limit.</param>
@@ -50,15 +50,17 @@ internal sealed record QuorumJson(
     long Refusals,
     long Evictions)
 {
-    /// <summary>The alert that matches the state; null: none.</summary>
+    /// <summary>The alert that matches the state, or null if no alert applies.</summary>
     public required string? Alert { get; init; }
 
-    /// <summary>The link to the alert's section of the runbook; null: there is no alert.</summary>
+    /// <summary>The link to the alert's section of the runbook, or null if no alert applies.</summary>
     public required string? Runbook { get; init; }
 
-    /// <summary>Converts the state of the membership; null if no membership is declared.</summary>
+    /// <summary>Converts the state of the membership. Returns null if no members are declared.</summary>
     /// <param name="stats">The state of the membership.</param>
-    /// <param name="isAnySuspected">Whether a peer fails and may not be cut off.</param>
+    /// <param name="isAnySuspected">
+    /// Whether any peer is failing while the isolation budget keeps its circuit closed.
+    /// </param>
     /// <param name="runbook">Where the runbook is.</param>
     public static QuorumJson? Of(QuorumStats stats, bool isAnySuspected, string runbook)
     {
@@ -85,6 +87,6 @@ internal sealed record QuorumJson(
         };
     }
 
-    // A sum of weights may exceed the range of JSON readers, so it is clamped.
+    // A sum of weights may exceed the range of a 64-bit integer, so it is clamped.
     private static long Whole(Int128 weight) => (long)Int128.Clamp(weight, long.MinValue, long.MaxValue);
 }

@@ -1,18 +1,18 @@
 namespace CretoAkka.Dashboard.Json;
 
-/// <summary>What is wrong with a peer, since when, and what to do, as JSON.</summary>
+/// <summary>A peer's problem, with its start time and a link to the runbook, as JSON.</summary>
 internal sealed record TroubleJson
 {
-    /// <summary>When it began, by the wall clock of the node; null: not known.</summary>
+    /// <summary>When the problem began, by the wall clock of the node. Null if the time is not known.</summary>
     public required DateTimeOffset? Since { get; init; }
 
-    /// <summary>Why it began: the name of a <c>TransitionCause</c>.</summary>
+    /// <summary>Why the problem began: the name of a <c>TransitionCause</c>.</summary>
     public required string Cause { get; init; }
 
-    /// <summary>The kind of the last failure before; null: not known.</summary>
+    /// <summary>The kind of the last failure before the problem began, or null if it is not known.</summary>
     public required string? Failure { get; init; }
 
-    /// <summary>How many times the peer was probed since, and the circuit opened again.</summary>
+    /// <summary>How many times the circuit has been half-open and opened again since the problem began.</summary>
     public required long FailedProbes { get; init; }
 
     /// <summary>The alert that matches this trouble.</summary>
@@ -22,14 +22,16 @@ internal sealed record TroubleJson
     public required string Runbook { get; init; }
 }
 
-/// <summary>What a peer did over the last minute, as JSON.</summary>
+/// <summary>A peer's activity over the last minute, as JSON.</summary>
 /// <param name="Seconds">The length of the period: less than a minute if the node or peer is new.</param>
 /// <param name="Successes">The number of successes.</param>
 /// <param name="Failures">The number of failures.</param>
-/// <param name="SuccessRate">The share of successes, from 0 to 1; null: there were neither.</param>
+/// <param name="SuccessRate">
+/// The share of successes, from 0 to 1. Null if there were no successes and no failures.
+/// </param>
 /// <param name="MessagesPerSecond">The number of messages that were delivered to the peer, per second.</param>
 /// <param name="Overflowed">The number of messages that were dropped because a queue was full.</param>
-internal sealed record LatelyJson(
+internal sealed record RecentActivityJson(
     double Seconds,
     long Successes,
     long Failures,

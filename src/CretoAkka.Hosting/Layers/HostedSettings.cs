@@ -7,8 +7,8 @@ namespace CretoAkka.Hosting.Layers;
 
 /// <summary>
 /// Collects the files, the configuration and the options that a host sets for its circuits. Configuration overrides
-/// files, and options override both, whatever the order of the calls. Stored in the setups of the builder, where the
-/// next call finds it.
+/// files, and options override both, regardless of the order of the calls. The object is stored in the builder's
+/// setups, so that all extension methods on that builder share it.
 /// </summary>
 internal sealed class HostedSettings : Setup
 {
@@ -24,7 +24,7 @@ internal sealed class HostedSettings : Setup
     /// <summary>Whether the circuits start with the actor system.</summary>
     public bool StartsCircuits { get; set; }
 
-    /// <summary>Returns the settings of a builder. The first call adds them.</summary>
+    /// <summary>Returns the builder's instance, and creates it on the first call.</summary>
     public static HostedSettings Of(AkkaConfigurationBuilder builder)
     {
         if (builder.Setups.OfType<HostedSettings>().SingleOrDefault() is { } known)
@@ -50,8 +50,8 @@ internal sealed class HostedSettings : Setup
     public void Add(string root, CretoOptions options) =>
         Add(_options, below => OptionsLayer.Over(below, root, options));
 
-    // The layers are added with the first setting. Without settings there is nothing to add, and no conflict with
-    // complete settings that were built in code.
+    // Register the ConfigurationLayers setup only when the first layer is added. A host without layers may then pass
+    // complete settings built in code, which would conflict with that setup.
     private void Add(
         List<Func<CretoConfiguration, CretoConfiguration>> layers, Func<CretoConfiguration, CretoConfiguration> layer)
     {

@@ -10,20 +10,20 @@ using Microsoft.Extensions.Configuration;
 
 namespace CretoAkka.Hosting.Layers;
 
-/// <summary>Converts options to HOCON values, so that the same reader checks both.</summary>
+/// <summary>Converts options to HOCON values, so that the HOCON reader validates the options too.</summary>
 internal static class OptionsLayer
 {
     private const string Source = "the options";
 
     /// <summary>
-    /// Adds the options that are set on top of a configuration. The section itself is added even if no option is set.
+    /// Overlays the options that are set on a configuration. The root section is added even if no option is set.
     /// </summary>
     public static CretoConfiguration Over(CretoConfiguration below, string root, CretoOptions options) =>
         Values(root, options).Prepend((root, null)).Aggregate(below, static (whole, v) => v.Value is { } value
             ? whole.WithValue(v.Key, value, Source)
             : whole.WithText($"{v.Key} {{ }}", Source));
 
-    // A key without a value becomes a section, so that a peer exists even if none of its options are set.
+    // A key with a null value becomes an empty section, so that a peer exists even if none of its options are set.
     private static IEnumerable<(string Key, string? Value)> Values(string section, object options) =>
         from property in options.GetType().GetProperties(BindingFlags.Instance | BindingFlags.Public)
         let value = property.GetValue(options)
@@ -57,8 +57,8 @@ internal static class OptionsLayer
 internal static class Key
 {
     /// <summary>
-    /// Converts a name in the style of .NET or of environment variables: <c>FailureThreshold</c> and
-    /// <c>FAILURE_THRESHOLD</c> become <c>failure-threshold</c>.
+    /// Converts a .NET name or an environment variable's name to a HOCON key: <c>FailureThreshold</c> and
+    /// <c>FAILURE_THRESHOLD</c> both become <c>failure-threshold</c>.
     /// </summary>
     public static string Of(string name)
     {
@@ -78,15 +78,16 @@ internal static class Key
 }
 
 /// <summary>
-/// Converts a section of .NET's configuration to HOCON values. Its sources may be files, the environment, the command
-/// line or secrets.
+/// Converts a section of .NET's configuration to HOCON values. The section may come from files, the environment, the
+/// command line or secrets.
 /// </summary>
 internal static class SectionLayer
 {
-    // The keys in these sections are names, so they are not converted. The paths are relative to the root.
+    // The keys in these sections are names that the user chose, so their spelling is kept. The paths are relative to
+    // the root.
     private static readonly string[] NameSections = ["instances", "circuit-breaker.peers", "quorum.members"];
 
-    /// <summary>Adds the values of a section on top of a configuration. An absent section adds nothing.</summary>
+    /// <summary>Overlays the values of a section on a configuration. An absent section adds nothing.</summary>
     public static CretoConfiguration Over(CretoConfiguration below, string root, IConfiguration section) =>
         Values(root, inside: "", section).Aggregate(
             below, static (whole, v) => whole.WithValue(v.Key, v.Value, $"configuration {v.Path}"));
@@ -100,19 +101,20 @@ internal static class SectionLayer
         from child in section.GetChildren()
         let isName = NameSections.Contains(inside, StringComparer.Ordinal)
         let segment = isName ? Key.Quote(child.Key) : SegmentOf(inside, child.Key)
-        // An instance has the same sections as the root.
+        // An instance or a peer repeats the known sections, so the relative path starts again below a name.
         let below = isName ? "" : inside.Length == 0 ? segment : $"{inside}.{segment}"
         from value in ValuesAt($"{key}.{segment}", below, child)
         select value;
 
-    // .NET's configuration ignores case, so FAILURETHRESHOLD has no word boundaries. The known keys supply them.
+    // .NET's configuration ignores case, so a key such as FAILURETHRESHOLD has no word boundaries. This table maps such
+    // keys to the HOCON spelling in reference.conf.
     private static readonly Lazy<Dictionary<string, string>> Segments = new(() => (
         from setting in CretoConfiguration.Reference.Effective()
         let segments = setting.Key.Split('.')[1..]
         from length in Enumerable.Range(1, segments.Length)
         select string.Join('.', segments[..length])).Distinct().ToDictionary(Plain, path => path.Split('.')[^1]));
 
-    // A peer has the keys of the section circuit-breaker.
+    // The second lookup is for the keys of a peer, which are the keys of the circuit-breaker section.
     private static string SegmentOf(string inside, string name)
     {
         var path = Plain(inside.Length == 0 ? name : $"{inside}.{name}");
@@ -131,7 +133,8 @@ internal static class SectionLayer
         : section.Value is { } value ? [(key, ToHocon(inside, value), section.Path)]
         : Values(key, inside, section);
 
-    // .NET represents a list as keys that are numbers.
+    // .NET's configuration represents a list as children with the keys 0, 1, 2 and so on. Returns null if the section
+    // is not a list.
     private static string? List(IConfigurationSection section)
     {
         var items = section.GetChildren().ToArray();

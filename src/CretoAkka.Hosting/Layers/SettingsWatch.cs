@@ -27,12 +27,12 @@ internal sealed class SettingsWatch : IDisposable
             sources, DependencyResolver.For(system).Resolver.GetService<IConfiguration>() as IConfigurationRoot);
         _files = [.. paths.Select(path => new HostedFile(path))];
         _watch = new FileWatch(system.Log, Reload);
-        lock (_reloading) // The watch may call back at once.
+        lock (_reloading) // The file watch may call Reload before this constructor has finished.
             ReadFiles();
         _tokens = [.. sources.Select(source => ChangeToken.OnChange(source.GetReloadToken, Reload))];
     }
 
-    /// <summary>Starts to watch. Ends with the actor system.</summary>
+    /// <summary>Starts watching, until the actor system terminates.</summary>
     public static void Start(ActorSystem system, IEnumerable<string> paths, List<IConfiguration> sources) =>
         system.RegisterOnTermination(new SettingsWatch(system, paths, sources).Dispose);
 
@@ -41,12 +41,13 @@ internal sealed class SettingsWatch : IDisposable
     {
         lock (_reloading)
             _isDisposed = true;
-        // Not under the lock: disposing a token waits for its callback, which may wait for the lock.
+        // Dispose outside the lock: disposing a token waits for its callback, and the callback may be waiting for the
+        // lock.
         foreach (var watched in _tokens.Append(_watch))
             watched.Dispose();
     }
 
-    // Called by timers and configuration sources, which cannot handle an exception.
+    // This method must not throw, because timers and configuration sources call it.
     private void Reload()
     {
         lock (_reloading)
@@ -62,7 +63,8 @@ internal sealed class SettingsWatch : IDisposable
             Try(ReadFiles, "", refusals);
             if (refusals.Count == 0)
             {
-                // Each instance has settings of its own, so a mistake in one does not hold up the others.
+                // Each instance is reloaded separately, so a mistake in one instance's settings does not block the
+                // other instances.
                 foreach (var circuits in PeerCircuits.FindAll(_system))
                     Try(() => circuits.ReloadSettings(), circuits.Instance, refusals);
             }
@@ -105,7 +107,7 @@ internal sealed class HostedFile(string path)
     /// <summary>The path as the host gave it.</summary>
     public string Path => path;
 
-    /// <summary>Reads a file on top of the reference configuration.</summary>
+    /// <summary>Reads a file, with the reference configuration as its fallback.</summary>
     /// <exception cref="CretoConfigurationException">
     /// The file cannot be read, is not valid HOCON, or has a value that Akka cannot use.
     /// </exception>
@@ -116,7 +118,9 @@ internal sealed class HostedFile(string path)
         return configuration;
     }
 
-    /// <summary>Returns whether anything outside the section <c>creto</c> differs from the last call.</summary>
+    /// <summary>
+    /// Returns whether anything outside the <c>creto</c> section has changed since the previous call.
+    /// </summary>
     /// <param name="configuration">The file as it was just read.</param>
     public bool HasChangedOutside(CretoConfiguration configuration)
     {
@@ -127,8 +131,8 @@ internal sealed class HostedFile(string path)
 }
 
 /// <summary>
-/// Detects a source of .NET's configuration that has lost all its values. A broken or missing file looks like that, and
-/// its values would be replaced by defaults. Not thread-safe.
+/// Detects a source of .NET's configuration that has lost all its values, as happens when its file is broken or
+/// missing. Reloading the settings then would replace those values with defaults. Not thread-safe.
 /// </summary>
 internal sealed class SourceGuard
 {
@@ -136,7 +140,7 @@ internal sealed class SourceGuard
     private readonly HashSet<string> _filled = new(StringComparer.Ordinal);
 
     /// <param name="sections">The sections that set the circuits' settings.</param>
-    /// <param name="root">The configuration of the host; null: not known.</param>
+    /// <param name="root">The configuration of the host, or null if it is not available.</param>
     public SourceGuard(IEnumerable<IConfiguration> sections, IConfigurationRoot? root)
     {
         foreach (var section in sections)
@@ -149,7 +153,9 @@ internal sealed class SourceGuard
         Emptied();
     }
 
-    /// <summary>Returns the name of a source that had values and has none now; null: there is none.</summary>
+    /// <summary>
+    /// Returns the name of a source that had values and is now empty, or null if there is no such source.
+    /// </summary>
     public string? Emptied()
     {
         foreach (var (name, hasValues) in _sources)

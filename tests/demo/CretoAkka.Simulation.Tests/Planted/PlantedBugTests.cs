@@ -24,7 +24,7 @@ public sealed class PlantedBugTests(ITestOutputHelper output)
         new("the highest number seen is acknowledged", "CretoAkka.Core/Sessions/SessionReceiver.cs",
             "through, missing, undeliverable)", "through, [], undeliverable)"),
         new("half-open has no deadline", "CretoAkka.Core/Circuits/Circuit.cs",
-            ": Deadline ?? Later(", ": Deadline is null ? null : Later("),
+            ": Deadline ?? SaturatingAdd(", ": Deadline is null ? null : SaturatingAdd("),
         new("Q - 1 for Q", "CretoAkka.Pbft/Groups/ReplicaGroup.cs",
             "(Size + MaxFaulty + 2) / 2", "(Size + MaxFaulty) / 2"),
         new("votes for any digest are counted", "CretoAkka.Pbft/Replication/Slot.cs",

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http;
 namespace CretoAkka.Dashboard.Http;
 
 /// <summary>Helpers for the headers and bodies of all HTTP responses.</summary>
-internal static class Answers
+internal static class Responses
 {
     /// <summary>Responds with a status and a sentence.</summary>
     public static Task WriteTextAsync(HttpContext context, int status, string sentence)
@@ -33,18 +33,19 @@ internal static class Answers
 }
 
 /// <summary>
-/// Finds the circuits that a request names by <c>?instance=name</c>; without it, those that the host has chosen.
+/// Finds the circuits that a request selects with <c>?instance=name</c>. A request without that parameter gets the
+/// circuits that the host has chosen.
 /// </summary>
-internal static class AskedInstance
+internal static class RequestedInstance
 {
     private const string Parameter = "instance";
 
-    /// <summary>Returns the circuits; null if there is no such instance.</summary>
+    /// <summary>Returns the requested circuits, or null if there is no such instance.</summary>
     public static CircuitView? Of(HttpContext context, CircuitViews views) =>
-        views.Of(context.Request.Query.TryGetValue(Parameter, out var asked) ? asked.ToString() : null);
+        views.Of(context.Request.Query.TryGetValue(Parameter, out var requested) ? requested.ToString() : null);
 
     /// <summary>Responds that there is no such instance.</summary>
-    public static Task RefuseAsync(HttpContext context) => Answers.WriteTextAsync(
+    public static Task RefuseAsync(HttpContext context) => Responses.WriteTextAsync(
         context,
         StatusCodes.Status404NotFound,
         "There is no such instance on this node: creto.instances does not contain it, or nothing has started it.");

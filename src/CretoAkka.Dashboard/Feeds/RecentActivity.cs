@@ -5,7 +5,7 @@ namespace CretoAkka.Dashboard.Feeds;
 /// <summary>
 /// Each peer's activity over the last minute, from counters that are sampled every few seconds. Thread-safe.
 /// </summary>
-internal sealed class RecentUse(TimeProvider time)
+internal sealed class RecentActivity(TimeProvider time)
 {
     /// <summary>The time between two readings.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
@@ -17,7 +17,7 @@ internal sealed class RecentUse(TimeProvider time)
     private readonly Dictionary<PeerId, Queue<Reading>> _readings = [];
 
     /// <summary>Samples the counters of the given peers, and removes all other peers.</summary>
-    public void Keep(IReadOnlyCollection<PeerReport> peers)
+    public void Sample(IReadOnlyCollection<PeerReport> peers)
     {
         var now = time.GetElapsedTime(_origin);
         lock (_lock)
@@ -25,12 +25,15 @@ internal sealed class RecentUse(TimeProvider time)
             foreach (var gone in _readings.Keys.Except(peers.Select(peer => peer.Peer)).ToList())
                 _readings.Remove(gone);
             foreach (var peer in peers)
-                Keep(peer.Peer, Reading.Of(peer, now));
+                Sample(peer.Peer, Reading.Of(peer, now));
         }
     }
 
-    /// <summary>Returns what a peer did since the oldest reading of the last minute; null: there is none.</summary>
-    public LatelyJson? Of(PeerReport peer)
+    /// <summary>
+    /// Returns a peer's activity since the oldest reading of the last minute. Returns null if there is no usable
+    /// earlier reading.
+    /// </summary>
+    public RecentActivityJson? Of(PeerReport peer)
     {
         var now = Reading.Of(peer, time.GetElapsedTime(_origin));
         lock (_lock)
@@ -44,7 +47,7 @@ internal sealed class RecentUse(TimeProvider time)
         }
     }
 
-    private void Keep(PeerId peer, in Reading now)
+    private void Sample(PeerId peer, in Reading now)
     {
         if (!_readings.TryGetValue(peer, out var kept))
             _readings[peer] = kept = new Queue<Reading>();
@@ -67,11 +70,11 @@ internal sealed class RecentUse(TimeProvider time)
         public bool Continues(in Reading before) =>
             Successes >= before.Successes && Failures >= before.Failures && Delivered >= before.Delivered;
 
-        public LatelyJson Since(in Reading before)
+        public RecentActivityJson Since(in Reading before)
         {
             var (successes, failures) = (Successes - before.Successes, Failures - before.Failures);
             var seconds = (At - before.At).TotalSeconds;
-            return new LatelyJson(
+            return new RecentActivityJson(
                 seconds,
                 successes,
                 failures,
