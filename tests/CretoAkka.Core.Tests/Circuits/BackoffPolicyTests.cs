@@ -19,7 +19,7 @@ public class BackoffPolicyTests
         Assert.Equal(seconds, new BackoffPolicy(1.5, 3 * Second, 0).Period(Second, exponent, 0).TotalSeconds);
 
     [Fact]
-    public void None_is_the_base_period_for_ever()
+    public void Without_back_off_every_period_is_the_base_period()
     {
         Assert.False(BackoffPolicy.None.Grows);
         Assert.Equal(Second, BackoffPolicy.None.Period(Second, int.MaxValue, 1));
@@ -31,7 +31,7 @@ public class BackoffPolicyTests
         Assert.Equal(Second, new BackoffPolicy(2, Second / 2, 0).Period(Second, 5, 0));
 
     [Fact]
-    public void Without_a_maximum_a_period_stops_at_the_longest_time_there_is() =>
+    public void Without_a_maximum_a_period_saturates_at_the_largest_TimeSpan() =>
         Assert.Equal(TimeSpan.MaxValue, new BackoffPolicy(10, TimeSpan.MaxValue, 0).Period(Second, 10_000, 0));
 
     [Fact]

@@ -35,7 +35,7 @@ public class CircuitBackoffTests
     }
 
     [Fact]
-    public void However_long_an_outage_lasts_the_same_quiet_time_makes_up_for_it()
+    public void The_back_off_of_a_long_outage_decays_as_fast_as_that_of_a_short_one()
     {
         var play = Doubling().Opened();
         for (var i = 0; i < 100; i++)
@@ -62,7 +62,7 @@ public class CircuitBackoffTests
 
     [Fact]
     [Trait("Decision", "D5")]
-    public void Half_open_that_ends_without_a_failed_probe_reopens_for_as_long_as_before()
+    public void A_half_open_circuit_that_expires_without_a_failed_probe_reopens_for_the_same_period()
     {
         var play = Doubling().Opened();
         FailAProbe(play);
@@ -82,7 +82,7 @@ public class CircuitBackoffTests
 
     [Fact]
     [Trait("Decision", "D5")]
-    public void Half_open_that_ends_after_a_forced_open_grows_nothing_either()
+    public void A_half_open_circuit_that_expires_after_ForceOpen_does_not_increase_the_back_off()
     {
         var play = Doubling();
         play.Do(CircuitInput.ForceOpen(Base));
@@ -115,7 +115,7 @@ public class CircuitBackoffTests
     }
 
     [Fact]
-    public void A_failure_starts_the_quiet_time_anew()
+    public void A_failure_restarts_the_time_in_which_the_back_off_decays()
     {
         var play = Doubling().Recovered();
 
@@ -131,7 +131,7 @@ public class CircuitBackoffTests
     }
 
     [Fact]
-    public void Time_spent_open_or_half_open_is_not_quiet()
+    public void The_back_off_does_not_decay_while_the_circuit_is_open_or_half_open()
     {
         var play = Doubling().Opened();
 
@@ -143,7 +143,7 @@ public class CircuitBackoffTests
     }
 
     [Fact]
-    public void Quiet_time_counts_also_when_an_operator_comes_before_the_next_failure()
+    public void The_back_off_decays_even_if_an_operator_command_precedes_the_next_failure()
     {
         var play = Doubling().Recovered();
         play.Wait(Base);
@@ -189,7 +189,7 @@ public class CircuitBackoffTests
     }
 
     [Fact]
-    public void Periods_past_the_end_of_a_TimeSpan_stop_there()
+    public void Periods_that_would_overflow_a_TimeSpan_saturate()
     {
         var policy = new CircuitPolicy { Backoff = new BackoffPolicy(1e6, TimeSpan.MaxValue, 0) };
         var play = new Played(policy);

@@ -17,7 +17,7 @@ public class CircuitClosedTests
 
     [Fact]
     [Trait("Decision", "D7")]
-    public void The_fifth_failure_in_a_row_opens_and_the_fourth_does_not()
+    public void The_fifth_consecutive_failure_opens_the_circuit_and_the_fourth_does_not()
     {
         var play = new Played().Fails(4);
         Assert.Equal(CircuitState.Closed, play.Circuit.State);
@@ -30,7 +30,7 @@ public class CircuitClosedTests
 
     [Fact]
     [Trait("Decision", "D7")]
-    public void A_success_starts_the_count_anew()
+    public void A_success_resets_the_count_of_consecutive_failures()
     {
         var play = new Played().Fails(4);
 
@@ -42,7 +42,7 @@ public class CircuitClosedTests
 
     [Fact]
     [Trait("Decision", "D7")]
-    public void Sessions_and_calls_keep_separate_runs()
+    public void Sessions_and_calls_count_their_consecutive_failures_separately()
     {
         var play = new Played().Fails(4);
 
@@ -57,7 +57,7 @@ public class CircuitClosedTests
 
     [Fact]
     [Trait("Decision", "D15")]
-    public void Bulk_messages_that_fail_are_counted_and_open_nothing()
+    public void Failed_bulk_messages_are_counted_but_do_not_open_the_circuit()
     {
         var play = new Played().Fails(4);
         for (var i = 0; i < 50; i++)
@@ -72,7 +72,7 @@ public class CircuitClosedTests
 
     [Fact]
     [Trait("Decision", "D7")]
-    public void A_failure_past_the_rate_opens_however_short_the_run()
+    public void A_high_failure_rate_opens_the_circuit_even_with_few_consecutive_failures()
     {
         var play = new Played();
 
@@ -83,7 +83,7 @@ public class CircuitClosedTests
 
     [Fact]
     [Trait("Decision", "D7")]
-    public void Threshold_minus_one_failures_and_a_success_for_ever_trip_by_the_rate()
+    public void A_peer_that_succeeds_just_before_each_threshold_trips_by_the_failure_rate()
     {
         var play = new Played();
         var window = new OutcomeWindow(new FailureRateRule(0.5, 20, 100, Span: null));
@@ -106,7 +106,7 @@ public class CircuitClosedTests
 
     [Fact]
     [Trait("Decision", "D7")]
-    public void Neither_a_success_nor_the_clock_opens()
+    public void Neither_a_success_nor_elapsed_time_opens_the_circuit()
     {
         var play = new Played().Fails(4);
 
@@ -119,7 +119,7 @@ public class CircuitClosedTests
 
     [Fact]
     [Trait("Decision", "D3")]
-    public void A_neutral_outcome_leaves_the_run_as_it_is()
+    public void A_neutral_outcome_does_not_change_the_count_of_consecutive_failures()
     {
         var play = new Played().Fails(4);
         var before = play.Circuit;
@@ -131,7 +131,7 @@ public class CircuitClosedTests
 
     [Fact]
     [Trait("Decision", "D2")]
-    public void An_outcome_from_before_a_renewal_is_stale_and_failures_survive_it()
+    public void A_renewal_makes_earlier_outcomes_stale_but_keeps_the_failure_count()
     {
         var play = new Played().Fails(4);
 
@@ -146,13 +146,13 @@ public class CircuitClosedTests
     }
 
     [Fact]
-    public void A_run_that_never_ends_stops_counting_at_the_largest_number() =>
+    public void The_count_of_consecutive_failures_saturates_instead_of_overflowing() =>
         Assert.Equal(new FailureRuns(int.MaxValue, int.MaxValue), new FailureRuns(int.MaxValue, int.MaxValue)
             .Extend(OutcomeSource.Calls).Extend(OutcomeSource.Session));
 
     [Fact]
     [Trait("Decision", "D7")]
-    public void A_failure_with_which_the_rate_is_exceeded_opens()
+    public void A_failure_that_exceeds_the_failure_rate_opens_the_circuit()
     {
         var play = new Played();
 
@@ -162,7 +162,7 @@ public class CircuitClosedTests
     }
 
     [Fact]
-    public void To_trust_a_peer_that_is_not_suspected_changes_nothing()
+    public void Trusting_a_peer_that_is_not_suspected_changes_nothing()
     {
         var play = new Played();
         var before = play.Circuit;

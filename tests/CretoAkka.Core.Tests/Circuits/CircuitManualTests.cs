@@ -62,7 +62,7 @@ public class CircuitManualTests
 
     [Fact]
     [Trait("Decision", "D2")]
-    public void Forcing_a_circuit_makes_its_permits_stale_and_so_does_the_end_of_it()
+    public void Forcing_a_circuit_and_ending_the_forced_mode_both_make_its_permits_stale()
     {
         var play = new Played();
         play.Do(CircuitInput.ForceClose(Minute));
@@ -75,7 +75,7 @@ public class CircuitManualTests
     }
 
     [Fact]
-    public void Forcing_again_only_moves_the_end()
+    public void Repeating_a_force_command_only_changes_when_it_ends()
     {
         var play = new Played();
         play.Do(CircuitInput.ForceOpen(Minute));
@@ -94,7 +94,7 @@ public class CircuitManualTests
     }
 
     [Fact]
-    public void One_force_replaces_the_other()
+    public void ForceOpen_and_ForceClose_replace_each_other()
     {
         var play = new Played();
 
@@ -123,7 +123,7 @@ public class CircuitManualTests
     }
 
     [Fact]
-    public void Reset_of_a_closed_circuit_clears_its_run_and_makes_its_permits_stale()
+    public void Resetting_a_closed_circuit_clears_its_failure_count_and_makes_its_permits_stale()
     {
         var play = new Played().Fails(4);
 
@@ -134,7 +134,7 @@ public class CircuitManualTests
     }
 
     [Fact]
-    public void Quarantine_is_open_for_good_and_refuses_everything_but_its_release()
+    public void A_quarantined_circuit_stays_open_and_refuses_every_command_but_its_release()
     {
         var play = new Played();
         play.Do(CircuitInput.Quarantine());
@@ -155,7 +155,7 @@ public class CircuitManualTests
     }
 
     [Fact]
-    public void A_released_peer_must_prove_itself()
+    public void A_circuit_released_from_quarantine_is_half_open()
     {
         var play = new Played();
         play.Do(CircuitInput.Quarantine());
@@ -167,7 +167,7 @@ public class CircuitManualTests
     }
 
     [Fact]
-    public void A_release_where_there_is_no_quarantine_changes_nothing()
+    public void Releasing_a_circuit_that_is_not_quarantined_changes_nothing()
     {
         var play = new Played();
         play.Do(CircuitInput.ForceOpen());
@@ -181,7 +181,7 @@ public class CircuitManualTests
     [Theory]
     [InlineData(0)]
     [InlineData(-1)]
-    public void A_force_that_lasts_no_time_cannot_be_asked_for(int milliseconds)
+    public void A_forced_mode_without_a_positive_duration_is_refused(int milliseconds)
     {
         var duration = TimeSpan.FromMilliseconds(milliseconds);
 

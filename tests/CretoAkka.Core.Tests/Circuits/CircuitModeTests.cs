@@ -8,7 +8,7 @@ public class CircuitModeTests
     private static Played In(CircuitMode mode) => new(new CircuitPolicy { FailureThreshold = 3, Mode = mode });
 
     [Fact]
-    public void ObserveOnly_admits_counts_and_announces_the_trip_that_would_have_been()
+    public void ObserveOnly_admits_all_calls_and_announces_the_trip_that_it_suppresses()
     {
         var play = In(CircuitMode.ObserveOnly).Fails(2);
         Assert.Equal(2, play.Circuit.FailureRuns.Calls);
@@ -47,7 +47,7 @@ public class CircuitModeTests
     }
 
     [Fact]
-    public void ObserveOnly_announces_the_rate_too()
+    public void ObserveOnly_also_announces_trips_by_the_failure_rate()
     {
         var step = In(CircuitMode.ObserveOnly).Do(CircuitInput.Fail(0, rateExceeded: true));
 
@@ -55,7 +55,7 @@ public class CircuitModeTests
     }
 
     [Fact]
-    public void Only_ObserveOnly_announces()
+    public void Only_ObserveOnly_announces_observed_trips()
     {
         var automatic = In(CircuitMode.Automatic).Fails(2).Do(CircuitInput.Fail(0));
         var off = In(CircuitMode.Off).Fails(2).Do(CircuitInput.Fail(0));
@@ -65,7 +65,7 @@ public class CircuitModeTests
     }
 
     [Fact]
-    public void Off_admits_and_counts_nothing()
+    public void Off_admits_all_calls_and_counts_nothing()
     {
         var play = In(CircuitMode.Off);
         var before = play.Circuit;
@@ -81,7 +81,7 @@ public class CircuitModeTests
     [Theory]
     [InlineData(CircuitMode.ObserveOnly)]
     [InlineData(CircuitMode.Off)]
-    public void A_mode_that_admits_all_closes_an_open_circuit(CircuitMode mode)
+    public void Switching_to_ObserveOnly_or_Off_closes_an_open_circuit(CircuitMode mode)
     {
         var play = new Played().Opened();
         play.Policy = play.Policy with { Mode = mode };
@@ -95,7 +95,7 @@ public class CircuitModeTests
 
     [Fact]
     [Trait("Decision", "D2")]
-    public void A_change_of_mode_begins_a_generation_and_the_same_mode_none()
+    public void Only_an_actual_change_of_mode_begins_a_new_generation()
     {
         var play = new Played();
         var before = play.Circuit;
@@ -109,7 +109,7 @@ public class CircuitModeTests
     }
 
     [Fact]
-    public void Automatic_again_starts_closed_with_a_fresh_count()
+    public void Switching_back_to_Automatic_starts_closed_with_no_failures()
     {
         var play = In(CircuitMode.ObserveOnly).Fails(2);
         play.Policy = play.Policy with { Mode = CircuitMode.Automatic };
@@ -142,7 +142,7 @@ public class CircuitModeTests
     [Theory]
     [InlineData(CircuitMode.ObserveOnly)]
     [InlineData(CircuitMode.Off)]
-    public void A_released_peer_need_prove_nothing_where_all_is_admitted(CircuitMode mode)
+    public void A_circuit_released_from_quarantine_closes_at_once_in_ObserveOnly_and_Off(CircuitMode mode)
     {
         var play = In(mode);
         play.Do(CircuitInput.Quarantine());

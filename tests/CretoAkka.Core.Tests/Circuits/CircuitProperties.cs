@@ -18,7 +18,7 @@ public class CircuitProperties
     private static readonly int Histories = RandomRuns.Of(5_000);
 
     [Fact]
-    public void The_circuit_agrees_with_its_twin_after_every_step() => CircuitHistory.Any.Sample(history =>
+    public void The_circuit_agrees_with_its_reference_model_after_every_step() => CircuitHistory.Any.Sample(history =>
     {
         var world = new CircuitWorld(history.Policy);
         var circuit = Circuit.Create(history.Policy, now: world.Now);

@@ -35,7 +35,7 @@ public class CircuitRecallTests
     }
 
     [Fact]
-    public void A_command_to_the_new_circuit_survives_the_recall_and_has_no_deadline()
+    public void A_command_to_the_new_circuit_takes_precedence_over_the_recalled_state()
     {
         foreach (var input in new[] { CircuitInput.Quarantine(), CircuitInput.ForceOpen(), CircuitInput.ForceClose() })
         {

@@ -6,7 +6,7 @@ namespace CretoAkka.Core.Tests.Circuits;
 public class CircuitReportTests
 {
     [Fact]
-    public void Reported_failures_open_a_closed_circuit_whenever_they_started()
+    public void Reported_failures_open_a_closed_circuit_regardless_of_their_start_time()
     {
         var play = new Played();
         play.Wait(TimeSpan.FromHours(1));
@@ -18,7 +18,7 @@ public class CircuitReportTests
     }
 
     [Fact]
-    public void A_report_can_say_what_failed()
+    public void A_reported_failure_carries_its_cause()
     {
         var play = new Played();
 
@@ -28,7 +28,7 @@ public class CircuitReportTests
     }
 
     [Fact]
-    public void Reports_and_calls_share_a_run()
+    public void Reported_failures_and_failed_calls_share_one_count()
     {
         var play = new Played().Fails(3);
 
@@ -39,7 +39,7 @@ public class CircuitReportTests
     }
 
     [Fact]
-    public void A_reported_success_ends_the_run_of_a_closed_circuit()
+    public void A_reported_success_resets_the_failure_count_of_a_closed_circuit()
     {
         var play = new Played().Fails(4);
 
@@ -49,7 +49,7 @@ public class CircuitReportTests
     }
 
     [Fact]
-    public void In_open_reports_are_only_counted()
+    public void Reported_outcomes_do_not_change_an_open_circuit()
     {
         var play = new Played().Opened();
         var before = play.Circuit;
@@ -61,7 +61,7 @@ public class CircuitReportTests
     }
 
     [Fact]
-    public void In_half_open_a_failure_of_older_work_is_stale()
+    public void A_half_open_circuit_treats_a_failure_of_older_work_as_stale()
     {
         var play = new Played().HalfOpened();
         var before = play.Circuit;
@@ -72,7 +72,7 @@ public class CircuitReportTests
     }
 
     [Fact]
-    public void In_half_open_a_failure_of_work_started_in_this_generation_reopens()
+    public void A_failure_of_work_started_in_this_generation_reopens_a_half_open_circuit()
     {
         var play = new Played().HalfOpened();
         var began = play.Now;
@@ -85,7 +85,7 @@ public class CircuitReportTests
     }
 
     [Fact]
-    public void In_half_open_a_failure_without_a_start_reopens()
+    public void A_failure_without_a_start_time_reopens_a_half_open_circuit()
     {
         var play = new Played().HalfOpened();
 
@@ -109,7 +109,7 @@ public class CircuitReportTests
     }
 
     [Fact]
-    public void In_half_open_reported_successes_add_up_to_the_threshold()
+    public void Reported_successes_count_toward_closing_a_half_open_circuit()
     {
         var play = new Played().HalfOpened();
         var began = play.Now;
@@ -122,7 +122,7 @@ public class CircuitReportTests
     }
 
     [Fact]
-    public void Reported_successes_and_those_of_probes_add_up()
+    public void Reported_successes_and_successful_probes_add_up()
     {
         var play = new Played().HalfOpened().Proves();
 
@@ -132,7 +132,7 @@ public class CircuitReportTests
     }
 
     [Fact]
-    public void A_thousand_late_answers_in_the_first_instant_close_nothing()
+    public void A_thousand_late_successes_do_not_close_a_half_open_circuit()
     {
         var play = new Played(new CircuitPolicy { SuccessThreshold = 1 }).HalfOpened();
         var before = play.Circuit;
@@ -156,7 +156,7 @@ public class CircuitReportTests
     }
 
     [Fact]
-    public void Only_its_session_closes_a_circuit_that_the_sessions_silence_opened()
+    public void A_circuit_that_session_failures_opened_is_closed_only_by_session_successes()
     {
         var play = new Played(new CircuitPolicy { SuccessThreshold = 1 });
         for (var i = 0; i < play.Policy.FailureThreshold; i++)

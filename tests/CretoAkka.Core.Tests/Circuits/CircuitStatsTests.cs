@@ -5,11 +5,11 @@ namespace CretoAkka.Core.Tests.Circuits;
 public class CircuitStatsTests
 {
     [Fact]
-    public void Without_data_everything_has_succeeded_and_nothing_failed() =>
+    public void Without_outcomes_the_success_rate_is_one_and_the_failure_rate_zero() =>
         Assert.Equal((1.0, 0.0), (default(CircuitStats).SuccessRate, default(CircuitStats).FailureRate));
 
     [Fact]
-    public void Rates_are_shares_of_successes_and_failures_alone()
+    public void Rates_count_only_successes_and_failures()
     {
         var stats = new CircuitStats { Successes = 3, Failures = 1, Neutral = 10, Rejected = 10, Stale = 10 };
 
@@ -22,7 +22,7 @@ public class CircuitStatsTests
         Enum.GetValues<CircuitState>().Select(state => (state, (int)state)));
 
     [Fact]
-    public void As_many_successes_as_failures_are_half_and_half()
+    public void Equal_successes_and_failures_give_rates_of_one_half()
     {
         var stats = new CircuitStats { Successes = 2, Failures = 2 };
 

@@ -19,7 +19,7 @@ public class OutcomeWindowProperties
         Gen.Frequency((5, Gen.Const(0)), (5, Gen.Int[1, 5]), (1, Gen.Int[1, 300]))).Array[1, 100];
 
     [Fact]
-    public void The_window_agrees_with_its_twin_and_many_successes_at_once_are_as_many_single_ones() =>
+    public void The_window_agrees_with_its_reference_model_for_single_and_batched_successes() =>
         Gen.Select(Rules, Histories).Sample((rule, history) =>
         {
             var (window, single) = (new OutcomeWindow(rule), new OutcomeWindow(rule));

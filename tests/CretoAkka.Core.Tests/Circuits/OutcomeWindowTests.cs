@@ -31,7 +31,7 @@ public class OutcomeWindowTests
     }
 
     [Fact]
-    public void A_window_of_time_has_room_for_the_minimum_and_a_quarter_more_however_far_apart_outcomes_come()
+    public void A_time_window_is_lengthened_until_rare_outcomes_reach_the_minimum()
     {
         var window = ByTime();
         window.Spacing = Span / 10;
@@ -44,7 +44,7 @@ public class OutcomeWindowTests
     }
 
     [Fact]
-    public void Where_outcomes_come_often_enough_their_spacing_changes_nothing()
+    public void A_time_window_is_not_lengthened_if_outcomes_are_frequent()
     {
         var (plain, spaced) = (ByTime(), ByTime());
         spaced.Spacing = Span / 25;
@@ -61,7 +61,7 @@ public class OutcomeWindowTests
     [InlineData(0.1, 10, 90)]
     [InlineData(0.29, 29, 71)]
     [InlineData(1.0, 100, 0)]
-    public void The_rate_trips_at_exactly_its_share(double rate, int failures, int successes)
+    public void The_rule_trips_exactly_at_the_failure_rate(double rate, int failures, int successes)
     {
         var window = ByCount(rate, minimum: 100);
         window.Succeed(successes, default);
@@ -74,7 +74,7 @@ public class OutcomeWindowTests
     }
 
     [Fact]
-    public void The_last_outcomes_push_the_first_ones_out()
+    public void New_outcomes_evict_the_oldest_outcomes()
     {
         var window = ByCount();
         Fails(window, 19);
@@ -86,7 +86,7 @@ public class OutcomeWindowTests
     }
 
     [Fact]
-    public void An_outcome_leaves_with_its_slice_of_time_before_it_is_a_whole_span_old()
+    public void An_outcome_expires_with_its_slice_before_it_is_a_whole_span_old()
     {
         var window = ByTime();
         Fails(window, 19);
@@ -99,7 +99,7 @@ public class OutcomeWindowTests
     }
 
     [Fact]
-    public void The_session_rule_trips_at_half_of_twenty_in_thirty_seconds()
+    public void The_session_rule_trips_when_ten_of_twenty_outcomes_fail_in_thirty_seconds()
     {
         var window = new OutcomeWindow(new FailureRateRule(0.5, 20, 20, TimeSpan.FromSeconds(30)));
         var now = TimeSpan.FromHours(1);
@@ -119,7 +119,7 @@ public class OutcomeWindowTests
     }
 
     [Fact]
-    public void A_time_earlier_than_the_last_counts_as_the_last()
+    public void A_time_that_goes_backwards_is_treated_as_the_latest_time()
     {
         var window = ByTime(minimum: 2);
         window.Fail(TimeSpan.FromSeconds(100));
@@ -129,7 +129,7 @@ public class OutcomeWindowTests
     }
 
     [Fact]
-    public void More_successes_than_a_slice_can_count_still_hold_the_rate_down()
+    public void A_slice_with_a_saturated_success_count_keeps_the_failure_rate_low()
     {
         var window = ByTime(minimum: 1);
 
@@ -169,7 +169,7 @@ public class OutcomeWindowTests
     }
 
     [Fact]
-    public void A_failure_that_pushes_out_another_adds_none()
+    public void A_failure_that_evicts_another_failure_leaves_the_count_unchanged()
     {
         var window = ByCount(rate: 0.6, minimum: 3, capacity: 3);
         window.Succeed(1, default);

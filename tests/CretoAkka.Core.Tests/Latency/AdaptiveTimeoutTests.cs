@@ -21,7 +21,7 @@ public class AdaptiveTimeoutTests
     }
 
     [Fact]
-    public void A_huge_multiplier_ends_at_the_maximum()
+    public void A_huge_multiplier_gives_the_maximum_timeout()
     {
         var window = new LatencyWindow(10);
         for (var i = 0; i < 10; i++)
@@ -37,7 +37,7 @@ public class AdaptiveTimeoutTests
         Assert.Equal(Ms(clipped), AdaptiveTimeout.Clip(Ms(sample), timeoutInForce: Ms(100)));
 
     [Fact]
-    public void An_endless_timeout_clips_nothing() =>
+    public void An_infinite_timeout_clips_no_sample() =>
         Assert.Equal(Ms(5), AdaptiveTimeout.Clip(Ms(5), TimeSpan.MaxValue));
 
     [Theory]
@@ -49,7 +49,7 @@ public class AdaptiveTimeoutTests
         Assert.Equal(Ms(capped), AdaptiveTimeout.Cap(Ms(timeout), Policy, Ms(median)));
 
     [Fact]
-    public void The_median_is_the_shorter_of_two_middles()
+    public void The_median_of_an_even_count_is_the_shorter_middle_value()
     {
         Assert.Equal(Ms(2), AdaptiveTimeout.MedianOf([Ms(9), Ms(1), Ms(2)]));
         Assert.Equal(Ms(2), AdaptiveTimeout.MedianOf([Ms(9), Ms(1), Ms(3), Ms(2)]));
@@ -57,7 +57,7 @@ public class AdaptiveTimeoutTests
     }
 
     [Fact]
-    public void Asking_for_the_median_leaves_the_timeouts_in_their_order()
+    public void Calculating_the_median_does_not_reorder_the_timeouts()
     {
         TimeSpan[] timeouts = [Ms(3), Ms(1), Ms(2)];
         AdaptiveTimeout.MedianOf(timeouts);

@@ -16,11 +16,11 @@ public class HealthScoreTests
         Assert.Equal(HealthScore.Unknown, HealthScore.Of(1.0, 0, null, Reference, null));
 
     [Fact]
-    public void The_formula_holds_at_a_point_worked_by_hand() => // 0.5 x 22.5/25 + 0.3 x 1/3 + 0.2 x 1/2
+    public void The_score_matches_a_worked_example() => // 0.5 x 22.5/25 + 0.3 x 1/3 + 0.2 x 1/2
         Assert.Equal(0.65, HealthScore.Of(1.0, 20, 2 * Reference, Reference, TimeSpan.FromSeconds(30)), precision: 12);
 
     [Fact]
-    public void A_member_without_samples_is_no_favourite()
+    public void An_unknown_peer_scores_between_a_failing_and_a_healthy_peer()
     {
         var healthy = HealthScore.Of(0.95, 100, Reference, Reference, TimeSpan.FromSeconds(1));
         var failing = HealthScore.Of(0.05, 100, Reference, Reference, TimeSpan.FromSeconds(60));
@@ -28,7 +28,7 @@ public class HealthScoreTests
     }
 
     [Fact]
-    public void A_member_that_was_asked_and_never_answered_is_below_one_that_was_not_asked() =>
+    public void A_peer_that_never_answered_scores_lower_than_a_peer_that_was_never_asked() =>
         Assert.True(HealthScore.Of(0, 3, null, Reference, null) < HealthScore.Unknown);
 
     [Fact]

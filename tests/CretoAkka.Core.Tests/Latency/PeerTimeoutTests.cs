@@ -41,7 +41,7 @@ public class PeerTimeoutTests
     }
 
     [Fact]
-    public void A_kept_timeout_too_is_capped_by_the_median_and_comes_back_with_it()
+    public void An_inherited_timeout_follows_the_cap_of_the_median_down_and_up()
     {
         Answer(100, Ms(12_000));
         Assert.Equal(Ms(20_000), _peer.Recompute(Ms(5_000)));
@@ -51,7 +51,7 @@ public class PeerTimeoutTests
     }
 
     [Fact]
-    public void Three_slow_answers_move_the_timeout_by_no_more_than_two_once_fast_ones_followed()
+    public void The_timeout_recovers_from_three_slow_answers_once_fast_answers_follow()
     {
         Answer(100, Ms(100));
         var before = _peer.Recompute(Median);
@@ -63,7 +63,7 @@ public class PeerTimeoutTests
     }
 
     [Fact]
-    public void A_peer_that_answers_ever_later_cannot_stretch_its_timeout_beyond_the_others()
+    public void A_peer_that_answers_ever_later_cannot_raise_its_timeout_beyond_the_cap()
     {
         for (var i = 0; i < 2_000; i++)
         {
@@ -83,7 +83,7 @@ public class PeerTimeoutTests
     }
 
     [Fact]
-    public void A_peer_that_becomes_ten_times_slower_for_good_is_followed()
+    public void The_timeout_adapts_to_a_peer_that_becomes_ten_times_slower()
     {
         Answer(100, Ms(60));
         Assert.Equal(Ms(120), _peer.Recompute(Median));
@@ -98,7 +98,7 @@ public class PeerTimeoutTests
     }
 
     [Fact]
-    public void The_median_is_of_the_peers_that_have_samples_enough()
+    public void The_median_includes_only_peers_with_enough_samples()
     {
         var (fast, slow, silent) = (Measured(Ms(100)), Measured(Ms(300)), new PeerTimeout(Policy));
 
@@ -106,7 +106,7 @@ public class PeerTimeoutTests
     }
 
     [Fact]
-    public void Where_fewer_than_two_have_samples_enough_the_median_is_of_all() =>
+    public void The_median_includes_all_peers_if_fewer_than_two_have_enough_samples() =>
         Assert.Equal(
             Policy.BaseTimeout,
             PeerTimeout.MedianOf([Measured(Ms(100)), new PeerTimeout(Policy), new PeerTimeout(Policy)]));
@@ -146,7 +146,7 @@ public class PeerTimeoutTests
     }
 
     [Fact]
-    public void The_same_number_of_samples_keeps_them()
+    public void New_settings_with_the_same_max_samples_keep_the_samples()
     {
         Answer(10, Ms(150));
 
@@ -165,7 +165,7 @@ public class PeerTimeoutTests
     }
 
     [Fact]
-    public void A_slow_answer_is_forgotten_after_twenty_seconds_of_fast_ones_however_few()
+    public void A_slow_answer_expires_after_twenty_seconds_even_if_fast_answers_are_rare()
     {
         Answer(10, Ms(4_000));
         Assert.Equal(Ms(8_000), _peer.Recompute(Median));
@@ -179,7 +179,7 @@ public class PeerTimeoutTests
     }
 
     [Fact]
-    public void At_the_end_of_a_period_only_its_own_samples_stay()
+    public void Samples_of_earlier_periods_expire_at_the_end_of_a_period()
     {
         Answer(30, Ms(50));
         _peer.Expire(TimeSpan.Zero);
@@ -199,7 +199,7 @@ public class PeerTimeoutTests
     }
 
     [Fact]
-    public void The_samples_that_a_timeout_needs_stay_however_old_they_are()
+    public void The_minimum_number_of_samples_never_expires()
     {
         Answer(100, Ms(150));
         for (var minute = 0; minute < 100; minute++)

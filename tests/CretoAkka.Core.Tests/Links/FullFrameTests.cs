@@ -2,31 +2,31 @@ using CretoAkka.Core.Queues;
 
 namespace CretoAkka.Core.Tests.Links;
 
-/// <summary>Frames are full where the window is, and nothing waits for good because of that.</summary>
+/// <summary>A nearly full window sends only full frames, and this never blocks a message forever.</summary>
 [Trait("Decision", "D18")]
 public sealed class FullFrameTests() : LinkWorld(windowBytes: Window)
 {
     private const int Window = 128 * 1024;
     private const int Kilobyte = 1024;
-    private const int MostInFrame = 32;
+    private const int MaxInFrame = 32;
 
     [Fact]
-    public void A_frame_that_the_window_would_cut_short_waits_for_room()
+    public void A_frame_that_does_not_fit_into_the_window_waits_for_room()
     {
         Open();
         Send(Many(200), Kilobyte);
-        Assert.All(Frames, frame => Assert.Equal(MostInFrame, frame.Messages.Length));
+        Assert.All(Frames, frame => Assert.Equal(MaxInFrame, frame.Messages.Length));
         var full = Link.Outstanding;
 
-        Acknowledge(highest: MostInFrame - 1); // room for one less than a frame
-        Assert.Equal(full - MostInFrame + 1, Link.Outstanding);
-        Acknowledge(highest: MostInFrame);
+        Acknowledge(highest: MaxInFrame - 1); // room for one less than a frame
+        Assert.Equal(full - MaxInFrame + 1, Link.Outstanding);
+        Acknowledge(highest: MaxInFrame);
         Assert.Equal(full, Link.Outstanding);
-        Assert.All(Frames, frame => Assert.Equal(MostInFrame, frame.Messages.Length));
+        Assert.All(Frames, frame => Assert.Equal(MaxInFrame, frame.Messages.Length));
     }
 
     [Fact]
-    public void What_fits_leaves_at_once_however_little_it_is()
+    public void A_message_that_fits_into_the_window_is_sent_at_once()
     {
         Open();
         Send(Many(128), Kilobyte);
@@ -37,7 +37,7 @@ public sealed class FullFrameTests() : LinkWorld(windowBytes: Window)
     }
 
     [Fact]
-    public void Small_messages_fill_the_window_but_for_less_than_a_frame()
+    public void Small_messages_fill_the_window_to_within_one_frame()
     {
         const int FrameMessages = 128;
         Open();
@@ -48,7 +48,7 @@ public sealed class FullFrameTests() : LinkWorld(windowBytes: Window)
     }
 
     [Fact]
-    public void Three_quarters_of_the_window_are_filled_though_nothing_is_acknowledged()
+    public void At_least_three_quarters_of_the_window_are_filled_without_an_acknowledgement()
     {
         Open();
         Send(Many(70), Kilobyte);
@@ -57,7 +57,7 @@ public sealed class FullFrameTests() : LinkWorld(windowBytes: Window)
     }
 
     [Fact]
-    public void What_is_critical_does_not_wait_for_more()
+    public void A_critical_message_does_not_wait_for_a_full_frame()
     {
         Open();
         Send(Many(200), Kilobyte);
@@ -69,7 +69,7 @@ public sealed class FullFrameTests() : LinkWorld(windowBytes: Window)
     }
 
     [Fact]
-    public void All_arrive_in_their_order_and_none_is_left()
+    public void All_messages_are_sent_in_order_and_acknowledged()
     {
         Open();
         string[] all = [.. Many(500)];
@@ -82,7 +82,7 @@ public sealed class FullFrameTests() : LinkWorld(windowBytes: Window)
     }
 
     [Fact]
-    public void What_waits_beside_a_full_window_finds_no_room()
+    public void HasRoomForAll_is_false_while_messages_wait_behind_a_full_window()
     {
         Open();
         Send(Many(255), Kilobyte);

@@ -26,7 +26,7 @@ public sealed class GrowingFrameTests() : LinkWorld(
     [InlineData(1, "....")]
     [InlineData(2, "+.+.")]
     [InlineData(4, "++.+.")]
-    public void On_a_fast_link_frames_that_leave_together_ask_for_an_acknowledgement_after_half_a_window_and_at_the_end(
+    public void On_a_fast_link_a_burst_of_frames_is_acknowledged_after_half_a_window_and_at_its_end(
         int windows, string followed)
     {
         Deliver(windows);
@@ -59,7 +59,7 @@ public sealed class GrowingFrameTests() : LinkWorld(
     }
 
     [Fact]
-    public void A_probe_carries_no_more_than_a_frame_of_the_first_size()
+    public void A_probe_frame_is_limited_to_the_initial_frame_size()
     {
         Deliver(windows: 4);
         Step(CircuitInput.Quarantine());

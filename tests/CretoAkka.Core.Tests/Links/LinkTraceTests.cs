@@ -5,14 +5,14 @@ using CretoAkka.Core.Sessions;
 namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>
-/// All that a link does in a few typical stories, in its order and to the millisecond. Where a change of the rules is
-/// meant, the new trace is what the failed test shows.
+/// Golden traces of everything that a link does in typical scenarios, in order and to the millisecond. After an
+/// intended change of the rules, copy the new trace from the output of the failed test.
 /// </summary>
 [Trait("Decision", "D18")]
 public sealed class LinkTraceTests : LinkWorld
 {
     [Fact]
-    public void A_busy_session_asks_by_markers_five_times_a_timeout_and_an_idle_one_once_a_second()
+    public void A_busy_session_sends_five_markers_per_timeout_and_an_idle_session_one_per_second()
     {
         Send("a");
         StandStill(T / 10);
@@ -49,7 +49,7 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void Silence_opens_the_circuit_and_a_peer_that_stays_silent_is_probed_when_the_open_period_is_over()
+    public void A_silent_peer_opens_the_circuit_and_is_probed_after_the_open_period()
     {
         Send("a");
         Welcome();
@@ -90,7 +90,7 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void A_peer_that_answers_is_asked_what_it_has_before_it_gets_more()
+    public void A_recovering_peer_gets_no_new_messages_until_it_reports_which_messages_arrived()
     {
         Send("a");
         Welcome();
@@ -159,7 +159,7 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void A_peer_that_an_operator_cut_off_still_gets_a_little_and_is_asked_what_arrived()
+    public void A_circuit_that_is_forced_open_sends_at_a_limited_rate_with_markers()
     {
         Send("a");
         Welcome();
@@ -196,7 +196,7 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void What_was_on_its_way_when_an_operator_cut_the_peer_off_is_asked_about()
+    public void A_circuit_that_is_forced_open_resends_messages_that_were_lost_in_flight()
     {
         Send("a");
         Welcome();
@@ -220,7 +220,7 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void Without_a_session_a_peer_that_an_operator_cut_off_is_pinged_and_a_quarantined_one_is_not()
+    public void A_peer_without_a_session_is_pinged_while_forced_open_but_not_while_quarantined()
     {
         Command(CircuitInput.ForceOpen());
         Pass(4 * T);
@@ -248,7 +248,7 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void A_peer_that_is_another_process_each_time_fails_by_it()
+    public void Repeated_restarts_of_a_peer_count_as_failures()
     {
         Send("a");
         Welcome();
@@ -292,7 +292,7 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void A_peer_that_has_forgotten_its_session_twice_fails_by_it_unless_it_acknowledged_something()
+    public void Forgetting_the_session_twice_is_a_failure_unless_a_marker_was_acknowledged_in_between()
     {
         Send("a");
         Welcome();
@@ -334,7 +334,7 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void A_pause_of_this_process_ends_pings_and_markers_without_an_outcome()
+    public void A_pause_of_this_process_cancels_pings_and_markers_without_a_failure()
     {
         Advance();
         Pass(T / 4);
@@ -368,7 +368,7 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void What_is_lost_again_and_again_is_sent_as_often_as_allowed_and_then_given_up()
+    public void A_message_that_is_lost_repeatedly_is_given_up_after_the_maximum_retries()
     {
         Send("a");
         Welcome();
@@ -399,7 +399,7 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void What_the_peer_does_not_take_is_told_with_its_reason()
+    public void An_undeliverable_message_is_reported_with_its_reason()
     {
         Send(["a", "b", "c", "d"]);
         Welcome();
@@ -421,7 +421,7 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void Where_calls_hold_all_permits_a_half_open_circuit_lets_a_little_through()
+    public void A_half_open_circuit_sends_at_a_limited_rate_while_calls_hold_all_permits()
     {
         Send("a");
         Welcome();
@@ -447,7 +447,7 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void After_a_recovery_what_waited_leaves_at_its_pace()
+    public void After_a_recovery_the_backlog_is_sent_at_the_drain_rate()
     {
         Send(Enumerable.Range(0, 100).Select(i => $"{i}"));
         BeginPace();
@@ -473,7 +473,7 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void What_expires_on_its_way_to_a_peer_that_is_cut_off_ends_there()
+    public void A_message_in_flight_expires_while_the_circuit_is_open()
     {
         Send("a", 10, new MessageLabel { ExpiresAt = 3 * T });
         Welcome();
@@ -491,7 +491,7 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void A_bulk_message_is_a_frame_of_its_own_and_counts_as_bulk()
+    public void A_bulk_message_gets_its_own_frame_and_its_loss_is_counted_separately()
     {
         Advance();
         Welcome();
@@ -523,7 +523,7 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void What_is_abandoned_ends_the_session_and_goes_again_in_another()
+    public void Abandoning_a_session_resends_its_messages_in_a_new_session()
     {
         Send("a");
         Welcome();
@@ -542,7 +542,7 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void A_wake_up_that_is_a_little_late_voids_nothing()
+    public void A_slightly_late_wake_up_cancels_no_marker()
     {
         Send("a");
         Welcome();
@@ -555,7 +555,7 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void Changed_numbers_hold_from_then_on_and_a_half_open_peer_has_a_second_to_answer_all_the_same()
+    public void New_timeouts_apply_at_once_but_a_half_open_probe_still_gets_one_second()
     {
         Advance();
         Link.Follow(SessionPolicy.Default with { MinTimeout = T / 2, MaxTimeout = T / 2 });
@@ -583,7 +583,7 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void Nothing_follows_from_a_change_of_the_circuit_before_it_is_announced()
+    public void The_link_sends_nothing_until_it_is_told_of_a_state_change()
     {
         Send("a");
         Welcome();
@@ -597,7 +597,7 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void With_a_probe_go_as_many_messages_as_are_acknowledged_together()
+    public void A_probe_carries_as_many_messages_as_one_acknowledgement_covers()
     {
         Advance();
         Welcome();
@@ -615,7 +615,7 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void A_ping_that_is_not_known_any_more_opens_nothing()
+    public void An_answer_to_an_unknown_ping_opens_no_session()
     {
         Advance();
         Pass(T / 4);
@@ -633,7 +633,7 @@ public sealed class LinkTraceTests : LinkWorld
     [Theory]
     [InlineData(false, Process)]
     [InlineData(true, Process + 1)]
-    public void An_answer_that_does_not_fit_the_session_begins_another(bool fits, long process)
+    public void An_answer_with_other_keys_or_another_incarnation_begins_a_new_session(bool fits, long process)
     {
         Advance();
         Pass(T / 4);
@@ -646,7 +646,7 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void Another_process_that_answers_the_first_ping_of_a_session_is_taken_for_one()
+    public void A_restart_is_detected_from_the_answer_to_the_first_ping_of_a_session()
     {
         Advance();
         Welcome();
@@ -663,7 +663,7 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void A_repeated_acknowledgement_of_a_peer_that_proves_who_it_is_brings_no_ping_forward()
+    public void A_replayed_authenticated_acknowledgement_brings_no_ping_forward()
     {
         Send("a");
         Welcome();
@@ -684,7 +684,7 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void Where_no_permit_is_left_a_contradiction_fails_a_marker_that_is_on_its_way()
+    public void Without_a_free_permit_a_contradiction_fails_a_marker_in_flight()
     {
         Advance();
         Welcome();
@@ -707,7 +707,7 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void What_is_lost_after_its_time_is_not_sent_again()
+    public void A_lost_message_that_has_expired_is_not_sent_again()
     {
         Send("a", 10, new MessageLabel { ExpiresAt = T / 2 });
         Send("b");
@@ -736,7 +736,7 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void What_expires_before_there_is_a_session_ends_at_its_time()
+    public void A_message_expires_on_time_while_there_is_no_session()
     {
         Send("a", 10, new MessageLabel { ExpiresAt = T / 2 });
         Trace();
@@ -764,7 +764,7 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void An_acknowledgement_that_comes_after_the_deadline_is_late_though_nobody_looked_meanwhile()
+    public void An_acknowledgement_after_the_deadline_is_late_even_if_the_timer_has_not_fired()
     {
         Send("a");
         Welcome();
@@ -780,7 +780,7 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void Another_process_is_suspicious_only_within_an_open_timeout_of_the_last()
+    public void A_restart_is_a_failure_only_within_an_open_timeout_of_the_previous_restart()
     {
         StandStill(20 * T);
         Advance();
@@ -813,7 +813,7 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void What_trickles_and_is_lost_earns_no_more_of_it()
+    public void A_lost_rate_limited_batch_earns_no_new_token()
     {
         Advance();
         Welcome();
@@ -850,7 +850,7 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void An_idle_session_follows_a_change_of_its_keep_alive()
+    public void An_idle_session_applies_a_new_keep_alive_interval()
     {
         Advance();
         Welcome();
@@ -868,7 +868,7 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void What_was_lost_goes_again_in_frames_that_are_no_larger_than_others()
+    public void Retransmissions_respect_the_frame_size_limit()
     {
         Send(["a", "b", "c"], bytes: 15_000);
         Send("d", 100, MessageClass.Bulk);
@@ -928,7 +928,7 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void A_contradiction_without_a_permit_and_a_marker_fails_nothing()
+    public void A_contradiction_counts_no_failure_without_a_permit_or_a_marker_in_flight()
     {
         Advance();
         Welcome();
@@ -945,7 +945,7 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void A_lost_bulk_message_whose_time_is_over_is_not_sent_again()
+    public void A_lost_bulk_message_that_has_expired_is_not_sent_again()
     {
         Advance();
         Welcome();
@@ -959,7 +959,7 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void An_old_acknowledgement_does_not_say_what_a_half_open_peer_has()
+    public void A_stale_acknowledgement_does_not_release_new_messages_while_half_open()
     {
         Send("a");
         Welcome();

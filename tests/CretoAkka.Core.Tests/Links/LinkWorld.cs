@@ -6,7 +6,9 @@ using CretoAkka.Core.Sessions;
 
 namespace CretoAkka.Core.Tests.Links;
 
-/// <summary>A link over a circuit that is a value, and what it has put on the wire. A permit is its generation.</summary>
+/// <summary>
+/// Runs a link against a plain circuit value and records what the link sends. A permit is the circuit's generation.
+/// </summary>
 public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
 {
     protected const long Process = 5;
@@ -63,13 +65,13 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
 
     protected List<string> Taken { get; } = [];
 
-    /// <summary>Whether the peer joins parts.</summary>
+    /// <summary>Whether the peer can reassemble a message from parts.</summary>
     protected bool JoinsParts { get; set; }
 
     /// <summary>Whether there is a connection.</summary>
     public bool IsUp { get; protected set; } = true;
 
-    /// <summary>How long other nodes go first.</summary>
+    /// <summary>The stagger delay that this node adds before a ping.</summary>
     protected TimeSpan Turn { get; set; }
 
     protected IEnumerable<string> Sent => Frames.SelectMany(frame => frame.Messages).Select(message => message.Item);
@@ -79,14 +81,14 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
     protected void Send(string message, int bytes = 10, MessageClass of = MessageClass.Normal) =>
         Send([message], bytes, of);
 
-    /// <summary>Sends a message that says more of itself.</summary>
+    /// <summary>Sends a message with a label.</summary>
     protected void Send(string message, int bytes, in MessageLabel label)
     {
         _queue.Enqueue(message, bytes, label, Now);
         Advance();
     }
 
-    /// <summary>Sends messages in one run.</summary>
+    /// <summary>Queues several messages and then advances the link once.</summary>
     protected void Send(IEnumerable<string> messages, int bytes = 10, MessageClass of = MessageClass.Normal)
     {
         foreach (var message in messages)
@@ -94,7 +96,7 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
         Advance();
     }
 
-    /// <summary>Time passes, and the link is woken whenever it asked to be.</summary>
+    /// <summary>Advances the time, and wakes the link at each time that it asks for.</summary>
     protected void Pass(TimeSpan length)
     {
         var end = Now + length;
@@ -110,8 +112,8 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
     }
 
     /// <summary>
-    /// What the link did since this was last asked: a line for each act, after its time in seconds, unless it repeats
-    /// the line before.
+    /// Returns what the link did since the previous call, one line per action, each with its time in seconds.
+    /// Consecutive equal actions give one line.
     /// </summary>
     protected string Trace()
     {
@@ -123,14 +125,14 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
 
     protected void AssertTrace(string expected) => Assert.Equal(expected, Trace());
 
-    /// <summary>The peer is silent until the circuit opens.</summary>
+    /// <summary>Advances the time without any answer until the circuit opens.</summary>
     protected void Trip()
     {
         while (Circuit.State != CircuitState.Open)
             Pass(T / 25);
     }
 
-    /// <summary>Something happens to the circuit that is not the link's doing.</summary>
+    /// <summary>Applies an input to the circuit from outside the link, and advances the link.</summary>
     protected CircuitReply Command(in CircuitInput input)
     {
         var reply = Step(input);
@@ -138,10 +140,10 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
         return reply;
     }
 
-    /// <summary>What waits leaves at the bounded rate of a recovery.</summary>
+    /// <summary>Starts the rate limit that follows a recovery.</summary>
     protected void BeginPace() => _pace.Begin(_queue.Count, Now);
 
-    /// <summary>Time passes, and nobody wakes the link.</summary>
+    /// <summary>Advances the time without waking the link.</summary>
     protected void StandStill(TimeSpan length) => Now += length;
 
     protected void Advance()
@@ -167,17 +169,17 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
         return verdict;
     }
 
-    /// <summary>The highest number of a message that was sent.</summary>
+    /// <summary>The highest sequence number that was sent.</summary>
     protected long Highest => Frames.SelectMany(frame => frame.Messages).Select(m => m.Number).DefaultIfEmpty().Max();
 
-    /// <summary>The last ping is answered.</summary>
+    /// <summary>Answers the last ping.</summary>
     protected void Answer()
     {
         Link.Welcome(Hellos[^1].Ping, Process, fits: true, Now);
         Advance();
     }
 
-    /// <summary>The peer answers everything until the circuit closes.</summary>
+    /// <summary>Answers all pings and markers until the circuit closes.</summary>
     protected void Recover()
     {
         while (Circuit.State != CircuitState.Closed)
@@ -189,9 +191,9 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
         }
     }
 
-    bool ICircuitDoor<long>.TryAdmit(TimeSpan now, TimeSpan patience, [MaybeNullWhen(false)] out long permit)
+    bool ICircuitDoor<long>.TryAdmit(TimeSpan now, TimeSpan timeout, [MaybeNullWhen(false)] out long permit)
     {
-        var reply = Step(CircuitInput.Admit(patience));
+        var reply = Step(CircuitInput.Admit(timeout));
         if (reply != CircuitReply.Admitted)
             Note($"no permit");
         permit = Circuit.Generation;
@@ -298,7 +300,7 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
     private static string After(TimeSpan? time) =>
         time is { } known ? FormattableString.Invariant($" after {known.TotalSeconds:0.###} s") : "";
 
-    // What happens again and again is told once.
+    // Consecutive equal lines are recorded once.
     private void Note(FormattableString what)
     {
         var (before, now) = (_lastNote, FormattableString.Invariant(what));
@@ -308,7 +310,7 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
         _notes++;
     }
 
-    /// <summary>Something happens to the circuit, and the link has not been told.</summary>
+    /// <summary>Applies an input to the circuit without telling the link.</summary>
     protected CircuitReply Step(in CircuitInput input)
     {
         var step = Circuit.Step(input, Now, Rules);

@@ -7,7 +7,7 @@ namespace CretoAkka.Core.Tests.Links;
 public sealed class LongestIntervalTests() : LinkWorld(probeInterval: CircuitPolicy.Default.OpenTimeout)
 {
     [Fact]
-    public void A_peer_that_fails_again_right_after_closing_is_not_pinged_because_it_is_heard()
+    public void Activity_brings_no_ping_forward_for_a_peer_that_fails_again_right_after_closing()
     {
         Send("a");
         Welcome();
@@ -24,7 +24,7 @@ public sealed class LongestIntervalTests() : LinkWorld(probeInterval: CircuitPol
     }
 
     [Fact]
-    public void After_its_first_failure_a_peer_is_pinged_as_soon_as_it_is_heard()
+    public void Activity_brings_a_ping_forward_after_the_first_trip_of_a_peer()
     {
         Send("a");
         Welcome();

@@ -8,7 +8,7 @@ namespace CretoAkka.Core.Tests.Links;
 public sealed class OtherMembersTests : LinkWorld
 {
     [Fact]
-    public void An_idle_peer_that_others_cannot_reach_is_asked_at_once()
+    public void An_idle_peer_that_other_members_report_as_failing_gets_a_marker_at_once()
     {
         BeIdle();
         Link.HearOfFailure(Now);
@@ -17,7 +17,7 @@ public sealed class OtherMembersTests : LinkWorld
     }
 
     [Fact]
-    public void However_often_others_report_a_peer_it_is_asked_at_most_once_more_in_each_probe_interval()
+    public void Failure_reports_cause_at_most_one_extra_marker_per_probe_interval()
     {
         BeIdle();
         for (var i = 0; i < 300; i++)
@@ -31,7 +31,7 @@ public sealed class OtherMembersTests : LinkWorld
     }
 
     [Fact]
-    public void Reports_send_no_marker_while_one_awaits_its_answer()
+    public void Failure_reports_cause_no_marker_while_another_marker_is_in_flight()
     {
         BeIdle();
         Link.HearOfFailure(Now);
@@ -80,7 +80,7 @@ public sealed class OtherMembersTests : LinkWorld
     }
 
     [Fact]
-    public void A_peer_that_others_have_taken_back_is_pinged_once_when_it_is_this_nodes_turn()
+    public void A_peer_that_other_members_report_as_recovered_is_pinged_once_after_the_stagger_delay()
     {
         Turn = T / 5;
         BeOpen();
@@ -95,7 +95,7 @@ public sealed class OtherMembersTests : LinkWorld
     }
 
     [Fact]
-    public void Reports_that_a_peer_is_back_cause_at_most_one_more_ping_in_each_probe_interval_and_use_up_none()
+    public void Recovery_reports_cause_at_most_one_extra_ping_per_probe_interval()
     {
         BeOpen();
         Pass(T * 100); // Each probe fails, so the pings are rare by now.
@@ -112,7 +112,7 @@ public sealed class OtherMembersTests : LinkWorld
     }
 
     [Fact]
-    public void What_others_say_never_delays_a_ping()
+    public void Reports_of_other_members_never_delay_a_ping()
     {
         Turn = T * 20;
         BeOpen();
@@ -145,7 +145,7 @@ public sealed class OtherMembersTests : LinkWorld
     }
 
     [Fact]
-    public void The_first_probe_after_an_open_period_waits_for_its_turn()
+    public void The_first_probe_after_an_open_period_waits_for_the_stagger_delay()
     {
         Turn = T / 5;
         BeOpen();
@@ -156,7 +156,7 @@ public sealed class OtherMembersTests : LinkWorld
 
     [Fact]
     [Trait("Decision", "D14")]
-    public void Critical_messages_leave_while_the_first_probe_waits_for_its_turn()
+    public void Critical_messages_are_sent_during_the_stagger_delay_of_the_first_probe()
     {
         Turn = T / 5;
         BeOpen();
@@ -169,7 +169,7 @@ public sealed class OtherMembersTests : LinkWorld
     }
 
     [Fact]
-    public void The_first_probe_after_an_answer_leaves_at_once()
+    public void The_first_probe_after_an_answered_ping_is_sent_at_once()
     {
         Turn = T / 5;
         BeOpen();

@@ -9,7 +9,7 @@ namespace CretoAkka.Core.Tests.Links;
 public sealed class OutboundLinkTests : LinkWorld
 {
     [Fact]
-    public void Nothing_leaves_before_a_ping_has_opened_the_session()
+    public void No_frame_is_sent_before_a_ping_has_opened_the_session()
     {
         Send("a");
         Assert.Empty(Frames);
@@ -23,7 +23,7 @@ public sealed class OutboundLinkTests : LinkWorld
     }
 
     [Fact]
-    public void A_message_ends_as_its_acknowledgement_says()
+    public void An_acknowledged_message_ends_as_delivered()
     {
         Send("a");
         Welcome();
@@ -34,7 +34,7 @@ public sealed class OutboundLinkTests : LinkWorld
     }
 
     [Fact]
-    public void Silence_opens_the_circuit_within_two_timeouts_and_is_then_asked_about_by_pings()
+    public void A_silent_peer_opens_the_circuit_within_two_timeouts_and_is_then_pinged()
     {
         Send("a");
         Welcome();
@@ -47,7 +47,7 @@ public sealed class OutboundLinkTests : LinkWorld
     }
 
     [Fact]
-    public void A_pause_of_its_own_is_nobodys_failure()
+    public void A_pause_of_this_process_is_not_a_failure_of_the_peer()
     {
         Send("a");
         Welcome();
@@ -58,7 +58,7 @@ public sealed class OutboundLinkTests : LinkWorld
     }
 
     [Fact]
-    public void What_another_process_never_had_goes_again_in_a_session_of_its_own()
+    public void Unacknowledged_messages_are_resent_in_a_new_session_after_the_peer_restarts()
     {
         Send("a");
         Welcome();
@@ -72,7 +72,7 @@ public sealed class OutboundLinkTests : LinkWorld
     }
 
     [Fact]
-    public void Who_acknowledges_what_was_never_sent_is_begun_with_anew_and_believed_no_ping()
+    public void Acknowledging_an_unsent_message_is_a_failure_that_the_next_ping_does_not_clear()
     {
         Send("a");
         Welcome();

@@ -2,7 +2,7 @@ using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Core.Tests.Links;
 
-/// <summary>How long the first ping after a trip waits, although the peer is heard at once.</summary>
+/// <summary>How long the first ping after a trip waits, even though the peer sends something at once.</summary>
 [Trait("Decision", "D4")]
 public sealed class PenaltyTests : LinkWorld
 {
@@ -27,7 +27,7 @@ public sealed class PenaltyTests : LinkWorld
     }
 
     [Fact]
-    public void A_peer_that_flapped_for_long_is_forgiven_after_two_open_timeouts()
+    public void The_penalty_of_a_flapping_peer_is_gone_after_two_open_timeouts()
     {
         for (var i = 0; i < 100; i++)
             Cycle(closed: 2, open: 2);

@@ -19,7 +19,7 @@ public sealed class ReconnectionTests : LinkWorld
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public void A_new_connection_asks_at_once_what_was_lost_and_repeats_that_first(int connections)
+    public void After_a_reconnect_lost_messages_are_detected_and_resent_before_new_messages(int connections)
     {
         Send("lost");
         for (var i = 0; i < connections; i++)
@@ -33,7 +33,7 @@ public sealed class ReconnectionTests : LinkWorld
     }
 
     [Fact]
-    public void Messages_wait_for_a_connection_and_leave_at_once_if_nothing_can_be_lost()
+    public void Messages_are_sent_as_soon_as_there_is_a_connection_if_none_were_in_flight()
     {
         IsUp = false;
         Send("a");
@@ -73,7 +73,7 @@ public sealed class ReconnectionTests : LinkWorld
     }
 
     [Fact]
-    public void An_early_ping_waits_for_the_turn_of_this_node()
+    public void An_early_ping_waits_for_the_stagger_delay()
     {
         Turn = T / 5;
         Trip();
@@ -86,7 +86,7 @@ public sealed class ReconnectionTests : LinkWorld
     }
 
     [Fact]
-    public void A_backlog_does_not_wake_a_link_that_waits_to_hear_what_was_lost()
+    public void A_backlog_does_not_wake_a_link_that_awaits_a_loss_report()
     {
         IsUp = false;
         Send(Enumerable.Range(0, 500).Select(i => $"{i}"));
@@ -102,7 +102,7 @@ public sealed class ReconnectionTests : LinkWorld
     }
 
     [Fact]
-    public void Only_the_ping_after_the_first_trip_is_moved_by_the_turn()
+    public void Only_the_ping_after_the_first_trip_is_staggered()
     {
         Turn = T / 5;
         Trip();
@@ -116,7 +116,7 @@ public sealed class ReconnectionTests : LinkWorld
     }
 
     [Fact]
-    public void A_wake_up_that_is_250_ms_late_is_no_pause_however_often_markers_leave()
+    public void A_wake_up_that_is_250_ms_late_is_not_a_pause_even_with_frequent_markers()
     {
         Link.Follow(new SessionPolicy { MinTimeout = T, MaxTimeout = T, MarkersPerTimeout = 20 });
         Pass(T);
@@ -140,7 +140,7 @@ public sealed class ReconnectionTests : LinkWorld
     }
 
     [Fact]
-    public void The_first_message_after_a_pause_carries_a_marker()
+    public void The_first_message_after_an_idle_period_carries_a_marker()
     {
         Pass(T / 2);
         Send("a");
@@ -149,7 +149,7 @@ public sealed class ReconnectionTests : LinkWorld
     }
 
     [Fact]
-    public void A_recovered_peer_is_measured_as_often_as_a_new_one()
+    public void A_recovered_peer_gets_markers_as_often_as_a_new_peer()
     {
         Link.Follow(new SessionPolicy { MinTimeout = T, MaxTimeout = T, FirstMarkers = 2 });
         Trip();

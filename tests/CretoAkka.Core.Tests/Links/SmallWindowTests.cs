@@ -8,7 +8,7 @@ namespace CretoAkka.Core.Tests.Links;
 public sealed class SmallWindowTests() : LinkWorld(windowMessages: 8, windowBytes: 1024)
 {
     [Fact]
-    public void A_quarter_of_the_window_is_room_enough()
+    public void Sending_resumes_when_a_quarter_of_the_window_is_free()
     {
         Welcomed();
         Send(["1", "2", "3", "4", "5", "6", "7", "8", "9", "10", "11", "12", "13", "14"]);
@@ -22,7 +22,7 @@ public sealed class SmallWindowTests() : LinkWorld(windowMessages: 8, windowByte
 
     [Fact]
     [Trait("Decision", "D15")]
-    public void A_lost_bulk_message_that_fills_the_window_goes_again_before_what_it_leaves_no_room_for()
+    public void A_lost_bulk_message_that_fills_the_window_is_resent_before_waiting_messages()
     {
         Welcomed();
         Send("bulk", bytes: 2000, MessageClass.Bulk);
@@ -52,7 +52,7 @@ public sealed class SmallWindowTests() : LinkWorld(windowMessages: 8, windowByte
     }
 
     [Fact]
-    public void There_is_room_for_all_while_nothing_has_to_wait()
+    public void HasRoomForAll_is_true_while_no_message_has_to_wait()
     {
         Assert.False(Link.HasRoomForAll);
         Welcomed();

@@ -8,7 +8,7 @@ public sealed class StallMemoryTests
     private readonly StallMemory _stalls = new();
 
     [Fact]
-    public void A_second_stall_doubles_the_timeout_until_none_has_come_for_half_an_hour()
+    public void A_second_stall_doubles_the_timeout_until_half_an_hour_passes_without_a_stall()
     {
         Assert.Equal(0, Record(latency: 1, at: 60));
         Assert.Equal(1, Record(latency: 1, at: 400));
@@ -17,7 +17,7 @@ public sealed class StallMemoryTests
     }
 
     [Fact]
-    public void A_stall_then_raises_the_timeout_to_at_most_four_times_the_usual_one()
+    public void Repeated_stalls_raise_the_timeout_to_at_most_four_times_its_usual_value()
     {
         Record(latency: 1, at: 60);
         Record(latency: 1, at: 400);
@@ -25,7 +25,7 @@ public sealed class StallMemoryTests
     }
 
     [Fact]
-    public void Neither_a_slow_start_nor_a_peer_that_flaps_is_remembered() =>
+    public void Neither_a_slow_start_nor_a_flapping_peer_counts_as_repeated_stalls() =>
         Assert.All(Enumerable.Range(0, 100), i => Assert.Equal(0, Record(latency: 1.5, at: i * 3)));
 
     [Fact]

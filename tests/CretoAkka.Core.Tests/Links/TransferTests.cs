@@ -5,7 +5,7 @@ using CretoAkka.Core.Sessions;
 
 namespace CretoAkka.Core.Tests.Links;
 
-/// <summary>A bulk message that is too large for one frame leaves in parts, and is one message all the same.</summary>
+/// <summary>A bulk message that is too large for one frame is sent in parts, but has a single outcome.</summary>
 [Trait("Decision", "D15")]
 public sealed class TransferTests : LinkWorld
 {
@@ -25,7 +25,7 @@ public sealed class TransferTests : LinkWorld
     private IEnumerable<LinkFrame<string>> Parts => Frames.Where(frame => frame.Part is not null);
 
     [Fact]
-    public void The_next_part_leaves_when_the_one_before_has_arrived_and_the_last_one_ends_the_message()
+    public void Each_part_is_sent_after_the_previous_part_is_acknowledged_and_the_last_part_completes_the_message()
     {
         Send("state", Large, Bulk);
         Assert.Equal([new MessagePart(2, 0, 3)], Parts.Select(frame => frame.Part));
@@ -52,7 +52,7 @@ public sealed class TransferTests : LinkWorld
     }
 
     [Fact]
-    public void Votes_go_before_the_next_part_and_other_bulk_waits_for_the_last_one()
+    public void Votes_are_sent_between_parts_and_other_bulk_messages_wait_for_the_last_part()
     {
         Send("state", Large, Bulk);
         Send("next", 10, Bulk);
@@ -68,7 +68,7 @@ public sealed class TransferTests : LinkWorld
     }
 
     [Fact]
-    public void A_vote_that_comes_with_the_acknowledgement_of_a_part_leaves_before_the_next_part()
+    public void A_vote_queued_when_a_part_is_acknowledged_is_sent_before_the_next_part()
     {
         Send("state", Large, Bulk);
         Link.Take(new(Link.Nonce, Process, 0, 2, [], []), isProven: false, Now);
@@ -80,7 +80,7 @@ public sealed class TransferTests : LinkWorld
     [InlineData(false, Large, MessageClass.Bulk)]
     [InlineData(true, Most, MessageClass.Bulk)]
     [InlineData(true, Large, MessageClass.Normal)]
-    public void What_is_small_or_not_bulk_or_for_a_peer_that_joins_nothing_leaves_whole(
+    public void Only_a_large_bulk_message_to_a_peer_that_can_reassemble_it_is_split(
         bool joins, int bytes, MessageClass of)
     {
         JoinsParts = joins;
@@ -91,7 +91,7 @@ public sealed class TransferTests : LinkWorld
     }
 
     [Fact]
-    public void A_part_that_was_lost_goes_again_under_its_number_and_no_other()
+    public void A_lost_part_is_resent_with_the_same_sequence_number()
     {
         Send("state", Large, Bulk);
         Acknowledge(highest: 2);
@@ -106,7 +106,7 @@ public sealed class TransferTests : LinkWorld
     }
 
     [Fact]
-    public void A_part_that_is_lost_again_and_again_ends_the_message_and_the_peer_hears_that_no_more_follow()
+    public void A_part_that_is_lost_repeatedly_ends_the_message_and_the_peer_is_told_to_discard_it()
     {
         Send("state", Large, Bulk);
         Acknowledge(highest: 2);
@@ -150,7 +150,7 @@ public sealed class TransferTests : LinkWorld
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Another_process_gets_the_message_from_its_first_part_on(bool betweenParts)
+    public void A_restarted_peer_gets_the_message_again_from_its_first_part(bool betweenParts)
     {
         Send("state", Large, Bulk);
         if (betweenParts)

@@ -8,7 +8,7 @@ public class DrainPaceTests
     private static readonly TimeSpan Start = TimeSpan.FromSeconds(100);
 
     [Fact]
-    public void Without_a_recovery_everything_may_leave()
+    public void Without_a_recovery_there_is_no_rate_limit()
     {
         var pace = new DrainPace(10);
         pace.Take();
@@ -38,7 +38,7 @@ public class DrainPaceTests
     }
 
     [Fact]
-    public void No_more_than_a_frame_is_saved_up()
+    public void A_burst_is_limited_to_32_messages()
     {
         var pace = new DrainPace(10);
         pace.Begin(100, Start);

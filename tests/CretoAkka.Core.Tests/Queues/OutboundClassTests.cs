@@ -17,7 +17,7 @@ public class OutboundClassTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void Bulk_goes_one_at_a_time()
+    public void Only_one_bulk_message_is_in_flight_at_a_time()
     {
         AddOf(MessageClass.Bulk, "one");
         AddOf(MessageClass.Bulk, "two");
@@ -29,7 +29,7 @@ public class OutboundClassTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void A_chunk_in_flight_holds_up_nothing_else()
+    public void A_bulk_message_in_flight_does_not_block_other_classes()
     {
         AddOf(MessageClass.Bulk, "chunk");
         Take();
@@ -67,7 +67,7 @@ public class OutboundClassTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void A_frame_takes_no_more_than_it_may_in_bytes_and_messages()
+    public void A_rate_limited_send_respects_its_limits_in_bytes_and_messages()
     {
         Add("a", bytes: 20);
         Add("b", bytes: 20);
@@ -79,7 +79,7 @@ public class OutboundClassTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void A_first_message_larger_than_the_frame_goes_alone()
+    public void A_first_message_larger_than_the_batch_is_sent_alone()
     {
         AddOf(MessageClass.Critical, "vital", 100);
         AddOf(MessageClass.Critical, "small", 0);

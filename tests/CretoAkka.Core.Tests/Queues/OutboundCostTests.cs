@@ -16,7 +16,7 @@ public class OutboundCostTests
         new(new OutboundPolicy { Critical = Large, Normal = Large, Bulk = Large });
 
     [Fact]
-    public void Messages_that_come_and_go_in_order_cost_the_same_however_many_wait()
+    public void Messages_in_order_cost_the_same_regardless_of_the_queue_length()
     {
         Fill(i => InOrder(i));
         var steps = _queue.Steps;
@@ -30,7 +30,7 @@ public class OutboundCostTests
     }
 
     [Fact]
-    public void Superseding_costs_the_same_however_many_wait()
+    public void Superseding_costs_the_same_regardless_of_the_queue_length()
     {
         Fill(i => InOrder(i));
         var steps = _queue.Steps;
@@ -41,7 +41,7 @@ public class OutboundCostTests
     }
 
     [Fact]
-    public void A_full_class_costs_no_more_than_one_that_is_not()
+    public void Adding_to_a_full_class_costs_no_more_than_adding_to_a_class_with_room()
     {
         Fill(i => InLane(i));
         var steps = _queue.Steps;
@@ -94,7 +94,7 @@ public class OutboundCostTests
     }
 
     [Fact]
-    public void A_message_costs_a_bounded_piece_of_memory_and_asking_costs_none()
+    public void A_message_allocates_a_bounded_amount_and_queries_allocate_nothing()
     {
         Add(0, default);
         _queue.TryDequeue(out var first);
@@ -145,7 +145,7 @@ public class OutboundCostTests
 
     // A change of this number is a change of what every message costs.
     [Fact]
-    public void All_that_is_done_is_counted()
+    public void The_step_counter_covers_every_operation()
     {
         for (var i = 0; i < 1000; i++)
         {

@@ -14,7 +14,7 @@ public class OutboundQueueTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void Messages_of_a_class_leave_in_the_order_in_which_they_came()
+    public void Messages_of_a_class_are_dequeued_in_arrival_order()
     {
         Assert.Equal(1, Add("a").Position);
         Assert.Equal(2, Add("b").Position);
@@ -22,7 +22,7 @@ public class OutboundQueueTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void A_full_class_drops_its_oldest_and_no_other_class_does()
+    public void A_full_class_drops_its_oldest_message_and_other_classes_are_unaffected()
     {
         AddOf(MessageClass.Critical, "vital");
         foreach (var item in new[] { "a", "b", "c", "d" })
@@ -45,7 +45,7 @@ public class OutboundQueueTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void A_class_that_is_full_in_bytes_drops_as_many_as_it_takes()
+    public void A_class_over_its_byte_limit_drops_as_many_messages_as_needed()
     {
         Add("a", bytes: 60);
         Add("b", bytes: 40);
@@ -63,7 +63,7 @@ public class OutboundQueueTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void A_message_larger_than_its_class_is_refused_and_never_was_accepted()
+    public void A_message_larger_than_the_limit_of_its_class_is_refused_and_not_counted_as_accepted()
     {
         Assert.True(Add("a", bytes: 101).IsTooLarge);
         Assert.False(Add("b", bytes: 100).IsTooLarge);
@@ -71,7 +71,7 @@ public class OutboundQueueTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void A_message_expires_at_its_age_or_at_its_own_time_and_not_a_tick_before()
+    public void A_message_expires_exactly_at_its_maximum_age_or_its_own_expiry_time()
     {
         Add("a");
         Add("b", new MessageLabel { ExpiresAt = Start + TimeSpan.FromSeconds(2) });
@@ -107,7 +107,7 @@ public class OutboundQueueTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void A_message_that_returns_too_often_is_exhausted_and_one_that_returns_too_late_expires()
+    public void A_requeued_message_ends_if_it_has_no_retries_left_or_has_expired()
     {
         var message = Add("a").Message!;
         foreach (var _ in new[] { 1, 2 })
@@ -122,7 +122,7 @@ public class OutboundQueueTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void A_new_incarnation_has_everything_in_flight_returned_in_order()
+    public void RequeueAll_returns_all_messages_in_flight_in_order()
     {
         AddOf(MessageClass.Critical, "vital");
         Add("a");
@@ -158,7 +158,7 @@ public class OutboundQueueTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void The_oldest_of_the_lowest_class_makes_room_elsewhere()
+    public void DropOldest_drops_the_oldest_message_of_the_lowest_class()
     {
         AddOf(MessageClass.Critical, "vital");
         Add("a");
@@ -196,7 +196,7 @@ public class OutboundQueueTests : OutboundQueueFixture
         Assert.Throws<ArgumentOutOfRangeException>(() => AddOf((MessageClass)2, "a"));
 
     [Fact]
-    public void The_bytes_that_wait_are_those_of_all_classes()
+    public void The_waiting_bytes_are_summed_over_all_classes()
     {
         AddOf(MessageClass.Critical, "a", 1);
         AddOf(MessageClass.Normal, "b", 20);
@@ -211,7 +211,7 @@ public class OutboundQueueTests : OutboundQueueFixture
         Assert.Throws<ArgumentOutOfRangeException>(() => Add("a", bytes: -1));
 
     [Fact]
-    public void A_message_that_may_wait_for_ever_never_expires()
+    public void A_message_without_an_age_limit_never_expires()
     {
         var forever = Bounds with { MaxAge = TimeSpan.MaxValue };
         var queue = new OutboundQueue<string>(new() { Critical = forever, Normal = forever, Bulk = forever });

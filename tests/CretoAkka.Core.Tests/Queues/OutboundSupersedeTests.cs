@@ -96,7 +96,7 @@ public class OutboundSupersedeTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void A_version_in_flight_may_be_sent_again_and_then_need_not_return()
+    public void A_version_in_flight_may_be_queued_again_and_then_supersedes_its_lost_copy()
     {
         AddVersion("vote", 2);
         var first = Take();
@@ -106,7 +106,7 @@ public class OutboundSupersedeTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void Of_a_new_incarnation_only_the_newest_of_each_key_returns()
+    public void RequeueAll_returns_only_the_newest_version_of_each_key()
     {
         AddVersion("one", 1);
         Take();
@@ -133,7 +133,7 @@ public class OutboundSupersedeTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void Keys_are_forgotten_once_nothing_of_them_is_pending()
+    public void A_key_is_forgotten_once_none_of_its_messages_is_pending()
     {
         AddVersion("new", 2);
         Deliver(Take());
@@ -141,7 +141,7 @@ public class OutboundSupersedeTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void Keys_of_different_classes_have_nothing_to_do_with_one_another()
+    public void Keys_of_different_classes_are_independent()
     {
         AddVersion("vote", 1);
         Add("vital", new MessageLabel { Class = MessageClass.Critical, Key = "key", Version = 2 });
@@ -160,7 +160,7 @@ public class OutboundSupersedeTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void A_watermark_passes_every_class()
+    public void A_watermark_applies_to_every_class()
     {
         foreach (var of in Enum.GetValues<MessageClass>())
             Add(of.ToString(), new MessageLabel { Class = of, Lane = "slot", Instance = 1 });

@@ -22,7 +22,7 @@ public class PendingLedgerTests
     };
 
     [Fact]
-    public void Two_ledgers_add_up_line_by_line()
+    public void Two_ledgers_add_up_field_by_field()
     {
         var twice = Some + Some;
 

@@ -10,7 +10,7 @@ public class TricklePaceTests
     private TricklePace _pace = new(TimeSpan.FromSeconds(1));
 
     [Fact]
-    public void Four_frames_go_at_once_and_no_fifth()
+    public void A_burst_is_limited_to_four_frames()
     {
         for (var frame = 1; frame <= 4; frame++)
         {
@@ -72,7 +72,7 @@ public class TricklePaceTests
     }
 
     [Fact]
-    public void An_earlier_frame_acknowledged_refills_nothing()
+    public void Acknowledging_an_earlier_frame_refills_no_token()
     {
         SpendAll();
         _pace = _pace.Acknowledged(3, At(0));
@@ -80,7 +80,7 @@ public class TricklePaceTests
     }
 
     [Fact]
-    public void Without_an_acknowledgement_a_little_goes_each_probe_interval_which_doubles_up_to_8_s()
+    public void Without_an_acknowledgement_a_small_frame_is_sent_at_intervals_that_double_up_to_8_s()
     {
         SpendAll();
         var at = 0;
@@ -110,7 +110,7 @@ public class TricklePaceTests
     }
 
     [Fact]
-    public void A_larger_message_that_goes_alone_is_paid_for_by_waiting()
+    public void An_oversized_message_delays_the_next_frame_proportionally()
     {
         SpendAll();
         _pace = _pace.Sent((2 * TricklePace.ProbeBytes) + 1, At(1000));
@@ -118,7 +118,7 @@ public class TricklePaceTests
     }
 
     [Fact]
-    public void An_acknowledged_frame_leads_back_to_tokens()
+    public void An_acknowledged_frame_resumes_the_token_refill()
     {
         SpendAll();
         Send(1000);

@@ -6,7 +6,7 @@ namespace CretoAkka.Core.Tests.Quorums;
 public class ChargesTests
 {
     [Fact]
-    public void A_peer_is_charged_once_however_often()
+    public void A_peer_that_is_charged_repeatedly_counts_once()
     {
         var charges = Charges.None.Add("n1");
 
@@ -24,7 +24,7 @@ public class ChargesTests
     }
 
     [Fact]
-    public void Faults_are_exceeded_by_more_weight_than_the_protocol_tolerates()
+    public void ExceedFaults_is_true_if_the_charged_weight_exceeds_f()
     {
         var members = BudgetOf.Members(4);
         var tolerated = Charges.None.Add("n1").Add("stranger");

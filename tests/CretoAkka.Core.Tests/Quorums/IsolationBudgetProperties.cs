@@ -27,7 +27,7 @@ public class IsolationBudgetProperties
         }, iter: RandomRuns.Of(10_000));
 
     [Fact]
-    public void Some_history_of_equals_uses_the_whole_budget() =>
+    public void Failures_of_equal_members_can_use_the_whole_budget() =>
         Gen.Select(Equal, Models, Histories).Sample((weights, model, history) =>
         {
             var world = new BudgetWorld(BudgetOf.Weighing(1, model, weights));
@@ -59,7 +59,7 @@ public class IsolationBudgetProperties
         });
 
     [Fact]
-    public void An_average_counts_many_successes_as_it_counts_them_one_by_one() =>
+    public void An_average_gives_the_same_result_for_batched_and_single_successes() =>
         Gen.Select(Gen.Double[0, 1], Gen.Int[0, 30]).Sample((value, count) =>
         {
             var together = new OutcomeAverage(value).Succeed(count);

@@ -7,7 +7,7 @@ namespace CretoAkka.Core.Tests.Quorums;
 public class IsolationBudgetTests
 {
     [Fact]
-    public void As_many_are_cut_off_as_are_tolerated()
+    public void At_most_f_members_are_isolated()
     {
         var budget = BudgetOf.Size(7).Take("n1").Take("n2");
 
@@ -17,7 +17,7 @@ public class IsolationBudgetTests
     }
 
     [Fact]
-    public void Half_open_counts_until_it_is_closed()
+    public void A_half_open_circuit_counts_against_the_budget_until_it_closes()
     {
         var budget = BudgetOf.Size(4).Take("n1").Rerank("n1", HalfOpen, default);
 
@@ -49,7 +49,7 @@ public class IsolationBudgetTests
     [InlineData(0, 0)]
     [InlineData(1, 1)]
     [InlineData(99, 2)]
-    public void Configuration_may_bound_it_further_but_never_beyond_a_quorum(long maxOpen, int limit) =>
+    public void MaxOpen_sets_the_limit_but_always_leaves_a_quorum(long maxOpen, int limit) =>
         Assert.Equal(limit, BudgetOf.Size(7, maxOpen).Limit);
 
     [Fact]
@@ -63,7 +63,7 @@ public class IsolationBudgetTests
     }
 
     [Fact]
-    public void Half_open_circuits_are_evicted_before_open_ones_and_then_the_least_bad()
+    public void Half_open_circuits_are_evicted_first_and_then_the_peers_with_the_best_outcomes()
     {
         var budget = BudgetOf.Size(10)
             .Take("n1", badness: 0.3).Take("n2", badness: 0.2).Take("n3", badness: 0.5).Rerank("n3", HalfOpen, default);
@@ -104,7 +104,7 @@ public class IsolationBudgetTests
     }
 
     [Fact]
-    public void A_heavy_newcomer_evicts_no_more_than_it_must()
+    public void A_heavy_peer_evicts_no_more_circuits_than_needed()
     {
         var members = BudgetOf.Weighing(1, FaultModel.Crash, 10, 1, 3, 3, 5);
         var budget = new IsolationBudget(new IsolationPolicy(null, BudgetOf.Hold), members)
@@ -129,7 +129,7 @@ public class IsolationBudgetTests
     }
 
     [Fact]
-    public void An_epoch_never_goes_back()
+    public void The_epoch_cannot_decrease()
     {
         var budget = BudgetOf.Size(7);
 
@@ -137,7 +137,7 @@ public class IsolationBudgetTests
     }
 
     [Fact]
-    public void Nothing_opens_by_itself_while_this_node_seems_to_be_cut_off()
+    public void No_circuit_opens_automatically_while_this_node_seems_to_be_cut_off()
     {
         var budget = BudgetOf.Size(4).Suspecting(true);
 
@@ -198,12 +198,12 @@ public class IsolationBudgetTests
     }
 
     [Fact]
-    public void A_peer_that_is_worse_by_exactly_the_margin_is_bad_enough() =>
+    public void A_peer_that_is_worse_by_exactly_the_margin_can_evict_another() =>
         Assert.True(BudgetOf.Size(4).Take("n1", badness: 0.5).Under(new IsolationPolicy(null, BudgetOf.Hold, 0.25))
             .Ask("n2", badness: 0.75, at: 30).IsGranted);
 
     [Fact]
-    public void Candidates_that_a_heavier_eviction_made_unnecessary_stay_only_as_far_as_there_is_room()
+    public void A_candidate_is_spared_from_eviction_only_if_enough_room_remains()
     {
         var members = BudgetOf.Weighing(1, FaultModel.Crash, 5, 2, 2, 5, 7);
         var budget = new IsolationBudget(new IsolationPolicy(null, BudgetOf.Hold), members)

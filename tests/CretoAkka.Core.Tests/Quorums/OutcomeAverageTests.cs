@@ -25,7 +25,7 @@ public class OutcomeAverageTests
     }
 
     [Fact]
-    public void Successes_after_only_successes_are_counted_until_there_are_twenty() =>
+    public void The_count_grows_to_twenty_even_if_all_outcomes_are_successes() =>
         Assert.Equal(8, default(OutcomeAverage).Succeed(3).Succeed(5).Count);
 
     [Fact]

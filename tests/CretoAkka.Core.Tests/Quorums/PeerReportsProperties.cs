@@ -13,7 +13,7 @@ public class PeerReportsProperties
         Gen.Int[0, 12], Gen.Int[0, 12].Select(i => $"n{i}").Array[0, 13]);
 
     [Fact]
-    public void Members_that_may_all_lie_can_make_no_peer_fail_and_none_come_back() =>
+    public void Up_to_f_lying_members_cannot_make_a_peer_count_as_failing_or_recovered() =>
         Gen.Select(Gen.Int[4, 13], Lies.Array[0, 60]).Sample((size, lies) =>
         {
             var reports = PeerReports.None.Under(BudgetOf.Members(size));
@@ -27,7 +27,7 @@ public class PeerReportsProperties
         }, iter: RandomRuns.Of(10_000));
 
     [Fact]
-    public void Liars_cannot_hide_that_a_peer_fails_and_that_it_is_back() =>
+    public void Up_to_f_lying_members_cannot_hide_a_failure_or_a_recovery() =>
         Gen.Select(Gen.Int[4, 13], Lies.Array[0, 60]).Sample((size, lies) =>
         {
             var reports = PeerReports.None.Under(BudgetOf.Members(size));

@@ -12,7 +12,7 @@ public class PeerReportsTests
     private readonly PeerReports _none = PeerReports.None.Under(BudgetOf.Members(4));
 
     [Fact]
-    public void A_peer_fails_once_more_others_report_it_than_may_lie()
+    public void A_peer_counts_as_failing_once_more_than_f_members_report_it()
     {
         var one = _none.Take("n2", ["n1"], Until, Now);
         Assert.Empty(one.Failing);
@@ -32,7 +32,7 @@ public class PeerReportsTests
     }
 
     [Fact]
-    public void A_report_ends_unless_its_author_repeats_it()
+    public void A_report_expires_unless_its_author_repeats_it()
     {
         var reports = _none.Take("n2", ["n1"], Until, Now).Next;
         Assert.Empty(reports.Take("n3", ["n1"], Seconds(9), Until).Failing);
@@ -51,7 +51,7 @@ public class PeerReportsTests
     }
 
     [Fact]
-    public void A_peer_is_back_once_more_others_have_withdrawn_their_reports_than_may_lie()
+    public void A_peer_counts_as_recovered_once_more_than_f_members_have_withdrawn_their_reports()
     {
         var reports = _none.Take("n2", ["n1"], Until, Now).Next.Take("n3", ["n1"], Until, Now).Next;
         var one = reports.Take("n2", [], Until, Now);
@@ -65,7 +65,7 @@ public class PeerReportsTests
     }
 
     [Fact]
-    public void Each_member_that_newly_reports_a_peer_gives_cause_to_ask_it_though_enough_reported_it_before()
+    public void Each_new_reporter_triggers_a_check_even_if_enough_members_had_already_reported()
     {
         var reports = PeerReports.None.Under(BudgetOf.Members(7));
         foreach (var early in (string[])["n4", "n5", "n6"])
@@ -90,7 +90,7 @@ public class PeerReportsTests
     }
 
     [Fact]
-    public void A_report_that_lapsed_is_not_withdrawn()
+    public void An_expired_report_is_not_withdrawn()
     {
         var reports = _none.Take("n2", ["n1"], Until, Now).Next.Take("n3", ["n1"], Until, Now).Next;
         reports = reports.Take("n2", [], Seconds(9), Until).Next;
@@ -98,7 +98,7 @@ public class PeerReportsTests
     }
 
     [Fact]
-    public void A_report_that_has_lapsed_is_news_when_it_comes_again_and_cannot_be_withdrawn()
+    public void An_expired_report_counts_as_new_when_repeated_and_cannot_be_withdrawn()
     {
         var reports = _none.Take("n2", ["n1"], Until, Now).Next.Take("n3", ["n1"], Seconds(9), Now).Next;
 

@@ -28,7 +28,7 @@ public class PrimaryAdviceProperties
         Gen.Int[4, 13].Select(n => Enumerable.Repeat(1L, n).ToArray()), Gen.Long[1, 9].Array[4, 13]);
 
     [Fact]
-    public void Members_that_may_all_lie_cannot_raise_the_advice() =>
+    public void Up_to_f_lying_members_cannot_trigger_the_advice() =>
         Gen.Select(Weights, Lies.Array[0, 60]).Sample((weights, lies) =>
         {
             var advice = Begin(weights);
@@ -43,7 +43,7 @@ public class PrimaryAdviceProperties
         }, iter: RandomRuns.Of(10_000));
 
     [Fact]
-    public void Liars_cannot_prevent_the_advice_when_the_primary_has_failed() =>
+    public void Up_to_f_lying_members_cannot_suppress_the_advice_when_the_primary_has_failed() =>
         Gen.Select(Gen.Int[4, 13], Lies.Array[0, 60], Gen.Int[0, 59]).Sample((size, lies, when) =>
         {
             var advice = Begin([.. Enumerable.Repeat(1L, size)]);

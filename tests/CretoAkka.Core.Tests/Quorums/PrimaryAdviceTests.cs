@@ -14,7 +14,7 @@ public class PrimaryAdviceTests
     private static readonly PrimaryAdvice Standing = Suspecting.Take("n2", Report).Take("n3", Report);
 
     [Fact]
-    public void The_advice_stands_once_this_node_and_more_others_than_may_lie_suspect_the_primary()
+    public void The_advice_is_given_once_this_node_and_more_than_f_members_suspect_the_primary()
     {
         Assert.False(Suspecting.Take("n2", Report).Stands(Seconds(1)));
         Assert.True(Standing.Stands(Seconds(1)));
@@ -41,7 +41,7 @@ public class PrimaryAdviceTests
     }
 
     [Fact]
-    public void A_report_ends_unless_it_is_repeated()
+    public void A_report_expires_unless_it_is_repeated()
     {
         Assert.True(Standing.Stands(Seconds(2.9)));
         Assert.False(Standing.Stands(Seconds(3)));
@@ -59,7 +59,7 @@ public class PrimaryAdviceTests
     }
 
     [Fact]
-    public void A_new_view_starts_without_advice_also_under_the_same_primary()
+    public void A_new_view_starts_without_advice_even_under_the_same_primary()
     {
         var next = Standing.Begin("n1", 2);
         Assert.False(next.IsSuspectedHere);
@@ -67,7 +67,7 @@ public class PrimaryAdviceTests
     }
 
     [Fact]
-    public void A_view_begins_once_and_none_that_is_past_begins_again()
+    public void The_current_view_and_earlier_views_cannot_begin_again()
     {
         Assert.Same(Standing, Standing.Begin("n1", 1));
         Assert.Same(Standing, Standing.Begin("n2", 1));
@@ -84,7 +84,7 @@ public class PrimaryAdviceTests
     }
 
     [Fact]
-    public void Without_members_the_advice_never_stands()
+    public void Without_members_the_advice_is_never_given()
     {
         var alone = PrimaryAdvice.None.Begin("n1", 1).Suspect(true);
         Assert.Same(alone, alone.Take("n2", Report));
@@ -103,7 +103,7 @@ public class PrimaryAdviceTests
     [InlineData(3, 1)]
     [InlineData(4, 2)]
     [InlineData(5, 2)]
-    public void With_crash_faults_the_advice_stands_once_a_quorum_suspects_the_primary(int members, int needed)
+    public void With_crash_faults_the_advice_is_given_once_a_quorum_suspects_the_primary(int members, int needed)
     {
         var advice = PrimaryAdvice.None.Under(BudgetOf.Members(members, model: FaultModel.Crash)).Begin("n1", 1)
             .Suspect(true);

@@ -45,7 +45,7 @@ public class QuorumRuleTests
     }
 
     [Fact]
-    public void The_heaviest_members_do_not_overflow()
+    public void The_largest_weights_do_not_overflow()
     {
         var weights = Enumerable.Range(0, 7).ToDictionary(i => $"n{i}", _ => long.MaxValue);
 
@@ -60,7 +60,7 @@ public class QuorumRuleTests
         Assert.Throws<ArgumentOutOfRangeException>(() => QuorumRule.Of(FaultModel.Crash, 0));
 
     [Fact]
-    public void A_membership_is_refused_that_leaves_out_this_node_or_weighs_a_member_nothing()
+    public void A_membership_without_this_node_or_with_a_zero_weight_is_refused()
     {
         var weights = new Dictionary<string, long> { ["a"] = 1, ["b"] = 0 };
 

@@ -23,7 +23,7 @@ public class SelfSuspicionTests
     }
 
     [Fact]
-    public void A_member_that_was_cut_off_for_the_same_silence_counts_and_one_cut_off_before_does_not()
+    public void A_member_that_was_cut_off_within_the_window_counts_as_silent_and_one_cut_off_earlier_does_not()
     {
         var justNow = Silent with { IsClosed = false, TrippedAt = Seconds(9) };
         var longAgo = Silent with { IsClosed = false, TrippedAt = Seconds(1), SilentSince = Seconds(0) };
@@ -43,7 +43,7 @@ public class SelfSuspicionTests
     }
 
     [Fact]
-    public void As_many_as_may_be_faulty_never_make_us_suspect_ourselves()
+    public void Up_to_f_silent_members_never_raise_the_suspicion()
     {
         for (var n = 1; n <= 40; n++)
         {

@@ -13,7 +13,7 @@ public class TurnTests
     [InlineData(31, 50, 1500)]
     [InlineData(64, 23.8, 1500)]
     [InlineData(1001, 1.5, 1500)]
-    public void Members_take_their_turns_one_after_the_other_within_a_second_and_a_half(
+    public void Members_ping_one_after_the_other_within_a_second_and_a_half(
         int members, double apart, double last)
     {
         var turns = Others(members, "n1").Select(self => Turn(members, self, "n1")).Order().ToList();
@@ -23,7 +23,7 @@ public class TurnTests
     }
 
     [Fact]
-    public void Each_peer_is_asked_first_by_another_member()
+    public void Each_peer_is_pinged_first_by_a_different_member()
     {
         var first = Enumerable.Range(0, 7)
             .Select(peer => Others(7, $"n{peer}").MinBy(self => Turn(7, self, $"n{peer}")));

@@ -12,7 +12,7 @@ public class AckThresholdTests
     [InlineData(128 * 1024, 32 * 1024)]
     [InlineData(1024 * 1024, 32 * 1024)] // no more than a frame carries
     [InlineData(4000, 1000)]
-    public void The_delay_ends_with_a_quarter_of_the_window_in_bytes(int window, int most)
+    public void A_quarter_of_the_window_in_bytes_triggers_an_acknowledgement(int window, int most)
     {
         var receiver = Receiver(SessionPolicy.Default with { WindowBytes = window });
         receiver.Accept(1, most - 1, Now);
@@ -25,7 +25,7 @@ public class AckThresholdTests
     [InlineData(2048, 32)]
     [InlineData(40, 10)]
     [InlineData(1, 1)]
-    public void The_delay_ends_with_a_quarter_of_the_window_in_messages(int window, int most)
+    public void A_quarter_of_the_window_in_messages_triggers_an_acknowledgement(int window, int most)
     {
         var receiver = Receiver(SessionPolicy.Default with { WindowMessages = window });
         for (var number = 1; number < most; number++)

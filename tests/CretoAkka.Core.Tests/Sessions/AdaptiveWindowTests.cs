@@ -29,7 +29,7 @@ public sealed class AdaptiveWindowTests
     [InlineData(2_000, 40, 200_000)]
     [InlineData(2_000, 200, 800_000)]
     [InlineData(20_000, 10, Most)]
-    public void A_link_is_kept_full_with_what_it_carries_in_100_ms_or_two_round_trips(
+    public void The_window_grows_to_what_the_link_carries_in_100_ms_or_two_round_trips(
         int bytesPerMs, int roundTripMs, int window)
     {
         Run(ms: 10_000, bytesPerMs, roundTripMs);
@@ -50,7 +50,7 @@ public sealed class AdaptiveWindowTests
     }
 
     [Fact]
-    public void A_peer_that_hangs_is_sent_what_it_took_in_100_ms()
+    public void A_peer_that_hangs_is_sent_only_as_much_as_it_acknowledged_in_100_ms()
     {
         Run(ms: 1_000, bytesPerMs: 20_000, roundTripMs: 1, messagesPerMs: 1);
         Run(ms: 3_000, bytesPerMs: 20_000, roundTripMs: 60_000, messagesPerMs: 1);

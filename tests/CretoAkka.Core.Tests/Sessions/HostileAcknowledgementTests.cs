@@ -71,7 +71,7 @@ public class HostileAcknowledgementTests
     }
 
     [Fact]
-    public void As_many_ranges_as_the_policy_allows_are_no_contradiction()
+    public void The_maximum_number_of_ranges_is_accepted()
     {
         var sender = new SessionSender<int>(SessionPolicy.Default, Nonce);
         for (var i = 0; i < 40; i++)
@@ -96,7 +96,7 @@ public class HostileAcknowledgementTests
     }
 
     [Fact]
-    public void Messages_without_a_target_are_no_loss_though_their_list_is_cut_short()
+    public void Undeliverable_messages_do_not_count_as_loss_even_if_their_list_is_truncated()
     {
         var ranges = Enumerable.Range(1, 16).Select(i => new NumberRange(2 * i, 2 * i));
         var result = Sender(400).Take(new(Nonce, 1, 1, 33, [], [.. ranges]), Now);
@@ -109,7 +109,7 @@ public class HostileAcknowledgementTests
         Assert.Equal(5, Sender().Take(new Acknowledgement { Nonce = Nonce, Highest = 5 }, Now).Delivered.Count);
 
     [Fact]
-    public void Nothing_from_the_wire_throws_or_settles_a_message_twice() =>
+    public void No_acknowledgement_causes_an_exception_or_settles_a_message_twice() =>
         Gen.Select(Wild, Wild, WildRanges, WildRanges, Gen.Bool).Array[1, 8].Sample(acknowledgements =>
         {
             var sender = Sender();

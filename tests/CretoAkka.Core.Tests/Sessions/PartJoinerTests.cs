@@ -16,7 +16,7 @@ public sealed class PartJoinerTests
     private readonly PartJoiner _joiner = new(Most);
 
     [Fact]
-    public void Parts_in_their_order_are_the_message_again() =>
+    public void Parts_in_order_are_reassembled_into_the_message() =>
         Gen.Select(Gen.Byte.Array[0, Most], Gen.Int[2, 20]).Sample((message, count) =>
         {
             var joiner = new PartJoiner(Most);
@@ -43,7 +43,7 @@ public sealed class PartJoinerTests
 
     [Theory]
     [MemberData(nameof(Breaks))]
-    public void A_part_that_does_not_continue_the_message_ends_it(string why, MessagePart part, int bytes)
+    public void An_unexpected_part_discards_the_incomplete_message(string why, MessagePart part, int bytes)
     {
         Assert.True(Add(7, First), why);
         Assert.False(Add(8, part, bytes), why);
@@ -53,7 +53,7 @@ public sealed class PartJoinerTests
     }
 
     [Fact]
-    public void A_late_part_of_an_older_message_leaves_the_present_one_alone()
+    public void A_late_part_of_an_older_message_does_not_affect_the_current_message()
     {
         Add(7, First);
         _joiner.Abandon(7);

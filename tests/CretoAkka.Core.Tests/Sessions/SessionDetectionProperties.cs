@@ -13,7 +13,7 @@ public class SessionDetectionProperties
         Gen.Select(Gen.Int[1, 10], Gen.Int[500, 3000], Gen.Int[1, 300], Gen.Int[3000, 8000]);
 
     [Fact]
-    public void A_busy_session_knows_within_twice_the_timeout_that_its_peer_hangs() =>
+    public void A_busy_session_detects_a_hung_peer_within_twice_the_timeout() =>
         Sessions.Sample((threshold, timeout, interval, at) =>
         {
             var world = World(threshold, timeout);
@@ -25,7 +25,7 @@ public class SessionDetectionProperties
         }, iter: RandomRuns.Of(200));
 
     [Fact]
-    public void Wake_ups_that_are_late_do_not_add_up_even_where_the_last_marker_was_answered_just_before_the_hang() =>
+    public void Late_wake_ups_do_not_add_up_even_if_the_last_marker_was_acknowledged_just_before_the_hang() =>
         Gen.Select(Gen.Int[1, 10], Gen.Int[500, 3000], Gen.Int[0, 50], Gen.Int[0, 60]).Sample(
             (threshold, timeout, lateness, phase) =>
             {
@@ -85,7 +85,7 @@ public class SessionDetectionProperties
         }, iter: RandomRuns.Of(100));
 
     [Fact]
-    public void Pings_answered_while_the_messages_are_dropped_do_not_save_the_peer() =>
+    public void A_peer_that_answers_pings_but_drops_messages_still_trips() =>
         Sessions.Sample((threshold, timeout, interval, at) =>
         {
             var world = World(threshold, timeout);

@@ -39,7 +39,7 @@ public class SessionLinkProperties
         }, iter: RandomRuns.Of(150));
 
     [Fact]
-    public void A_link_that_keeps_order_and_loses_nothing_fails_nothing_and_repeats_nothing() =>
+    public void An_ordered_lossless_link_causes_no_failure_and_no_retransmission() =>
         Gen.Select(Gen.Int[1, 400], Gen.Int[1, 50]).Sample((interval, delay) =>
         {
             var world = new SessionWorld(SessionPolicy.Default, T, seed: 0)

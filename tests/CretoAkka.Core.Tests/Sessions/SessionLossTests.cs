@@ -12,7 +12,7 @@ public class SessionLossTests : SenderWorld
     [InlineData(30, 3, MarkerOutcome.Success)]
     [InlineData(1, 1, MarkerOutcome.Loss)]
     [InlineData(0, 0, MarkerOutcome.Success)]
-    public void A_tenth_missing_is_a_success_and_more_is_not(int sent, int missing, MarkerOutcome outcome)
+    public void A_marker_succeeds_with_up_to_a_tenth_of_its_messages_missing(int sent, int missing, MarkerOutcome outcome)
     {
         Send(sent);
         Sender.Mark(Ms(0), T);
@@ -44,7 +44,7 @@ public class SessionLossTests : SenderWorld
     }
 
     [Fact]
-    public void A_message_sent_again_keeps_its_number_and_is_lost_again_only_after_another_marker()
+    public void A_resent_message_keeps_its_sequence_number_and_can_be_lost_again_only_after_another_marker()
     {
         LoseFirst();
         Assert.True(Sender.Resend(1));
@@ -81,7 +81,7 @@ public class SessionLossTests : SenderWorld
     }
 
     [Fact]
-    public void An_acknowledgement_cut_short_that_shows_much_loss_is_a_failure()
+    public void A_truncated_acknowledgement_that_shows_much_loss_is_a_failure()
     {
         Send(400);
         Sender.Mark(Ms(0), T);

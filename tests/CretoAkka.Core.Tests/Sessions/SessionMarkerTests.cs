@@ -6,7 +6,7 @@ namespace CretoAkka.Core.Tests.Sessions;
 public class SessionMarkerTests : SenderWorld
 {
     [Fact]
-    public void A_busy_session_marks_five_times_in_four_fifths_of_the_timeout_and_an_idle_one_each_second()
+    public void A_busy_session_sends_five_markers_in_four_fifths_of_the_timeout_and_an_idle_session_one_per_second()
     {
         Assert.Equal(TimeSpan.Zero, Sender.MarkerDueAt(T));
         Sender.Mark(Ms(100), T);
@@ -20,7 +20,7 @@ public class SessionMarkerTests : SenderWorld
     }
 
     [Fact]
-    public void A_peer_that_let_a_marker_expire_is_asked_at_the_pace_of_a_busy_one()
+    public void After_a_marker_expires_an_idle_session_sends_markers_at_the_busy_rate()
     {
         Sender.Mark(Ms(0), T);
         Sender.Expire(T);
@@ -34,7 +34,7 @@ public class SessionMarkerTests : SenderWorld
     [InlineData(319, 320)]
     [InlineData(320, 480)] // so late that the next one is due too: one stands for both
     [InlineData(900, 1060)]
-    public void A_marker_that_is_late_does_not_put_off_the_next_one(int sentAt, int nextAt)
+    public void A_marker_that_is_sent_late_does_not_delay_the_next_marker(int sentAt, int nextAt)
     {
         Sender.Mark(Ms(0), T);
         Sender.Mark(Ms(sentAt), T);
@@ -43,7 +43,7 @@ public class SessionMarkerTests : SenderWorld
 
     [Fact]
     [Trait("Decision", "D9")]
-    public void The_first_markers_leave_at_the_pace_of_the_shortest_timeout_idle_or_not()
+    public void The_first_markers_are_spaced_by_the_minimum_timeout_even_when_idle()
     {
         var sender = new SessionSender<int>(Policy with { FirstMarkers = 10 }, Nonce);
         var sent = 0;
@@ -62,7 +62,7 @@ public class SessionMarkerTests : SenderWorld
 
     [Fact]
     [Trait("Decision", "D9")]
-    public void However_long_the_timeout_is_a_marker_leaves_once_a_keep_alive()
+    public void The_marker_interval_never_exceeds_the_keep_alive_interval()
     {
         Sender.Mark(Ms(0), 30 * T);
         Sender.Add(1, 10);
@@ -82,7 +82,7 @@ public class SessionMarkerTests : SenderWorld
     }
 
     [Fact]
-    public void A_shorter_timeout_expires_before_an_earlier_longer_one()
+    public void A_later_marker_with_a_shorter_timeout_expires_first()
     {
         Sender.Mark(Ms(0), 10 * T);
         Sender.Mark(Ms(100), T);
@@ -127,7 +127,7 @@ public class SessionMarkerTests : SenderWorld
 
     [Fact]
     [Trait("Decision", "D20")]
-    public void Markers_voided_by_our_own_pause_neither_fail_nor_give_a_latency()
+    public void Markers_cancelled_by_a_local_pause_neither_fail_nor_give_a_latency()
     {
         Send(1);
         Sender.Mark(Ms(0), T);
@@ -142,7 +142,7 @@ public class SessionMarkerTests : SenderWorld
 
     [Fact]
     [Trait("Decision", "D9")]
-    public void Of_expired_markers_only_so_many_are_remembered_and_each_failed_once()
+    public void The_log_of_expired_markers_is_bounded_and_each_marker_fails_once()
     {
         var failures = 0;
         for (var i = 0; i < 1000; i++)

@@ -9,7 +9,7 @@ public class SessionReceiverTests
     private readonly SessionReceiver _receiver = new(SessionPolicy.Default, nonce: 9, incarnation: 4);
 
     [Fact]
-    public void Each_number_is_new_once()
+    public void Each_sequence_number_is_accepted_as_new_only_once()
     {
         Assert.Equal(Reception.New, _receiver.Accept(1, 0, Now));
         Assert.Equal(Reception.Duplicate, _receiver.Accept(1, 0, Now));
@@ -19,7 +19,7 @@ public class SessionReceiverTests
     }
 
     [Fact]
-    public void An_acknowledgement_names_session_process_marker_and_what_is_missing()
+    public void An_acknowledgement_contains_the_nonce_the_incarnation_the_marker_and_the_missing_ranges()
     {
         Accept(1, 2, 5, 6, 9);
         _receiver.Undeliverable(2);
@@ -33,7 +33,7 @@ public class SessionReceiverTests
     }
 
     [Fact]
-    public void Sixteen_ranges_are_reported_and_the_highest_stops_before_the_seventeenth()
+    public void An_acknowledgement_reports_sixteen_ranges_and_ends_before_the_seventeenth()
     {
         for (var number = 2; number <= 40; number += 2)
             Accept(number);
@@ -44,7 +44,7 @@ public class SessionReceiverTests
     }
 
     [Fact]
-    public void Too_many_undeliverable_ranges_also_limit_the_highest()
+    public void Too_many_undeliverable_ranges_also_truncate_the_acknowledgement()
     {
         for (var number = 1; number <= 40; number++)
         {
@@ -83,7 +83,7 @@ public class SessionReceiverTests
     }
 
     [Fact]
-    public void The_delay_runs_from_the_first_message_and_ends_with_the_thirty_second()
+    public void The_ack_delay_starts_with_the_first_message_and_ends_after_32_messages()
     {
         Accept(1);
         _receiver.Accept(2, 0, Now + TimeSpan.FromMilliseconds(20));
@@ -96,7 +96,7 @@ public class SessionReceiverTests
     }
 
     [Fact]
-    public void The_delay_is_a_quarter_of_the_shortest_timeout_where_that_is_less()
+    public void The_ack_delay_is_at_most_a_quarter_of_the_minimum_timeout()
     {
         var policy = SessionPolicy.Default with { MinTimeout = TimeSpan.FromMilliseconds(100) };
         var receiver = new SessionReceiver(policy, 1, 1);
@@ -205,7 +205,7 @@ public class SessionReceiverTests
     }
 
     [Fact]
-    public void An_early_message_is_forgotten_once_the_sender_has_passed_it()
+    public void An_out_of_order_message_is_forgotten_once_Lowest_has_passed_it()
     {
         var receiver = new SessionReceiver(SessionPolicy.Default with { WindowMessages = 20 }, 1, 1);
         for (var number = 1; number < 500; number += 2)
@@ -216,7 +216,7 @@ public class SessionReceiverTests
     }
 
     [Fact]
-    public void A_number_is_new_where_it_would_be_accepted_as_such()
+    public void IsNew_agrees_with_Accept()
     {
         var receiver = new SessionReceiver(SessionPolicy.Default, 1, 1);
         receiver.Accept(2, 1, default);
@@ -227,7 +227,7 @@ public class SessionReceiverTests
     }
 
     [Fact]
-    public void The_first_number_is_new_and_numbers_end_at_the_62nd_power_of_two()
+    public void Valid_sequence_numbers_range_from_one_to_the_62nd_power_of_two()
     {
         const long Last = 1L << 62;
         Assert.True(_receiver.IsNew(1));
@@ -241,7 +241,7 @@ public class SessionReceiverTests
     }
 
     [Fact]
-    public void A_number_out_of_reach_makes_no_other_unreadable()
+    public void A_sequence_number_outside_the_window_marks_no_other_message_as_unreadable()
     {
         _receiver.Accept(1, 1, Now);
         _receiver.Undeliverable(1);
@@ -251,7 +251,7 @@ public class SessionReceiverTests
     }
 
     [Fact]
-    public void An_early_message_takes_one_bit()
+    public void An_out_of_order_message_uses_one_bit()
     {
         var before = GC.GetAllocatedBytesForCurrentThread();
         _receiver.Accept(2, 1, Now);

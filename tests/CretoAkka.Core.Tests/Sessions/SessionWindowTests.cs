@@ -17,7 +17,7 @@ public class SessionWindowTests : SenderWorld
 
     [Fact]
     [Trait("Decision", "D15")]
-    public void The_window_is_full_at_its_count()
+    public void The_window_is_full_at_its_message_limit()
     {
         Send(2048);
         Assert.False(Sender.HasRoom(0));
@@ -28,7 +28,7 @@ public class SessionWindowTests : SenderWorld
 
     [Fact]
     [Trait("Decision", "D15")]
-    public void The_window_is_full_at_its_bytes_but_a_larger_message_goes_alone()
+    public void The_window_is_full_at_its_byte_limit_but_a_larger_message_is_sent_alone()
     {
         Assert.True(Sender.HasRoom(1_000_000));
         Sender.Add(0, 131_072 - 10);
@@ -37,7 +37,7 @@ public class SessionWindowTests : SenderWorld
     }
 
     [Fact]
-    public void A_message_that_stays_missing_stops_the_window_before_the_receiver_would_refuse()
+    public void A_missing_message_stalls_the_window_before_the_receiver_would_refuse_a_sequence_number()
     {
         for (var number = 1; number <= Policy.Span; number++)
         {
@@ -51,7 +51,7 @@ public class SessionWindowTests : SenderWorld
     }
 
     [Fact]
-    public void A_message_given_up_is_settled_and_the_lowest_moves_on()
+    public void Giving_up_a_message_advances_the_lowest_sequence_number()
     {
         Send(3);
         Take(highest: 2, missing: new NumberRange(1, 1));
@@ -62,7 +62,7 @@ public class SessionWindowTests : SenderWorld
     }
 
     [Fact]
-    public void A_message_without_a_target_comes_back_and_is_no_failure()
+    public void A_message_without_a_target_is_reported_as_undeliverable_and_is_no_failure()
     {
         Send(2);
         Sender.Mark(Ms(0), T);
@@ -85,7 +85,7 @@ public class SessionWindowTests : SenderWorld
     }
 
     [Fact]
-    public void Draining_gives_everything_back_in_order()
+    public void Draining_returns_all_outstanding_messages_in_order()
     {
         Send(5);
         Take(highest: 4, missing: [new NumberRange(1, 1), new NumberRange(3, 3)]);
@@ -94,7 +94,7 @@ public class SessionWindowTests : SenderWorld
     }
 
     [Fact]
-    public void The_window_of_a_session_stays_and_its_other_numbers_may_change()
+    public void The_message_limit_of_a_session_is_fixed_but_its_other_settings_may_change()
     {
         Sender.Follow(Policy with { WindowBytes = 15 });
         Send(1);
@@ -135,7 +135,7 @@ public class SessionWindowTests : SenderWorld
     }
 
     [Fact]
-    public void The_first_markers_leave_by_the_shorter_of_both_timeouts()
+    public void The_first_markers_are_spaced_by_the_shorter_of_the_current_and_the_minimum_timeout()
     {
         Sender.Follow(Policy with { FirstMarkers = 2 });
         Sender.Mark(Ms(0), T);
@@ -153,7 +153,7 @@ public class SessionWindowTests : SenderWorld
     }
 
     [Fact]
-    public void Messages_that_leave_one_at_a_time_reuse_the_memory_of_the_window()
+    public void Messages_sent_one_at_a_time_reuse_the_memory_of_the_window()
     {
         var sender = new SessionSender<int>(SessionPolicy.Default, nonce: 1);
         sender.GiveUp(sender.Add(0, 1));

@@ -11,7 +11,7 @@ public sealed class ReassemblyBudgetTests
     private readonly ReassemblyBudget _budget = new(4 * MiB, timeout: 5 * Second);
 
     [Fact]
-    public void Memory_grows_with_the_data_that_arrives_and_not_with_the_size_that_is_claimed()
+    public void Memory_grows_with_the_received_data_and_not_with_the_announced_size()
     {
         var message = _budget.TryBegin("a", 4 * MiB, default)!;
         Assert.True(_budget.TryAppend(message, new byte[100], out var whole));
@@ -21,7 +21,7 @@ public sealed class ReassemblyBudgetTests
     }
 
     [Fact]
-    public void A_stream_that_has_ended_no_longer_waits_ahead_of_others()
+    public void A_stream_that_has_ended_is_removed_from_the_waiting_list()
     {
         var holder = _budget.TryBegin("a", MiB, default)!;
         Assert.Null(_budget.TryBegin("ended", 4 * MiB, default));
@@ -32,7 +32,7 @@ public sealed class ReassemblyBudgetTests
     }
 
     [Fact]
-    public void The_chunks_are_joined_and_the_reservation_ends_with_the_last()
+    public void The_last_chunk_completes_the_message_and_releases_the_reservation()
     {
         var data = new byte[MiB + 1];
         new Random(1).NextBytes(data);
@@ -58,7 +58,7 @@ public sealed class ReassemblyBudgetTests
     }
 
     [Fact]
-    public void A_peer_that_never_finishes_loses_its_reservation_when_another_waits()
+    public void An_incomplete_message_loses_its_reservation_after_the_timeout_if_another_sender_waits()
     {
         var unfinished = _budget.TryBegin("liar", 4 * MiB, default)!;
         Assert.Null(_budget.TryBegin("b", MiB, 4 * Second));
@@ -70,7 +70,7 @@ public sealed class ReassemblyBudgetTests
     }
 
     [Fact]
-    public void A_sender_that_no_longer_asks_keeps_nobody_waiting()
+    public void A_sender_that_stops_retrying_does_not_block_other_senders()
     {
         var first = _budget.TryBegin("a", MiB, default)!;
         Assert.Null(_budget.TryBegin("gone", 4 * MiB, default));
