@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
 using CretoAkka.Experiments.Proxies;
@@ -6,6 +7,8 @@ namespace CretoAkka.Node.Tests.Proxies;
 
 public sealed class LinkNetworkTests : IAsyncLifetime
 {
+    private const int LargeFrameBytes = 16 * 1024;
+
     private readonly LinkNetwork _network = new(["a", "b"], seed: 1);
     private readonly Socket _listener = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
     private readonly Socket _caller = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
@@ -142,6 +145,72 @@ public sealed class LinkNetworkTests : IAsyncLifetime
         using var target = await elsewhere.AcceptAsync();
         await caller.SendAsync(Frame(1));
         Assert.Equal(Frame(1), await ReadAsync(new FrameReader(target)));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_reader_that_stops_or_a_frozen_link_pushes_the_sender_back_and_no_frame_is_lost(bool isFrozen)
+    {
+        // Far more than the link and the kernel's buffers of four sockets hold.
+        const int maxFrames = 128 * 1024 * 1024 / LargeFrameBytes;
+        if (isFrozen)
+            _network["a", "b"].Freeze();
+        var sent = 0;
+        Task sending;
+        do
+        {
+            Assert.True(sent < maxFrames, "The proxy buffers without a limit.");
+            sending = _caller.SendAsync(LargeFrame(sent++));
+        }
+        while (!await IsStuckAsync(sending));
+
+        _network["a", "b"].Thaw();
+
+        for (var number = 0; number < sent; number++)
+            Assert.Equal(LargeFrame(number), await ReadAsync(_there));
+        await sending.WaitAsync(Await.Limit);
+    }
+
+    [Fact]
+    public async Task A_caller_is_reset_while_the_target_does_not_listen_and_gets_through_once_it_does()
+    {
+        // A bound socket refuses connections until it listens, and keeps its port from other tests.
+        using var down = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        down.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        _network.Restore("b", ((IPEndPoint)down.LocalEndPoint!).Port);
+
+        // On a busy machine the reset comes before the caller has noticed that it was connected.
+        await Assert.ThrowsAsync<SocketException>(async () =>
+        {
+            using var refused = await Loopback.ConnectAsync(_network.PublicPort("b"));
+            await ReadAsync(new FrameReader(refused));
+        });
+
+        down.Listen();
+        using var caller = await Loopback.ConnectAsync(_network.PublicPort("b"));
+        using var target = await down.AcceptAsync().WaitAsync(Await.Limit);
+        await caller.SendAsync(Frame(1));
+        Assert.Equal(Frame(1), await ReadAsync(new FrameReader(target)));
+    }
+
+    // Frames in the other direction measure the time: the proxy was running, and still took nothing from the sender.
+    private async Task<bool> IsStuckAsync(Task sending)
+    {
+        for (var i = 0; i < 1000 && !sending.IsCompleted; i++)
+        {
+            await _target.SendAsync(Frame(1));
+            Assert.Equal(Frame(1), await ReadAsync(_back));
+        }
+        return !sending.IsCompleted;
+    }
+
+    private static byte[] LargeFrame(int number)
+    {
+        var frame = new byte[LargeFrameBytes];
+        BinaryPrimitives.WriteInt32LittleEndian(frame, LargeFrameBytes - sizeof(int));
+        BinaryPrimitives.WriteInt32LittleEndian(frame.AsSpan(sizeof(int)), number);
+        return frame;
     }
 
     private static byte[] Frame(byte content) => [1, 0, 0, 0, content];
