@@ -22,9 +22,10 @@ internal sealed class History
     public void Add(Operation operation) => _operations.Add(operation);
 
     /// <summary>Each register by itself must be explained by one order (Herlihy and Wing 1990: locality).</summary>
-    public void Check()
+    /// <param name="unanswered">Further operations, for this check only: they may still end.</param>
+    public void Check(params IEnumerable<Operation> unanswered)
     {
-        foreach (var register in _operations.GroupBy(o => o.Key, StringComparer.Ordinal))
+        foreach (var register in _operations.Concat(unanswered).GroupBy(o => o.Key, StringComparer.Ordinal))
         {
             ViolationException.Unless(
                 Linearizability.Holds([.. register]), "I3",

@@ -119,7 +119,8 @@ internal sealed class Gateway : IEndpoint
 
     private void Later(Client client) => _agenda.At(_pace.NextAsk(_agenda.Now), () => Ask(client));
 
-    private void Ask(Client client)
+    /// <summary>Sends the next request of a client that awaits no answer.</summary>
+    public void Ask(Client client)
     {
         var request = client.Ask(_agenda.Now);
         _replies.TryAwait(client.Id, client.Timestamp);

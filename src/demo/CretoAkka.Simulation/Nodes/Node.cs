@@ -17,6 +17,9 @@ using CretoAkka.Simulation.Networks;
 
 namespace CretoAkka.Simulation.Nodes;
 
+/// <summary>Gives an input to a replica, and returns the outputs for its node to carry out.</summary>
+internal delegate IReadOnlyList<ReplicaOutput> ReplicaStep(Replica replica, ReplicaInput input, TimeSpan now);
+
 /// <summary>
 /// A node: runs one replica with a disk and a link to each peer, and carries out the outputs of the replica.
 /// </summary>
@@ -51,6 +54,15 @@ internal sealed class Node : Process, ILinkHost, IEndpoint
 
     /// <summary>The replica; null: the node does not run.</summary>
     public Replica? Replica { get; private set; }
+
+    /// <summary>The store of the latest replica.</summary>
+    public KeyValueStore Store { get; private set; } = new();
+
+    /// <summary>
+    /// Stands between the node and its replica, in every process. It may watch or change inputs and outputs, for
+    /// example to imitate another release. Unlike a <see cref="Behaviour"/>, it exempts the node from no check.
+    /// </summary>
+    public ReplicaStep StepReplica { get; set; } = static (replica, input, now) => replica.Step(input, now);
 
     /// <summary>How often circuits opened in processes that have ended.</summary>
     public long Trips { get; private set; }
@@ -140,10 +152,11 @@ internal sealed class Node : Process, ILinkHost, IEndpoint
             Mode = _disk.IsLost ? ReplicaMode.Recovering : ReplicaMode.Voting,
             Incarnation = Incarnation,
         };
-        var (signer, store) = (new FastSigner(Id), new KeyValueStore());
+        var signer = new FastSigner(Id);
+        Store = new();
         return _disk.Records.Count == 0
-            ? new(_world.Group, settings, signer, FastVerifier.Instance, store)
-            : Replica.Restore(_world.Group, settings, signer, FastVerifier.Instance, store, _disk.Records);
+            ? new(_world.Group, settings, signer, FastVerifier.Instance, Store)
+            : Replica.Restore(_world.Group, settings, signer, FastVerifier.Instance, Store, _disk.Records);
     }
 
     /// <inheritdoc/>
@@ -263,7 +276,7 @@ internal sealed class Node : Process, ILinkHost, IEndpoint
 
     private void Step(ReplicaInput input)
     {
-        var outputs = Replica!.Step(input, Now);
+        var outputs = StepReplica(Replica!, input, Now);
         for (var i = 0; i < outputs.Count; i++)
         {
             var output = outputs[i];
@@ -274,7 +287,7 @@ internal sealed class Node : Process, ILinkHost, IEndpoint
             else
                 CarryOut(output);
         }
-        var most = Replica.OpenSlots;
+        var most = Replica!.OpenSlots;
         ViolationException.Unless(most <= _world.Window, "I4", $"{Id} has {most} open places");
     }
 

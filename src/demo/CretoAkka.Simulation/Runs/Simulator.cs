@@ -20,7 +20,8 @@ internal sealed class Simulator
     private readonly Gateway[] _gateways;
     private readonly Injector _injector;
 
-    private Simulator(RunSettings settings)
+    /// <summary>Creates a run that its caller starts and advances event by event.</summary>
+    public Simulator(RunSettings settings)
     {
         _settings = settings;
         var dice = new Dice(settings.Seed);
@@ -34,6 +35,15 @@ internal sealed class Simulator
             _agenda, network, group, address, settings.Clients, settings.Links, _history, dice.Fork()))];
         _injector = new(_world, _nodes, dice.Fork());
     }
+
+    /// <summary>The clock, the network and the ledger.</summary>
+    public World World => _world;
+
+    /// <summary>The nodes, by address.</summary>
+    public IReadOnlyList<Node> Nodes => _nodes;
+
+    /// <summary>The gateways with their clients.</summary>
+    public IReadOnlyList<Gateway> Gateways => _gateways;
 
     /// <summary>What goes wrong in a run, if nobody says otherwise.</summary>
     public static IReadOnlyList<FaultEvent> ScheduleOf(RunSettings settings)
@@ -58,12 +68,7 @@ internal sealed class Simulator
                 : null;
             while (_agenda.Advance(_settings.Duration))
                 progress?.Look();
-            foreach (var operation in _gateways.SelectMany(g => g.Clients).Select(c => c.Unanswered()))
-            {
-                if (operation is not null)
-                    _history.Add(operation);
-            }
-            _history.Check();
+            CheckHistory();
             return Result(null);
         }
         catch (ViolationException violation)
@@ -77,7 +82,12 @@ internal sealed class Simulator
         .Where(fault => fault is { Kind: FaultKind.Delay, Duration: null })
         .Select(fault => fault.Amount).DefaultIfEmpty().Max());
 
-    private void Start(IReadOnlyList<FaultEvent> schedule)
+    /// <summary>Checks that the operations of the clients so far are linearizable.</summary>
+    public void CheckHistory() =>
+        _history.Check(_gateways.SelectMany(g => g.Clients).Select(c => c.Unanswered()).OfType<Operation>());
+
+    /// <summary>Plans the faults, and starts the nodes and the clients.</summary>
+    public void Start(IReadOnlyList<FaultEvent> schedule)
     {
         _injector.Plan(schedule);
         foreach (var node in _nodes)
