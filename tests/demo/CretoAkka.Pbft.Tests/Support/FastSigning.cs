@@ -4,7 +4,7 @@ using CretoAkka.Pbft.Signing;
 
 namespace CretoAkka.Pbft.Tests.Support;
 
-/// <summary>Signatures that anybody could forge and nobody here does: for runs of many thousand messages.</summary>
+/// <summary>Short signatures without a secret, for tests of the codec. The golden bytes contain them.</summary>
 internal sealed class FastSigner(string id) : ISigner
 {
     public string Id => id;
