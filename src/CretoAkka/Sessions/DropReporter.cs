@@ -1,41 +1,98 @@
+using Akka.Actor;
 using CretoAkka.Core.Queues;
+using CretoAkka.Core.Sessions;
+using CretoAkka.Core.Streams;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
+using static System.FormattableString;
+using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Sessions;
 
-/// <summary>Says why an accepted message for one peer did not arrive. Used by the actor of its circuit only.</summary>
-internal sealed class DropReporter(CircuitGate gate, MessageLog log)
+/// <summary>
+/// Explains why a message does not reach one peer. The <see cref="MessageLog"/> logs the explanation, and publishes it
+/// as Akka's <c>Dropped</c> event. Used only by the actor of the peer's circuit.
+/// </summary>
+/// <remarks>
+/// A message can fail in three places: this node refuses to queue it, it ends in the queue, or the peer receives it but
+/// cannot deliver it. <see cref="PayloadCodec"/> writes the explanations for messages that cannot be serialized.
+/// </remarks>
+internal sealed class DropReporter(CircuitGate gate, LinkNode node)
 {
-    // The message whose end is already reported, with the reason that the peer gave.
-    private Outgoing? _notTaken;
+    // The last message that the peer could not deliver. It is already reported, so its end is not reported again.
+    private Outgoing? _undelivered;
     private (PendingOutcome Outcome, string Reason)? _lastLoss;
+    private string? _whyNoAddress;
 
     private PeerId Peer => gate.Peer.Id;
 
-    /// <summary>Reports a message that has ended, unless that is no loss.</summary>
+    private IActorRef Circuit => gate.Peer.Actor;
+
+    // This node refuses to queue the message.
+
+    /// <summary>The explanation for a peer that has no address.</summary>
+    public string NoAddress => _whyNoAddress ??= node.WhyNoAddress(Peer);
+
+    /// <summary>The explanation for a peer that was removed.</summary>
+    public string Removed => $"Peer '{Peer}' was removed.";
+
+    /// <summary>The explanation for a sender that waits for room while the peer's target actor is stuck.</summary>
+    public string TargetStuck => $"The queue is full, and the target actor on {Peer} is stuck.";
+
+    /// <summary>The explanation for another peer's message that this node cannot relay.</summary>
+    public string CannotRelay => $"This node cannot relay it: its own circuit to {Peer} is open, or busy.";
+
+    /// <summary>Returns the explanation for a message without any time left.</summary>
+    public static string AlreadyExpired(object payload) =>
+        $"The {payload.GetType().Name} expired before it was sent: its Expiry is not above zero.";
+
+    /// <summary>Returns the explanation for a message that does not fit into the empty queue.</summary>
+    public string TooLarge(object payload, int bytes)
+    {
+        var limits = node.Settings.Fallback;
+        var key = limits.QueueBytes < limits.MaxQueueBytes ? "max-total-bytes" : "max-queue-bytes";
+        return Invariant($"A {payload.GetType().Name} of {bytes} bytes is larger than the peer's queue, which has")
+            + Invariant($" {limits.QueueBytes}: raise creto.circuit-breaker.fallback.{key}.");
+    }
+
+    /// <summary>Returns why a peer with this wire version cannot read a message, or null if it can.</summary>
+    public string? TooNewFor(int? version, Outgoing message)
+    {
+        var maxBytes = node.Codec.MaxFrameBytes;
+        if (version < SessionProtocol.StreamsVersion && message.Data.Length + message.Manifest.Length > maxBytes)
+            return $"{Peer} runs an older version of CretoAkka, which takes messages of at most"
+                + Invariant($" {maxBytes} bytes. Upgrade it, or send smaller messages.");
+        return version == 1 && message.Serializer == PayloadCodec.JsonMessage
+            ? $"{Peer} runs an older version of CretoAkka, which needs a serializer for each message. Upgrade"
+                + " it, or name a serializer in akka.actor.serialization-bindings on both nodes."
+            : null;
+    }
+
+    /// <summary>Reports a refused message, and returns the receipt for its sender.</summary>
+    public Rejected Refuse(object payload, string reason)
+    {
+        node.MessageLog.Refuse(Peer, payload, reason, Circuit);
+        return new(Peer, reason, null);
+    }
+
+    // The message ends in the queue.
+
+    /// <summary>Reports a message that has ended, unless it was delivered, superseded or forwarded.</summary>
     public void Ended(Outgoing message, PendingOutcome outcome)
     {
         var isLost = outcome is not (PendingOutcome.Delivered or PendingOutcome.Superseded or PendingOutcome.Forwarded);
         if (outcome == PendingOutcome.Overflowed)
-            log.Overflow(Peer, message.Message, WhyLost(outcome), gate.Peer.Actor);
-        else if (isLost && !ReferenceEquals(message, _notTaken))
-            log.Drop(message.Message, WhyLost(outcome), gate.Peer.Actor);
-        _notTaken = null;
-    }
-
-    /// <summary>Reports a message that the peer cannot deliver. It ends next.</summary>
-    public void NotTaken(Outgoing message, string reason)
-    {
-        _notTaken = message;
-        log.Refuse(Peer, message.Message, reason, gate.Peer.Actor);
+            node.MessageLog.Overflow(Peer, message.Message, WhyLost(outcome), Circuit);
+        else if (isLost && !ReferenceEquals(message, _undelivered))
+            node.MessageLog.Drop(message.Message, WhyLost(outcome), Circuit);
+        _undelivered = null;
     }
 
     /// <summary>Logs the messages that were pending when the peer was removed or this node stopped.</summary>
     public void EndedTogether(int count, PendingOutcome outcome) =>
-        log.Ended(Peer, count, WhyLost(outcome), outcome == PendingOutcome.ShutDown);
+        node.MessageLog.Ended(Peer, count, WhyLost(outcome), outcome == PendingOutcome.ShutDown);
 
-    /// <summary>Returns the sentence for an outcome. A full queue needs it for each message, so it is cached.</summary>
+    /// <summary>Returns the explanation for an outcome. It is cached, because a full queue repeats it often.</summary>
     public string WhyLost(PendingOutcome outcome)
     {
         if (_lastLoss?.Outcome != outcome)
@@ -56,4 +113,40 @@ internal sealed class DropReporter(CircuitGate gate, MessageLog log)
         PendingOutcome.Removed => $"{Peer} was removed before it had acknowledged it.",
         _ => $"This node stopped before {Peer} had acknowledged it.",
     };
+
+    // The peer receives the message, but cannot deliver it.
+
+    /// <summary>Reports a message that the peer cannot deliver. Call it before the message ends.</summary>
+    /// <param name="message">The message.</param>
+    /// <param name="status">The reason that the peer gave.</param>
+    /// <param name="version">The wire version of the session.</param>
+    /// <param name="target">The path of the peer's target actor.</param>
+    public void Undelivered(Outgoing message, DeliveryStatus status, int? version, string target)
+    {
+        _undelivered = message;
+        Refuse(message.Message, status switch
+        {
+            DeliveryStatus.Unconfirmed =>
+                $"The target on {Peer} got it, but did not confirm it within creto.circuit-breaker.timeout."
+                + " It may have thrown an exception.",
+            DeliveryStatus.TooLarge when version >= SessionProtocol.StreamsVersion =>
+                $"It is larger than {PayloadCodec.MessageSizeKey} on {Peer}. Raise that on all nodes.",
+            _ when TooNewFor(version, message) is { } tooNew => tooNew,
+            DeliveryStatus.NoTarget when version == 1 => $"{Peer} has no actor at {target}, or cannot read it.",
+            DeliveryStatus.NoTarget => $"{Peer} has no actor at {target}.",
+            _ when message.Serializer == PayloadCodec.JsonMessage =>
+                $"{Peer} does not know {message.Manifest} with these members. It needs the same type, and if"
+                + " another assembly has it, RegisterMessage or creto.session.messages. Its log says more.",
+            _ => $"{Peer} cannot read it: it needs the same type and the same serializer. Its log says more.",
+        });
+    }
+
+    /// <summary>Reports that the peer cannot deliver messages yet, so they stay in this node's queue.</summary>
+    public void Deferred(Deferral why, string target) => node.MessageLog.Deferred(
+        Peer,
+        why == Deferral.NoTarget
+            ? $"It has no actor at {target} yet. If none is there within creto.circuit-breaker.timeout, they are"
+                + " dropped."
+            : "It has no room for more unfinished or unconfirmed messages (creto.circuit-breaker.fallback"
+                + ".max-total-bytes there).");
 }

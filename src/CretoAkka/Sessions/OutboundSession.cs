@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using System.Globalization;
 using CretoAkka.Authentication;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Links;
@@ -10,17 +8,16 @@ using CretoAkka.Gates;
 using CretoAkka.Metrics;
 using CretoAkka.Payloads;
 using CretoAkka.Peers;
-using CretoAkka.Senders;
 using CretoAkka.Wire;
 using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Sessions;
 
 /// <summary>
-/// The sending side of one peer's session. <see cref="OutboundLink{TItem, TPermit}"/> decides what is sent and when;
-/// this class writes the messages and checks who answers. Used by the actor of the peer's circuit only.
+/// The sending side of the session with one peer. It owns the peer's <see cref="OutboundLink{TItem, TPermit}"/>, checks
+/// that answers come from the peer, and agrees on the wire version and frame size. Used only by the circuit's actor.
 /// </summary>
-internal sealed class OutboundSession : IPeerWay<Outgoing>
+internal sealed class OutboundSession
 {
     // With all headers, a frame of this size stays out of the large object heap, see Fragments.
     private const int MaxFrameBytes = 76 * 1024;
@@ -30,12 +27,11 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
 
     private readonly CircuitGate _gate;
     private readonly LinkNode _node;
-    private readonly IPeerTransport _transport;
+    private readonly FrameWriter _writer;
     private readonly AnomalyLog _anomalies;
     private readonly OutboundLink<Outgoing, Admission> _link;
     private readonly ConnectionWatch _watch;
     private SessionPolicy _policy;
-    private int _connection;
 
     // How many bytes of messages the peer can take in one frame; 0: it does not say.
     private int _peerFrameBytes;
@@ -48,24 +44,20 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
         OutboundQueue<Outgoing> queue,
         DrainPace pace,
         Action newIncarnation,
+        DropReporter drops,
         AnomalyLog anomalies)
     {
-        (_gate, _node, _transport, _anomalies) = (gate, node, transport, anomalies);
-        (_policy, _connection) = (policy.Session, transport.Connection);
-        _link = new(new ProbeReporter(gate, newIncarnation), this, queue, pace, policy);
+        (_gate, _node, _anomalies, _policy) = (gate, node, anomalies, policy.Session);
+        _writer = new(gate, node, transport, drops);
+        _link = new(new ProbeReporter(gate, newIncarnation), _writer, queue, pace, policy);
         _watch = new(gate, transport);
     }
 
     /// <summary>Whether the peer has accepted this session.</summary>
     public bool IsEstablished => _link.IsEstablished;
 
-    /// <summary>
-    /// Called for each message that reached the peer but was not delivered there, with the reason as a sentence.
-    /// </summary>
-    public required Action<Outgoing, string> NotTaken { get; init; }
-
-    /// <summary>The wire version that the peer uses with this node; null: not known yet.</summary>
-    public int? Version { get; private set; }
+    /// <summary>The wire version of the session. Null until the peer has answered.</summary>
+    public int? Version => _writer.Version;
 
     /// <summary>The number of messages that were sent but not acknowledged.</summary>
     public int Outstanding => _link.Outstanding;
@@ -94,7 +86,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
     /// <summary>Sends and expires what is due.</summary>
     public void Advance(TimeSpan now)
     {
-        if (_transport.Connection != _connection)
+        if (_writer.HasNewConnection)
             Reconnected(now); // The transport fell back to an earlier connection.
         _link.Elapse(now);
         _link.Advance(now);
@@ -147,7 +139,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
     /// <summary>Handles a new connection to the peer. What was sent over the earlier one may be lost.</summary>
     public void Reconnected(TimeSpan now)
     {
-        _connection = _transport.Connection;
+        _writer.UseNewConnection();
         _watch.OnConnected(now);
         _link.Reconnected(now);
     }
@@ -155,138 +147,12 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
     /// <summary>Forgets the messages that were sent but not acknowledged, because all of them have ended.</summary>
     public void Abandon() => _link.Abandon(_gate.Now);
 
-    // A new connection counts from Reconnected on. Until then messages that wait would overtake those that were lost.
-    bool IPeerWay<Outgoing>.IsUp => _transport.IsUp && _transport.Connection == _connection;
-
-    bool IPeerWay<Outgoing>.JoinsParts => Version >= 2;
-
-    TimeSpan IPeerWay<Outgoing>.Turn => _node.TurnAt(_gate.Peer.Id);
-
-    ulong IPeerWay<Outgoing>.NextNonce() => _node.NextNonce();
-
-    void IPeerWay<Outgoing>.SayHello(ulong nonce, long ping, bool resolve)
+    /// <summary>Tells the peer which members this node cannot reach, bypassing the queue and the circuit.</summary>
+    public void Report(MemberReports.SendReport report)
     {
-        if (resolve)
-            _transport.Resolve();
-        var hello = new Hello(_node.Name, nonce, _node.Incarnation, ping, LowestVersion, _node.HighestVersion);
-        _transport.Tell(Signed(hello), _gate.Peer.Actor);
+        if (IsEstablished) // Otherwise the report is lost, but it is repeated for as long as it matters.
+            _writer.Report(report, _link.Nonce);
     }
-
-    void IPeerWay<Outgoing>.Tell(LinkFrame<Outgoing> frame)
-    {
-        var position = frame.Position;
-        var payloads = ImmutableArray.CreateBuilder<Payload>(frame.Messages.Length);
-        foreach (var (number, item) in frame.Messages)
-        {
-            var (serializer, manifest) = RoutedMessage.HeaderOf(item, Version);
-            if (position?.Chunk is { } chunk)
-            {
-                position = position with { Chunk = chunk = InData(chunk, item) };
-                manifest = chunk.Offset == 0 ? manifest : "";
-                payloads.Add(new(number, serializer, manifest, item.Data.Slice(chunk.Offset, chunk.Length)));
-            }
-            else
-                payloads.Add(new(number, serializer, manifest, frame.Part?.Of(item.Data) ?? item.Data));
-        }
-        var written = new Frame(
-            _node.Name, frame.Nonce, frame.To, frame.Lowest, frame.Marker, _transport.Target,
-            payloads.MoveToImmutable())
-        {
-            IsBulk = frame.IsBulk,
-            Part = frame.Part,
-            Abandoned = frame.Abandoned,
-            IsFollowed = frame.IsFollowed,
-            Position = position,
-            Key = _handshake?.Keys?.Frames,
-        };
-        if (Fragments.AreNeededFor(written) && Version == 3 && _transport.PrefersFragments)
-        {
-            foreach (var fragment in Fragments.Split(written))
-                _transport.Tell(fragment, _gate.Peer.Actor);
-        }
-        else
-            _transport.Tell(written, _gate.Peer.Actor);
-    }
-
-    // The size of a message includes its manifest, which counts as its first bytes.
-    private static Chunk InData(Chunk chunk, Outgoing message)
-    {
-        var manifest = message.Bytes - message.Data.Length;
-        var start = Math.Max(0, chunk.Offset - manifest);
-        var end = Math.Max(0, chunk.Offset + chunk.Length - manifest);
-        return new(start, end - start, message.Data.Length);
-    }
-
-    void IPeerWay<Outgoing>.Left()
-    {
-        _handshake?.Dispose();
-        (_handshake, Version) = (null, null);
-    }
-
-    // Nothing to do: the counters of the queue already include these messages.
-    void IPeerWay<Outgoing>.Taken(Pending<Outgoing> message)
-    {
-    }
-
-    void IPeerWay<Outgoing>.Ended(Pending<Outgoing> message, PendingOutcome outcome)
-    {
-    }
-
-    void IPeerWay<Outgoing>.Ended(IReadOnlyList<Ended<Outgoing>> messages)
-    {
-    }
-
-    void IPeerWay<Outgoing>.NotTaken(Pending<Outgoing> message, bool isUnreadable) =>
-        NotTaken(message.Item, WhyNotTaken(message.Item, isUnreadable));
-
-    void IPeerWay<Outgoing>.Undelivered(Pending<Outgoing> message, DeliveryStatus status) =>
-        NotTaken(message.Item, status switch
-        {
-            DeliveryStatus.Unconfirmed =>
-                $"The target on {_gate.Peer.Id} got it, but did not confirm it within creto.circuit-breaker.timeout."
-                + " It may have thrown an exception.",
-            DeliveryStatus.TooLarge when IsOrdered =>
-                $"It is larger than {PayloadCodec.MessageSizeKey} on {_gate.Peer.Id}. Raise that on all nodes.",
-            _ => WhyNotTaken(message.Item, isUnreadable: status != DeliveryStatus.NoTarget),
-        });
-
-    void IPeerWay<Outgoing>.Deferred(Deferral why) => _node.MessageLog.Deferred(
-        _gate.Peer.Id,
-        why == Deferral.NoTarget
-            ? $"It has no actor at {_transport.Target} yet. If none is there within creto.circuit-breaker.timeout, they"
-                + " are dropped."
-            : "It has no room for more unfinished or unconfirmed messages (creto.circuit-breaker.fallback"
-                + ".max-total-bytes there).");
-
-    /// <summary>
-    /// Returns why the peer cannot read a message, if that is known before sending; null if nothing is known against
-    /// it.
-    /// </summary>
-    public string? WhyNotFor(Outgoing message)
-    {
-        if (Version < StreamsVersion && message.Data.Length + message.Manifest.Length > _node.Codec.MaxFrameBytes)
-            return string.Create(
-                CultureInfo.InvariantCulture,
-                $"{_gate.Peer.Id} runs an older version of CretoAkka, which takes messages of at most"
-                + $" {_node.Codec.MaxFrameBytes} bytes. Upgrade it, or send smaller messages.");
-        return Version == 1 && message.Serializer == PayloadCodec.JsonMessage
-            ? $"{_gate.Peer.Id} runs an older version of CretoAkka, which needs a serializer for each message. Upgrade"
-                + " it, or name a serializer in akka.actor.serialization-bindings on both nodes."
-            : null;
-    }
-
-    private string WhyNotTaken(Outgoing message, bool isUnreadable) =>
-        WhyNotFor(message) ?? (message.Serializer, isUnreadable) switch
-        {
-            (PayloadCodec.JsonMessage, true) =>
-                $"{_gate.Peer.Id} does not know {message.Manifest} with these members. It needs the same type, and if"
-                + " another assembly has it, RegisterMessage or creto.session.messages. Its log says more.",
-            (_, true) =>
-                $"{_gate.Peer.Id} cannot read it: it needs the same type and the same serializer. Its log says more.",
-            (_, false) when Version == 1 =>
-                $"{_gate.Peer.Id} has no actor at {_transport.Target}, or cannot read it.",
-            _ => $"{_gate.Peer.Id} has no actor at {_transport.Target}.",
-        };
 
     // Answers of the peer. An answer without the nonce of this session is ignored.
 
@@ -322,10 +188,10 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
 
     private void OnWelcome(Welcome m, TimeSpan now)
     {
-        var fits = !IsEstablished || (_handshake?.Fits(m) ?? true);
+        var fits = !IsEstablished || (_writer.Handshake?.Fits(m) ?? true);
         if (!IsEstablished && _link.Knows(m.Ping))
         {
-            (Version, _peerFrameBytes) = (m.Version, m.MaxBytes);
+            (_writer.Version, _peerFrameBytes) = (m.Version, m.MaxBytes);
             ApplyPolicy(_policy);
         }
         if (!_link.Welcome(m.Ping, m.Incarnation, fits, now))
@@ -359,7 +225,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
 
     private void OnAck(in Acknowledgement acknowledgement, TimeSpan now)
     {
-        var isProven = _handshake is not null;
+        var isProven = _writer.Handshake is not null;
         var verdict = _link.Take(acknowledgement, isProven, now);
         if (verdict == AckVerdict.WrongNonce)
             _anomalies.Increment(SessionAnomaly.WrongNonce);
@@ -377,47 +243,24 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
 
     // If the peer must authenticate, answers without a valid proof are dropped and change nothing.
 
-    // The handshake of the current session; null: there is no authenticator, or the handshake has not begun.
-    private OutboundHandshake? _handshake;
-
-    private long _reports;
-
-    /// <summary>Tells the peer which others this node cannot reach, bypassing the queue and the circuit.</summary>
-    public void Report(MemberReports.SendReport report)
-    {
-        if (!IsEstablished || _handshake?.Keys is not { } keys)
-            return; // The report is repeated as long as it matters.
-        var written = new PrimaryReport(
-            _node.Name, _link.Nonce, ++_reports, report.Primary, report.View, report.IsWithdrawn);
-        _transport.Tell(written with { Failing = report.Failing, Key = keys.Reports }, _gate.Peer.Actor);
-    }
-
-    private Hello Signed(Hello hello)
-    {
-        if (_node.Authentication.By is not { } by)
-            return hello;
-        _handshake ??= new OutboundHandshake(by, _gate.Peer.Id, _node, _link.Nonce);
-        return _handshake.Sign(hello);
-    }
-
     private void HandleAuthenticated(IAnswer answer, TimeSpan now)
     {
         switch (answer)
         {
             case Welcome { Proof: not null } m when Concerns(m):
-                if (_handshake!.IsSigned(m) && (IsEstablished || _handshake.Agree(m)))
+                if (_writer.Handshake!.IsSigned(m) && (IsEstablished || _writer.Handshake.Agree(m)))
                     OnWelcome(m, now);
                 else
                     Drop(AuthenticationFailure.Forged);
                 break;
             case UnknownSession { Proof: not null } m when m.Nonce == _link.Nonce && IsEstablished:
-                if (_handshake!.IsSigned(m))
+                if (_writer.Handshake!.IsSigned(m))
                     _link.BeginForgotten(m.Incarnation, now);
                 else
                     Drop(AuthenticationFailure.Forged);
                 break;
             case SealedAcknowledged m when m.Nonce == _link.Nonce && IsEstablished:
-                if (_handshake!.IsSealed(m))
+                if (_writer.Handshake!.IsSealed(m))
                     OnVerifiedAck(m, now);
                 else
                     Drop(AuthenticationFailure.Forged);
@@ -433,7 +276,7 @@ internal sealed class OutboundSession : IPeerWay<Outgoing>
 
     private bool Concerns(Welcome m) => m.Nonce == _link.Nonce
         && IsSupported(m.Version)
-        && _handshake is not null
+        && _writer.Handshake is not null
         && _link.Knows(m.Ping);
 
     private void OnVerifiedAck(SealedAcknowledged message, TimeSpan now)

@@ -62,7 +62,6 @@ internal sealed class PeerChannel
     private WaitingSenders? _waiting;
     private SenderTable? _senders;
     private TargetFinder? _targets;
-    private string? _whyNoAddress;
     private Sent? _sent;
 
     // What was queued since the channel last sent.
@@ -79,7 +78,7 @@ internal sealed class PeerChannel
         _policy = SessionPolicies.Of(gate, node);
         _queue = new(node.Settings.Fallback.Bounds, Ended) { WaitingChanged = node.Queues.Share };
         _limits = new(gate, node, _queue);
-        _drops = new(gate, node.MessageLog);
+        _drops = new(gate, node);
     }
 
     /// <summary>Hands the channel to an actor that replaces a stopped one.</summary>
@@ -215,12 +214,7 @@ internal sealed class PeerChannel
         var rate = _node.Settings.Fallback.DrainRate;
         _pace = new(rate > 0 || _gate.Peer.HasSession ? rate : DefaultPlainDrainRate);
         if (_gate.Peer.HasSession)
-        {
-            _session = new(_gate, _node, policy, transport, _queue, _pace, OnNewIncarnation, _anomalies)
-            {
-                NotTaken = _drops.NotTaken,
-            };
-        }
+            _session = new(_gate, _node, policy, transport, _queue, _pace, OnNewIncarnation, _drops, _anomalies);
         else
             _plain = new(_gate, transport, _queue, _pace);
         if (_gate.Peer.Announced != CircuitState.Closed)
@@ -274,7 +268,7 @@ internal sealed class PeerChannel
             _session?.Advance(now);
             _plain?.Advance(now);
             if (_session is { IsTargetStuck: true } && _waiting is { IsEmpty: false })
-                _waiting.RefuseAll($"The queue is full, and the target actor on {_gate.Peer.Id} is stuck.");
+                _waiting.RefuseAll(_drops.TargetStuck);
         }
         finally
         {
@@ -436,12 +430,9 @@ internal sealed class PeerChannel
     {
         var now = _gate.Now;
         if (_transport is null || (!_gate.Peer.TakesMessages && route is not { To: not 0 }))
-            return Refuse(payload, traits, _whyNoAddress ??= _node.WhyNoAddress(_gate.Peer.Id));
+            return Refuse(payload, traits, _drops.NoAddress);
         if (traits.Expiry <= TimeSpan.Zero)
-        {
-            var type = payload.GetType().Name;
-            return Refuse(payload, traits, $"The {type} expired before it was sent: its Expiry is not above zero.");
-        }
+            return Refuse(payload, traits, DropReporter.AlreadyExpired(payload));
 
         var isTold = _plain is { IsIdle: true } && !PayloadCodec.IsControlMessage(payload);
         var isUnwritten = isTold || (_transport is LocalTransport && !PayloadCodec.IsControlMessage(payload));
@@ -449,12 +440,12 @@ internal sealed class PeerChannel
         if ((isUnwritten ? Outgoing.Unserialized(payload, traits.Size) : Write(payload, writing, out refusal))
             is not { } message)
             return Refuse(payload, traits, refusal!);
-        if (_session?.WhyNotFor(message) is { } unreadable)
+        if (_drops.TooNewFor(_session?.Version, message) is { } unreadable)
             return Refuse(payload, traits, unreadable);
         message = WithRoute(message, route);
         var result = Enqueue(message, traits, route, now);
         if (result.Message is null)
-            return Refuse(payload, TooLarge(payload, message)); // The queue has counted it.
+            return _drops.Refuse(payload, _drops.TooLarge(payload, message.Bytes)); // The queue has counted it.
         if (result.Message.State == PendingState.Ended)
             return AtOnce(result);
         IReply? reply = !needsReply ? null
@@ -559,7 +550,7 @@ internal sealed class PeerChannel
     {
         if (_session is null
             || !_node.Codec.TryWrite(payload, isPlain: false, out var written, out _)
-            || _session.WhyNotFor(written!) is not null)
+            || _drops.TooNewFor(_session.Version, written!) is not null)
             return null;
         var wrapped = new RelayedMessage(
             _node.Name, _node.NextNonce(), _gate.Peer.Id.Value,
@@ -594,23 +585,8 @@ internal sealed class PeerChannel
     {
         _queue.Refuse(traits.Class);
         PublishStats();
-        return Refuse(payload, reason);
+        return _drops.Refuse(payload, reason);
     }
-
-    private Rejected Refuse(object payload, string reason)
-    {
-        _node.MessageLog.Refuse(_gate.Peer.Id, payload, reason, _gate.Peer.Actor);
-        return new(_gate.Peer.Id, reason, null);
-    }
-
-    private string TooLarge(object payload, Outgoing message) => string.Create(
-        System.Globalization.CultureInfo.InvariantCulture,
-        $"A {payload.GetType().Name} of {message.Bytes} bytes is larger than the peer's queue, which has"
-        + $" {_node.Settings.Fallback.QueueBytes}: raise creto.circuit-breaker.fallback.{QueueLimitKey}.");
-
-    private string QueueLimitKey => _node.Settings.Fallback.QueueBytes < _node.Settings.Fallback.MaxQueueBytes
-        ? "max-total-bytes"
-        : "max-queue-bytes";
 
     private sealed class FlushDue : IChannelMessage
     {

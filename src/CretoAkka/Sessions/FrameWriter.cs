@@ -1,0 +1,142 @@
+using System.Collections.Immutable;
+using CretoAkka.Core.Links;
+using CretoAkka.Core.Queues;
+using CretoAkka.Core.Sessions;
+using CretoAkka.Core.Streams;
+using CretoAkka.Gates;
+using CretoAkka.Payloads;
+using CretoAkka.Senders;
+using CretoAkka.Wire;
+using static CretoAkka.Sessions.SessionProtocol;
+
+namespace CretoAkka.Sessions;
+
+/// <summary>
+/// Turns the pings and frames of one peer's link into wire messages, signs them, and gives them to the transport. Used
+/// only by the actor of the peer's circuit.
+/// </summary>
+internal sealed class FrameWriter(CircuitGate gate, LinkNode node, IPeerTransport transport, DropReporter drops)
+    : IPeerWay<Outgoing>
+{
+    private int _connection = transport.Connection;
+    private long _reports;
+
+    /// <summary>The wire version of the current session. Null until the peer has answered.</summary>
+    public int? Version { get; set; }
+
+    /// <summary>
+    /// The handshake of the current session. Null before the first ping, or if the node has no authenticator.
+    /// </summary>
+    public OutboundHandshake? Handshake { get; private set; }
+
+    /// <summary>Whether the transport has changed its connection since <see cref="UseNewConnection"/>.</summary>
+    public bool HasNewConnection => transport.Connection != _connection;
+
+    // The link must learn of a new connection before it uses that connection. Otherwise queued messages would overtake
+    // the messages that were lost with the old one.
+    public bool IsUp => transport.IsUp && !HasNewConnection;
+
+    public bool JoinsParts => Version >= 2;
+
+    public TimeSpan Turn => node.TurnAt(gate.Peer.Id);
+
+    /// <summary>Allows frames on the transport's current connection.</summary>
+    public void UseNewConnection() => _connection = transport.Connection;
+
+    public ulong NextNonce() => node.NextNonce();
+
+    public void SayHello(ulong nonce, long ping, bool resolve)
+    {
+        if (resolve)
+            transport.Resolve();
+        var hello = new Hello(node.Name, nonce, node.Incarnation, ping, LowestVersion, node.HighestVersion);
+        if (node.Authentication.By is { } authenticator)
+            hello = (Handshake ??= new(authenticator, gate.Peer.Id, node, nonce)).Sign(hello);
+        transport.Tell(hello, gate.Peer.Actor);
+    }
+
+    public void Tell(LinkFrame<Outgoing> frame)
+    {
+        var written = Write(frame);
+        if (Fragments.AreNeededFor(written) && Version == 3 && transport.PrefersFragments)
+        {
+            foreach (var fragment in Fragments.Split(written))
+                transport.Tell(fragment, gate.Peer.Actor);
+        }
+        else
+            transport.Tell(written, gate.Peer.Actor);
+    }
+
+    /// <summary>Tells the peer which members this node cannot reach. Does nothing in a session without keys.</summary>
+    public void Report(MemberReports.SendReport report, ulong nonce)
+    {
+        if (Handshake?.Keys is not { } keys)
+            return;
+        var written = new PrimaryReport(node.Name, nonce, ++_reports, report.Primary, report.View, report.IsWithdrawn);
+        transport.Tell(written with { Failing = report.Failing, Key = keys.Reports }, gate.Peer.Actor);
+    }
+
+    public void Left()
+    {
+        Handshake?.Dispose();
+        (Handshake, Version) = (null, null);
+    }
+
+    // The queue itself counts and reports the messages that leave or end, so these three methods have nothing to do.
+    public void Taken(Pending<Outgoing> message)
+    {
+    }
+
+    public void Ended(Pending<Outgoing> message, PendingOutcome outcome)
+    {
+    }
+
+    public void Ended(IReadOnlyList<Ended<Outgoing>> messages)
+    {
+    }
+
+    public void NotTaken(Pending<Outgoing> message, bool isUnreadable) => drops.Undelivered(
+        message.Item, isUnreadable ? DeliveryStatus.Unreadable : DeliveryStatus.NoTarget, Version, transport.Target);
+
+    void IPeerWay<Outgoing>.Undelivered(Pending<Outgoing> message, DeliveryStatus status) =>
+        drops.Undelivered(message.Item, status, Version, transport.Target);
+
+    void IPeerWay<Outgoing>.Deferred(Deferral why) => drops.Deferred(why, transport.Target);
+
+    private Frame Write(LinkFrame<Outgoing> frame)
+    {
+        var position = frame.Position;
+        var payloads = ImmutableArray.CreateBuilder<Payload>(frame.Messages.Length);
+        foreach (var (number, item) in frame.Messages)
+        {
+            var (serializer, manifest) = RoutedMessage.HeaderOf(item, Version);
+            if (position?.Chunk is { } chunk)
+            {
+                position = position with { Chunk = chunk = WithoutManifest(chunk, item) };
+                manifest = chunk.Offset == 0 ? manifest : "";
+                payloads.Add(new(number, serializer, manifest, item.Data.Slice(chunk.Offset, chunk.Length)));
+            }
+            else
+                payloads.Add(new(number, serializer, manifest, frame.Part?.Of(item.Data) ?? item.Data));
+        }
+        return new(
+            node.Name, frame.Nonce, frame.To, frame.Lowest, frame.Marker, transport.Target, payloads.MoveToImmutable())
+        {
+            IsBulk = frame.IsBulk,
+            Part = frame.Part,
+            Abandoned = frame.Abandoned,
+            IsFollowed = frame.IsFollowed,
+            Position = position,
+            Key = Handshake?.Keys?.Frames,
+        };
+    }
+
+    // The link counts the manifest as the first bytes of a message. On the wire, offsets refer to the data alone.
+    private static Chunk WithoutManifest(Chunk chunk, Outgoing message)
+    {
+        var manifest = message.Bytes - message.Data.Length;
+        var start = Math.Max(0, chunk.Offset - manifest);
+        var end = Math.Max(0, chunk.Offset + chunk.Length - manifest);
+        return new(start, end - start, message.Data.Length);
+    }
+}
