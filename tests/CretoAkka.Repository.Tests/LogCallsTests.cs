@@ -11,7 +11,7 @@ public sealed class LogCallsTests
     [Fact]
     public void The_calls_of_circuits_and_of_the_dashboard_are_among_them()
     {
-        Assert.NotEqual(0, LogCalls.Count(Repository.Read("src/CretoAkka/Circuits/CircuitActor.cs")));
+        Assert.NotEqual(0, LogCalls.Count(Repository.Read("src/CretoAkka/Circuits/CircuitAnnouncer.cs")));
         Assert.NotEqual(0, LogCalls.Count(Repository.Read("src/CretoAkka.Dashboard/Http/ControlCommands.cs")));
     }
 

@@ -15,13 +15,18 @@ namespace CretoAkka.Circuits;
 /// </remarks>
 internal readonly struct Subscriptions(Peer peer, IActorContext context)
 {
-    /// <summary>Handles one of Akka's four messages that subscribe to an FSM or unsubscribe from it.</summary>
-    public void Handle(object message, CircuitState state, ILoggingAdapter log)
+    /// <summary>
+    /// Handles a message if it is one of Akka's four that subscribe to an FSM or unsubscribe from it.
+    /// </summary>
+    public bool TryHandle(object message, CircuitState state)
     {
         if (((message as UnsubscribeTransitionCallBack)?.ActorRef ?? (message as Deafen)?.Listener) is { } former)
             Remove(former);
         else if (((message as SubscribeTransitionCallBack)?.ActorRef ?? (message as Listen)?.Listener) is { } added)
-            Add(added, state, log);
+            Add(added, state);
+        else
+            return false;
+        return true;
     }
 
     /// <summary>Removes a subscriber.</summary>
@@ -42,10 +47,11 @@ internal readonly struct Subscriptions(Peer peer, IActorContext context)
     }
 
     // Only actors of this node may subscribe: watching an actor on a hung node can put that node in quarantine.
-    private void Add(IActorRef subscriber, CircuitState state, ILoggingAdapter log)
+    private void Add(IActorRef subscriber, CircuitState state)
     {
         if (subscriber.Path.Address.HasGlobalScope)
         {
+            var log = context.GetLogger();
             log.Warning("Circuit {Peer}: {Subscriber} cannot subscribe from another node", peer.Id, subscriber);
             return;
         }

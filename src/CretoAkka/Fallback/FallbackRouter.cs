@@ -130,7 +130,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
     {
         var (message, addressee) = (held.Message, held.Message.Peer);
         var best = ranking.IsEligible(held.Gate) ? addressee : healthiest.Peer.Id;
-        var sendsReceipt = message.Receipt && (!isAnswered || held.Sender.TakesSeveral());
+        var sendsReceipt = message.Receipt && (!isAnswered || held.Sender.AcceptsSeveralReplies());
         if (best == addressee)
         {
             Context.Parent.Tell(message with { Receipt = sendsReceipt }, held.Sender);

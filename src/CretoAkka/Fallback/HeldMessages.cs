@@ -157,7 +157,7 @@ internal sealed class HeldMessages
         var message = held.Message;
         if (ReferenceEquals(held, _entering))
             _enteringEnded = outcome;
-        else if (message.Receipt && held.Sender.TakesSeveral())
+        else if (message.Receipt && held.Sender.AcceptsSeveralReplies())
             held.Sender.Tell(new MessageEnded(message.Peer, message.Payload, outcome), held.Gate.Peer.Actor);
         if (outcome == PendingOutcome.Overflowed)
             _node.MessageLog.Overflow(message.Peer, message.Payload, WhyLost(outcome), held.Gate.Peer.Actor);

@@ -712,13 +712,15 @@ internal sealed class CircuitGate
     /// <summary>
     /// Sets the actor of this gate, and first sends it the transition that the previous actor did not announce.
     /// </summary>
-    public void Attach(IActorRef actor)
+    /// <param name="actor">The new actor.</param>
+    /// <param name="announced">The state in which the new actor starts.</param>
+    public void Attach(IActorRef actor, CircuitState announced)
     {
         lock (_lock)
         {
             var now = AdvanceTime();
             Peer.Actor = actor;
-            var missed = Peer.Announced == _circuit.State ? null : TransitionFrom(Peer.Announced, _circuit, now);
+            var missed = announced == _circuit.State ? null : TransitionFrom(announced, _circuit, now);
             actor.Tell(new ActorAttached(missed), ActorRefs.NoSender);
         }
     }

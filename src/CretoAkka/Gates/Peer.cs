@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using CretoAkka.Configuration;
-using CretoAkka.Core.Circuits;
 using CretoAkka.Wire;
 
 namespace CretoAkka.Gates;
@@ -68,9 +67,6 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
 
     /// <summary>The reference that the application has for the peer; null before it is first needed.</summary>
     public IActorRef? Reference => Volatile.Read(ref _reference);
-
-    /// <summary>The last state that the actor has announced. The gate may be ahead of it. Only for the actor.</summary>
-    public CircuitState Announced { get; set; }
 
     /// <summary>The subscribers to the actor's transitions. Only for the actor.</summary>
     public ImmutableHashSet<IActorRef> Subscribers { get; set; } = [];

@@ -19,7 +19,7 @@ namespace CretoAkka.Peers;
 /// The parent of all circuits: <c>/user/creto</c>, or <c>/user/creto.bulk</c> for the instance <c>bulk</c>. Handles
 /// commands about peers, and forwards every other command to the circuit that it names.
 /// </summary>
-/// <remarks>A command for an unknown peer adds that peer, up to <c>max-peers</c>. A question does not.</remarks>
+/// <remarks>A command for an unknown peer adds that peer, up to <c>max-peers</c>. A query does not.</remarks>
 internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
 {
     private const int TicksPerWindow = 8;
@@ -71,16 +71,16 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
 
     /// <summary>Creates the actor of a circuit as a child of the supervisor. Thread-safe.</summary>
     /// <param name="gate">The gate of the circuit.</param>
-    /// <param name="slot">Keeps the peer's channel from one actor to the next.</param>
+    /// <param name="handover">The data that the previous actor of the circuit has left.</param>
     /// <param name="context">Names the supervisor, and the other actors that circuits share.</param>
     /// <param name="number">Makes the actor's name unique.</param>
     /// <remarks>
     /// A message to the supervisor would make <c>AddPeer</c> wait for an answer. With a method, it never blocks, and
     /// the actor can be used at once.
     /// </remarks>
-    public static IActorRef SpawnCircuit(CircuitGate gate, ChannelSlot slot, CircuitContext context, long number) =>
+    public static IActorRef SpawnCircuit(CircuitGate gate, Handover handover, CircuitContext context, long number) =>
         ActorCreation.Create(
-            context.Supervisor, CircuitActor.Props(gate, slot, context), CircuitName.Of(gate.Peer.Id, number));
+            context.Supervisor, CircuitActor.Props(gate, handover, context), CircuitName.Of(gate.Peer.Id, number));
 
     /// <summary>Lets a circuit continue after an exception, because a restart would lose its timer.</summary>
     protected override SupervisorStrategy SupervisorStrategy() => new ReportingStrategy(
@@ -114,13 +114,13 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     private void Handle(ICommand command)
     {
         var peer = command.Peer;
-        var isQuestion = Questions.Are(command);
+        var isQuery = CircuitCommands.IsQuery(command);
         if (_peers.Find(peer) is { } known)
             known.Peer.Actor.Forward(command);
-        else if (peer.Value.Length > 0 && !isQuestion && _peers.TryGetOrAdd(peer) is { } added)
+        else if (peer.Value.Length > 0 && !isQuery && _peers.TryGetOrAdd(peer) is { } added)
             added.Peer.Actor.Forward(command);
-        else if (peer.Value.Length > 0 && isQuestion && _peers.Peek(peer) is { } unknown)
-            Answer(Questions.Answer(command, unknown));
+        else if (peer.Value.Length > 0 && isQuery && _peers.Peek(peer) is { } unknown)
+            Answer(CircuitCommands.Answer(command, unknown));
         else if (command is Send m)
             Refuse(m, m.Payload, m.Receipt);
         else if (command is Relay r)

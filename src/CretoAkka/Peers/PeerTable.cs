@@ -35,7 +35,7 @@ internal sealed class PeerTable
     private readonly ILoggingAdapter _log;
 
     // The lock protects all of these.
-    private readonly Dictionary<PeerId, ChannelSlot> _channels = [];
+    private readonly Dictionary<PeerId, Handover> _handovers = [];
     private readonly Dictionary<IActorRef, CircuitGate> _byActor = []; // Asked once for each peer that is removed.
     private readonly FirstUsePeers _unnamed = new();
     private readonly HashSet<PeerId> _ownSettings = [];
@@ -211,7 +211,7 @@ internal sealed class PeerTable
             _count--;
             _unnamed.Remove(peer);
             _ownSettings.Remove(peer);
-            _channels.Remove(peer);
+            _handovers.Remove(peer);
             _byActor.Remove(gate.Peer.Actor);
             _namedInCodeFirst.Remove(peer);
             if (_settings.Peers.ContainsKey(peer))
@@ -287,11 +287,11 @@ internal sealed class PeerTable
     /// <summary>Ends the messages that are still queued. Call it only after all circuits have stopped.</summary>
     public void EndMessages()
     {
-        ChannelSlot[] slots;
+        Handover[] handovers;
         lock (_changing)
-            slots = [.. _channels.Values];
-        foreach (var slot in slots)
-            slot.Channel?.End(PendingOutcome.ShutDown);
+            handovers = [.. _handovers.Values];
+        foreach (var handover in handovers)
+            handover.Channel?.Queue.EndAll(PendingOutcome.ShutDown);
     }
 
     /// <summary>Passes a watermark to every circuit, and keeps it for peers that are added later.</summary>
@@ -447,7 +447,7 @@ internal sealed class PeerTable
             if (!isNamed && !isConfigured)
                 _unnamed.Add(gate);
             _export.Add(gate);
-            _channels[peer] = new ChannelSlot();
+            _handovers[peer] = new Handover();
             Start(gate);
             _context.Latency.Tell(new LatencyActor.Track(gate));
             // Other threads may use the peer as soon as they find it. Any other peer must be found before it opens,
@@ -478,7 +478,9 @@ internal sealed class PeerTable
     private void Start(CircuitGate gate)
     {
         _byActor.Remove(gate.Peer.Actor);
-        gate.Attach(PeerSupervisor.SpawnCircuit(gate, _channels[gate.Peer.Id], _context, ++_actors));
+        var handover = _handovers[gate.Peer.Id];
+        var state = handover.LastState;
+        gate.Attach(PeerSupervisor.SpawnCircuit(gate, handover, _context, ++_actors), state);
         _byActor[gate.Peer.Actor] = gate;
         foreach (var (lane, instance) in _watermarks)
             gate.Peer.Actor.Tell(new AdvanceWatermark(lane, instance));

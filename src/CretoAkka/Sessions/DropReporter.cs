@@ -1,7 +1,6 @@
 using Akka.Actor;
 using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
-using CretoAkka.Core.Streams;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
 using static System.FormattableString;

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using CretoAkka.Core.Links;
 using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
-using CretoAkka.Core.Streams;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
 using CretoAkka.Senders;

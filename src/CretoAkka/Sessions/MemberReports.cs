@@ -12,7 +12,7 @@ internal static class MemberReports
     /// <param name="IsWithdrawn">Whether this node does not suspect the primary.</param>
     /// <param name="Failing">The peers to which the circuits of this node have opened.</param>
     internal sealed record SendReport(
-        string Primary, long View, bool IsWithdrawn, ImmutableArray<string> Failing) : ILocalMessage
+        string Primary, long View, bool IsWithdrawn, ImmutableArray<string> Failing) : ChannelProtocol.IChannelMessage
     {
         /// <summary>Returns the same report without what it says about a peer.</summary>
         public SendReport Without(string peer) => this with

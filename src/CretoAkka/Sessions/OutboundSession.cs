@@ -17,7 +17,7 @@ namespace CretoAkka.Sessions;
 /// The sending side of the session with one peer. It owns the peer's <see cref="OutboundLink{TItem, TPermit}"/>, checks
 /// that answers come from the peer, and agrees on the wire version and frame size. Used only by the circuit's actor.
 /// </summary>
-internal sealed class OutboundSession
+internal sealed class OutboundSession : IChannelSender
 {
     // With all headers, a frame of this size stays out of the large object heap, see Fragments.
     private const int MaxFrameBytes = 76 * 1024;
@@ -47,11 +47,14 @@ internal sealed class OutboundSession
         DropReporter drops,
         AnomalyLog anomalies)
     {
-        (_gate, _node, _anomalies, _policy) = (gate, node, anomalies, policy.Session);
+        (_gate, _node, _anomalies, _policy, Transport) = (gate, node, anomalies, policy.Session, transport);
         _writer = new(gate, node, transport, drops);
         _link = new(new ProbeReporter(gate, newIncarnation), _writer, queue, pace, policy);
         _watch = new(gate, transport);
     }
+
+    /// <inheritdoc/>
+    public IPeerTransport Transport { get; }
 
     /// <summary>Whether the peer has accepted this session.</summary>
     public bool IsEstablished => _link.IsEstablished;
@@ -63,7 +66,7 @@ internal sealed class OutboundSession
     public int Outstanding => _link.Outstanding;
 
     /// <summary>The number of messages that were sent while the circuit was not closed.</summary>
-    public long Trickled => _link.Trickled;
+    public long SentWhileOpen => _link.Trickled;
 
     /// <summary>Whether everything that is queued would be sent at once.</summary>
     public bool HasRoomForAll => _link.HasRoomForAll;
@@ -83,7 +86,7 @@ internal sealed class OutboundSession
     /// <summary>Sends the waiting messages for which the window has room. Checks no deadline.</summary>
     public void SendWaiting(TimeSpan now) => _link.SendWaiting(now);
 
-    /// <summary>Sends and expires what is due.</summary>
+    /// <inheritdoc/>
     public void Advance(TimeSpan now)
     {
         if (_writer.HasNewConnection)
@@ -93,14 +96,11 @@ internal sealed class OutboundSession
         _watch.Advance(IsEstablished, now);
     }
 
-    /// <summary>
-    /// Returns when <see cref="Advance"/> must be called next. A later call means that this process was delayed.
-    /// </summary>
-    /// <returns>The time; null: not before something happens.</returns>
+    /// <inheritdoc/>
     public TimeSpan? NextDue(TimeSpan now) => _link.NextDue(now, _watch.NextDue);
 
-    /// <summary>Handles a new state of the circuit. Sends nothing.</summary>
-    public void Entered(CircuitState state, TimeSpan now) => _link.Entered(state, now);
+    /// <inheritdoc/>
+    public void Enter(CircuitState state, TimeSpan now) => _link.Entered(state, now);
 
     /// <summary>Forgets earlier trips, because an operator has reset the circuit.</summary>
     public void ForgetTrips() => _link.ForgetTrips();

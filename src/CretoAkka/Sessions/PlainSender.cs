@@ -1,4 +1,5 @@
 using Akka.Actor;
+using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
@@ -18,17 +19,23 @@ namespace CretoAkka.Sessions;
 /// passed.
 /// </remarks>
 internal sealed class PlainSender(
-    CircuitGate gate, IPeerTransport transport, OutboundQueue<Outgoing> queue, DrainPace pace)
+    CircuitGate gate,
+    IPeerTransport transport,
+    OutboundQueue<Outgoing> queue,
+    DrainPace pace,
+    Func<CircuitState> actorState) : IChannelSender
 {
     private readonly ProbeReporter _report = new(gate, static () => { });
-    private CircuitState _state = CircuitState.Closed;
     private Admission? _probe;
     private TimeSpan _probeEnds;
     private bool _resolve;
     private LocalSender? _sender;
 
+    /// <inheritdoc/>
+    public IPeerTransport Transport => transport;
+
     /// <summary>Whether a message would be sent at once, without waiting.</summary>
-    public bool IsIdle => _state == CircuitState.Closed
+    public bool IsIdle => actorState() == CircuitState.Closed
         && gate.Circuit.State == CircuitState.Closed
         && queue.Count == 0
         && transport.IsUp;
@@ -38,46 +45,47 @@ internal sealed class PlainSender(
     /// be stored.
     /// </summary>
     /// <returns>Whether it was sent.</returns>
-    public bool TrySendDirectly(object payload, MessageTraits traits, IActorRef? origin)
+    public bool TrySendDirectly(object payload, MessageTraits traits, Route? route)
     {
-        if (!IsIdle || pace.NextAt > TimeSpan.Zero || traits is not { SupersedeKey: null, Lane: null, Expiry: null })
+        if (!IsIdle || pace.NextAt > TimeSpan.Zero || traits is not { SupersedeKey: null, Lane: null, Expiry: null }
+            || PayloadCodec.IsControlMessage(payload))
             return false;
         gate.Peer.Counters.Passed(traits.Class); // Accounted for first: telling may throw.
-        transport.TellPlain(payload, SenderFor(origin));
+        transport.TellPlain(payload, SenderFor(route?.Origin));
         return true;
     }
 
-    /// <summary>When <see cref="Advance"/> must be called next; null: not before something happens.</summary>
-    public TimeSpan? NextDue
+    /// <inheritdoc/>
+    public TimeSpan? NextDue(TimeSpan now)
     {
-        get
-        {
-            var next = queue.NextExpiry;
-            if (queue.Count > 0 && _state == CircuitState.Closed && transport.IsUp && !(next < pace.NextAt))
-                next = pace.NextAt;
-            return _probe is not null && !(next < _probeEnds) ? _probeEnds : next;
-        }
+        var next = queue.NextExpiry;
+        if (queue.Count > 0 && actorState() == CircuitState.Closed && transport.IsUp)
+            next = Times.Earliest(next, pace.NextAt);
+        return _probe is null ? next : Times.Earliest(next, _probeEnds);
     }
 
-    /// <summary>Sends and expires what is due.</summary>
+    /// <inheritdoc/>
     public void Advance(TimeSpan now)
     {
         queue.Expire(now);
-        if (gate.Circuit.State != _state)
-            return;
+        if (gate.Circuit.State != actorState())
+            return; // The actor has not handled the gate's last transition yet.
         if (_resolve)
             transport.Resolve();
         _resolve = false;
-        if (_state == CircuitState.HalfOpen)
+        if (actorState() == CircuitState.HalfOpen)
             Probe(now);
-        else if (_state == CircuitState.Closed)
+        else if (actorState() == CircuitState.Closed)
             Drain(now);
     }
 
-    /// <summary>Handles a new state of the circuit. Sends nothing.</summary>
-    public void Entered(CircuitState state)
+    /// <inheritdoc/>
+    public void SendWaiting(TimeSpan now) => Advance(now);
+
+    /// <inheritdoc/>
+    public void Enter(CircuitState state, TimeSpan now)
     {
-        (_state, _probe) = (state, null);
+        _probe = null;
         _resolve |= state == CircuitState.HalfOpen;
     }
 

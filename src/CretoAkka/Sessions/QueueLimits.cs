@@ -28,7 +28,7 @@ internal sealed class QueueLimits(CircuitGate gate, LinkNode node, OutboundQueue
     /// <summary>Returns when the grace period ends; null if none is running.</summary>
     public TimeSpan? NextDue(TimeSpan now) => CutOffAt is { } at && at > now ? at : null;
 
-    public void Entered(CircuitState state, TimeSpan now) =>
+    public void Enter(CircuitState state, TimeSpan now) =>
         _openedAt = state == CircuitState.Closed ? null : _openedAt ?? now;
 
     /// <summary>Limits the number of messages if the peer is cut off, by its circuit or otherwise.</summary>

@@ -9,5 +9,6 @@ internal static class Receipts
     /// Whether a sender can get several replies. The sender of an <c>Ask</c> is a temporary reference under
     /// <c>/temp</c> that accepts one; a second would be a dead letter.
     /// </summary>
-    public static bool TakesSeveral(this IActorRef sender) => !sender.IsNobody() && sender.Path.Parent.Name != "temp";
+    public static bool AcceptsSeveralReplies(this IActorRef sender) =>
+        !sender.IsNobody() && sender.Path.Parent.Name != "temp";
 }

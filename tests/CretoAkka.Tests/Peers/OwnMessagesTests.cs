@@ -29,7 +29,8 @@ public sealed class OwnMessagesTests
         Assert.True(type.IsAssignableTo(typeof(INoSerializationVerificationNeeded)), $"Akka would serialize {type}.");
 
     private static bool IsOfAnActor(Type type) =>
-        typeof(ActorBase).IsAssignableFrom(type.DeclaringType) && !Kept.Contains(type.Name, StringComparer.Ordinal);
+        (typeof(ActorBase).IsAssignableFrom(type.DeclaringType) || type.DeclaringType == typeof(RemovedCircuit))
+        && !Kept.Contains(type.Name, StringComparer.Ordinal);
 
     private static bool IsCommand(Type type) =>
         typeof(CircuitProtocol.ICommand).IsAssignableFrom(type)

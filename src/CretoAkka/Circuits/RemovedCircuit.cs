@@ -1,0 +1,67 @@
+using Akka.Actor;
+using CretoAkka.Payloads;
+using CretoAkka.Sessions;
+using static CretoAkka.Circuits.CircuitProtocol;
+
+namespace CretoAkka.Circuits;
+
+/// <summary>
+/// The behaviour of a <see cref="CircuitActor"/> after its peer was removed. It refuses the messages that are already
+/// in the mailbox, and then stops the actor. Stopping at once would turn those messages into dead letters.
+/// </summary>
+internal sealed class RemovedCircuit(PeerId peer, IActorContext context, Func<PeerChannel> channel)
+{
+    /// <summary>Replaces the behaviour of the actor.</summary>
+    public void Begin()
+    {
+        context.Become(Receive);
+        context.Self.Tell(MailboxDrained.Instance);
+    }
+
+    private bool Receive(object message)
+    {
+        Refuse(BarePayload.RouteOf(message, context.Sender) is null ? message : new Send(peer, message));
+        return true;
+    }
+
+    private void Refuse(object message)
+    {
+        switch (message)
+        {
+            case Send m:
+                var refusal = Refuse(m.Payload, m.Traits);
+                m.Request?.Refuse(refusal.Reason);
+                Reply(m.Receipt, refusal);
+                break;
+            case Relay m:
+                Reply(m.Receipt, Refuse(m.Payload, m.Traits));
+                break;
+            case CircuitActor.WithoutAddress m:
+                Refuse(m.Message);
+                break;
+            case ShutdownFlush.Begin:
+                context.Sender.Tell(ShutdownFlush.Done.Instance);
+                break;
+            case MailboxDrained:
+                context.Stop(context.Self);
+                break;
+            case ICommand:
+                Reply(isWanted: true, new PeerUnknown(peer));
+                break;
+        }
+    }
+
+    private Rejected Refuse(object payload, MessageTraits? traits) =>
+        channel().Queue.Refuse(payload, traits ?? MessageTraits.Default, channel().Drops.Removed);
+
+    private void Reply(bool isWanted, IReply reply)
+    {
+        if (isWanted && !context.Sender.IsNobody())
+            context.Sender.Tell(reply);
+    }
+
+    private sealed class MailboxDrained : ILocalMessage
+    {
+        public static readonly MailboxDrained Instance = new();
+    }
+}

@@ -1,0 +1,52 @@
+using Akka.Actor;
+using CretoAkka.Payloads;
+using CretoAkka.Sessions;
+using static CretoAkka.Circuits.CircuitProtocol;
+
+namespace CretoAkka.Circuits;
+
+/// <summary>The forms in which the states of a <see cref="CircuitActor"/> see a command to send a message.</summary>
+internal static class SendEvents
+{
+    /// <summary>Looks up the traits and the route of a <see cref="Send"/> or a <see cref="Relay"/>.</summary>
+    /// <returns>A <see cref="Sendable"/>, an <see cref="AwaitRoom"/> or an <see cref="Invalid"/>.</returns>
+    public static object From(ICommand command, IActorRef sender, TraitsTable table)
+    {
+        var send = command switch
+        {
+            Relay m => new Send(m.Peer, m.Payload, m.Traits, m.Receipt) { Route = Route.None },
+            Send { Route: null } m when !sender.IsNobody() => m with { Route = Route.OfCommand(sender, m.Receipt) },
+            _ => (Send)command,
+        };
+        if (send.Request is not null)
+            return new AwaitRoom(send);
+        return table.TryGet(send.Payload, send.Traits, out var traits, out var flaw)
+            ? new Sendable(send, traits, sender) { MayBeRelayed = command is Relay }
+            : new Invalid(send, flaw);
+    }
+
+    /// <summary>A message that is ready to be sent. The state of the circuit decides what happens to it.</summary>
+    /// <param name="Command">The command, with its route.</param>
+    /// <param name="Traits">The traits of the command, or else those declared for the type of the message.</param>
+    /// <param name="Sender">The sender of the command, which gets the receipts.</param>
+    internal sealed record Sendable(Send Command, MessageTraits Traits, IActorRef Sender)
+    {
+        /// <summary>Whether the message may travel to its peer through another peer.</summary>
+        public bool MayBeRelayed { get; init; }
+
+        /// <summary>The original command, if a call of <c>SendAsync</c> waits for the result.</summary>
+        public Send? Awaited { get; init; }
+
+        /// <summary>Whether any peer can answer the message. A reply is always for one particular peer.</summary>
+        public bool IsForAnyPeer => Traits.Substitutable && Command.Route is not { To: not 0 };
+
+        /// <summary>The <c>Ask</c> that sent the message, or null if the message was told.</summary>
+        public IActorRef? Ask => Command.Route?.Ask;
+    }
+
+    /// <summary>A message of <c>SendAsync</c>. It becomes a <see cref="Sendable"/> when the queue has room.</summary>
+    internal sealed record AwaitRoom(Send Command);
+
+    /// <summary>A message that has no traits, because the application's function for them threw.</summary>
+    internal sealed record Invalid(Send Command, string Reason);
+}

@@ -1,0 +1,55 @@
+using CretoAkka.Core.Queues;
+using CretoAkka.Gates;
+using CretoAkka.Payloads;
+using static CretoAkka.Circuits.CircuitProtocol;
+
+namespace CretoAkka.Sessions;
+
+/// <summary>
+/// Copies the counters of one peer's queue and session to <see cref="PeerCounters.MessageStats"/>, where other threads
+/// can read them. Also publishes <see cref="PeerBusy"/>. Used only by the actor of the peer's circuit.
+/// </summary>
+internal sealed class MessageStatsPublisher(
+    Peer peer, LinkNode node, OutboundQueue<Outgoing> queue, AnomalyLog anomalies)
+{
+    private MessageStats _published = MessageStats.Nothing;
+
+    /// <summary>Publishes the counters if any of them has changed.</summary>
+    /// <param name="session">The session with the peer, or null if there is none.</param>
+    public void Publish(OutboundSession? session)
+    {
+        if (IsCurrent(session))
+            return;
+        var wasBusy = _published.IsBusy;
+        peer.Counters.MessageStats = _published = Snapshot(session);
+        if (_published.IsBusy != wasBusy)
+            node.Publish(new PeerBusy(peer.Id, _published.IsBusy));
+    }
+
+    // Saves a snapshot after events that change no counter, such as received frames. The totals need no comparison,
+    // because they are the sums of the three classes.
+    private bool IsCurrent(OutboundSession? session) => _published.Outstanding == (session?.Outstanding ?? 0)
+        && _published.IsEstablished == (session?.IsEstablished ?? false)
+        && _published.Trickled == (session?.SentWhileOpen ?? 0)
+        && _published.Normal == queue.Stats(MessageClass.Normal)
+        && _published.Critical == queue.Stats(MessageClass.Critical)
+        && _published.Bulk == queue.Stats(MessageClass.Bulk)
+        && _published.Anomalies.Sum == anomalies.Counts.Sum;
+
+    private MessageStats Snapshot(OutboundSession? session) => new(
+        queue.Count,
+        queue.Bytes,
+        session?.Outstanding ?? 0,
+        session?.IsEstablished ?? false,
+        anomalies.Ignored,
+        queue.Ledger)
+    {
+        Unauthenticated = anomalies.Unauthenticated,
+        Anomalies = anomalies.Counts,
+        Trickled = session?.SentWhileOpen ?? 0,
+        IsBusy = queue.IsBusy,
+        Critical = queue.Stats(MessageClass.Critical),
+        Normal = queue.Stats(MessageClass.Normal),
+        Bulk = queue.Stats(MessageClass.Bulk),
+    };
+}

@@ -1,0 +1,270 @@
+using System.Diagnostics.CodeAnalysis;
+using Akka.Actor;
+using CretoAkka.Core;
+using CretoAkka.Core.Circuits;
+using CretoAkka.Core.Queues;
+using CretoAkka.Gates;
+using CretoAkka.Payloads;
+using CretoAkka.Senders;
+using static CretoAkka.Circuits.CircuitProtocol;
+
+namespace CretoAkka.Sessions;
+
+/// <summary>
+/// The messages that wait for one peer. It serializes and queues each new message or refuses it, keeps the queue within
+/// its limits, and reports how messages end. Used only by the actor of the peer's circuit.
+/// </summary>
+internal sealed class SendQueue
+{
+    // Messages that are relayed for other peers may fill a quarter of the queue.
+    private const int RelayShare = 4;
+
+    private readonly CircuitGate _gate;
+    private readonly LinkNode _node;
+    private readonly DropReporter _drops;
+    private readonly QueueLimits _limits;
+    private readonly MessageStatsPublisher _stats;
+
+    // The actors that get a MessageEnded when their queued message ends.
+    private Dictionary<Pending<Outgoing>, IActorRef>? _receipts;
+    private SubstitutableMessages? _substitutable;
+    private WaitingSenders? _waiting;
+    private Sent? _sent;
+
+    public SendQueue(CircuitGate gate, LinkNode node, DropReporter drops, AnomalyLog anomalies)
+    {
+        (_gate, _node, _drops) = (gate, node, drops);
+        Messages = new(node.Settings.Fallback.Bounds, OnEnded) { WaitingChanged = node.Queues.Share };
+        _limits = new(gate, node, Messages);
+        _stats = new(gate.Peer, node, Messages, anomalies);
+    }
+
+    /// <summary>The queue itself, from which <see cref="Sender"/> takes the messages.</summary>
+    public OutboundQueue<Outgoing> Messages { get; }
+
+    /// <summary>Sends the queued messages. Null while the peer has no address.</summary>
+    public IChannelSender? Sender { get; set; }
+
+    /// <summary>The local actors that the peer may reply to. Null until a message has had a sender.</summary>
+    public SenderTable? ReplyTargets { get; private set; }
+
+    /// <summary>The number of messages and bytes that were queued since the last call of Advance or Trim.</summary>
+    public (int Messages, long Bytes) Burst { get; private set; }
+
+    /// <summary>Whether there is room for a message that this node relays for another peer.</summary>
+    public bool HasRoomToRelay => Messages.Stats(MessageClass.Bulk) is var bulk
+        && bulk.Waiting < _node.Settings.Fallback.MaxQueueSize / RelayShare
+        && bulk.WaitingBytes < _node.Settings.Fallback.QueueBytes / RelayShare;
+
+    private OutboundSession? Session => Sender as OutboundSession;
+
+    // A peer that is a stopped actor of this node receives nothing, although its circuit stays closed.
+    private bool IsStoppedActor => Sender is PlainSender { Transport.IsUp: false };
+
+    /// <summary>Queues a message, or refuses it.</summary>
+    /// <param name="message">The message.</param>
+    /// <param name="traits">The traits of the message.</param>
+    /// <param name="receiptTo">The actor that is told the outcome if the message has to wait, or null.</param>
+    /// <param name="localTarget">The actor of this node to which the peer sends its messages, if it is known.</param>
+    /// <returns>The receipt. Null if the message was queued and its sender wants no receipt.</returns>
+    public IReply? Add(Send message, MessageTraits traits, IActorRef? receiptTo, IActorRef? localTarget)
+    {
+        var leavesPlain = Sender is PlainSender { IsIdle: true } && !PayloadCodec.IsControlMessage(message.Payload);
+        if (!TryPrepare(message, traits, leavesPlain, out var outgoing, out var refusal))
+            return Refuse(message.Payload, traits, refusal);
+        outgoing = WithRoute(outgoing, message.Route, localTarget);
+        var result = Enqueue(outgoing, traits, message.Route);
+        if (result.Message is null) // The queue has already counted this refusal.
+            return _drops.Refuse(message.Payload, _drops.TooLarge(message.Payload, outgoing.Bytes));
+        if (result.Message.State == PendingState.Ended)
+            return ReceiptForEnded(result);
+        Burst = (Burst.Messages + 1, Burst.Bytes + outgoing.Bytes);
+        if (!message.Receipt)
+            return null;
+        if (leavesPlain || LeavesAtOnce(traits))
+            return _sent ??= new(_gate.Peer.Id);
+        if (receiptTo is not null)
+            (_receipts ??= []).Add(result.Message, receiptTo);
+        return new Queued(_gate.Peer.Id, result.Position, traits.MaxWait(_node.Settings.Fallback.MaxQueueTime));
+    }
+
+    /// <summary>Refuses a message, and counts and reports the refusal.</summary>
+    public Rejected Refuse(object payload, MessageTraits traits, string reason)
+    {
+        Messages.Refuse(traits.Class);
+        _stats.Publish(Session);
+        return _drops.Refuse(payload, reason);
+    }
+
+    /// <summary>Holds a message of <c>SendAsync</c> until <see cref="TryAdmit"/> finds room for it.</summary>
+    public void AwaitRoom(Send message) =>
+        (_waiting ??= new(_gate, _node, _limits)).Add(message, SizeOf(message), _gate.Now);
+
+    /// <summary>Returns the next message of <c>SendAsync</c> for which there is room now.</summary>
+    public bool TryAdmit([NotNullWhen(true)] out Send? message)
+    {
+        message = null;
+        return _waiting?.TryAdmit(_gate.Now, out message) == true;
+    }
+
+    /// <summary>Completes the call of <c>SendAsync</c> for a message that <see cref="TryAdmit"/> returned.</summary>
+    public void Complete(Send admitted, IReply? receipt) =>
+        _waiting!.Complete(admitted, receipt, grantsCredit: Session is { IsOrdered: true });
+
+    /// <summary>Removes the queued messages that other peers can answer. Call it while the peer is cut off.</summary>
+    public IReadOnlyList<Send> RemoveSubstitutable() => _substitutable?.RemoveDue(_gate.Now) ?? [];
+
+    /// <summary>Ends the queued messages that a watermark has made obsolete.</summary>
+    public void AdvanceWatermark(AdvanceWatermark mark)
+    {
+        Messages.AdvanceWatermark(mark.Lane, mark.Instance);
+        _limits.Count();
+        _stats.Publish(Session);
+    }
+
+    /// <summary>Handles a new state of the circuit.</summary>
+    public void Enter(CircuitState state, TimeSpan now)
+    {
+        _limits.Enter(state, now);
+        _gate.Peer.Credit?.Revoke();
+    }
+
+    /// <summary>Applies the limits and publishes the statistics. Call it after sending during a burst.</summary>
+    public void Trim(TimeSpan now)
+    {
+        Burst = default;
+        _limits.Apply(IsStoppedActor, now);
+        _stats.Publish(Session);
+    }
+
+    /// <summary>Does the same as <see cref="Trim"/>, and also ends the messages that nobody waits for.</summary>
+    public void Advance(TimeSpan now)
+    {
+        Burst = default;
+        if (Session is { IsTargetStuck: true } && _waiting is { IsEmpty: false })
+            _waiting.RefuseAll(_drops.TargetStuck);
+        _limits.Apply(IsStoppedActor, now);
+        ReplyTargets?.EndAbandoned(Messages, _gate.Circuit.State == CircuitState.Closed);
+        _substitutable?.Prune();
+        _stats.Publish(Session);
+    }
+
+    /// <summary>Returns when <see cref="Advance"/> must be called next, or null if nothing is scheduled.</summary>
+    public TimeSpan? NextDue(TimeSpan now)
+    {
+        var next = _limits.NextDue(now);
+        if (_gate.Circuit.State != CircuitState.Closed)
+            next = Times.Earliest(next, _substitutable?.NextDue);
+        return _waiting is { IsEmpty: false } ? Times.Earliest(next, now + WaitingSenders.Interval) : next;
+    }
+
+    /// <summary>Ends all messages that are queued or unacknowledged, and refuses those that wait for room.</summary>
+    public void EndAll(PendingOutcome outcome)
+    {
+        _gate.Peer.Credit?.Revoke();
+        _waiting?.RefuseAll(_drops.WhyLost(outcome));
+        if (Messages.EndAll(outcome).Count is > 0 and var count)
+            _drops.EndedTogether(count, outcome);
+        Session?.Abandon();
+        ReplyTargets?.Clear();
+        _limits.Count();
+        _stats.Publish(Session);
+    }
+
+    // A message is not serialized here if its peer is an actor of this node, or if Akka.Remote gets it at once.
+    private bool TryPrepare(
+        Send message,
+        MessageTraits traits,
+        bool leavesPlain,
+        [NotNullWhen(true)] out Outgoing? outgoing,
+        [NotNullWhen(false)] out string? refusal)
+    {
+        var payload = message.Payload;
+        (outgoing, refusal) = (null, null);
+        if (Sender is null || (!_gate.Peer.TakesMessages && message.Route is not { To: not 0 }))
+            refusal = _drops.NoAddress;
+        else if (traits.Expiry <= TimeSpan.Zero)
+            refusal = DropReporter.AlreadyExpired(payload);
+        else if (leavesPlain || (Sender.Transport is LocalTransport && !PayloadCodec.IsControlMessage(payload)))
+            outgoing = Outgoing.Unserialized(payload, traits.Size);
+        else if ((outgoing = Serialize(message, out refusal)) is not null)
+            refusal = _drops.TooNewFor(Session?.Version, outgoing);
+        return outgoing is not null && refusal is null;
+    }
+
+    // A broadcast is serialized once for all peers, unless the message has been wrapped for relaying since.
+    private Outgoing? Serialize(Send message, out string? refusal)
+    {
+        var isPlain = Sender is PlainSender;
+        Outgoing? written;
+        _ = message.SerializeOnce is { } shared && shared.Payload == message.Payload
+            ? shared.TryWrite(isPlain, out written, out refusal)
+            : _node.Codec.TryWrite(message.Payload, isPlain, out written, out refusal);
+        return written;
+    }
+
+    // Returns the room that a message needs in the queue, or null if the message will be refused anyway.
+    private int? SizeOf(Send message) => Sender switch
+    {
+        null => null,
+        { Transport: LocalTransport } => message.Traits!.Size,
+        PlainSender { IsIdle: true } => 0,
+        _ => Serialize(message, out _)?.Bytes + RouteEnvelope.SizeFor(message.Route)
+            is var bytes && bytes <= _node.Settings.Fallback.QueueBytes ? bytes : null,
+    };
+
+    // If the sender is the local target actor, the message needs no envelope: the peer's replies go there by default.
+    private Outgoing WithRoute(Outgoing message, Route? route, IActorRef? localTarget) => route switch
+    {
+        null or { Origin: null, To: 0 } => message,
+        _ when Session is null || (route.To == 0 && route.Origin!.Equals(localTarget)) =>
+            new RoutedMessage(message, route, enveloped: null),
+        _ => EnsureReplyTargets().Wrap(message, route),
+    };
+
+    private SenderTable EnsureReplyTargets() => ReplyTargets ??= new(_gate.Peer, _node.NextNonce);
+
+    private EnqueueResult<Outgoing> Enqueue(Outgoing message, MessageTraits traits, Route? route)
+    {
+        var now = _gate.Now;
+        if (route is { To: not 0 })
+            traits = traits.ForReplyTo(route.To);
+        // While the mailbox of the peer's target is full, only critical messages are sent. The target may be blocked
+        // until it gets this reply, so the reply must not wait for room in that mailbox.
+        if (route is { AnswersAsk: true } && traits.Class == MessageClass.Normal)
+            traits = traits with { Class = MessageClass.Critical };
+        if (!traits.IsReserved)
+            _gate.Peer.Credit?.Revoke();
+        _limits.LimitCount(IsStoppedActor, now);
+        var result = Messages.Enqueue(message, message.Bytes, traits.ToLabel(now), now);
+        if (traits.Substitutable && result.Message is { } accepted)
+            (_substitutable ??= new(_gate, _node, Messages)).Add(accepted, traits);
+        if (route?.Ask is { } ask && result.Message is { } question)
+            EnsureReplyTargets().Track(ask, question);
+        return result;
+    }
+
+    private bool LeavesAtOnce(MessageTraits traits) => Session is { HasRoomForAll: true } session
+        && (session.IsOrdered
+            || traits.Class != MessageClass.Bulk
+            || Messages.Stats(MessageClass.Bulk) is { InFlight: 0, Waiting: 1 });
+
+    // A new message ends at once in two cases: it is already superseded, or the queue is full and this message is the
+    // first to be dropped.
+    private IReply ReceiptForEnded(in EnqueueResult<Outgoing> result)
+    {
+        var message = result.Message;
+        var outcome = result.Ended.First(ended => ended.Message == message).Outcome;
+        return outcome == PendingOutcome.Superseded
+            ? new Superseded(_gate.Peer.Id)
+            : new Rejected(_gate.Peer.Id, _drops.WhyLost(outcome), null);
+    }
+
+    // The queue calls this method in the middle of an update, so the method must not use the queue.
+    private void OnEnded(Pending<Outgoing> message, PendingOutcome outcome)
+    {
+        if (_receipts?.Remove(message, out var sender) == true)
+            sender.Tell(new MessageEnded(_gate.Peer.Id, message.Item.Message, outcome), _gate.Peer.Actor);
+        _drops.Ended(message.Item, outcome);
+    }
+}
