@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using CretoAkka.Channels;
 using CretoAkka.Configuration;
 using CretoAkka.Sessions;
 

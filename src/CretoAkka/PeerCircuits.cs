@@ -4,6 +4,7 @@ using Akka.Event;
 using CretoAkka.AkkaInternals;
 using CretoAkka.Authentication;
 using CretoAkka.Calls;
+using CretoAkka.Channels;
 using CretoAkka.Circuits;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
@@ -48,7 +49,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
     private readonly HeldMessages _held;
     private readonly SharedBudget _budget;
     private readonly SlotTable _slots;
-    private readonly LinkNode _node;
+    private readonly NodeContext _node;
     private readonly RegistrationCheck _registrations;
     private readonly IActorRef _primary;
     private readonly BackpressureSender _sender;
@@ -224,13 +225,13 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
         Strangers = _node.MessageLog.Strangers,
     };
 
-    private LinkNode CreateNode(
+    private NodeContext CreateNode(
         ExtendedActorSystem system, CretoSettings settings, PeerCircuitsSetup setup, NodeClock clock)
     {
         var config = system.Settings.Config;
         var frame = (int)(config.GetByteSize(PayloadCodec.FrameSizeKey, DefaultFrameSize) ?? DefaultFrameSize)
             - FrameOverhead;
-        var node = new LinkNode(
+        var node = new NodeContext(
             settings.Node.Length > 0 ? settings.Node : system.Name,
             BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))),
             settings,

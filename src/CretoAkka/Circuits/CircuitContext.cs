@@ -1,4 +1,5 @@
 using Akka.Actor;
+using CretoAkka.Channels;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Sessions;
 
@@ -12,7 +13,7 @@ namespace CretoAkka.Circuits;
 /// <param name="Sensor">The actor that receives the events of Akka.Remote about the peers' nodes.</param>
 /// <param name="Primary">The actor that watches the protocol's primary.</param>
 internal sealed record CircuitContext(
-    LinkNode Node,
+    NodeContext Node,
     IActorRef Supervisor,
     IActorRef Latency,
     IActorRef Fallback,

@@ -1,6 +1,6 @@
 using Akka.Actor;
+using CretoAkka.Channels;
 using CretoAkka.Payloads;
-using CretoAkka.Sessions;
 using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Circuits;

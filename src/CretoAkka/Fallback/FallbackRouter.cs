@@ -1,10 +1,10 @@
 using Akka.Actor;
 using CretoAkka.AkkaInternals;
+using CretoAkka.Channels;
 using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Metrics;
 using CretoAkka.Payloads;
-using CretoAkka.Sessions;
 using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Fallback;

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
+using CretoAkka.Channels;
 using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
@@ -15,7 +16,7 @@ namespace CretoAkka.Fallback;
 /// </summary>
 internal sealed class HeldMessages
 {
-    private readonly LinkNode _node;
+    private readonly NodeContext _node;
 
     // Two queues, because not every peer that can answer a message can also relay one.
     private readonly OutboundQueue<HeldMessage> _forAnswers;
@@ -28,7 +29,7 @@ internal sealed class HeldMessages
     private volatile MessageStats _stats = MessageStats.Nothing;
 
     /// <summary>Creates an empty queue.</summary>
-    public HeldMessages(LinkNode node)
+    public HeldMessages(NodeContext node)
     {
         _node = node;
         _forAnswers = new(node.Settings.Fallback.Bounds, Ended);

@@ -1,7 +1,3 @@
-using CretoAkka.Core.Circuits;
-using CretoAkka.Core.Quorums;
-using CretoAkka.Quorums;
-
 namespace CretoAkka.Metrics;
 
 /// <summary>
@@ -58,69 +54,4 @@ public interface IPeerMetrics
     /// <param name="latency">How long it took.</param>
     /// <param name="status">How it ended.</param>
     void Observe(TimeSpan latency, LatencyStatus status);
-}
-
-/// <summary>The numbers that belong to the node, not to a single peer. Immutable.</summary>
-public sealed record NodeFacts
-{
-    /// <summary>The membership, and which members are isolated.</summary>
-    public required QuorumStats Quorum { get; init; }
-
-    /// <summary>The number of peers by the state of their circuit.</summary>
-    public Counts<CircuitState> Peers { get; init; }
-
-    /// <summary>
-    /// The number of messages from other nodes that failed authentication and were dropped, whichever peer they named.
-    /// </summary>
-    public long Unauthenticated { get; init; }
-
-    /// <summary>
-    /// The messages that wait for the first healthy peer: see <see cref="PeerCircuits.GetHeldMessages"/>.
-    /// </summary>
-    public MessageStats Held { get; init; } = MessageStats.Nothing;
-
-    /// <summary>
-    /// The number of messages that this node refused to send, because their peer is unknown and no more peers may be
-    /// added.
-    /// </summary>
-    public long Strangers { get; init; }
-
-    /// <summary>
-    /// The weight of the suspected members: those that would be isolated if the protocol tolerated more.
-    /// </summary>
-    public Int128 Suspected => WeightOf(Quorum.Suspected);
-
-    /// <summary>The weight of the members that are proven faulty.</summary>
-    public Int128 Charged => WeightOf(Quorum.Charged);
-
-    private Int128 WeightOf(IEnumerable<PeerId> peers) =>
-        peers.Aggregate(Int128.Zero, (sum, peer) => sum + (Quorum.Membership?.WeightOf(peer.Value) ?? 0));
-}
-
-/// <summary>The state of one peer, and its counters since it was added. Immutable.</summary>
-public sealed record PeerFacts
-{
-    /// <summary>The state and the counters of its circuit.</summary>
-    public CircuitStats Circuit { get; init; }
-
-    /// <summary>The messages that wait for it, and how the others ended.</summary>
-    public MessageStats Messages { get; init; } = MessageStats.Nothing;
-
-    /// <summary>How long a call to it may take now.</summary>
-    public TimeSpan Timeout { get; init; }
-
-    /// <summary>The changes of its circuit's state, by kind.</summary>
-    public Counts<TransitionKind> Transitions { get; init; }
-
-    /// <summary>What happened to calls and messages while its circuit was not closed, by kind.</summary>
-    public Counts<FallbackKind> Fallbacks { get; init; }
-
-    /// <summary>The proven faults of the peer, by kind.</summary>
-    public Counts<EvidenceKind> Evidence { get; init; }
-
-    /// <summary>
-    /// How often the peer was not isolated because no more members may be, by reason. The counter of None is always
-    /// zero.
-    /// </summary>
-    public Counts<IsolationRefusal> Refusals { get; init; }
 }

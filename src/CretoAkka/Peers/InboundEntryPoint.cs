@@ -17,12 +17,12 @@ internal sealed class InboundEntryPoint : DirectActorRef
     private readonly InboundNames _names;
     private readonly IActorRef _supervisor;
 
-    private InboundEntryPoint(ExtendedActorSystem system, PeerTable peers, LinkNode node, IActorRef supervisor)
+    private InboundEntryPoint(ExtendedActorSystem system, PeerTable peers, NodeContext node, IActorRef supervisor)
         : base(system.Provider.RootPath / "temp" / supervisor.Path.Name, system.Provider) =>
         (_peers, _names, _supervisor) = (peers, new(peers, node), supervisor);
 
     /// <summary>Opens the entry point. It stays open until the actor system terminates.</summary>
-    public static void Open(ExtendedActorSystem system, PeerTable peers, LinkNode node, IActorRef supervisor)
+    public static void Open(ExtendedActorSystem system, PeerTable peers, NodeContext node, IActorRef supervisor)
     {
         var entryPoint = new InboundEntryPoint(system, peers, node, supervisor);
         system.Provider.RegisterTempActor(entryPoint, entryPoint.Path);

@@ -9,7 +9,7 @@ namespace CretoAkka.Peers;
 /// which all nodes of a group may share. Their addresses tell such nodes apart. With keys only the name counts, because
 /// it is signed and the address is not.
 /// </remarks>
-internal sealed class InboundNames(PeerTable peers, LinkNode node)
+internal sealed class InboundNames(PeerTable peers, NodeContext node)
 {
     /// <summary>Returns the peer that has sent a message; null if the message has no valid name.</summary>
     /// <param name="message">The message.</param>

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using CretoAkka.AkkaInternals;
 using CretoAkka.Authentication;
+using CretoAkka.Channels;
 using CretoAkka.Circuits;
 using CretoAkka.Configuration;
 using CretoAkka.Gates;
@@ -35,14 +36,14 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     private readonly IPeerCommands _commands;
     private readonly PeerTable _peers;
     private readonly QuorumWatch _quorum;
-    private readonly LinkNode _node;
+    private readonly NodeContext _node;
     private readonly InboundNames _names;
 
-    internal static Props Props(IPeerCommands commands, PeerTable peers, QuorumWatch quorum, LinkNode node) =>
+    internal static Props Props(IPeerCommands commands, PeerTable peers, QuorumWatch quorum, NodeContext node) =>
         Akka.Actor.Props.Create(() => new PeerSupervisor(commands, peers, quorum, node));
 
     /// <summary>For <see cref="Props"/> only.</summary>
-    public PeerSupervisor(IPeerCommands commands, PeerTable peers, QuorumWatch quorum, LinkNode node)
+    public PeerSupervisor(IPeerCommands commands, PeerTable peers, QuorumWatch quorum, NodeContext node)
     {
         (_commands, _peers, _quorum, _node) = (commands, peers, quorum, node);
         _names = new(peers, node);

@@ -31,7 +31,7 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
     private readonly Func<PeerId, CircuitGate?> _find;
     private readonly SharedBudget _budget;
     private readonly NodeClock _clock;
-    private readonly LinkNode _node;
+    private readonly NodeContext _node;
 
     // For each member, the time at which this node's last report of a failing peer expires at that member.
     private readonly Dictionary<string, TimeSpan> _informedUntil = [];
@@ -47,11 +47,11 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
     /// <param name="clock">The clock of this node.</param>
     /// <param name="node">Provides the authenticator, and publishes events.</param>
     public static Props Props(
-        Func<PeerId, CircuitGate?> find, SharedBudget budget, NodeClock clock, LinkNode node) =>
+        Func<PeerId, CircuitGate?> find, SharedBudget budget, NodeClock clock, NodeContext node) =>
         Akka.Actor.Props.Create(() => new PrimaryWatch(find, budget, clock, node));
 
     /// <summary>For <see cref="Props"/> only.</summary>
-    public PrimaryWatch(Func<PeerId, CircuitGate?> find, SharedBudget budget, NodeClock clock, LinkNode node)
+    public PrimaryWatch(Func<PeerId, CircuitGate?> find, SharedBudget budget, NodeClock clock, NodeContext node)
     {
         (_find, _budget, _clock, _node) = (find, budget, clock, node);
         Receive<Begin>(m => BeginView(m.Primary, m.View));

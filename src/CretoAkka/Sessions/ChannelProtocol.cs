@@ -3,10 +3,10 @@ using CretoAkka.Peers;
 
 namespace CretoAkka.Sessions;
 
-/// <summary>The local messages about a <see cref="PeerChannel"/>. Send them to the actor of its circuit.</summary>
+/// <summary>The local messages for a peer's channel. Send them to the actor of its circuit.</summary>
 internal static class ChannelProtocol
 {
-    /// <summary>A message that the actor passes to <see cref="PeerChannel.Handle"/> in every state.</summary>
+    /// <summary>A message that the actor passes to its channel in every state.</summary>
     internal interface IChannelMessage : ILocalMessage;
 
     /// <summary>A hint about the peer from another source. It never counts as an outcome.</summary>

@@ -10,7 +10,7 @@ namespace CretoAkka.Sessions;
 /// Joins the chunks of one stream, which have consecutive numbers. They come from the network and may be wrong on
 /// purpose, so nothing here throws. Not thread-safe.
 /// </summary>
-internal sealed class ChunkJoiner(LinkNode node)
+internal sealed class ChunkJoiner(NodeContext node)
 {
     private Reassembly? _message;
     private (int Serializer, string Manifest) _type = (0, "");

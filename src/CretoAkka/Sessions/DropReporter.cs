@@ -16,7 +16,7 @@ namespace CretoAkka.Sessions;
 /// A message can fail in three places: this node refuses to queue it, it ends in the queue, or the peer receives it but
 /// cannot deliver it. <see cref="PayloadCodec"/> writes the explanations for messages that cannot be serialized.
 /// </remarks>
-internal sealed class DropReporter(CircuitGate gate, LinkNode node)
+internal sealed class DropReporter(CircuitGate gate, NodeContext node)
 {
     // The last message that the peer could not deliver. It is already reported, so its end is not reported again.
     private Outgoing? _undelivered;

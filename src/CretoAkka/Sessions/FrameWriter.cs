@@ -14,7 +14,7 @@ namespace CretoAkka.Sessions;
 /// Turns the pings and frames of one peer's link into wire messages, signs them, and gives them to the transport. Used
 /// only by the actor of the peer's circuit.
 /// </summary>
-internal sealed class FrameWriter(CircuitGate gate, LinkNode node, IPeerTransport transport, DropReporter drops)
+internal sealed class FrameWriter(CircuitGate gate, NodeContext node, IPeerTransport transport, DropReporter drops)
     : IPeerWay<Outgoing>
 {
     private int _connection = transport.Connection;

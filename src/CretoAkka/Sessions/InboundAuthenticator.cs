@@ -11,7 +11,7 @@ namespace CretoAkka.Sessions;
 /// Checks that the peer wrote the messages of an <see cref="InboundSession"/>, and counts and reports those that fail.
 /// The keys are in the <see cref="InboundHandshake"/>. Use it only under the lock of the <see cref="InboundState"/>.
 /// </summary>
-internal sealed class InboundAuthenticator(CircuitGate gate, LinkNode node, InboundState state, AnomalyLog anomalies)
+internal sealed class InboundAuthenticator(CircuitGate gate, NodeContext node, InboundState state, AnomalyLog anomalies)
 {
     // Each denial costs a signature, and anybody can cause one, so denials are rate-limited.
     private static readonly TimeSpan MinDenialInterval = TimeSpan.FromMilliseconds(250);

@@ -13,7 +13,7 @@ namespace CretoAkka.Sessions;
 /// when a frame arrives under its keys, which only the real opener has. Until then this node's key for it stays the
 /// same, so that replayed hellos do not invalidate the answer that the opener got.
 /// </remarks>
-internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, LinkNode node)
+internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeContext node)
 {
     private IKeyExchange? _own;
     private Proposal? _live;

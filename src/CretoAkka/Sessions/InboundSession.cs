@@ -13,7 +13,7 @@ namespace CretoAkka.Sessions;
 /// acknowledgements. <see cref="InboundAuthenticator"/> checks who wrote a message. Used by the circuit's actor only.
 /// </summary>
 internal sealed class InboundSession(
-    CircuitGate gate, LinkNode node, SessionPolicy policy, TargetDispatcher dispatcher, AnomalyLog anomalies)
+    CircuitGate gate, NodeContext node, SessionPolicy policy, TargetDispatcher dispatcher, AnomalyLog anomalies)
 {
     private readonly InboundState _state = node.InboundStates.Acquire(gate.Peer.Id, node);
     private InboundAuthenticator? _authenticator;

@@ -64,7 +64,7 @@ internal sealed class InboundStates(TimeSpan retain, int maxRetired)
     private readonly LinkedList<(PeerId Peer, TimeSpan Until)> _retired = [];
 
     /// <summary>Returns the state of a peer. A kept session ends if the peer's key has changed meanwhile.</summary>
-    public InboundState Acquire(PeerId peer, LinkNode node)
+    public InboundState Acquire(PeerId peer, NodeContext node)
     {
         lock (_lock)
         {
@@ -96,7 +96,7 @@ internal sealed class InboundStates(TimeSpan retain, int maxRetired)
         }
     }
 
-    private static InboundState Create(PeerId peer, LinkNode node) =>
+    private static InboundState Create(PeerId peer, NodeContext node) =>
         new(node.Authentication.By is { } by ? new InboundHandshake(by, peer, node) : null);
 
     private static bool IsStillValid(InboundState state)

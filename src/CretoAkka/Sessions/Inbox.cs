@@ -6,7 +6,7 @@ namespace CretoAkka.Sessions;
 /// <summary>
 /// Decides which messages in the frames of one session are delivered, and acknowledges them. Not thread-safe.
 /// </summary>
-internal abstract class Inbox(LinkNode node, SessionPolicy policy)
+internal abstract class Inbox(NodeContext node, SessionPolicy policy)
 {
     // Until when the acknowledgement waits for a frame that the peer has announced; null: it does not wait.
     private TimeSpan? _heldUntil;

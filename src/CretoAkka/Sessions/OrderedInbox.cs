@@ -13,7 +13,7 @@ namespace CretoAkka.Sessions;
 /// </summary>
 internal sealed class OrderedInbox : Inbox
 {
-    private readonly LinkNode _node;
+    private readonly NodeContext _node;
     private readonly StreamReceiver _receiver;
 
     // For each class; created with its first chunk.
@@ -24,7 +24,7 @@ internal sealed class OrderedInbox : Inbox
     private TimeSpan? _targetMissingSince;
     private long _nextDelivery;
 
-    public OrderedInbox(LinkNode node, SessionPolicy policy, ulong nonce, long firstDelivery)
+    public OrderedInbox(NodeContext node, SessionPolicy policy, ulong nonce, long firstDelivery)
         : base(node, policy)
     {
         (_node, _receiver, _nextDelivery) = (node, new(policy, nonce, node.Incarnation), firstDelivery);

@@ -13,7 +13,7 @@ internal sealed class OutboundHandshake : IDisposable
     private readonly HandshakeData _handshake;
     private ReadOnlyMemory<byte> _theirs;
 
-    public OutboundHandshake(IPeerAuthenticator by, PeerId peer, LinkNode node, ulong nonce)
+    public OutboundHandshake(IPeerAuthenticator by, PeerId peer, NodeContext node, ulong nonce)
     {
         (_by, _peer, _own) = (by, peer, by.BeginExchange());
         _handshake = new(

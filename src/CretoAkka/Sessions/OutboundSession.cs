@@ -26,7 +26,7 @@ internal sealed class OutboundSession : IChannelSender
     private const int DefaultMaxUnorderedWindow = 768 * 1024;
 
     private readonly CircuitGate _gate;
-    private readonly LinkNode _node;
+    private readonly NodeContext _node;
     private readonly FrameWriter _writer;
     private readonly AnomalyLog _anomalies;
     private readonly OutboundLink<Outgoing, Admission> _link;
@@ -38,7 +38,7 @@ internal sealed class OutboundSession : IChannelSender
 
     public OutboundSession(
         CircuitGate gate,
-        LinkNode node,
+        NodeContext node,
         LinkPolicy policy,
         IPeerTransport transport,
         OutboundQueue<Outgoing> queue,

@@ -9,7 +9,7 @@ internal static class SessionPolicies
     private const int DefaultMaxWindow = 16 * 1024 * 1024;
 
     /// <summary>Returns the policy for the peer's current settings.</summary>
-    public static SessionPolicy Of(CircuitGate gate, LinkNode node)
+    public static SessionPolicy Of(CircuitGate gate, NodeContext node)
     {
         var session = node.Settings.Session;
         // A size that the user chose may be meant as a bound, so it grows only if the user asks for that too.

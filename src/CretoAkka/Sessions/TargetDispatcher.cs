@@ -12,7 +12,7 @@ namespace CretoAkka.Sessions;
 /// peer's circuit only.
 /// </summary>
 internal sealed class TargetDispatcher(
-    CircuitGate gate, LinkNode node, TargetFinder targets, Func<SenderTable?> senders, AnomalyLog anomalies)
+    CircuitGate gate, NodeContext node, TargetFinder targets, Func<SenderTable?> senders, AnomalyLog anomalies)
 {
     // Stands for a message that was read and needs no delivery.
     private static readonly object Done = new();

@@ -6,7 +6,7 @@ using CretoAkka.Core.Streams;
 namespace CretoAkka.Sessions;
 
 /// <summary>Gives readings of a session's target to a <see cref="MailboxMonitor"/>. Not thread-safe.</summary>
-internal sealed class TargetWatch(LinkNode node, SessionPolicy policy)
+internal sealed class TargetWatch(NodeContext node, SessionPolicy policy)
 {
     private IActorRef? _target;
     private LiveActor? _actor;

@@ -18,7 +18,7 @@ internal sealed class UnorderedInbox : Inbox
     private PartJoiner? _parts;
     private Fragments? _fragments;
 
-    public UnorderedInbox(LinkNode node, SessionPolicy policy, ulong nonce, long firstDelivery)
+    public UnorderedInbox(NodeContext node, SessionPolicy policy, ulong nonce, long firstDelivery)
         : base(node, policy)
     {
         _maxBytes = node.Codec.MaxFrameBytes;

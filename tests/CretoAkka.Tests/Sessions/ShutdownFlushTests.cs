@@ -1,6 +1,6 @@
 using Akka.Event;
+using CretoAkka.Channels;
 using CretoAkka.Core.Circuits;
-using CretoAkka.Sessions;
 using CretoAkka.Tests.Support.Virtual;
 
 namespace CretoAkka.Tests.Sessions;

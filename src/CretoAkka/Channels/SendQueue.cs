@@ -6,9 +6,10 @@ using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
 using CretoAkka.Senders;
+using CretoAkka.Sessions;
 using static CretoAkka.Circuits.CircuitProtocol;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Channels;
 
 /// <summary>
 /// The messages that wait for one peer. It serializes and queues each new message or refuses it, keeps the queue within
@@ -20,7 +21,7 @@ internal sealed class SendQueue
     private const int RelayShare = 4;
 
     private readonly CircuitGate _gate;
-    private readonly LinkNode _node;
+    private readonly NodeContext _node;
     private readonly DropReporter _drops;
     private readonly QueueLimits _limits;
     private readonly MessageStatsPublisher _stats;
@@ -31,7 +32,7 @@ internal sealed class SendQueue
     private WaitingSenders? _waiting;
     private Sent? _sent;
 
-    public SendQueue(CircuitGate gate, LinkNode node, DropReporter drops, AnomalyLog anomalies)
+    public SendQueue(CircuitGate gate, NodeContext node, DropReporter drops, AnomalyLog anomalies)
     {
         (_gate, _node, _drops) = (gate, node, drops);
         Messages = new(node.Settings.Fallback.Bounds, OnEnded) { WaitingChanged = node.Queues.Share };

@@ -1,6 +1,6 @@
 using Akka.Actor;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Channels;
 
 /// <summary>
 /// A message that wakes an actor at a given time, or somewhat earlier. The actor then checks what is due and sets the

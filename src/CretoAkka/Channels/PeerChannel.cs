@@ -8,12 +8,13 @@ using CretoAkka.Gates;
 using CretoAkka.Latency;
 using CretoAkka.Peers;
 using CretoAkka.Senders;
+using CretoAkka.Sessions;
 using CretoAkka.Wire;
 using static CretoAkka.Circuits.CircuitProtocol;
 using static CretoAkka.Sessions.ChannelProtocol;
 using static CretoAkka.Sessions.SessionProtocol;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Channels;
 
 /// <summary>
 /// Drives all traffic to and from one peer. It connects the queue to a transport, passes each event to the part that
@@ -41,7 +42,7 @@ internal sealed class PeerChannel
     private static readonly MessageTraits RelayedTraits = new() { Class = MessageClass.Bulk };
 
     private readonly CircuitGate _gate;
-    private readonly LinkNode _node;
+    private readonly NodeContext _node;
     private readonly IActorRef _latency;
     private readonly AnomalyLog _anomalies = new();
     private IChannelOwner _owner;
@@ -58,7 +59,7 @@ internal sealed class PeerChannel
     /// <param name="node">Everything that the channels of this node share.</param>
     /// <param name="latency">The actor that computes the peer's timeout.</param>
     /// <param name="owner">The actor of the circuit.</param>
-    public PeerChannel(CircuitGate gate, LinkNode node, IActorRef latency, IChannelOwner owner)
+    public PeerChannel(CircuitGate gate, NodeContext node, IActorRef latency, IChannelOwner owner)
     {
         (_gate, _node, _latency, _owner) = (gate, node, latency, owner);
         _policy = SessionPolicies.Of(gate, node);

@@ -2,15 +2,16 @@ using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
 using CretoAkka.Senders;
+using CretoAkka.Sessions;
 using static CretoAkka.Circuits.CircuitProtocol;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Channels;
 
 /// <summary>
 /// The messages in one peer's queue that any peer can answer. If the circuit opens, those that were never sent go to
 /// other peers, as fast as these have room. Until then they keep their positions. Used by the circuit's actor only.
 /// </summary>
-internal sealed class SubstitutableMessages(CircuitGate gate, LinkNode node, OutboundQueue<Outgoing> queue)
+internal sealed class SubstitutableMessages(CircuitGate gate, NodeContext node, OutboundQueue<Outgoing> queue)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 

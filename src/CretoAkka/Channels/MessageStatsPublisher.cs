@@ -1,16 +1,17 @@
 using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
+using CretoAkka.Sessions;
 using static CretoAkka.Circuits.CircuitProtocol;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Channels;
 
 /// <summary>
 /// Copies the counters of one peer's queue and session to <see cref="PeerCounters.MessageStats"/>, where other threads
 /// can read them. Also publishes <see cref="PeerBusy"/>. Used only by the actor of the peer's circuit.
 /// </summary>
 internal sealed class MessageStatsPublisher(
-    Peer peer, LinkNode node, OutboundQueue<Outgoing> queue, AnomalyLog anomalies)
+    Peer peer, NodeContext node, OutboundQueue<Outgoing> queue, AnomalyLog anomalies)
 {
     private MessageStats _published = MessageStats.Nothing;
 

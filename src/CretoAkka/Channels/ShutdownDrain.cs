@@ -1,8 +1,9 @@
 using Akka.Actor;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
+using CretoAkka.Sessions;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Channels;
 
 /// <summary>
 /// One channel's part in a <see cref="ShutdownFlush"/>. A stopping node waits only for a peer whose circuit is closed,

@@ -3,8 +3,9 @@ using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
+using CretoAkka.Sessions;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Channels;
 
 /// <summary>
 /// Decides which limits apply to one peer's queue, and keeps it within the limit over all peers. Used by the actor of
@@ -14,7 +15,7 @@ namespace CretoAkka.Sessions;
 /// While the peer answers, only bytes and age are limited. The number of messages is limited once the peer is cut off.
 /// A session may be wrong about that, so its trips get a grace period.
 /// </remarks>
-internal sealed class QueueLimits(CircuitGate gate, LinkNode node, OutboundQueue<Outgoing> queue)
+internal sealed class QueueLimits(CircuitGate gate, NodeContext node, OutboundQueue<Outgoing> queue)
 {
     private const long Overhead = FallbackSettings.MessageOverhead;
 

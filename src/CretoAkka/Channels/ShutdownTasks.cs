@@ -3,7 +3,7 @@ using Akka.Event;
 using CretoAkka.AkkaInternals;
 using CretoAkka.Configuration;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Channels;
 
 /// <summary>
 /// Adds tasks to the <see cref="CoordinatedShutdown"/> of an actor system as soon as something else creates it. This

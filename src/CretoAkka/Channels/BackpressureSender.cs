@@ -4,15 +4,16 @@ using CretoAkka.Configuration;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
 using CretoAkka.Senders;
+using CretoAkka.Sessions;
 using static CretoAkka.Circuits.CircuitProtocol;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Channels;
 
 /// <summary>
 /// The caller's side of <c>SendAsync</c>. It uses the credit that the peer's actor has granted, or asks that actor for
 /// room and ends the wait in time. <see cref="WaitingSenders"/> is the actor's side. Thread-safe.
 /// </summary>
-internal sealed class BackpressureSender(LinkNode node, NodeClock clock)
+internal sealed class BackpressureSender(NodeContext node, NodeClock clock)
 {
     private const string Stopped = "This node has stopped.";
 

@@ -1,15 +1,16 @@
 using System.Diagnostics.CodeAnalysis;
 using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
+using CretoAkka.Sessions;
 using static CretoAkka.Circuits.CircuitProtocol;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Channels;
 
 /// <summary>
 /// The messages whose senders wait for room in one peer's queue, in the order of their calls within each class. Used by
 /// the actor of the peer's circuit only.
 /// </summary>
-internal sealed class WaitingSenders(CircuitGate gate, LinkNode node, QueueLimits limits)
+internal sealed class WaitingSenders(CircuitGate gate, NodeContext node, QueueLimits limits)
 {
     /// <summary>How often to look for room. Room in the limits of the node appears without a notice.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);

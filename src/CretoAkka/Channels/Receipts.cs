@@ -1,6 +1,6 @@
 using Akka.Actor;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Channels;
 
 /// <summary>Tells which senders can get more than one reply.</summary>
 internal static class Receipts

@@ -2,8 +2,9 @@ using Akka.Actor;
 using Akka.Event;
 using CretoAkka.Configuration;
 using CretoAkka.Payloads;
+using CretoAkka.Sessions;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Channels;
 
 /// <summary>
 /// Waits, while the node stops, until every circuit has sent the messages that its peer still accepts. It runs in a

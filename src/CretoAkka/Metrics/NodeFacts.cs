@@ -1,0 +1,41 @@
+using CretoAkka.Core.Circuits;
+using CretoAkka.Quorums;
+
+namespace CretoAkka.Metrics;
+
+/// <summary>The numbers that belong to the node, not to a single peer. Immutable.</summary>
+public sealed record NodeFacts
+{
+    /// <summary>The membership, and which members are isolated.</summary>
+    public required QuorumStats Quorum { get; init; }
+
+    /// <summary>The number of peers by the state of their circuit.</summary>
+    public Counts<CircuitState> Peers { get; init; }
+
+    /// <summary>
+    /// The number of messages from other nodes that failed authentication and were dropped, whichever peer they named.
+    /// </summary>
+    public long Unauthenticated { get; init; }
+
+    /// <summary>
+    /// The messages that wait for the first healthy peer: see <see cref="PeerCircuits.GetHeldMessages"/>.
+    /// </summary>
+    public MessageStats Held { get; init; } = MessageStats.Nothing;
+
+    /// <summary>
+    /// The number of messages that this node refused to send, because their peer is unknown and no more peers may be
+    /// added.
+    /// </summary>
+    public long Strangers { get; init; }
+
+    /// <summary>
+    /// The weight of the suspected members: those that would be isolated if the protocol tolerated more.
+    /// </summary>
+    public Int128 Suspected => WeightOf(Quorum.Suspected);
+
+    /// <summary>The weight of the members that are proven faulty.</summary>
+    public Int128 Charged => WeightOf(Quorum.Charged);
+
+    private Int128 WeightOf(IEnumerable<PeerId> peers) =>
+        peers.Aggregate(Int128.Zero, (sum, peer) => sum + (Quorum.Membership?.WeightOf(peer.Value) ?? 0));
+}

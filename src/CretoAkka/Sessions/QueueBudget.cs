@@ -1,0 +1,51 @@
+using CretoAkka.Payloads;
+
+namespace CretoAkka.Sessions;
+
+/// <summary>Counts the queued bytes of all peers of a node. Thread-safe.</summary>
+/// <remarks>
+/// If there are too many, each queue above an equal share must drop messages. So the backlog of one peer costs no other
+/// peer its messages. Then at least one queue is above its share, and drops messages when it is next checked; until
+/// then at most twice the limit is queued.
+/// </remarks>
+internal sealed class QueueBudget(long maxBytes)
+{
+    private long _bytes;
+    private int _queues;
+
+    /// <summary>The number of queued bytes.</summary>
+    public long Bytes => Interlocked.Read(ref _bytes);
+
+    /// <summary>Returns whether the limit is exceeded and a queue of this size must drop messages.</summary>
+    public bool IsExceededBy(long queue) =>
+        Bytes > maxBytes && queue > maxBytes / Math.Max(1, Volatile.Read(ref _queues));
+
+    /// <summary>Returns by how many bytes a queue of this size may grow before it must drop messages.</summary>
+    public long RoomFor(long queue) =>
+        Math.Max(
+            maxBytes - Bytes, (maxBytes / Math.Max(1, Volatile.Read(ref _queues) + (queue == 0 ? 1 : 0))) - queue);
+
+    /// <summary>Counts the bytes of a broadcast once, however many queues hold them.</summary>
+    /// <param name="message">A message that begins or ceases to wait in one queue.</param>
+    /// <param name="isWaiting">Whether it begins to wait.</param>
+    public void Share(Outgoing message, bool isWaiting)
+    {
+        if (message.Holders is not { } holders)
+            return;
+        var others = isWaiting
+            ? Interlocked.Increment(ref holders.Value) - 1
+            : Interlocked.Decrement(ref holders.Value);
+        if (others > 0)
+            Interlocked.Add(ref _bytes, isWaiting ? -message.Bytes : message.Bytes);
+    }
+
+    /// <summary>Applies the change of one queue's size.</summary>
+    public void Change(long before, long after)
+    {
+        Interlocked.Add(ref _bytes, after - before);
+        if (before == 0 && after > 0)
+            Interlocked.Increment(ref _queues);
+        else if (before > 0 && after == 0)
+            Interlocked.Decrement(ref _queues);
+    }
+}
