@@ -123,14 +123,12 @@ public sealed class OutboundLink<TItem, TPermit>
         if (!_circuit.IsCurrent)
             return;
         _session?.DropObsoletePartial(now);
-        if (_circuit.State == CircuitState.Open)
-            _pings.PingOpenPeer(Nonce, IsEstablished, now);
-        else if (Active is null)
-            Probe(now);
-        if (Active is { } session)
-            SendFrames(session, now);
-        if (RateLimited is { } limited)
-            _whileOpen.Send(limited, now);
+        if (_circuit.State == CircuitState.Closed)
+            AdvanceClosed(now);
+        else if (_circuit.State == CircuitState.Open)
+            AdvanceOpen(now);
+        else
+            AdvanceHalfOpen(now);
     }
 
     /// <summary>
@@ -391,6 +389,36 @@ public sealed class OutboundLink<TItem, TPermit>
     /// messages, and so arrive late.
     /// </summary>
     internal void OnPeerData(TimeSpan now) => _session?.OnPeerData(now);
+
+    // Pings the peer until it has answered. From then on, sends as many frames as the window allows.
+    private void AdvanceClosed(TimeSpan now)
+    {
+        if (Active is null)
+            Probe(now);
+        if (Active is { } session)
+            SendFrames(session, now);
+    }
+
+    // Pings the peer, because an answer makes the circuit half-open. Sends only critical messages and the newest
+    // message of each key, at a limited rate.
+    private void AdvanceOpen(TimeSpan now)
+    {
+        _pings.PingOpenPeer(Nonce, IsEstablished, now);
+        if (RateLimited is { } session)
+            _whileOpen.Send(session, now);
+    }
+
+    // The first probe is a ping, and each later probe carries one frame. While no probe can be sent, messages leave as
+    // they do while the circuit is open.
+    private void AdvanceHalfOpen(TimeSpan now)
+    {
+        if (Active is null)
+            Probe(now);
+        if (Active is { } session)
+            SendFrames(session, now);
+        if (RateLimited is { } limited)
+            _whileOpen.Send(limited, now);
+    }
 
     private TimeSpan? NextSend(TimeSpan now)
     {
