@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Event;
 using CretoAkka.Channels;
 using CretoAkka.Configuration;
-using CretoAkka.Sessions;
 
 namespace CretoAkka.Persistence;
 

@@ -222,7 +222,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
             default(Counts<CircuitState>), static (counts, gate) => counts.Plus(gate.Circuit.State)),
         Unauthenticated = UnauthenticatedMessages,
         Held = _held.Stats,
-        Strangers = _node.MessageLog.Strangers,
+        Strangers = _node.MessageLog.UnknownPeerRefusals,
     };
 
     private NodeContext CreateNode(

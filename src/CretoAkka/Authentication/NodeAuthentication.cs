@@ -19,7 +19,7 @@ internal sealed class NodeAuthentication(IPeerAuthenticator? by, ILoggingAdapter
     private long _dropped;
 
     /// <summary>The authenticator, or null if peers are not authenticated.</summary>
-    public IPeerAuthenticator? By => by;
+    public IPeerAuthenticator? Authenticator => by;
 
     /// <summary>Whether the peer's key is known. True for every peer if there is no authenticator.</summary>
     public bool Knows(PeerId peer) => by?.Knows(peer) ?? true;

@@ -129,7 +129,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
             return known;
         if (gate.Kinds.TryAdd(kind, gate.Peer.Settings) is { } added)
         {
-            gate.Latency.Reader?.HasNews(); // Makes the peer's sample reader pick up the new kind.
+            gate.Latency.Reader?.OnNewSamples(); // Makes the peer's sample reader pick up the new kind.
             return added;
         }
         if (Interlocked.Exchange(ref _hasWarnedOfKinds, 1) == 0)

@@ -54,7 +54,7 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
             if (timeout > phase.Timeout)
             {
                 log.Warning(
-                    "creto.session.flush-timeout = {Most} is longer than the shutdown phase {Phase} allows. Raise "
+                    "creto.session.flush-timeout = {Timeout} is longer than the shutdown phase {Phase} allows. Raise "
                     + "{Key}",
                     timeout, phase.Name, $"{AkkaDefaults.Phases}.{phase.Name}.timeout");
             }

@@ -124,7 +124,7 @@ internal sealed class LatencyRecorder
     public void Keep(TimeSpan latency)
     {
         _ring.Keep(latency);
-        Reader?.HasNews();
+        Reader?.OnNewSamples();
     }
 
     /// <summary>Passes a latency to the metrics, without keeping a sample.</summary>
@@ -226,5 +226,5 @@ internal sealed class SampleRing(int atLeast)
 internal interface ISampleReader
 {
     /// <summary>There are samples to read. Any thread may call this.</summary>
-    void HasNews();
+    void OnNewSamples();
 }

@@ -66,7 +66,7 @@ internal sealed class PeerTimeouts
         {
             kind.Recorder.Drain(kind.Timeout); // These samples predate the restart or outage.
             kind.Timeout.BeginIncarnation();
-            kind.HasNews();
+            kind.OnNewSamples();
         }
     }
 
@@ -96,7 +96,7 @@ internal sealed class PeerTimeouts
             tracked.Timeout.Follow(policy);
         else
             recorder.Reader = tracked = new(gate, recorder, new PeerTimeout(policy), _withNewSamples);
-        tracked.HasNews(); // Samples may have arrived before tracking began.
+        tracked.OnNewSamples(); // Samples may have arrived before tracking began.
         return tracked;
     }
 
@@ -120,7 +120,7 @@ internal sealed class PeerTimeouts
                 latency.Publish(timeout.Window);
             }
             if (latency.IsChoosing)
-                peer.HasNews();
+                peer.OnNewSamples();
             _read.Add(peer);
             if (timeout.DependsOnMedian)
                 _limited.Add(peer);
@@ -158,7 +158,7 @@ internal sealed class TrackedPeer(
     public PeerTimeout Timeout => timeout;
 
     /// <inheritdoc/>
-    public void HasNews()
+    public void OnNewSamples()
     {
         if (Volatile.Read(ref _isQueued) == 0 && Interlocked.Exchange(ref _isQueued, 1) == 0)
             withNewSamples.Enqueue(this);

@@ -19,7 +19,7 @@ internal sealed class InboundNames(PeerTable peers, NodeContext node)
         var name = message.From;
         if (!IsValid(name))
             return null;
-        if (node.Authentication.By is not null
+        if (node.Authentication.Authenticator is not null
             || sender?.Path.Address is not { Host: not null } address
             || address.System != name)
             return name;

@@ -110,7 +110,7 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
 
     private void CheckCircuits(CircuitChanged changed)
     {
-        if (_node.Authentication.By is not null || changed.Peer.Value == _advice.Primary)
+        if (_node.Authentication.Authenticator is not null || changed.Peer.Value == _advice.Primary)
             CheckCircuits();
     }
 
@@ -146,7 +146,7 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
     }
 
     private string? MissingSetup() =>
-        _node.Authentication.By is null
+        _node.Authentication.Authenticator is null
             ? "reports of other nodes count only in sessions with keys, and this node has no keys"
             : _advice.Membership is null
                 ? "only reports of members count, and no members are declared (creto.quorum.members, or SetMembership)"
@@ -163,7 +163,7 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
     // expired at the member.
     private void Report()
     {
-        if (_node.Authentication.By is null || _advice.Membership is not { } members)
+        if (_node.Authentication.Authenticator is null || _advice.Membership is not { } members)
             return;
         if (_failing.Length > 0)
             BeginRepeating();

@@ -7,12 +7,22 @@ using CretoAkka.Payloads;
 namespace CretoAkka.Senders;
 
 /// <summary>
-/// The actors of this node that have sent messages to one peer, by random tokens. The peer's replies can reach these
-/// actors and no others. Used by the actor of the peer's circuit only.
+/// Maps random tokens to the local actors that have sent messages to one peer. The peer's replies can reach these
+/// actors and no others. Used only by the actor of the peer's circuit.
 /// </summary>
 /// <remarks>
-/// An actor or <c>Ask</c> of this process is watched, and removed when it ends. The senders of forwarded messages are
-/// on other nodes and cannot be watched: an <c>Ask</c> is removed with its reply, and only the latest others are kept.
+/// <para>A reply finds its sender in four steps:</para>
+/// <list type="number">
+/// <item><see cref="Wrap"/> writes the sender's token into the <see cref="RouteEnvelope"/> of the request.</item>
+/// <item>On the peer, the target actor sees a <see cref="PeerRef"/> with that token as its <c>Sender</c>.</item>
+/// <item>The <see cref="PeerRef"/> sends the reply through the peer's circuit, with the token as recipient.</item>
+/// <item>Back on this node, <c>TargetDispatcher</c> looks the token up with <see cref="ResolveRecipient"/>.</item>
+/// </list>
+/// <para>
+/// A local actor or <c>Ask</c> is watched, and removed when it ends. The sender of a forwarded message is on another
+/// node and cannot be watched. Such a sender is removed with its reply if it is an <c>Ask</c>, and otherwise when newer
+/// senders need its room.
+/// </para>
 /// </remarks>
 internal sealed class SenderTable
 {

@@ -49,7 +49,7 @@ internal sealed class FrameWriter(CircuitGate gate, NodeContext node, IPeerTrans
         if (resolve)
             transport.Resolve();
         var hello = new Hello(node.Name, nonce, node.Incarnation, ping, LowestVersion, node.HighestVersion);
-        if (node.Authentication.By is { } authenticator)
+        if (node.Authentication.Authenticator is { } authenticator)
             hello = (Handshake ??= new(authenticator, gate.Peer.Id, node, nonce)).Sign(hello);
         transport.Tell(hello, gate.Peer.Actor);
     }

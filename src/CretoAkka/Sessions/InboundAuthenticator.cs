@@ -35,11 +35,11 @@ internal sealed class InboundAuthenticator(CircuitGate gate, NodeContext node, I
     }
 
     /// <summary>Returns whether the MAC of a frame is valid. A frame of an unknown session gets a denial.</summary>
-    public bool Verify(SealedFrame frame, IActorRef sender, TimeSpan now)
+    public bool Verify(AuthenticatedFrame frame, IActorRef sender, TimeSpan now)
     {
         if (!Handshake.Knows(frame.Nonce))
             Deny(frame.Nonce, sender, now);
-        else if (Handshake.IsSealed(frame))
+        else if (Handshake.HasValidMac(frame))
             return true;
         else
             Drop(AuthenticationFailure.Forged);
@@ -62,7 +62,7 @@ internal sealed class InboundAuthenticator(CircuitGate gate, NodeContext node, I
     }
 
     /// <summary>Reads a verified frame; null if it is invalid, which is evidence against the peer.</summary>
-    public Frame? Read(SealedFrame verified)
+    public Frame? Read(AuthenticatedFrame verified)
     {
         if (Mac.Frame(verified) is { } frame && frame.To == node.Incarnation)
             return frame;
@@ -77,7 +77,7 @@ internal sealed class InboundAuthenticator(CircuitGate gate, NodeContext node, I
     }
 
     /// <summary>Verifies and reads a report; null if that fails. A late report is no fault of the peer.</summary>
-    public MemberReports.Reported? Read(SealedPrimaryReport message)
+    public MemberReports.Reported? Read(AuthenticatedPrimaryReport message)
     {
         if (Handshake.Open(message) is { } report)
             return new(gate.Peer.Id, report.Primary, report.View, report.IsWithdrawn, report.Failing);

@@ -54,7 +54,7 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
     /// Returns whether the authentication code of a frame is valid. A valid frame of the proposed session makes it
     /// active.
     /// </summary>
-    public bool IsSealed(SealedFrame m)
+    public bool HasValidMac(AuthenticatedFrame m)
     {
         if (Find(m.Nonce) is not { } session || !Mac.Verify(session.Keys.Frames, m.Bytes))
             return false;
@@ -71,7 +71,7 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
     /// <returns>
     /// The report; null if the peer did not write it in this session, or if it is a copy or older than another one.
     /// </returns>
-    public PrimaryReport? Open(SealedPrimaryReport m)
+    public PrimaryReport? Open(AuthenticatedPrimaryReport m)
     {
         if (Find(m.Nonce) is not { } session
             || !Mac.Verify(session.Keys.Reports, m.Bytes)

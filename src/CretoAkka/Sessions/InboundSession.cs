@@ -87,7 +87,7 @@ internal sealed class InboundSession(
     {
         switch (message)
         {
-            case Hello { Proof: not null } or SealedFrame or SealedPrimaryReport:
+            case Hello { Proof: not null } or AuthenticatedFrame or AuthenticatedPrimaryReport:
                 Authenticator.Drop(AuthenticationFailure.NoAuthenticator);
                 break;
             case Hello m when IsAcceptable(m):
@@ -176,9 +176,9 @@ internal sealed class InboundSession(
                     return PeerActivity.None;
                 Answer(welcome, sender);
                 return PeerActivity.Alive;
-            case SealedFrame m:
+            case AuthenticatedFrame m:
                 return Authenticator.Verify(m, sender, now) ? HandleVerified(m, sender, now) : PeerActivity.None;
-            case SealedPrimaryReport m:
+            case AuthenticatedPrimaryReport m:
                 if (Authenticator.Read(m) is not { } report)
                     return PeerActivity.None;
                 (_reports ??= new(gate.Peer)).Add(report, now);
@@ -190,7 +190,7 @@ internal sealed class InboundSession(
     }
 
     // The MAC is valid, so the peer wrote the frame. But it may be old, or replayed by somebody else.
-    private PeerActivity HandleVerified(SealedFrame message, IActorRef sender, TimeSpan now)
+    private PeerActivity HandleVerified(AuthenticatedFrame message, IActorRef sender, TimeSpan now)
     {
         if (!Authenticator.IsCurrent(message.Nonce))
         {

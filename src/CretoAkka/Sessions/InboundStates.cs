@@ -97,7 +97,7 @@ internal sealed class InboundStates(TimeSpan retain, int maxRetired)
     }
 
     private static InboundState Create(PeerId peer, NodeContext node) =>
-        new(node.Authentication.By is { } by ? new InboundHandshake(by, peer, node) : null);
+        new(node.Authentication.Authenticator is { } by ? new InboundHandshake(by, peer, node) : null);
 
     private static bool IsStillValid(InboundState state)
     {

@@ -62,7 +62,7 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
     }
 
     /// <summary>The number of messages that were refused because their peer is unknown and cannot be added.</summary>
-    public long Strangers => Volatile.Read(ref _unknownPeerRefusals);
+    public long UnknownPeerRefusals => Volatile.Read(ref _unknownPeerRefusals);
 
     /// <summary>Reports a message that was refused because its peer is unknown and cannot be added.</summary>
     public void RefuseUnknownPeer(PeerId peer, object message, string reason, IActorRef supervisor)

@@ -56,7 +56,8 @@ internal sealed class OutboundHandshake : IDisposable
     public bool Fits(Welcome m) => m.Proof!.Key.Span.SequenceEqual(_theirs.Span);
 
     /// <summary>Returns whether the authentication code of an acknowledgement is valid.</summary>
-    public bool IsSealed(SealedAcknowledged m) => Keys is { } keys && Mac.Verify(keys.Acknowledgements, m.Bytes);
+    public bool HasValidMac(AuthenticatedAcknowledged m) =>
+        Keys is { } keys && Mac.Verify(keys.Acknowledgements, m.Bytes);
 
     /// <inheritdoc/>
     public void Dispose() => _own.Dispose();

@@ -161,7 +161,7 @@ internal sealed class OutboundSession : IChannelSender
     {
         _watch.OnReceived(now);
         _link.VoidAfterPause(now);
-        if (_node.Authentication.By is not null)
+        if (_node.Authentication.Authenticator is not null)
             HandleAuthenticated(answer, now);
         else
             HandleUnauthenticated(answer, now);
@@ -259,8 +259,8 @@ internal sealed class OutboundSession : IChannelSender
                 else
                     Drop(AuthenticationFailure.Forged);
                 break;
-            case SealedAcknowledged m when m.Nonce == _link.Nonce && IsEstablished:
-                if (_writer.Handshake!.IsSealed(m))
+            case AuthenticatedAcknowledged m when m.Nonce == _link.Nonce && IsEstablished:
+                if (_writer.Handshake!.HasValidMac(m))
                     OnVerifiedAck(m, now);
                 else
                     Drop(AuthenticationFailure.Forged);
@@ -279,7 +279,7 @@ internal sealed class OutboundSession : IChannelSender
         && _writer.Handshake is not null
         && _link.Knows(m.Ping);
 
-    private void OnVerifiedAck(SealedAcknowledged message, TimeSpan now)
+    private void OnVerifiedAck(AuthenticatedAcknowledged message, TimeSpan now)
     {
         if (Mac.Acknowledged(message) is { } acknowledged)
             OnAck(acknowledged.Acknowledgement, now);

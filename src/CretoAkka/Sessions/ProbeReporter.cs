@@ -21,9 +21,9 @@ internal sealed class ProbeReporter(CircuitGate gate, Action newIncarnation) : I
     public TimeSpan OpenTimeout => gate.Peer.Settings.Circuit.OpenTimeout;
 
     /// <inheritdoc/>
-    public bool TryAdmit(TimeSpan now, TimeSpan patience, out Admission permit)
+    public bool TryAdmit(TimeSpan now, TimeSpan timeout, out Admission permit)
     {
-        if (!gate.TryAdmitProbe(now, patience, out permit))
+        if (!gate.TryAdmitProbe(now, timeout, out permit))
             return false;
         gate.Peer.Liveness.OnRequestSent(now);
         return true;

@@ -24,9 +24,9 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
     private const string AcknowledgedManifest = "A";
     private const string UnknownSessionManifest = "S";
     private const string RelayManifest = "R";
-    private const string SealedFrameManifest = "FC";
-    private const string SealedAcknowledgedManifest = "AC";
-    private const string SealedPrimaryReportManifest = "PC";
+    private const string AuthenticatedFrameManifest = "FC";
+    private const string AuthenticatedAcknowledgedManifest = "AC";
+    private const string AuthenticatedPrimaryReportManifest = "PC";
 
     // Whether this serializer imitates a node of the next wire version.
     private bool IsNext => NextVersion.IsImitatedBy(system);
@@ -39,9 +39,9 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
     {
         Frame { Key: null } => FrameManifest,
         Acknowledged { Key: null } => AcknowledgedManifest,
-        Frame or SealedFrame => SealedFrameManifest,
-        Acknowledged or SealedAcknowledged => SealedAcknowledgedManifest,
-        PrimaryReport { Key: not null } or SealedPrimaryReport => SealedPrimaryReportManifest,
+        Frame or AuthenticatedFrame => AuthenticatedFrameManifest,
+        Acknowledged or AuthenticatedAcknowledged => AuthenticatedAcknowledgedManifest,
+        PrimaryReport { Key: not null } or AuthenticatedPrimaryReport => AuthenticatedPrimaryReportManifest,
         Hello => HelloManifest,
         Welcome => WelcomeManifest,
         UnknownSession => UnknownSessionManifest,
@@ -65,10 +65,10 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
         UnknownSession m => Encode(WireMapping.ToWire(m), room),
         RelayedMessage m => Encode(WireMapping.ToWire(m), room),
         Unknown m when IsNext => Encode(NextVersion.HeaderOf(m), room),
-        SealedFrame m => [.. new byte[room], .. m.Bytes.Span],
-        SealedAcknowledged m => [.. new byte[room], .. m.Bytes.Span],
+        AuthenticatedFrame m => [.. new byte[room], .. m.Bytes.Span],
+        AuthenticatedAcknowledged m => [.. new byte[room], .. m.Bytes.Span],
         PrimaryReport { Key: { } key } m => Encode(WireMapping.ToWire(m), room, key),
-        SealedPrimaryReport m => [.. new byte[room], .. m.Bytes.Span],
+        AuthenticatedPrimaryReport m => [.. new byte[room], .. m.Bytes.Span],
         _ => throw new ArgumentException($"{obj.GetType()} is not a message of a session.", nameof(obj)),
     };
 
@@ -118,7 +118,7 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
     {
         extra.CopyTo(bytes.AsSpan(^TrailerSize(extra, key)));
         if (key is not null)
-            Mac.Seal(bytes.AsSpan(room), key);
+            Mac.Sign(bytes.AsSpan(room), key);
         return bytes;
     }
 
@@ -128,17 +128,18 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
         AcknowledgedManifest => WireMapping.FromWire(Proto.Acknowledgement.Parser.ParseFrom(bytes)),
         HelloManifest => WireMapping.FromWire(Proto.Hello.Parser.ParseFrom(bytes)),
         WelcomeManifest => WireMapping.FromWire(Proto.Welcome.Parser.ParseFrom(bytes)),
-        UnknownSessionManifest => WireMapping.FromWire(Proto.Stranger.Parser.ParseFrom(bytes)),
+        UnknownSessionManifest => WireMapping.FromWire(Proto.UnknownSession.Parser.ParseFrom(bytes)),
         RelayManifest => WireMapping.FromWire(Proto.Relay.Parser.ParseFrom(bytes)),
-        SealedFrameManifest => Sealed(bytes, static (from, nonce, all) => new SealedFrame(from, nonce, all)),
-        SealedAcknowledgedManifest =>
-            Sealed(bytes, static (from, nonce, all) => new SealedAcknowledged(from, nonce, all)),
-        SealedPrimaryReportManifest =>
-            Sealed(bytes, static (from, nonce, all) => new SealedPrimaryReport(from, nonce, all)),
+        AuthenticatedFrameManifest =>
+            Unverified(bytes, static (from, nonce, all) => new AuthenticatedFrame(from, nonce, all)),
+        AuthenticatedAcknowledgedManifest =>
+            Unverified(bytes, static (from, nonce, all) => new AuthenticatedAcknowledged(from, nonce, all)),
+        AuthenticatedPrimaryReportManifest =>
+            Unverified(bytes, static (from, nonce, all) => new AuthenticatedPrimaryReport(from, nonce, all)),
         _ => new Unknown(Proto.Header.Parser.ParseFrom(bytes).From), // A kind of message that only newer nodes know.
     };
 
-    private static ISessionMessage Sealed(byte[] bytes, Func<string, ulong, byte[], ISessionMessage> make)
+    private static ISessionMessage Unverified(byte[] bytes, Func<string, ulong, byte[], ISessionMessage> make)
     {
         var (from, nonce) = Mac.Header(bytes);
         return make(from, nonce, bytes);

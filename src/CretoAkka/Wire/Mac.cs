@@ -17,11 +17,11 @@ internal static class Mac
     /// <summary>The number of bytes that the code adds to a message.</summary>
     public const int Trailer = 2 + SessionKey.CodeLength;
 
-    private static readonly MessageParser<Proto.SealedHeader> Headers =
-        Proto.SealedHeader.Parser.WithDiscardUnknownFields(true);
+    private static readonly MessageParser<Proto.AuthenticatedHeader> Headers =
+        Proto.AuthenticatedHeader.Parser.WithDiscardUnknownFields(true);
 
     /// <summary>Computes the code of a message, and writes it into the last <see cref="Trailer"/> bytes.</summary>
-    public static void Seal(Span<byte> bytes, SessionKey key)
+    public static void Sign(Span<byte> bytes, SessionKey key)
     {
         bytes[^Trailer] = Field;
         bytes[^(Trailer - 1)] = SessionKey.CodeLength;
@@ -45,12 +45,12 @@ internal static class Mac
 
     /// <summary>Decodes a frame. Call <see cref="Verify"/> first.</summary>
     /// <returns>The frame, or null if the bytes are malformed.</returns>
-    public static SessionProtocol.Frame? Frame(SessionProtocol.SealedFrame message) =>
+    public static SessionProtocol.Frame? Frame(SessionProtocol.AuthenticatedFrame message) =>
         FrameCodec.Read(message.Bytes[..^Trailer]);
 
     /// <summary>Decodes a report about failing peers. Call <see cref="Verify"/> first.</summary>
     /// <returns>The report, or null if the bytes are malformed.</returns>
-    public static SessionProtocol.PrimaryReport? PrimaryReport(SessionProtocol.SealedPrimaryReport message)
+    public static SessionProtocol.PrimaryReport? PrimaryReport(SessionProtocol.AuthenticatedPrimaryReport message)
     {
         try
         {
@@ -64,7 +64,7 @@ internal static class Mac
 
     /// <summary>Decodes an acknowledgement. Call <see cref="Verify"/> first.</summary>
     /// <returns>The acknowledgement, or null if the bytes are malformed.</returns>
-    public static SessionProtocol.Acknowledged? Acknowledged(SessionProtocol.SealedAcknowledged message)
+    public static SessionProtocol.Acknowledged? Acknowledged(SessionProtocol.AuthenticatedAcknowledged message)
     {
         try
         {

@@ -119,7 +119,7 @@ internal static class SessionProtocol
     public sealed record Fragment(int Offset, int Total);
 
     /// <summary>A frame with an authentication code. Only the fields that identify its key are decoded.</summary>
-    public sealed record SealedFrame(string From, ulong Nonce, ReadOnlyMemory<byte> Bytes) : IInbound;
+    public sealed record AuthenticatedFrame(string From, ulong Nonce, ReadOnlyMemory<byte> Bytes) : IInbound;
 
     /// <summary>Acknowledges messages.</summary>
     public sealed record Acknowledged(string From, Acknowledgement Acknowledgement) : IAnswer
@@ -130,8 +130,8 @@ internal static class SessionProtocol
         public SessionKey? Key { get; init; }
     }
 
-    /// <summary>An acknowledgement with an authentication code, like <see cref="SealedFrame"/>.</summary>
-    public sealed record SealedAcknowledged(string From, ulong Nonce, ReadOnlyMemory<byte> Bytes) : IAnswer;
+    /// <summary>An acknowledgement with an authentication code, like <see cref="AuthenticatedFrame"/>.</summary>
+    public sealed record AuthenticatedAcknowledged(string From, ulong Nonce, ReadOnlyMemory<byte> Bytes) : IAnswer;
 
     /// <summary>
     /// Reports which peers the sender cannot reach, and whether the sender suspects the primary of a view. Every report
@@ -151,8 +151,8 @@ internal static class SessionProtocol
         public SessionKey? Key { get; init; }
     }
 
-    /// <summary>A report with an authentication code, like <see cref="SealedFrame"/>.</summary>
-    public sealed record SealedPrimaryReport(string From, ulong Nonce, ReadOnlyMemory<byte> Bytes) : IInbound;
+    /// <summary>A report with an authentication code, like <see cref="AuthenticatedFrame"/>.</summary>
+    public sealed record AuthenticatedPrimaryReport(string From, ulong Nonce, ReadOnlyMemory<byte> Bytes) : IInbound;
 
     /// <summary>
     /// A message of a kind that this version does not know, sent by a newer node. This node sends such a message only

@@ -140,7 +140,7 @@ internal static class WireMapping
         Failing = { m.Failing },
     };
 
-    public static Proto.Stranger ToWire(SessionProtocol.UnknownSession m) => new()
+    public static Proto.UnknownSession ToWire(SessionProtocol.UnknownSession m) => new()
     {
         Version = Version,
         From = m.From,
@@ -211,7 +211,7 @@ internal static class WireMapping
     private static Payload FromWire(Proto.Payload p) =>
         new(p.Number, p.Serializer, p.Manifest, p.Data.Memory) { IsUnshared = true };
 
-    public static SessionProtocol.UnknownSession FromWire(Proto.Stranger m) =>
+    public static SessionProtocol.UnknownSession FromWire(Proto.UnknownSession m) =>
         new(m.From, m.Nonce, m.Incarnation) { Proof = ProofOf(ByteString.Empty, m.Signature) };
 
     // A version that is too large for an int must not become negative.

@@ -106,7 +106,7 @@ public sealed class ForgeryTests : AuthenticNetworkTest
             "hello of the session with another key" => hello with { Proof = hello.Proof! with { Key = new byte[32] } },
             "frame without a code" => frame with { Key = null, Marker = frame.Marker + 1 },
             "frame under another key" => Read(frame with { Key = Guessed, Marker = frame.Marker + 1 }),
-            "frame changed" => Changed((SealedFrame)Read(frame)),
+            "frame changed" => Changed((AuthenticatedFrame)Read(frame)),
             "acknowledgement without a code" => new Acknowledged("b", beyond),
             "acknowledgement under another key" => Read(new Acknowledged("b", beyond) { Key = Guessed }),
             "welcome without a proof" => new Welcome("b", own.Nonce, 5, own.Ping, 1),
@@ -118,7 +118,7 @@ public sealed class ForgeryTests : AuthenticNetworkTest
         };
     }
 
-    private static SealedFrame Changed(SealedFrame frame)
+    private static AuthenticatedFrame Changed(AuthenticatedFrame frame)
     {
         var bytes = frame.Bytes.ToArray();
         bytes[^20] ^= 1; // within the frame, before the code

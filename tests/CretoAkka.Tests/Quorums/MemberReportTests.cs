@@ -209,7 +209,7 @@ public sealed class MemberReportTests : FourMembersTest
         Network.Pass(Ms(5000));
         Network.Wire("a", "b").Loses = message =>
         {
-            if (message is Frame { Marker: not 0 } or SealedFrame or Hello)
+            if (message is Frame { Marker: not 0 } or AuthenticatedFrame or Hello)
                 _asked.Add(Network.Now);
             return false;
         };

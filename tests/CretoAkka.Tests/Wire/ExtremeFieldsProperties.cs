@@ -59,7 +59,7 @@ public sealed class ExtremeFieldsProperties : AuthenticNetworkTest
         VirtualNode[] nodes = [a, b, c];
         Assert.Empty(nodes.SelectMany(node => node.Errors));
         Assert.Superset(
-            new HashSet<string>(["Hello", "Welcome", "Frame", "Acknowledgement", "Stranger", "Relay"]),
+            new HashSet<string>(["Hello", "Welcome", "Frame", "Acknowledgement", "UnknownSession", "Relay"]),
             _changed.Keys.ToHashSet());
         Assert.Equal(withKeys, _changed.ContainsKey("PrimaryReport"));
         Assert.InRange(_changed.Values.Sum(), 1000, int.MaxValue);
@@ -111,7 +111,7 @@ public sealed class ExtremeFieldsProperties : AuthenticNetworkTest
             Change(copy, random);
             byte[] written = [.. copy.ToByteArray(), .. new byte[key is null ? 0 : Mac.Trailer]];
             if (key is not null)
-                Mac.Seal(written, key);
+                Mac.Sign(written, key);
             if (TryRead(written, manifest) is { } read)
                 yield return read;
         }
@@ -119,7 +119,7 @@ public sealed class ExtremeFieldsProperties : AuthenticNetworkTest
 
     private static MessageDescriptor DescriptorOf(object message) => message is Acknowledged
         ? Proto.Acknowledgement.Descriptor
-        : message is UnknownSession ? Proto.Stranger.Descriptor
+        : message is UnknownSession ? Proto.UnknownSession.Descriptor
         : Proto.CretoReflection.Descriptor.FindTypeByName<MessageDescriptor>(message.GetType().Name);
 
     private static object? TryRead(byte[] bytes, string manifest)

@@ -89,7 +89,7 @@ public class GoldenBytesTests
     // Those that are only read, and one that always has a code: see GoldenProofsTests.
     private static readonly Type[] ReadOnly =
     [
-        typeof(Unknown), typeof(SealedFrame), typeof(SealedAcknowledged), typeof(SealedPrimaryReport),
+        typeof(Unknown), typeof(AuthenticatedFrame), typeof(AuthenticatedAcknowledged), typeof(AuthenticatedPrimaryReport),
         typeof(PrimaryReport),
     ];
 

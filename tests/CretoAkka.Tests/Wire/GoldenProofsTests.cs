@@ -37,7 +37,7 @@ public class GoldenProofsTests
     {
         var sealedFrame = PlainFrame with { Key = Key };
         Assert.Equal(("FC", Frame + "7A10" + "48A925364184DCF65ED5B94BD6419689"), Written(sealedFrame));
-        var read = (SealedFrame)Serializer.FromBinary(Serializer.ToBinary(sealedFrame), "FC");
+        var read = (AuthenticatedFrame)Serializer.FromBinary(Serializer.ToBinary(sealedFrame), "FC");
         Assert.Equal(("a", 5UL), (read.From, read.Nonce));
         Assert.True(Mac.Verify(Key, read.Bytes));
         Assert.Equal(Frame, Written(Mac.Frame(read)!).Bytes);
@@ -49,7 +49,7 @@ public class GoldenProofsTests
     {
         var acknowledged = PlainAcknowledged with { Key = Key };
         Assert.Equal(("AC", Acknowledgement + "7A10" + "B291A6565254808512A4834197E5D4BE"), Written(acknowledged));
-        var read = (SealedAcknowledged)Serializer.FromBinary(Serializer.ToBinary(acknowledged), "AC");
+        var read = (AuthenticatedAcknowledged)Serializer.FromBinary(Serializer.ToBinary(acknowledged), "AC");
         Assert.Equal(("b", 5UL), (read.From, read.Nonce));
         Assert.True(Mac.Verify(Key, read.Bytes));
         Assert.Equal(Acknowledgement, Written(Mac.Acknowledged(read)!).Bytes);
@@ -64,7 +64,7 @@ public class GoldenProofsTests
         var report = new PrimaryReport("a", 5, 7, "b", 9, IsWithdrawn: true) { Failing = ["c", "d"], Key = Key };
         var (manifest, bytes) = Written(report);
         Assert.Equal(("PC", Report + "7A10"), (manifest, bytes[..^(2 * SessionKey.CodeLength)]));
-        var read = (SealedPrimaryReport)Serializer.FromBinary(Serializer.ToBinary(report), "PC");
+        var read = (AuthenticatedPrimaryReport)Serializer.FromBinary(Serializer.ToBinary(report), "PC");
         Assert.Equal(("a", 5UL), (read.From, read.Nonce));
         Assert.True(Mac.Verify(Key, read.Bytes));
         var opened = Mac.PrimaryReport(read)!;
