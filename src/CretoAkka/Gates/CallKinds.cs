@@ -5,7 +5,10 @@ namespace CretoAkka.Gates;
 /// <summary>The latencies of one peer for each kind of call that the application has named. Thread-safe.</summary>
 internal sealed class CallKinds
 {
-    /// <summary>The maximum number of kinds. A kind may come from a request, so their number needs a bound.</summary>
+    /// <summary>
+    /// The maximum number of kinds per peer. The application may derive a kind from an incoming request, so the number
+    /// of kinds needs a limit.
+    /// </summary>
     public const int Max = 16;
 
     // Replaced as a whole, so that readers take no lock.
@@ -17,7 +20,10 @@ internal sealed class CallKinds
     /// <summary>Returns the recorder of a kind; null if no call has used that kind.</summary>
     public LatencyRecorder? Find(string kind) => Find(All, kind);
 
-    /// <summary>Returns the recorder of a kind, and adds it if it is new; null if there is no room.</summary>
+    /// <summary>
+    /// Returns the recorder of a kind, and creates the recorder if the kind is new. Returns null if a new kind would
+    /// exceed <see cref="Max"/>.
+    /// </summary>
     public LatencyRecorder? TryAdd(string kind, PeerSettings settings)
     {
         while (true)

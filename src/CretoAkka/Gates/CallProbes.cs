@@ -3,23 +3,25 @@ using CretoAkka.Core.Circuits;
 namespace CretoAkka.Gates;
 
 /// <summary>
-/// The calls that probe one half-open circuit: whether another may start, and when the running ones end. Used under the
-/// gate's lock.
+/// Tracks the calls that probe one half-open circuit. Decides whether another call may start, and keeps the deadlines
+/// of the running calls. Used under the gate's lock.
 /// </summary>
-/// <param name="interval">The time between two calls that are admitted as a last resort.</param>
+/// <param name="interval">
+/// The minimum time between two last-resort calls, which are admitted because this node would otherwise have no quorum.
+/// </param>
 internal sealed class CallProbes(TimeSpan interval)
 {
     private readonly List<TimeSpan> _deadlines = [];
     private TimeSpan? _lastStart;
 
-    /// <summary>The earliest deadline of a running probe; null: none runs.</summary>
+    /// <summary>The earliest deadline of a running probe. Null if no probe is running.</summary>
     public TimeSpan? EarliestDeadline => _deadlines.Count > 0 ? _deadlines.Min() : null;
 
     /// <summary>Whether a call may ask a half-open circuit for a permit.</summary>
     /// <remarks>
-    /// If health checks opened the circuit, only checks probe it: a check fails fast, where a call would wait for its
-    /// long timeout. A last-resort call is allowed anyway, because without a quorum a refusal does not help the
-    /// protocol.
+    /// If failed health checks opened the circuit, only health checks may probe it, because a check fails fast while a
+    /// call would wait for its long timeout. Last-resort calls are the exception: the protocol cannot make progress
+    /// without a quorum, so rejecting them gains nothing. They are spaced by the interval until a probe succeeds.
     /// </remarks>
     public bool Allows(Circuit circuit, bool isChecked, TimeSpan now) => circuit.Cause == TransitionCause.LastResort
         ? circuit.ProbesSucceeded > 0 || !(now - _lastStart < interval)
@@ -29,7 +31,7 @@ internal sealed class CallProbes(TimeSpan interval)
     public void Add(TimeSpan now, TimeSpan timeout)
     {
         _lastStart = now;
-        _deadlines.Add(NodeClock.SaturatingAdd(now, timeout)); // The same deadline as in the call's slot.
+        _deadlines.Add(NodeClock.SaturatingAdd(now, timeout)); // Must equal the deadline later passed to Remove.
     }
 
     /// <summary>Removes a probe that has ended.</summary>

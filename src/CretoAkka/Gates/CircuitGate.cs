@@ -9,12 +9,13 @@ using CretoAkka.Quorums;
 
 namespace CretoAkka.Gates;
 
-/// <summary>
-/// Makes all decisions about one peer's circuit. Every input is handled in the same way: lock, apply elapsed time,
-/// flush the lock-free successes, step, publish, and notify the actor last, so that its mailbox has the changes in
-/// order. Three paths take no lock: admission and success while closed, and refusal while open before the deadline.
-/// Outlives its actor. Thread-safe.
-/// </summary>
+/// <summary>Makes all decisions about one peer's circuit. The gate outlives the circuit's actor. Thread-safe.</summary>
+/// <remarks>
+/// Every input is handled in the same order: take the lock, apply elapsed time, add the successes that were counted
+/// without the lock, step the state machine, publish the new state, and notify the actor. The actor is notified under
+/// the lock, so its mailbox receives the changes in order. Three paths take no lock: admitting a call to a closed
+/// circuit, counting its success, and rejecting a call before the open period ends.
+/// </remarks>
 internal sealed class CircuitGate
 {
     private readonly Lock _lock = new();
@@ -40,12 +41,15 @@ internal sealed class CircuitGate
     /// <param name="peer">The name of the peer.</param>
     /// <param name="settings">The settings of the peer.</param>
     /// <param name="clock">The clock of the node.</param>
-    /// <param name="sessionRule">The failure rate at which a session opens the circuit; null: none.</param>
-    /// <param name="notify">
-    /// Receives notices of each change. Called under the lock, so it must only enqueue. Null: no notices.
+    /// <param name="sessionRule">
+    /// The failure rate of the session at which the circuit opens. Null disables this rule.
     /// </param>
-    /// <param name="budget">Limits how many circuits of the node may open; null: no limit.</param>
-    /// <param name="probeInterval">The minimum length of an open period; null: the default.</param>
+    /// <param name="notify">
+    /// Receives a notice of each change. It is called under the lock, so it must only enqueue the notice. Null if no
+    /// notices are needed.
+    /// </param>
+    /// <param name="budget">Limits how many circuits of the node may open. Null if there is no limit.</param>
+    /// <param name="probeInterval">The minimum length of an open period. Null selects the default.</param>
     public CircuitGate(
         PeerId peer,
         PeerSettings settings,
@@ -100,7 +104,8 @@ internal sealed class CircuitGate
     }
 
     /// <summary>
-    /// Applies an input that needs no isolation budget: a closing command, an answer or elapsed time.
+    /// Applies an input that cannot open a closed circuit and so needs no slot in the isolation budget: a command that
+    /// closes the circuit, an answer from the peer, or elapsed time.
     /// </summary>
     public CircuitReply Apply(in CircuitInput input)
     {
@@ -112,7 +117,7 @@ internal sealed class CircuitGate
     }
 
     /// <summary>Records an answer to a ping or a health check that was sent while the circuit was open.</summary>
-    /// <param name="generation">The circuit's generation at that time.</param>
+    /// <param name="generation">The circuit's generation when the ping or health check was sent.</param>
     public void Answer(long generation)
     {
         lock (_lock)
@@ -124,8 +129,8 @@ internal sealed class CircuitGate
     }
 
     /// <summary>
-    /// Applies a hint that a peer without pings may be back. It ends the open period, but not before one probe interval
-    /// has passed: otherwise a peer that keeps failing would be probed without pause.
+    /// Applies a hint that a peer that is not pinged may be reachable again. The hint ends the open period, but only
+    /// after one probe interval has passed. Otherwise a peer that keeps failing would be probed without pause.
     /// </summary>
     public void MayBeBack()
     {
@@ -172,8 +177,8 @@ internal sealed class CircuitGate
         }
     }
 
-    // A renewal must include every success of the generation that it ends. If another success came in the meantime, the
-    // step is repeated.
+    // All successes of the old generation must be counted before the renewal ends that generation. If another thread
+    // counts a success between the flush and the seal, the seal fails and the loop tries again.
     private CircuitStep RenewalStep(TimeSpan now)
     {
         while (true)
@@ -188,7 +193,7 @@ internal sealed class CircuitGate
     private CircuitStats StatsLocked(TimeSpan now) =>
         _counters.Stats(_circuit, _published.Counter.Count - _flushed, _outage.At(now), now);
 
-    // FNV-1a: the same on every run and machine, unlike string.GetHashCode.
+    // Hashes the name with FNV-1a, which gives the same seed on every run and machine, unlike string.GetHashCode.
     private static ulong Seed(PeerId peer)
     {
         var hash = 14695981039346656037UL;
@@ -197,8 +202,8 @@ internal sealed class CircuitGate
         return hash;
     }
 
-    // The lock-free view of one generation. State and mode are constant within a generation, so a reader may see any of
-    // its circuit values.
+    // The data of one generation that other threads read without the lock. State and mode never change within a
+    // generation, so a reader that sees an older Circuit value of this generation still gets both right.
     private sealed class Published(Circuit circuit)
     {
         private volatile Circuit _circuit = circuit;
@@ -208,11 +213,11 @@ internal sealed class CircuitGate
         public GenerationCounter Counter { get; } = new();
     }
 
-    // Admission and refusal. Without the lock for a closed circuit, and for an open one until its deadline.
+    // Admission and rejection. No lock is taken while the circuit is closed, or open and before its deadline.
 
     /// <summary>Asks for a permit to use the peer.</summary>
     /// <param name="now">The time.</param>
-    /// <param name="timeout">How long this use may take.</param>
+    /// <param name="timeout">How long the call may take.</param>
     /// <param name="admission">The generation that the outcome belongs to.</param>
     public bool TryAdmit(TimeSpan now, TimeSpan timeout, out Admission admission) =>
         Admit(now, timeout, out admission) is null;
@@ -229,7 +234,9 @@ internal sealed class CircuitGate
     }
 
     /// <summary>Asks for a permit to use the peer.</summary>
-    /// <returns>Null: admitted. Otherwise the circuit that refuses, for <see cref="Rejection"/>.</returns>
+    /// <returns>
+    /// Null if the call is admitted. Otherwise the circuit that refused the call, to pass to <see cref="Rejection"/>.
+    /// </returns>
     public Circuit? Admit(TimeSpan now, TimeSpan timeout, out Admission admission)
     {
         if (TryAdmitFreely(out admission))
@@ -293,7 +300,9 @@ internal sealed class CircuitGate
     /// <param name="outcome">The outcome.</param>
     /// <param name="cause">The kind of failure, if the outcome is a failure.</param>
     /// <param name="deadline">The deadline of the permit.</param>
-    /// <param name="stripe">The counter stripe for a success; null: that of the current processor.</param>
+    /// <param name="stripe">
+    /// The counter stripe in which a success is counted. Null selects the stripe of the current processor.
+    /// </param>
     public CompletionReply Complete(
         in Admission admission,
         Outcome outcome,
@@ -304,7 +313,7 @@ internal sealed class CircuitGate
             ? CountSuccess(counter, stripe)
             : CompleteLocked(admission, outcome, cause, deadline);
 
-    // Not inlined: the caller would have to clear the stack space of this method at every success.
+    // If this method were inlined, Complete would have to zero its stack space on every call, even on the fast path.
     [MethodImpl(MethodImplOptions.NoInlining)]
     private CompletionReply CompleteLocked(
         in Admission admission, Outcome outcome, FailureCause cause, TimeSpan deadline)
@@ -352,7 +361,8 @@ internal sealed class CircuitGate
 
     /// <summary>Records a success that the application reported without a permit.</summary>
     /// <param name="latency">
-    /// How long the work took. Null: not measured; the work is then assumed to have begun one timeout ago.
+    /// How long the work took. Null if it was not measured, in which case the work is assumed to have started one
+    /// timeout ago.
     /// </param>
     public CompletionReply ReportSuccess(TimeSpan? latency = null)
     {
@@ -377,14 +387,14 @@ internal sealed class CircuitGate
                 _average = _average.Succeed(1);
             }
             if (_circuit.State == CircuitState.Open && Peer is { TakesMessages: true, HasSession: false })
-                Tell(new SuccessWhileOpen(Peer.Id)); // Without a session, no ping shows the recovery.
+                Tell(new SuccessWhileOpen(Peer.Id)); // The peer is not pinged, so no ping can detect its recovery.
             var success = CircuitInput.ReportSuccess(now - (latency ?? Latency.Timeout));
             return Settle(_circuit.Step(success, now, _policy), Outcome.Success, default, now);
         }
     }
 
     /// <summary>Records a failure that the application reported without a permit.</summary>
-    /// <param name="startedAt">When the failed work began, on the node's clock; null: now.</param>
+    /// <param name="startedAt">When the failed work began, on the node's clock. Null means now.</param>
     /// <param name="cause">The kind of failure.</param>
     public CompletionReply ReportFailure(TimeSpan? startedAt, FailureCause cause = FailureCause.Reported)
     {
@@ -422,7 +432,7 @@ internal sealed class CircuitGate
             if (isBusy)
                 counter.Stripe();
             if (_circuit.IsSuspected)
-                AdvanceTime(); // Other gates read without a lock whether this peer is trusted again.
+                AdvanceTime(); // May clear the suspicion. Do it now, because other gates read it without a lock.
         }
         return CompletionReply.Recorded;
     }
@@ -435,8 +445,8 @@ internal sealed class CircuitGate
             : Settle(_circuit.Step(failure, now, _policy), Outcome.Failure, cause, now);
     }
 
-    // The decision to open depends on the number of successes so far. If another success came in the meantime, the
-    // decision is repeated.
+    // The decision to open depends on the number of successes so far. If another thread counts a success while the
+    // decision is being made, sealing the counter fails and the loop decides again.
     private CompletionReply FailClosed(
         in CircuitInput input, OutcomeWindow? window, FailureCause cause, TimeSpan now)
     {
@@ -461,7 +471,9 @@ internal sealed class CircuitGate
 
     private void RecordInWindow(OutcomeWindow? window, in CircuitStep step, TimeSpan now)
     {
-        if (!ReferenceEquals(step.Next, _circuit)) // Unchanged: mode Off, or already tripped.
+        // A failure leaves the circuit unchanged if the mode is Off or the circuit has already tripped. Such a failure
+        // is not added to the window.
+        if (!ReferenceEquals(step.Next, _circuit))
             window?.Fail(now);
         if (step.Observed != TransitionCause.None)
             window?.Clear(); // Otherwise each further failure would announce the same trip again.
@@ -477,9 +489,13 @@ internal sealed class CircuitGate
         return step.Reply == CircuitReply.Stale ? CompletionReply.Stale : CompletionReply.Recorded;
     }
 
-    // Outcomes of pings, markers and health checks. Their failures are counted apart from those of calls.
+    // Outcomes of pings, health checks and markers (session messages that the peer must acknowledge in time). Their
+    // failures are counted separately from the failures of calls.
 
-    /// <summary>Sets the interval between markers, so that the session's failure window holds enough of them.</summary>
+    /// <summary>
+    /// Sets the interval between markers. The session's failure window uses the interval to stay long enough for the
+    /// minimum number of outcomes.
+    /// </summary>
     public void MarkersEvery(TimeSpan interval) => _windows.MarkersEvery(interval);
 
     /// <summary>Asks for a permit for a ping or a marker. A refusal does not count as a rejected call.</summary>
@@ -499,7 +515,7 @@ internal sealed class CircuitGate
         }
     }
 
-    /// <summary>Records that a bulk message arrived or was lost. Neither opens the circuit.</summary>
+    /// <summary>Records that a bulk message arrived or was lost. A lost bulk message never opens the circuit.</summary>
     public void CountBulk(bool arrived)
     {
         lock (_lock)
@@ -555,12 +571,12 @@ internal sealed class CircuitGate
         return CompletionReply.Recorded;
     }
 
-    // Before the circuit leaves Closed, the node's isolation budget must have room for it. All of this runs under the
-    // lock.
+    // Isolation. A circuit may leave Closed only if the node's isolation budget has a slot for it. All methods of this
+    // section run under the lock.
 
     /// <summary>Forces the circuit open, on an operator's command.</summary>
-    /// <param name="duration">For how long; null: until it is reset.</param>
-    /// <param name="isOverride">Whether to open it even if the isolation budget has no room.</param>
+    /// <param name="duration">How long the circuit stays open. Null keeps it open until it is reset.</param>
+    /// <param name="isOverride">Whether to open the circuit even if the isolation budget has no room.</param>
     public CircuitReply ForceOpen(TimeSpan? duration, bool isOverride)
     {
         lock (_lock)
@@ -576,7 +592,10 @@ internal sealed class CircuitGate
             return Isolate(CircuitInput.Quarantine(), IsolationRank.Quarantined, isOverride: false);
     }
 
-    /// <summary>Ends the quarantine and withdraws the evidence, also if the peer was only suspected.</summary>
+    /// <summary>
+    /// Ends the quarantine and withdraws the evidence against the peer. The evidence is withdrawn even if the budget
+    /// had no room for a quarantine and the peer was only suspected.
+    /// </summary>
     public CircuitReply ReleaseQuarantine()
     {
         lock (_lock)
@@ -588,7 +607,8 @@ internal sealed class CircuitGate
     }
 
     /// <summary>
-    /// Closes the circuit in favour of a worse peer, if it still holds the slot that the budget wants to free.
+    /// Closes the circuit so that a less healthy peer can have its slot in the isolation budget. Returns false if the
+    /// circuit no longer holds the slot <paramref name="holder"/>, or does not close.
     /// </summary>
     public bool TryEvict(in IsolationHolder holder)
     {
@@ -656,10 +676,14 @@ internal sealed class CircuitGate
     // Settings that change while the circuit is in use.
 
     /// <summary>
-    /// Applies new settings. Running deadlines and counters stay. A failure window is emptied only if its rule changes.
+    /// Applies new settings. Running deadlines and the counters are kept. A failure window is emptied only if its rule
+    /// changes.
     /// </summary>
     /// <param name="settings">The settings.</param>
-    /// <param name="isOneOfMany">Whether the settings of the whole node change, which is logged once.</param>
+    /// <param name="isOneOfMany">
+    /// Whether this change is part of a change to the settings of the whole node. Such a change is not logged for each
+    /// peer.
+    /// </param>
     /// <returns>Whether anything changed.</returns>
     public bool ApplySettings(PeerSettings settings, bool isOneOfMany = false)
     {
@@ -694,7 +718,7 @@ internal sealed class CircuitGate
         }
     }
 
-    /// <summary>Restores the record of a peer that has come back, in a gate that is still new.</summary>
+    /// <summary>Restores the saved state of a peer that was added again. The gate must be newly created.</summary>
     public void Recall(CircuitRecord record)
     {
         lock (_lock)
@@ -710,7 +734,8 @@ internal sealed class CircuitGate
     }
 
     /// <summary>
-    /// Sets the actor of this gate, and first sends it the transition that the previous actor did not announce.
+    /// Sets the actor of this gate. If the previous actor stopped before it announced a transition, the new actor
+    /// receives that transition in its first message.
     /// </summary>
     /// <param name="actor">The new actor.</param>
     /// <param name="announced">The state in which the new actor starts.</param>
@@ -788,7 +813,8 @@ internal sealed class CircuitGate
         return step.Reply;
     }
 
-    // "Renewed" means that only the peer's process or the epoch changed. The windows of outcomes then stay.
+    // "renewed" is true if the generation changed only because the peer restarted or the epoch changed. The failure
+    // windows then keep their outcomes.
     private void StartGeneration(Circuit before, Circuit after, TimeSpan now, bool renewed)
     {
         _published.Counter.Seal();
@@ -832,11 +858,13 @@ internal sealed class CircuitGate
 
 /// <summary>Ties the outcome of a permit to the generation that admitted it.</summary>
 /// <param name="Generation">The circuit's generation at admission.</param>
-/// <param name="Counter">Where a success is counted without a lock; null for a probe.</param>
-/// <param name="HasPermit">False for a health check of an open circuit, whose outcome does not count.</param>
+/// <param name="Counter">The counter that takes a success without a lock. Null for a probe.</param>
+/// <param name="HasPermit">
+/// False for a health check that runs while the circuit is open. Its outcome is not counted as a success or failure.
+/// </param>
 internal readonly record struct Admission(long Generation, GenerationCounter? Counter, bool HasPermit = true);
 
-/// <summary>The state that is kept of a removed peer.</summary>
+/// <summary>The state of a removed peer, kept in case the peer is added again.</summary>
 /// <param name="Circuit">Its circuit at the time of removal.</param>
 /// <param name="Average">The moving average of its outcomes.</param>
 /// <param name="Outage">Its outage at the time of removal.</param>

@@ -4,22 +4,22 @@ using CretoAkka.Core.Circuits;
 namespace CretoAkka.Gates;
 
 /// <summary>
-/// The recent outcomes of one closed circuit, for the rules that open it by a rate: failed calls, slow calls and failed
-/// markers. A window is null while its rule is off. Used under the gate's lock.
+/// The recent outcomes of one closed circuit, in one sliding window for each rate that can open the circuit: failed
+/// calls, slow calls and failed session markers. A window is null while its rule is off. Used under the gate's lock.
 /// </summary>
 internal sealed class FailureWindows(PeerSettings settings, FailureRateRule? sessionRule)
 {
     // Created on first use: most peers have no session.
     private OutcomeWindow? _session;
 
-    // Slow successes that are in their window already, and that the gate has not flushed yet.
+    // The number of slow successes that are already in the Slow window but that the gate has not flushed yet.
     private long _slowUnflushed;
     private long _markerInterval;
 
     /// <summary>The outcomes of calls.</summary>
     public OutcomeWindow? Calls { get; private set; } = Create(settings.CallFailureRate);
 
-    /// <summary>The successes of calls, of which the slow ones count as failures.</summary>
+    /// <summary>The successful calls. In this window, a slow call counts as a failure.</summary>
     public OutcomeWindow? Slow { get; private set; } = Create(settings.SlowCalls?.Rate);
 
     /// <summary>The outcomes of the session's markers.</summary>
@@ -33,7 +33,10 @@ internal sealed class FailureWindows(PeerSettings settings, FailureRateRule? ses
         }
     }
 
-    /// <summary>Sets the interval between markers, so that their window holds enough of them. Needs no lock.</summary>
+    /// <summary>
+    /// Sets the interval between markers, so that <see cref="Session"/> stays long enough for the minimum number of
+    /// outcomes. Needs no lock.
+    /// </summary>
     public void MarkersEvery(TimeSpan interval) => Volatile.Write(ref _markerInterval, interval.Ticks);
 
     /// <summary>Adds successes of calls that were counted without the lock.</summary>
@@ -44,11 +47,17 @@ internal sealed class FailureWindows(PeerSettings settings, FailureRateRule? ses
         _slowUnflushed = 0;
     }
 
-    /// <summary>Keeps the next <see cref="Flush"/> from counting a slow success as a fast one too.</summary>
+    /// <summary>
+    /// Records that the next <see cref="Flush"/> includes a slow success, which must not be counted again as a fast
+    /// call.
+    /// </summary>
     public void ExpectSlowSuccess() => _slowUnflushed++;
 
-    /// <summary>Adds a slow success, unless it opens the circuit: the gate then adds it as a failure.</summary>
-    /// <returns>Whether it opens the circuit.</returns>
+    /// <summary>
+    /// Checks whether one more slow call opens the circuit. If not, the call is added to <see cref="Slow"/> here. If
+    /// so, the gate adds the call when it records the failure.
+    /// </summary>
+    /// <returns>Whether the slow call opens the circuit.</returns>
     public bool TripsBySlowCall(CircuitMode mode, TimeSpan now)
     {
         if (Slow is null || mode == CircuitMode.Off)
@@ -60,7 +69,9 @@ internal sealed class FailureWindows(PeerSettings settings, FailureRateRule? ses
     }
 
     /// <summary>Starts a new generation.</summary>
-    /// <param name="keepOutcomes">Whether only the peer's process or the epoch changed.</param>
+    /// <param name="keepOutcomes">
+    /// Whether the windows keep their outcomes. True if only the peer's process or the epoch changed.
+    /// </param>
     public void StartGeneration(bool keepOutcomes)
     {
         _slowUnflushed = 0;

@@ -6,8 +6,8 @@ namespace CretoAkka.Gates;
 /// Counts successes without a lock during one generation of a closed circuit. Thread-safe.
 /// </summary>
 /// <remarks>
-/// Before a trip, the gate seals the counter, so that no success can be added after its decision. Hold the gate's lock
-/// to seal the counter, to read it, or to split it by processor.
+/// Before the circuit opens, the gate seals the counter, so that no success can be added after the decision to open.
+/// The caller must hold the gate's lock to seal, read or stripe the counter.
 /// </remarks>
 internal sealed class GenerationCounter
 {
@@ -22,7 +22,7 @@ internal sealed class GenerationCounter
     // One counter for each processor. Null until the counter is striped.
     private volatile Padded[]? _stripes;
 
-    /// <summary>The successes so far. After the seal, only those before it.</summary>
+    /// <summary>The number of successes so far. A sealed counter returns the number at the time of sealing.</summary>
     public long Count
     {
         get
@@ -36,9 +36,12 @@ internal sealed class GenerationCounter
 
     /// <summary>Counts one success. Returns false if the counter is sealed.</summary>
     /// <remarks>A seal may be temporary, so a caller that gets false must retry under the gate's lock.</remarks>
-    /// <param name="isBusy">Whether it is time to call <see cref="Stripe"/>.</param>
+    /// <param name="isBusy">
+    /// True if the count has just reached <see cref="StripeThreshold"/>. The caller should then call
+    /// <see cref="Stripe"/>.
+    /// </param>
     /// <param name="stripe">
-    /// The stripe to increment, see <see cref="Stripes"/>; null: that of the current processor.
+    /// The stripe to increment (see <see cref="Stripes"/>). Null selects the stripe of the current processor.
     /// </param>
     public bool TryCount(out bool isBusy, int? stripe = null)
     {
@@ -57,7 +60,7 @@ internal sealed class GenerationCounter
             _stripes ??= new Padded[Stripes.Count];
     }
 
-    /// <summary>Seals the counter if nothing was counted beyond <paramref name="seen"/>.</summary>
+    /// <summary>Seals the counter only if its count still equals <paramref name="seen"/>.</summary>
     public bool TrySeal(long seen)
     {
         Seal();
@@ -67,7 +70,7 @@ internal sealed class GenerationCounter
         return false;
     }
 
-    /// <summary>Seals the counter at any count. Does nothing if it is sealed already.</summary>
+    /// <summary>Seals the counter regardless of its count. Does nothing if the counter is already sealed.</summary>
     public void Seal()
     {
         if (_isSealed)
@@ -78,7 +81,8 @@ internal sealed class GenerationCounter
         _isSealed = true;
     }
 
-    // No success is lost: a caller that saw the seal waits for the lock and then counts again.
+    // Unsealing discards the increments made during the seal. No success is lost, because each caller that saw the seal
+    // waits for the gate's lock and then counts again.
     private void Unseal()
     {
         _cell.Unseal();
@@ -89,7 +93,7 @@ internal sealed class GenerationCounter
 
     private struct Cell
     {
-        // A late increment does not remove the seal: the bit is far above any count.
+        // The seal is the sign bit. Increments after the seal cannot clear it, because no count gets near that bit.
         private const long SealedBit = long.MinValue;
 
         private long _count;
@@ -104,8 +108,8 @@ internal sealed class GenerationCounter
         public void Unseal() => Interlocked.Exchange(ref _count, _held);
     }
 
-    // Each counter has its own cache line, with a free line before it: some processors load lines in pairs. None shares
-    // a line with the array's length.
+    // Padding against false sharing. Each counter has its own cache line and an unused line before it, because some
+    // processors load lines in pairs. The unused line also separates the first counter from the array's length.
     [StructLayout(LayoutKind.Explicit, Size = 128)]
     private struct Padded
     {
@@ -115,8 +119,8 @@ internal sealed class GenerationCounter
 }
 
 /// <summary>
-/// Assigns counter stripes to processors. A single counter that all processors write at every call would slow all of
-/// them.
+/// Assigns counter stripes to processors. If all processors wrote a single counter on every call, they would contend
+/// for its cache line.
 /// </summary>
 internal static class Stripes
 {

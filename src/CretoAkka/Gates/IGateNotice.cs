@@ -26,13 +26,15 @@ internal sealed record TripNotTaken(PeerId Peer, TransitionCause Cause, CircuitS
 
 /// <summary>The isolation budget refused a trip, so the circuit stays closed.</summary>
 /// <param name="Peer">The peer of the gate.</param>
-/// <param name="Cause">Why it would have opened; None: an operator command or evidence.</param>
+/// <param name="Cause">Why the circuit would have opened. None if an operator command or evidence asked for it.</param>
 /// <param name="Refusal">Why the budget refused.</param>
 /// <param name="Stats">The counters of the circuit.</param>
 internal sealed record TripRefused(PeerId Peer, TransitionCause Cause, IsolationRefusal Refusal, CircuitStats Stats)
     : IGateNotice
 {
-    /// <summary>Whether the last trip was refused for the same reason, and the peer has been suspected since.</summary>
+    /// <summary>
+    /// Whether the previous trip was refused for the same reason, and the peer has been suspected ever since.
+    /// </summary>
     public bool IsRepeated { get; init; }
 
     /// <summary>Explains the refusal to an operator.</summary>
@@ -49,13 +51,15 @@ internal sealed record SettingsApplied(
     public PeerId Peer => Gate.Peer.Id;
 }
 
-/// <summary>The circuit of a peer that is proven faulty has closed. The peer may be quarantined at once.</summary>
+/// <summary>
+/// The circuit of a peer that is proven faulty has closed, so the supervisor should try to quarantine the peer.
+/// </summary>
 internal sealed record EvidenceStands(PeerId Peer) : IGateNotice;
 
 /// <summary>An operator has reset the circuit, so earlier trips no longer cause back-off.</summary>
 internal sealed record TripsForgotten(PeerId Peer) : IGateNotice;
 
-/// <summary>The application reported a success of a peer without a session, while its circuit was open.</summary>
+/// <summary>The application reported a success while the circuit was open, for a peer that has no session.</summary>
 internal sealed record SuccessWhileOpen(PeerId Peer) : IGateNotice;
 
 /// <summary>The circuit's next deadline has changed.</summary>
@@ -65,5 +69,5 @@ internal sealed record DeadlineMoved(PeerId Peer) : IGateNotice;
 internal sealed record ProbeWanted(CircuitGate Gate) : ILocalMessage;
 
 /// <summary>The first message to a circuit actor. The gate sends its notices to this actor from now on.</summary>
-/// <param name="Missed">The transition that the previous actor did not announce; null: there is none.</param>
+/// <param name="Missed">The transition that the previous actor did not announce. Null if none was missed.</param>
 internal sealed record ActorAttached(CircuitTransition? Missed) : ILocalMessage;

@@ -4,16 +4,16 @@ using CretoAkka.Core.Quorums;
 namespace CretoAkka.Gates;
 
 /// <summary>
-/// One circuit's slot in the node's isolation budget. The circuit takes it before it leaves Closed, and releases it
-/// when it is closed again. Used under the gate's lock.
+/// One circuit's slot in the node's isolation budget. The circuit acquires the slot before it leaves Closed, and
+/// releases the slot when it closes again. Used under the gate's lock.
 /// </summary>
 /// <param name="peer">The name of the peer.</param>
-/// <param name="budget">The budget; null: there is no limit.</param>
+/// <param name="budget">The budget. Null if there is no limit.</param>
 internal sealed class IsolationLease(PeerId peer, SharedBudget? budget)
 {
     /// <summary>
-    /// Whether the peer was removed. The lease then leaves the budget alone: a new peer of the same name may hold the
-    /// slot.
+    /// Whether the peer was removed. A retired lease no longer acquires, updates or releases a slot by name, because a
+    /// new peer with the same name may hold that slot.
     /// </summary>
     public bool IsRetired { get; private set; }
 
@@ -21,7 +21,7 @@ internal sealed class IsolationLease(PeerId peer, SharedBudget? budget)
     public bool IsCharged => budget?.Charges.Contains(peer.Value) is true;
 
     /// <summary>
-    /// Whether the peer is a member, and the members that this node reaches are not a quorum. Needs no lock.
+    /// Whether the peer is a member and this node currently reaches too few members for a quorum. Needs no lock.
     /// </summary>
     public bool IsNeededForQuorum =>
         budget?.Now.Membership is { } members
@@ -29,7 +29,7 @@ internal sealed class IsolationLease(PeerId peer, SharedBudget? budget)
         && budget.Reached(members) < members.Rule.Quorum;
 
     /// <summary>Acquires the slot.</summary>
-    /// <returns>Why the circuit may not open; None if it may.</returns>
+    /// <returns>The reason why the circuit may not open, or None if it may open.</returns>
     public IsolationRefusal TryAcquire(
         IsolationRank rank, OutcomeAverage average, TimeSpan now, bool isOverride = false)
     {
@@ -45,16 +45,16 @@ internal sealed class IsolationLease(PeerId peer, SharedBudget? budget)
             budget?.Release(peer.Value);
     }
 
-    /// <summary>Whether the circuit still holds the slot that the budget wants to free.</summary>
+    /// <summary>Whether the circuit still holds exactly the slot that the budget has chosen to evict.</summary>
     public bool Holds(in IsolationHolder holder) =>
         budget is not null && budget.Now.TryGet(peer.Value, out var held) && held == holder;
 
-    /// <summary>Releases the slot that the budget wants to free, whatever its rank.</summary>
+    /// <summary>Releases the slot that the budget has chosen to evict.</summary>
     public void Release(in IsolationHolder holder) => budget?.Release(holder);
 
     /// <summary>
-    /// Updates the slot after a change of the circuit. Call it after the change is published: a peer that the budget
-    /// counts as closed must be closed.
+    /// Updates the slot after a change of the circuit. Call this method after the change is published. Otherwise the
+    /// budget could give the slot to another peer while this circuit still appears open.
     /// </summary>
     public void Update(Circuit before, Circuit after, TimeSpan now)
     {
@@ -69,7 +69,7 @@ internal sealed class IsolationLease(PeerId peer, SharedBudget? budget)
     /// <summary>Withdraws the evidence against the peer.</summary>
     public void Forgive() => budget?.Forgive(peer.Value);
 
-    /// <summary>Releases the slot for good.</summary>
+    /// <summary>Releases the slot permanently, because the peer was removed.</summary>
     public void Retire()
     {
         Release();

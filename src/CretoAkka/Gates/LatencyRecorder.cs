@@ -8,13 +8,12 @@ using CretoAkka.Metrics;
 namespace CretoAkka.Gates;
 
 /// <summary>
-/// Records the latencies of one peer from any thread, without a lock, and holds the timeout that applies now.
-/// Thread-safe.
+/// Records the latencies of one peer and holds the peer's current timeout. Thread-safe and lock-free.
 /// </summary>
 /// <remarks>
-/// Samples wait in a ring until <see cref="Drain"/> reads them, once a tick. If a tick has more calls than the ring
-/// holds, <see cref="Chooses"/> samples about one ring of them, evenly over the tick. It decides before a call starts,
-/// so that the samples are not biased toward fast or slow calls.
+/// Samples wait in a ring buffer until <see cref="Drain"/> reads them, once per tick. If there are more calls per tick
+/// than the buffer holds, <see cref="Chooses"/> selects about as many calls as fit, spread evenly over the tick. A call
+/// is selected before it starts, so the samples are not biased toward fast or slow calls.
 /// </remarks>
 internal sealed class LatencyRecorder
 {
@@ -25,8 +24,8 @@ internal sealed class LatencyRecorder
     private readonly SampleRing _ring;
 
     // The sampling rate as a fraction of 2^32, and the number of calls sampled since the last Drain.
-    private uint _share = uint.MaxValue;
-    private int _chosen;
+    private uint _sampleRate = uint.MaxValue;
+    private int _sampled;
 
     private long _timeout;
     private int _answersToRecover;
@@ -42,7 +41,10 @@ internal sealed class LatencyRecorder
         _timeout = (settings.AdaptiveTimeout?.BaseTimeout ?? settings.RequestTimeout).Ticks;
     }
 
-    /// <summary>The kind of the calls that it records; empty: pings, reports and calls that name no kind.</summary>
+    /// <summary>
+    /// The kind of call that this recorder measures. Empty for the default recorder, which measures pings, reported
+    /// outcomes and calls without a kind.
+    /// </summary>
     public string Kind { get; }
 
     /// <summary>The current timeout, adapted to the latencies.</summary>
@@ -52,30 +54,33 @@ internal sealed class LatencyRecorder
         set => Volatile.Write(ref _timeout, value.Ticks);
     }
 
-    /// <summary>Whether too few calls were answered since the peer's outage to trust <see cref="Timeout"/>.</summary>
+    /// <summary>
+    /// Whether the peer is still recovering from an outage: it has answered too few calls since then for
+    /// <see cref="Timeout"/> to be reliable.
+    /// </summary>
     public bool IsRecovering => Volatile.Read(ref _answersToRecover) > 0;
 
-    /// <summary>The metrics system that also gets each latency; null: none.</summary>
+    /// <summary>The metrics system that also receives each latency, if any.</summary>
     public IPeerMetrics? Metrics { get; set; }
 
-    /// <summary>The .NET meter that also gets each latency; null: none.</summary>
+    /// <summary>The .NET meter that also receives each latency, if any.</summary>
     public PeerMeter? Meter { get; set; }
 
-    /// <summary>The reader to notify of new samples; null: none.</summary>
+    /// <summary>The reader to notify of new samples, if any.</summary>
     public ISampleReader? Reader { get; set; }
 
     /// <summary>Whether a metrics system or a listener of the meter receives latencies.</summary>
     public bool IsObserved => Metrics is not null || Meter is { IsEnabled: true };
 
-    /// <summary>When the peer last answered, to the millisecond; null: never.</summary>
+    /// <summary>When the peer last answered, to the millisecond. Null if it has never answered.</summary>
     public TimeSpan? LastAnswer =>
         Volatile.Read(ref _lastAnswer) is var ticks and >= 0 ? TimeSpan.FromTicks(ticks) : null;
 
     /// <summary>
-    /// Whether only some calls are samples. Then <see cref="Drain"/> must be called at the next tick, even if there are
-    /// no new samples.
+    /// Whether only a fraction of the calls is sampled. If so, <see cref="Drain"/> must be called at the next tick even
+    /// without new samples, because only that method raises the sampling rate again.
     /// </summary>
-    public bool IsChoosing => Volatile.Read(ref _share) < uint.MaxValue;
+    public bool IsChoosing => Volatile.Read(ref _sampleRate) < uint.MaxValue;
 
     /// <summary>
     /// Starts the recovery after an outage. It lasts until <paramref name="answers"/> calls are answered.
@@ -89,14 +94,17 @@ internal sealed class LatencyRecorder
             Interlocked.Decrement(ref _answersToRecover);
     }
 
-    /// <summary>Whether the latency of a call that starts now is a sample.</summary>
-    /// <param name="turn">A number for this call. The numbers of successive calls must be evenly distributed.</param>
+    /// <summary>Decides whether to sample the latency of a call that starts now.</summary>
+    /// <param name="turn">
+    /// A number that is compared with the sampling rate. The numbers of successive calls must be evenly distributed
+    /// over the range of <see cref="uint"/>.
+    /// </param>
     public bool Chooses(uint turn)
     {
-        if (turn > Volatile.Read(ref _share))
+        if (turn > Volatile.Read(ref _sampleRate))
             return false;
-        if (Interlocked.Increment(ref _chosen) % _ring.Size == 0)
-            Volatile.Write(ref _share, _share / 2); // The call rate has risen since the last tick.
+        if (Interlocked.Increment(ref _sampled) % _ring.Size == 0)
+            Volatile.Write(ref _sampleRate, _sampleRate / 2); // The buffer filled within one tick, so halve the rate.
         return true;
     }
 
@@ -113,7 +121,9 @@ internal sealed class LatencyRecorder
             Observe(latency, status);
     }
 
-    /// <summary>Records the latency of an answer that no longer counts as an outcome. It is still a sample.</summary>
+    /// <summary>
+    /// Records the latency of an answer that no longer counts as an outcome but is still a valid sample.
+    /// </summary>
     public void Sample(TimeSpan latency, TimeSpan now)
     {
         Answered(now);
@@ -144,14 +154,15 @@ internal sealed class LatencyRecorder
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            // A failing meter listener must not fail the call either. It has its own try block, so that neither
-            // exporter blocks the other.
+            // A failing meter listener must not fail the call either. The two try blocks are separate so that a failure
+            // in one exporter does not skip the other.
         }
     }
 
     /// <summary>Records that the peer has answered, without a latency.</summary>
     /// <remarks>
-    /// Written once a millisecond at most: a word that many threads write at every call slows all of them.
+    /// The time is written at most once per millisecond. If every call wrote it, the threads would contend for the
+    /// cache line.
     /// </remarks>
     public void Answered(TimeSpan now)
     {
@@ -162,33 +173,41 @@ internal sealed class LatencyRecorder
     /// <summary>The latest latencies, as of the last tick.</summary>
     public LatencyStats Stats => _stats with { Timeout = Timeout };
 
-    /// <summary>Publishes the values of <paramref name="window"/>. Only for the one reader.</summary>
+    /// <summary>
+    /// Publishes the statistics of <paramref name="window"/>. Only the <see cref="Reader"/> may call this method.
+    /// </summary>
     public void Publish(LatencyWindow window)
     {
         if (window.Count > 0)
             _stats = new(window.Count, window.Percentile(50), window.Percentile(99), window.Mean, Timeout);
     }
 
-    /// <summary>Clears the published values, because the samples are no longer read. Only for the one reader.</summary>
+    /// <summary>
+    /// Clears the published statistics when the samples are no longer read. Only the <see cref="Reader"/> may call this
+    /// method.
+    /// </summary>
     public void Forget() => _stats = Nothing;
 
-    /// <summary>Moves the samples since the last call to <paramref name="into"/>. Only for the one reader.</summary>
+    /// <summary>
+    /// Moves the new samples to <paramref name="into"/> and adjusts the sampling rate. Only the <see cref="Reader"/>
+    /// may call this method.
+    /// </summary>
     /// <returns>The number of samples.</returns>
     public int Drain(PeerTimeout into)
     {
-        // Aim for three quarters of the ring, so that it rarely overflows.
-        var next = (1.0 + _share) * (_ring.Size * 0.75) / Math.Max(1, Interlocked.Exchange(ref _chosen, 0));
-        Volatile.Write(ref _share, (uint)Math.Min(next, uint.MaxValue));
+        // Choose the next sampling rate so that a tick fills three quarters of the buffer, which then rarely overflows.
+        var next = (1.0 + _sampleRate) * (_ring.Size * 0.75) / Math.Max(1, Interlocked.Exchange(ref _sampled, 0));
+        Volatile.Write(ref _sampleRate, (uint)Math.Min(next, uint.MaxValue));
         return _ring.Drain(into);
     }
 }
 
 /// <summary>
-/// The latest latencies that were not read yet. Many threads may write, without a lock; one may read.
+/// A ring buffer of the latest unread latencies. Many threads may write without a lock, but only one thread may read.
 /// </summary>
 internal sealed class SampleRing(int atLeast)
 {
-    private const int TicksPerUnit = 100; // 10 microseconds: an int reaches five hours.
+    private const int TicksPerUnit = 100; // The unit is 10 microseconds, so an int holds over five hours.
 
     // The size is a power of two, because a division would be a large part of the cost of a sample.
     private readonly int[] _samples = new int[BitOperations.RoundUpToPowerOf2((uint)atLeast)];
@@ -198,7 +217,7 @@ internal sealed class SampleRing(int atLeast)
     /// <summary>The number of samples that the ring can hold.</summary>
     public int Size => _samples.Length;
 
-    /// <summary>Adds a sample. It replaces the oldest if the ring is full.</summary>
+    /// <summary>Adds a sample. If the buffer is full, the oldest sample is overwritten.</summary>
     public void Keep(TimeSpan latency)
     {
         var index = Interlocked.Increment(ref _written) - 1;
@@ -206,7 +225,9 @@ internal sealed class SampleRing(int atLeast)
     }
 
     /// <summary>Moves the samples since the last call to <paramref name="into"/>, oldest first.</summary>
-    /// <returns>The number of samples; <see cref="Size"/> if more may have arrived.</returns>
+    /// <returns>
+    /// The number of samples moved. If it equals <see cref="Size"/>, older samples may have been overwritten.
+    /// </returns>
     public int Drain(PeerTimeout into)
     {
         var end = Interlocked.Read(ref _written);
@@ -225,6 +246,6 @@ internal sealed class SampleRing(int atLeast)
 /// <summary>Reads the samples of a <see cref="LatencyRecorder"/>.</summary>
 internal interface ISampleReader
 {
-    /// <summary>There are samples to read. Any thread may call this.</summary>
+    /// <summary>Signals that there are new samples to read. Any thread may call this method.</summary>
     void OnNewSamples();
 }

@@ -4,18 +4,20 @@ using CretoAkka.Core.Quorums;
 namespace CretoAkka.Gates;
 
 /// <summary>Detects whether this node itself is cut off. Thread-safe; takes no gate's lock.</summary>
-/// <param name="gates">All peers.</param>
-/// <param name="window">How long silence must last.</param>
+/// <param name="gates">Returns the gates of all peers.</param>
+/// <param name="window">How long members must be silent before this node suspects that it is cut off.</param>
 /// <param name="changed">
-/// Called when the suspicion begins or ends. It may run under a gate's lock, so it must only enqueue.
+/// Called when this node begins or ceases to suspect that it is cut off. The callback may run under a gate's lock, so
+/// it must only enqueue.
 /// </param>
 internal sealed class LocalIsolation(Func<IEnumerable<CircuitGate>> gates, TimeSpan window, Action<bool> changed)
 {
     private readonly Lock _lock = new();
     private SelfSuspicion _suspicion;
 
-    // The beginning of the earliest suspicion that has ended and whose circuits were not reconsidered yet. The next may
-    // begin before Reconsider is called, and must not hide the circuits that opened in the first.
+    // The start of the earliest suspicion that has ended but that Reconsider has not handled yet. A second suspicion
+    // may begin and end before Reconsider runs. Keeping the earliest start ensures that the circuits that opened during
+    // the first suspicion are reconsidered too.
     private TimeSpan? _pending;
 
     /// <summary>Checks the liveness of all members again.</summary>
@@ -71,13 +73,13 @@ internal sealed class PeerLiveness
     private long _lastAckAt = Never;
     private long _trippedAt = Never;
 
-    /// <summary>When the oldest unanswered request was sent; null: no answer is outstanding.</summary>
+    /// <summary>When the oldest unanswered request was sent. Null if no answer is outstanding.</summary>
     public TimeSpan? SilentSince => Read(ref _silentSince);
 
-    /// <summary>When the peer last acknowledged anything; null: never.</summary>
+    /// <summary>When the peer last sent an acknowledgement. Null if it never has.</summary>
     public TimeSpan? LastAckAt => Read(ref _lastAckAt);
 
-    /// <summary>When the peer's circuit last opened automatically; null: never.</summary>
+    /// <summary>When the peer's circuit last opened automatically. Null if it never has.</summary>
     public TimeSpan? TrippedAt => Read(ref _trippedAt);
 
     /// <summary>Records that a message was sent that the peer must acknowledge.</summary>

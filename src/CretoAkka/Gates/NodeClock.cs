@@ -1,10 +1,12 @@
 namespace CretoAkka.Gates;
 
 /// <summary>Monotonic time since the node started. Thread-safe.</summary>
-/// <remarks>It starts at zero, so that rounding does not move deadlines.</remarks>
+/// <remarks>
+/// The clock starts at zero, because converting large raw timestamps would cause rounding errors that shift deadlines.
+/// </remarks>
 internal sealed class NodeClock(TimeProvider time)
 {
-    /// <summary>A timer ticks this many times within the shortest timeout that it watches.</summary>
+    /// <summary>How many times a periodic timer fires within the shortest timeout that it checks.</summary>
     public const int TicksPerTimeout = 10;
 
     private const long NanosecondsPerSecond = 1_000_000_000;
@@ -28,7 +30,10 @@ internal sealed class NodeClock(TimeProvider time)
     /// <summary>The source of the time, for timers outside of actors.</summary>
     public TimeProvider Provider => time;
 
-    /// <summary>Adds a duration to a time, and returns the largest time on overflow. Neither may be negative.</summary>
+    /// <summary>
+    /// Adds a duration to a time, and returns <see cref="TimeSpan.MaxValue"/> on overflow. Both arguments must be
+    /// non-negative.
+    /// </summary>
     public static TimeSpan SaturatingAdd(TimeSpan at, TimeSpan by) =>
         new(at.Ticks > long.MaxValue - by.Ticks ? long.MaxValue : at.Ticks + by.Ticks);
 

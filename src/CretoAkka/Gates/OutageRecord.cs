@@ -3,7 +3,7 @@ using CretoAkka.Core.Circuits;
 namespace CretoAkka.Gates;
 
 /// <summary>
-/// Recognizes the outages of one peer in the changes of its circuit: see <see cref="CircuitOutage"/>. Immutable.
+/// Tracks the outages of one peer by following the changes of its circuit. See <see cref="CircuitOutage"/>. Immutable.
 /// </summary>
 internal sealed record OutageRecord
 {
@@ -14,7 +14,7 @@ internal sealed record OutageRecord
 
     private long Number { get; init; }
 
-    // Null: there is no outage now.
+    // The start of the current outage. Null if the peer is not in an outage.
     private TimeSpan? Since { get; init; }
 
     private TransitionCause Cause { get; init; }
@@ -23,7 +23,9 @@ internal sealed record OutageRecord
 
     private long FailedProbes { get; init; }
 
-    /// <summary>Returns the outage at a time; null if there is none.</summary>
+    /// <summary>
+    /// Returns the current outage with its length at <paramref name="now"/>, or null if there is no outage.
+    /// </summary>
     public CircuitOutage? At(TimeSpan now) => Since is not { } since ? null : new CircuitOutage
     {
         Number = Number,

@@ -6,8 +6,8 @@ using CretoAkka.Wire;
 namespace CretoAkka.Gates;
 
 /// <summary>
-/// The data of a peer apart from its circuit: its name, settings, address and circuit actor. Outlives that actor. Any
-/// thread may read it.
+/// The data of a peer apart from its circuit: its name, settings, address and circuit actor. This object outlives the
+/// circuit actor, and any thread may read it.
 /// </summary>
 internal sealed class Peer(PeerId id, PeerSettings settings)
 {
@@ -26,30 +26,34 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// <summary>The settings of the peer. Only its gate changes them.</summary>
     public PeerSettings Settings { get => _settings; set => _settings = value; }
 
-    /// <summary>The peer's address; null: it takes calls only, or is an actor of this node.</summary>
+    /// <summary>
+    /// The peer's address. Null if the peer is used only for calls, or has an <see cref="OwnTransport"/>.
+    /// </summary>
     public string? Address { get => _address; set => _address = value; }
 
     /// <summary>
-    /// The transport that the application gave this peer: an actor of this node, or connections. Null: messages go to
-    /// <see cref="Address"/>.
+    /// The transport that the application supplied for this peer: an actor of this node, or the application's own
+    /// connections. Null if messages go to <see cref="Address"/>.
     /// </summary>
     public IPeerTransport? OwnTransport { get => _ownTransport; set => _ownTransport = value; }
 
-    /// <summary>Whether the peer takes messages, and not calls only.</summary>
+    /// <summary>Whether messages can be sent to the peer. False if the peer is used only for calls.</summary>
     public bool TakesMessages => Address is not null || OwnTransport is not null;
 
     /// <summary>Whether messages to the peer are numbered and acknowledged.</summary>
     public bool HasSession => Settings.Session && OwnTransport is not { CarriesSessions: false };
 
-    /// <summary>Whether the library pings the peer: it takes messages, and has a session for them.</summary>
+    /// <summary>
+    /// Whether the library pings the peer, which requires that the peer takes messages and has a session.
+    /// </summary>
     public bool IsPinged => TakesMessages && HasSession;
 
-    /// <summary>The application's health check; null: there is none, or pings replace it.</summary>
+    /// <summary>The application's health check. Null if none is set, or if the peer is pinged instead.</summary>
     public HealthCheck? HealthCheck { get => IsPinged ? null : _healthCheck; set => _healthCheck = value; }
 
     /// <summary>
-    /// Whether the circuit can only close after this process or that of the peer has restarted, because Akka.Remote has
-    /// quarantined their connection.
+    /// Whether Akka.Remote has quarantined the connection to the peer. The circuit then cannot close until this process
+    /// or the peer's process restarts.
     /// </summary>
     public bool NeedsRestart { get => _needsRestart; set => _needsRestart = value; }
 
@@ -59,19 +63,24 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// <summary>The counters of the peer's calls and messages.</summary>
     public PeerCounters Counters { get; } = new();
 
-    /// <summary>The room in the queue that senders may use at once; null until one has waited for room.</summary>
+    /// <summary>
+    /// The room in the peer's queue that senders may use without asking the circuit's actor. Null until a sender has
+    /// waited for room for the first time.
+    /// </summary>
     public SendCredit? Credit => Volatile.Read(ref _credit);
 
     /// <summary>The circuit's actor. Only the gate changes it.</summary>
     public IActorRef Actor { get => _actor; set => _actor = value; }
 
-    /// <summary>The reference that the application has for the peer; null before it is first needed.</summary>
+    /// <summary>The actor reference through which the application sends to the peer. Null until first needed.</summary>
     public IActorRef? Reference => Volatile.Read(ref _reference);
 
-    /// <summary>The subscribers to the actor's transitions. Only for the actor.</summary>
+    /// <summary>The subscribers to the circuit's transitions. Only the circuit's actor changes this set.</summary>
     public ImmutableHashSet<IActorRef> Subscribers { get; set; } = [];
 
-    /// <summary>Sets <see cref="Reference"/>, unless another thread was first, and returns it.</summary>
+    /// <summary>
+    /// Sets <see cref="Reference"/> unless another thread has already set it, and returns the stored reference.
+    /// </summary>
     public IActorRef KeepReference(IActorRef reference) =>
         Interlocked.CompareExchange(ref _reference, reference, null) ?? reference;
 
@@ -81,5 +90,7 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
 
 /// <summary>A function of the application that checks whether a peer is alive.</summary>
 /// <param name="Ask">The function.</param>
-/// <param name="Actor">The actor that calls it. It is told when the circuit becomes half-open.</param>
+/// <param name="Actor">
+/// The actor that calls the function. The gate notifies this actor when the circuit becomes half-open.
+/// </param>
 internal sealed record HealthCheck(Func<CancellationToken, Task<bool>> Ask, IActorRef Actor);

@@ -39,7 +39,7 @@ internal sealed class PeerCounters
         set => _link = value;
     }
 
-    /// <summary>Counts a message that went straight to its target. Only for the circuit's actor.</summary>
+    /// <summary>Counts a message that bypassed the queue. Only the circuit's actor may call this method.</summary>
     public void Passed(MessageClass of)
     {
         // Write the field only once: each write would invalidate the cache line for its readers.
@@ -62,10 +62,10 @@ internal sealed class PeerCounters
     /// <summary>Counts a call that the circuit refused. Thread-safe.</summary>
     public void IncrementRejected() => Interlocked.Increment(ref _rejected);
 
-    /// <summary>Counts an outcome that came too late.</summary>
+    /// <summary>Counts an outcome that arrived too late to affect the circuit.</summary>
     public void IncrementStale() => _stale++;
 
-    /// <summary>Counts successes that the gate has collected without its lock.</summary>
+    /// <summary>Adds successes that were counted without the gate's lock.</summary>
     public void AddSuccesses(long count) => _successes += count;
 
     /// <summary>Counts a piece of evidence.</summary>
@@ -99,8 +99,10 @@ internal sealed class PeerCounters
 
     /// <summary>Returns these counters together with the state of a circuit.</summary>
     /// <param name="circuit">The circuit.</param>
-    /// <param name="unflushed">Successes that are not added yet.</param>
-    /// <param name="outage">The outage that the peer is in.</param>
+    /// <param name="unflushed">
+    /// The successes that were counted without the lock and are not in these counters yet.
+    /// </param>
+    /// <param name="outage">The peer's current outage, if any.</param>
     /// <param name="now">The time.</param>
     public CircuitStats Stats(Circuit circuit, long unflushed, CircuitOutage? outage, TimeSpan now) => new()
     {
@@ -146,10 +148,10 @@ internal sealed class PeerCounters
         var counts = default(Counts<FallbackKind>);
         if (trickled > 0)
             counts = counts.Plus(FallbackKind.Trickled, trickled);
-        if (Volatile.Read(ref _fallbacks) is not { } noted)
+        if (Volatile.Read(ref _fallbacks) is not { } recorded)
             return counts;
         foreach (var kind in FallbackKinds)
-            counts = counts.Plus(kind, Volatile.Read(ref noted[(int)kind]));
+            counts = counts.Plus(kind, Volatile.Read(ref recorded[(int)kind]));
         return counts;
     }
 }

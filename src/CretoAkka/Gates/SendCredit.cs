@@ -8,8 +8,9 @@ namespace CretoAkka.Gates;
 /// Thread-safe.
 /// </summary>
 /// <remarks>
-/// A class has no credit while a request for room is open. So the actor has handled all messages that used the last
-/// credit before it grants the next, and no message overtakes a sender that waits.
+/// A message class has no credit while a sender's request for room is pending. This has two effects. The actor has
+/// handled all messages sent on the previous credit before it grants new credit, and no message can overtake a sender
+/// that is waiting for room.
 /// </remarks>
 internal sealed class SendCredit
 {
@@ -20,7 +21,7 @@ internal sealed class SendCredit
     /// <summary>Whether <see cref="TryTell"/> may succeed.</summary>
     public bool IsGranted => _isGranted;
 
-    /// <summary>Tells the actor a message, if the credit covers it.</summary>
+    /// <summary>Sends a message to the circuit's actor if enough credit is left. Returns false otherwise.</summary>
     public bool TryTell(IActorRef circuit, object message, MessageClass of, long bytes)
     {
         lock (_lock)
@@ -47,7 +48,9 @@ internal sealed class SendCredit
             _classes[of.Index].Requests--;
     }
 
-    /// <summary>Grants the room that a class has now, unless a request is open or there is credit left.</summary>
+    /// <summary>
+    /// Grants credit to a message class. Does nothing if the class has a pending request or unused credit.
+    /// </summary>
     public void Grant(MessageClass of, int messages, long bytes)
     {
         lock (_lock)
@@ -57,7 +60,10 @@ internal sealed class SendCredit
         }
     }
 
-    /// <summary>Withdraws all credit, because something else takes room in the queue.</summary>
+    /// <summary>
+    /// Withdraws all credit. Called when the granted room may no longer be free, for example because a message was
+    /// queued without credit.
+    /// </summary>
     public void Revoke()
     {
         if (!_isGranted)

@@ -5,17 +5,18 @@ using CretoAkka.Quorums;
 namespace CretoAkka.Gates;
 
 /// <summary>
-/// The isolation budget that all gates of a node share. It is replaced by compare-and-swap, so two circuits can never
-/// both acquire the last slot. Thread-safe; readers take no lock.
+/// The isolation budget that all gates of a node share. The budget is an immutable value that is replaced by
+/// compare-and-swap, so two circuits can never both acquire the last slot. Thread-safe; readers take no lock.
 /// </summary>
 /// <remarks>
-/// A requesting gate holds its own lock and takes the lock of the gate that it evicts. This cannot deadlock: the
-/// requesting gate is closed, so no eviction of it was planned since it took its lock, and an evicted gate requests
-/// nothing.
+/// A gate that requests a slot holds its own lock while it takes the lock of the gate that it evicts. This cannot
+/// deadlock. A requesting gate is closed and holds no slot, so no plan made after it took its lock can evict it. Two
+/// gates could therefore wait for each other only if each had taken its lock after the other. Being evicted never makes
+/// a gate request a slot.
 /// </remarks>
 /// <param name="policy">The limits of the budget.</param>
 /// <param name="find">Finds a peer's gate.</param>
-/// <param name="isolation">Detects whether this node itself is cut off; null: no detection.</param>
+/// <param name="isolation">Detects whether this node itself is cut off. Null disables the detection.</param>
 /// <param name="freed">Called when a slot is released. It may run under a gate's lock, so it must only enqueue.</param>
 internal sealed class SharedBudget(
     IsolationPolicy policy,
@@ -40,11 +41,13 @@ internal sealed class SharedBudget(
     /// <summary>The number of refused requests.</summary>
     public long Refusals => Volatile.Read(ref _refusals);
 
-    /// <summary>The number of peers that were evicted for a worse peer, or to fit a smaller membership.</summary>
+    /// <summary>
+    /// The number of peers that lost their slot, either to a less healthy peer or because the membership shrank.
+    /// </summary>
     public long Evictions => Volatile.Read(ref _evictions);
 
     /// <summary>Acquires a slot for a peer. First evicts other peers if that is necessary.</summary>
-    /// <returns>Why the peer may not be cut off; None if it now holds a slot.</returns>
+    /// <returns>The reason why the peer may not be cut off, or None if the peer now holds a slot.</returns>
     public IsolationRefusal TryAcquire(in IsolationRequest request, TimeSpan now)
     {
         if (request.Rank == IsolationRank.Open && IsCheckDue())
@@ -66,9 +69,9 @@ internal sealed class SharedBudget(
         }
     }
 
-    // The check reads all members, so a very large group runs it only on every few trips: otherwise all trips together
-    // would take quadratic time. A circuit that opens between two checks is reconsidered like one that opened before
-    // the first.
+    // The local isolation check reads every member, so running it on every trip would take quadratic time when all
+    // circuits open. A large group therefore runs it only on every few trips. A circuit that opens wrongly between two
+    // checks is covered by LocalIsolation.Reconsider, like a circuit that opened before the isolation was detected.
     private bool IsCheckDue() =>
         Interlocked.Increment(ref _trips) % (1 + ((Now.Membership?.Weights.Count ?? 0) / MembersPerTrip)) == 0;
 
@@ -84,7 +87,7 @@ internal sealed class SharedBudget(
         && find(request.Peer)?.Reach == PeerReach.Reached
         && Reached(members, budget, without: request.Peer) < members.Rule.Quorum;
 
-    // A member that was never added counts as reached, like a peer without a session: no failure of it is known.
+    // A member that was never added as a peer counts as reached, because this node knows of no failure of that member.
     private Int128 Reached(Membership members, IsolationBudget budget, string? without)
     {
         var sum = (Int128)members.WeightOf(members.Self);
@@ -129,7 +132,8 @@ internal sealed class SharedBudget(
 
     /// <summary>Records that a peer is proven faulty.</summary>
     /// <returns>
-    /// All peers that are proven faulty; null if this peer was already among them, so no new alarm is due.
+    /// All peers that are proven faulty. Null if this peer was already known to be faulty, so that the caller does not
+    /// raise the alarm twice.
     /// </returns>
     public Charges? Charge(string peer) =>
         ImmutableInterlocked.Update(ref _charges, static (charges, peer) => charges.Add(peer), peer) ? Charges : null;
@@ -138,7 +142,9 @@ internal sealed class SharedBudget(
     public void Forgive(string peer) =>
         ImmutableInterlocked.Update(ref _charges, static (charges, peer) => charges.Forgive(peer), peer);
 
-    /// <summary>Checks whether this node itself is cut off. While it is, no circuit opens automatically.</summary>
+    /// <summary>
+    /// Checks whether this node itself is cut off. While the node is cut off, no circuit opens automatically.
+    /// </summary>
     public void CheckLocalIsolation(TimeSpan now)
     {
         if (isolation is null || Now.Membership is not { } membership)

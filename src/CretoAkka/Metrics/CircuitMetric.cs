@@ -23,7 +23,7 @@ public enum MetricKind
 /// <param name="Kind">The kind of the metric.</param>
 /// <param name="Unit">The unit, written as in UCUM: <c>s</c>, <c>By</c>, <c>{message}</c>.</param>
 /// <param name="Help">The meaning of the metric, in a sentence.</param>
-/// <param name="Read">Returns the value; null: there is none at present.</param>
+/// <param name="Read">Returns the current value, or null if the series has no value at present.</param>
 public sealed record CircuitMetric<TFacts>(
     string Name, MetricKind Kind, string Unit, string Help, Func<TFacts, double?> Read)
 {
@@ -31,8 +31,8 @@ public sealed record CircuitMetric<TFacts>(
     public IReadOnlyList<(string Name, string Value)> Labels { get; init; } = [];
 
     /// <summary>
-    /// Whether this is a detail: only a limited number of peers have a series of their own for it, and the others share
-    /// one. False by default. See <see cref="MetricsSettings.DetailedPeers"/>.
+    /// Whether this is a detailed metric. Only a limited number of peers get their own series of a detailed metric, and
+    /// all other peers share one series. False by default. See <see cref="MetricsSettings.DetailedPeers"/>.
     /// </summary>
     public bool IsDetail { get; init; }
 

@@ -3,16 +3,18 @@ namespace CretoAkka.Metrics;
 /// <summary>What happened to a message or a call while the peer's circuit was not closed.</summary>
 public enum FallbackKind
 {
-    /// <summary>The message waits for the peer.</summary>
+    /// <summary>The message was queued for the peer.</summary>
     Queued = 0,
 
-    /// <summary>The message was sent to the peer, within the limited rate for circuits that are not closed.</summary>
+    /// <summary>
+    /// The message was sent to the peer anyway, within the rate limit for circuits that are not closed.
+    /// </summary>
     Trickled,
 
-    /// <summary>The message was given to another peer, which answers it.</summary>
+    /// <summary>The message was redirected to another peer, which handles it instead.</summary>
     Forwarded,
 
-    /// <summary>The message was given to another peer, which relays it to this one.</summary>
+    /// <summary>The message was sent to another peer, which relays it to the original peer.</summary>
     Relayed,
 
     /// <summary>The message was refused.</summary>

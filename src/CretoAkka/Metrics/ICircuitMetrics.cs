@@ -1,7 +1,7 @@
 namespace CretoAkka.Metrics;
 
 /// <summary>
-/// How a call, or a health check of a session, ended: the label <c>status</c> of the latency histogram.
+/// How a call or a session's health check ended. This is the <c>status</c> label of the latency histogram.
 /// </summary>
 public enum LatencyStatus
 {
@@ -16,8 +16,8 @@ public enum LatencyStatus
 }
 
 /// <summary>
-/// Exports the numbers of all circuits to a metrics system. Implement it to use a system that the library does not
-/// know, and pass it to <see cref="PeerCircuits.ExportTo"/>.
+/// Exports the metrics of all circuits to a metrics system. To use a system that the library does not support,
+/// implement this interface and pass the implementation to <see cref="PeerCircuits.ExportTo"/>.
 /// </summary>
 /// <remarks>
 /// Implementations must be thread-safe and must not throw. <see cref="PeerCatalogue"/> and <see cref="NodeCatalogue"/>
@@ -26,7 +26,7 @@ public enum LatencyStatus
 public interface ICircuitMetrics
 {
     /// <summary>Adds the node. Called once, before the first peer is added. The default does nothing.</summary>
-    /// <param name="facts">Returns the current numbers of the node. Any thread may call it at any time.</param>
+    /// <param name="facts">Returns a current snapshot of the node. Any thread may call it at any time.</param>
     void AddNode(Func<NodeFacts> facts)
     {
     }
@@ -34,9 +34,9 @@ public interface ICircuitMetrics
     /// <summary>Adds a peer.</summary>
     /// <param name="peer">The name of the peer.</param>
     /// <param name="facts">
-    /// Returns the current numbers of the peer. Any thread may call it, until the peer is removed.
+    /// Returns a current snapshot of the peer. Any thread may call it until the peer is removed.
     /// </param>
-    /// <returns>Receives the latencies of the peer.</returns>
+    /// <returns>The object that will receive the latencies of the peer.</returns>
     IPeerMetrics Add(PeerId peer, Func<PeerFacts> facts);
 
     /// <summary>Removes a peer.</summary>
@@ -48,10 +48,10 @@ public interface ICircuitMetrics
 public interface IPeerMetrics
 {
     /// <summary>
-    /// Records the latency of a call, or of a session's health check: a message that the peer must acknowledge in time.
-    /// Every call runs this method, so it must be fast and should allocate nothing.
+    /// Records the latency of a call or of a session's health check (a message that the peer must acknowledge in time).
+    /// This method runs for every call, so it must be fast and should not allocate.
     /// </summary>
-    /// <param name="latency">How long it took.</param>
-    /// <param name="status">How it ended.</param>
+    /// <param name="latency">How long the call or health check took.</param>
+    /// <param name="status">How the call or health check ended.</param>
     void Observe(TimeSpan latency, LatencyStatus status);
 }

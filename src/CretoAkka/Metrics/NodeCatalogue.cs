@@ -21,7 +21,7 @@ public static class NodeCatalogue
         PendingOutcome.ShutDown,
     ];
 
-    /// <summary>All series. Those of one metric follow each other.</summary>
+    /// <summary>All series. The series of one metric are adjacent in the list.</summary>
     public static IReadOnlyList<NodeMetric> All { get; } =
     [
         .. Enum.GetValues<CircuitState>().Select(state => Now(

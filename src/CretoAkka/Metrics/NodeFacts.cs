@@ -3,7 +3,7 @@ using CretoAkka.Quorums;
 
 namespace CretoAkka.Metrics;
 
-/// <summary>The numbers that belong to the node, not to a single peer. Immutable.</summary>
+/// <summary>A snapshot of the metrics that belong to the node, not to a single peer. Immutable.</summary>
 public sealed record NodeFacts
 {
     /// <summary>The membership, and which members are isolated.</summary>
@@ -13,7 +13,7 @@ public sealed record NodeFacts
     public Counts<CircuitState> Peers { get; init; }
 
     /// <summary>
-    /// The number of messages from other nodes that failed authentication and were dropped, whichever peer they named.
+    /// The number of messages from other nodes that failed authentication and were dropped, summed over all senders.
     /// </summary>
     public long Unauthenticated { get; init; }
 
@@ -23,13 +23,14 @@ public sealed record NodeFacts
     public MessageStats Held { get; init; } = MessageStats.Nothing;
 
     /// <summary>
-    /// The number of messages that this node refused to send, because their peer is unknown and no more peers may be
-    /// added.
+    /// The number of messages that this node refused to send because they were addressed to an unknown peer and no more
+    /// peers could be added.
     /// </summary>
     public long Strangers { get; init; }
 
     /// <summary>
-    /// The weight of the suspected members: those that would be isolated if the protocol tolerated more.
+    /// The total weight of the suspected members. A suspected member is failing, but is not isolated because the
+    /// isolation budget does not allow it.
     /// </summary>
     public Int128 Suspected => WeightOf(Quorum.Suspected);
 

@@ -21,7 +21,7 @@ public static class PeerCatalogue
     private const string Outcome = "{outcome}";
     private const string Message = "{message}";
 
-    /// <summary>All series. Those of one metric follow each other.</summary>
+    /// <summary>All series. The series of one metric are adjacent in the list.</summary>
     public static IReadOnlyList<PeerMetric> All { get; } =
     [
         .. new[] { Outcomes(), Position(), Isolation(), Messages(), Session() }
@@ -29,8 +29,8 @@ public static class PeerCatalogue
             .Select(metric => metric with { IsDetail = !IsBasic(metric) }),
     ];
 
-    // Selects the metrics that alerts and overviews need. With thousands of peers, a scrape of all metrics would exceed
-    // the timeout of Prometheus.
+    // Selects the metrics that alerts and overviews need, which are exported for every peer. With thousands of peers,
+    // exporting all metrics for every peer would exceed the scrape timeout of Prometheus.
     private static bool IsBasic(PeerMetric metric) => metric.Name[Prefix.Length..] switch
     {
         "state" or "suspected" or "adaptive_timeout_seconds" => true,
@@ -141,8 +141,8 @@ public static class PeerCatalogue
         _ => messages.Normal,
     };
 
-    // For peers that share one series, open wins over half-open, and half-open over closed. So an alert on open
-    // circuits includes these peers.
+    // Merges the states of peers that share one series. Open takes precedence over half-open, and half-open over
+    // closed, so an alert on open circuits fires if any of these peers has an open circuit.
     private static double Worse(double a, double b) =>
         a == (int)CircuitState.Open || b == (int)CircuitState.Open ? (int)CircuitState.Open : Math.Max(a, b);
 }

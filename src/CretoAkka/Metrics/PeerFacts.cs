@@ -7,27 +7,27 @@ namespace CretoAkka.Metrics;
 /// <summary>The state of one peer, and its counters since it was added. Immutable.</summary>
 public sealed record PeerFacts
 {
-    /// <summary>The state and the counters of its circuit.</summary>
+    /// <summary>The state and the counters of the peer's circuit.</summary>
     public CircuitStats Circuit { get; init; }
 
-    /// <summary>The messages that wait for it, and how the others ended.</summary>
+    /// <summary>Statistics of the messages that wait for the peer, and the outcomes of earlier messages.</summary>
     public MessageStats Messages { get; init; } = MessageStats.Nothing;
 
-    /// <summary>How long a call to it may take now.</summary>
+    /// <summary>The current timeout for a call to the peer.</summary>
     public TimeSpan Timeout { get; init; }
 
-    /// <summary>The changes of its circuit's state, by kind.</summary>
+    /// <summary>The number of state changes of the circuit, by kind.</summary>
     public Counts<TransitionKind> Transitions { get; init; }
 
-    /// <summary>What happened to calls and messages while its circuit was not closed, by kind.</summary>
+    /// <summary>What happened to calls and messages while the circuit was not closed, by kind.</summary>
     public Counts<FallbackKind> Fallbacks { get; init; }
 
     /// <summary>The proven faults of the peer, by kind.</summary>
     public Counts<EvidenceKind> Evidence { get; init; }
 
     /// <summary>
-    /// How often the peer was not isolated because no more members may be, by reason. The counter of None is always
-    /// zero.
+    /// How often the isolation budget refused to isolate the peer, by reason. The count for
+    /// <see cref="IsolationRefusal.None"/> is always zero.
     /// </summary>
     public Counts<IsolationRefusal> Refusals { get; init; }
 }

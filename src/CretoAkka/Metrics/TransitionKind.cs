@@ -11,16 +11,20 @@ public enum TransitionKind
     /// <summary>The open period, a forced state or a quarantine ended, or the peer answered a ping.</summary>
     OpenToHalfOpen,
 
-    /// <summary>An operator or a change of mode closed the circuit, or it was evicted for a worse peer.</summary>
+    /// <summary>
+    /// An operator or a change of mode closed the circuit, or the circuit lost its slot in the isolation budget to a
+    /// less healthy peer.
+    /// </summary>
     OpenToClosed,
 
     /// <summary>
-    /// A probe failed, too few probes succeeded in time, or the circuit was opened by an operator or on a proven fault.
+    /// A probe failed, too few probes succeeded in time, an operator opened the circuit, or the peer was proven faulty.
     /// </summary>
     HalfOpenToOpen,
 
     /// <summary>
-    /// Enough probes succeeded, an operator or a change of mode closed the circuit, or it was evicted for a worse peer.
+    /// Enough probes succeeded, an operator or a change of mode closed the circuit, or the circuit lost its slot in the
+    /// isolation budget to a less healthy peer.
     /// </summary>
     HalfOpenToClosed,
 }

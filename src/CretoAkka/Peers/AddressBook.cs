@@ -4,7 +4,9 @@ using Akka.Actor;
 
 namespace CretoAkka.Peers;
 
-/// <summary>Maps node addresses to peers. Any thread may read it, and one at a time may change it.</summary>
+/// <summary>
+/// Maps node addresses to peers. Any thread may read the map, but only one thread at a time may change it.
+/// </summary>
 internal sealed class AddressBook
 {
     private readonly Dictionary<PeerId, Address> _addresses = [];
@@ -31,6 +33,6 @@ internal sealed class AddressBook
             _peers.TryRemove(address, out _);
     }
 
-    /// <summary>Returns the peers at an address, in the order in which they got it.</summary>
+    /// <summary>Returns the peers at an address, in the order in which they were given that address.</summary>
     public ImmutableList<PeerId> At(Address address) => _peers.GetValueOrDefault(address, []);
 }

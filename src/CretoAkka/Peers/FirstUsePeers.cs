@@ -4,12 +4,12 @@ using CretoAkka.Gates;
 namespace CretoAkka.Peers;
 
 /// <summary>
-/// The peers that were added on first use, not by the application or its settings. An idle one can be evicted for a new
-/// peer. Not thread-safe.
+/// The peers that were added implicitly on first use, rather than by the application or the settings. Such a peer can
+/// be evicted while it is idle, to make room for a new peer. Not thread-safe.
 /// </summary>
 internal sealed class FirstUsePeers
 {
-    // Limits one search, because scanning many peers would take too long.
+    // The maximum number of peers that one call of FindIdle examines. Scanning all peers could take too long.
     private const int MaxScanned = 100;
 
     private readonly LinkedList<CircuitGate> _gates = [];
@@ -24,7 +24,9 @@ internal sealed class FirstUsePeers
     /// <summary>Adds a peer.</summary>
     public void Add(CircuitGate gate) => _nodes[gate.Peer.Id] = _gates.AddLast(gate);
 
-    /// <summary>Removes a peer, because it has left or the application has added it explicitly.</summary>
+    /// <summary>
+    /// Removes a peer from this set, because the peer has left or the application has now added it explicitly.
+    /// </summary>
     public void Remove(PeerId peer)
     {
         if (_nodes.Remove(peer, out var node))
@@ -32,8 +34,8 @@ internal sealed class FirstUsePeers
     }
 
     /// <summary>
-    /// Returns the least recently used peer that may be evicted; null: there is none. A peer with a running call is
-    /// never evicted, because the outcome of that call would be lost.
+    /// Returns the least recently used of the examined peers that may be evicted, or null if none may be. A peer with a
+    /// running call is never evicted, because the outcome of that call would be lost.
     /// </summary>
     /// <param name="isMember">Whether a peer is a member of the quorum. Members are never evicted.</param>
     /// <param name="called">The gates of all running calls.</param>
@@ -44,7 +46,7 @@ internal sealed class FirstUsePeers
         {
             var node = _gates.First!;
             _gates.RemoveFirst();
-            _gates.AddLast(node); // The next search begins with others.
+            _gates.AddLast(node); // Rotate the list, so that the next search starts with other peers.
             if (IsEvictable(node.Value) && !called.Contains(node.Value) && !isMember(node.Value.Peer.Id)
                 && (idle is null || LastUse(node.Value) < LastUse(idle)))
                 idle = node.Value;
@@ -63,9 +65,9 @@ internal sealed class FirstUsePeers
         gate.Latency.LastAnswer is { } answer && answer > gate.Circuit.EnteredAt ? answer : gate.Circuit.EnteredAt;
 }
 
-/// <summary>Knows which peers are being called, and so are not idle. Thread-safe.</summary>
+/// <summary>Reports which peers have a running call and are therefore not idle. Thread-safe.</summary>
 internal interface IRunningCalls
 {
-    /// <summary>Returns the gates of all peers that have a running permit.</summary>
+    /// <summary>Returns the gates of all peers that have a running call.</summary>
     HashSet<CircuitGate> Called();
 }

@@ -5,8 +5,8 @@ using CretoAkka.Sessions;
 namespace CretoAkka.Peers;
 
 /// <summary>
-/// Receives the session messages of other nodes and passes each to the circuit of its sender, on the thread that
-/// delivers it. This saves the mailbox of the supervisor, which all peers would share. Thread-safe.
+/// Receives the session messages of other nodes and passes each message to the circuit actor of the sending peer, on
+/// the delivering thread. This bypasses the supervisor's mailbox, which all peers would otherwise share. Thread-safe.
 /// </summary>
 /// <remarks>Messages from unknown peers go to the supervisor. Messages of other types become dead letters.</remarks>
 [System.Diagnostics.CodeAnalysis.SuppressMessage(

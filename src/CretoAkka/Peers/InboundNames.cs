@@ -5,15 +5,15 @@ namespace CretoAkka.Peers;
 
 /// <summary>Decides which peer a session message comes from. Thread-safe.</summary>
 /// <remarks>
-/// Usually that is the name in the message. But a node without <c>creto.node</c> has the name of its actor system,
-/// which all nodes of a group may share. Their addresses tell such nodes apart. With keys only the name counts, because
-/// it is signed and the address is not.
+/// Usually the peer is identified by the name in the message. However, a node without <c>creto.node</c> uses the name
+/// of its actor system, which all nodes of a group may share. Such nodes are told apart by their addresses. When
+/// messages are authenticated, only the name is used, because the name is signed and the address is not.
 /// </remarks>
 internal sealed class InboundNames(PeerTable peers, NodeContext node)
 {
     /// <summary>Returns the peer that has sent a message; null if the message has no valid name.</summary>
     /// <param name="message">The message.</param>
-    /// <param name="sender">Its sender on the other node.</param>
+    /// <param name="sender">The actor on the other node that sent the message.</param>
     public PeerId? Of(SessionProtocol.IInbound message, IActorRef? sender)
     {
         var name = message.From;

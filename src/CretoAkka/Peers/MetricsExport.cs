@@ -10,19 +10,20 @@ namespace CretoAkka.Peers;
 /// the peer table.
 /// </summary>
 /// <remarks>
-/// A message can add a peer. A metrics system that fails then is logged, and must not disturb the circuits.
+/// Peers can be added while a message is being handled. An exception from the metrics system is therefore only logged,
+/// so that it cannot disturb the circuits.
 /// </remarks>
 internal sealed class MetricsExport(CircuitMeter? meter, ILoggingAdapter log)
 {
     private ICircuitMetrics? _metrics;
 
     /// <summary>Starts the export to a metrics system.</summary>
-    /// <exception cref="InvalidOperationException">There is one already.</exception>
+    /// <exception cref="InvalidOperationException">A metrics system is already set.</exception>
     public void To(ICircuitMetrics metrics, Func<NodeFacts> facts)
     {
         if (_metrics is not null)
             throw new InvalidOperationException("The circuits of this actor system are already exported.");
-        metrics.AddNode(facts); // First: if it throws, nothing is exported and the caller may try again.
+        metrics.AddNode(facts); // If this throws, _metrics stays null and the caller may try again.
         _metrics = metrics;
     }
 

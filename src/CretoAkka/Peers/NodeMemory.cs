@@ -20,12 +20,12 @@ internal sealed class NodeMemory(PeerTable peers, SharedBudget budget)
     public IReadOnlyDictionary<PeerId, RememberedCircuit> Open => peers.Remember();
 
     /// <summary>
-    /// Restores the state of an earlier process. It applies when this method returns. Peers that are added later get
-    /// their state when they are added.
+    /// Restores the state that an earlier process saved. Known peers have their state when this method returns. Other
+    /// peers get their state when they are added.
     /// </summary>
     public void Restore(IReadOnlyDictionary<PeerId, RememberedCircuit> open, IReadOnlyCollection<string> charged)
     {
-        // Quarantines first, because they have the first claim to the budget.
+        // Restore quarantines first, so that they get slots in the isolation budget before the open circuits do.
         foreach (var peer in charged)
             peers.RecallQuarantine(peer);
         foreach (var (peer, circuit) in open)

@@ -17,18 +17,20 @@ using static CretoAkka.Quorums.QuorumProtocol;
 namespace CretoAkka.Peers;
 
 /// <summary>
-/// The parent of all circuits: <c>/user/creto</c>, or <c>/user/creto.bulk</c> for the instance <c>bulk</c>. Handles
-/// commands about peers, and forwards every other command to the circuit that it names.
+/// The parent of all circuit actors: <c>/user/creto</c>, or <c>/user/creto.bulk</c> for the instance <c>bulk</c>.
+/// Handles the commands that manage peers, and forwards every other command to the circuit named in the command.
 /// </summary>
-/// <remarks>A command for an unknown peer adds that peer, up to <c>max-peers</c>. A query does not.</remarks>
+/// <remarks>A command for an unknown peer adds that peer, up to <c>max-peers</c>. A query never adds a peer.</remarks>
 internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
 {
     private const int TicksPerWindow = 8;
 
-    // Peers' names come from the network, so their number needs a bound.
+    // Limits the set of unknown peers that were logged. Their names come from the network, so the set could otherwise
+    // grow without bound.
     private const int MaxLoggedUnknownPeers = 1000;
 
-    // If the actor of a circuit stops again within this time, the next replacement waits until it has passed.
+    // If a circuit's actor stops within this time after it was started as a replacement, the next replacement is
+    // delayed by this time.
     private static readonly TimeSpan ReplacementPause = TimeSpan.FromSeconds(1);
 
     private readonly HashSet<PeerId> _loggedUnknownPeers = [];
@@ -73,29 +75,30 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     /// <summary>Creates the actor of a circuit as a child of the supervisor. Thread-safe.</summary>
     /// <param name="gate">The gate of the circuit.</param>
     /// <param name="handover">The data that the previous actor of the circuit has left.</param>
-    /// <param name="context">Names the supervisor, and the other actors that circuits share.</param>
+    /// <param name="context">The supervisor and the other actors that all circuits share.</param>
     /// <param name="number">Makes the actor's name unique.</param>
     /// <remarks>
-    /// A message to the supervisor would make <c>AddPeer</c> wait for an answer. With a method, it never blocks, and
-    /// the actor can be used at once.
+    /// This is a method rather than a message to the supervisor, so that <c>AddPeer</c> never waits for a reply and the
+    /// new actor can be used at once.
     /// </remarks>
     public static IActorRef SpawnCircuit(CircuitGate gate, Handover handover, CircuitContext context, long number) =>
         ActorCreation.Create(
             context.Supervisor, CircuitActor.Props(gate, handover, context), CircuitName.Of(gate.Peer.Id, number));
 
-    /// <summary>Lets a circuit continue after an exception, because a restart would lose its timer.</summary>
+    /// <summary>Resumes a circuit's actor after an exception, because a restart would lose the actor's timer.</summary>
     protected override SupervisorStrategy SupervisorStrategy() => new ReportingStrategy(
         static e => e is ActorInitializationException ? Directive.Stop : Directive.Resume,
         static child => new ActorStopped(child));
 
     /// <summary>
-    /// Handles a message. An exception does not stop this actor, because all circuits would stop with it.
+    /// Handles a message and logs any exception. The supervisor must not fail, because all circuit actors would stop
+    /// with it.
     /// </summary>
     protected override bool AroundReceive(Receive receive, object message)
     {
         try
         {
-            // Most messages are for a known peer. They skip the search for a handler by type.
+            // Fast path: most messages are a Send to a known peer, so forward those without looking up a handler.
             if (message is not Send send || _peers.Find(send.Peer) is not { } gate)
                 return base.AroundReceive(receive, message);
             gate.Peer.Actor.Forward(send);
@@ -108,7 +111,8 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     }
 
     /// <summary>
-    /// Ends the messages that are still queued, once all circuits have stopped, so that they are counted.
+    /// Ends the messages that are still queued with the outcome ShutDown, so that the statistics count them. All
+    /// circuit actors have stopped by now.
     /// </summary>
     protected override void PostStop() => _peers.EndMessages();
 
@@ -139,8 +143,8 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
             Answer(new Rejected(command.Peer, reason, null));
     }
 
-    // The actor of the circuit may have been replaced. The new actor does not know the message that its predecessor
-    // sent here.
+    // A circuit actor whose peer has no address sends a message here and expects it back. If that actor was replaced in
+    // the meantime, the new actor does not expect the message, so it is handled as a new command.
     private void Return(CircuitActor.WithoutAddress asked)
     {
         if (_peers.Find(asked.Message.Peer) is { } gate && gate.Peer.Actor.Equals(asked.Circuit))
@@ -155,7 +159,8 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
             Sender.Tell(reply);
     }
 
-    // The sender chooses the name, so it gets no more than a circuit, within the limits.
+    // The remote node chooses the peer name in the message, so the name is not trusted. An unknown name gets a circuit
+    // only within the peer limits, and never evicts another peer.
     private void HandleInbound(SessionProtocol.IInbound message)
     {
         if (_names.Of(message, Sender) is not { } peer)
@@ -247,7 +252,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         }
     }
 
-    // Removes the parameter name, which means nothing to the sender of a command.
+    // Returns the text of an exception without the parameter name, which means nothing to the sender of a command.
     private static string Sentence(Exception e) => e switch
     {
         CretoConfigurationException wrong => string.Join(' ', wrong.Problems.Select(p => p.Sentence)),
@@ -262,7 +267,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         public static readonly BudgetFreed Instance = new();
     }
 
-    /// <summary>This node seems to be isolated from its peers, or reaches them again.</summary>
+    /// <summary>This node has begun or ceased to suspect that it is cut off from its peers.</summary>
     internal sealed record IsolationChanged(bool IsSuspected) : ILocalMessage;
 
     /// <summary>A child actor has stopped.</summary>
@@ -279,7 +284,9 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     }
 }
 
-/// <summary>The methods of <see cref="PeerCircuits"/> that the supervisor calls for messages. Thread-safe.</summary>
+/// <summary>
+/// The methods of <see cref="PeerCircuits"/> that the supervisor calls to execute commands. Thread-safe.
+/// </summary>
 internal interface IPeerCommands
 {
     /// <inheritdoc cref="PeerCircuits.AddPeer(PeerId)"/>
@@ -298,7 +305,9 @@ internal interface IPeerCommands
     CommandReply ReportEvidence(PeerId peer, EvidenceKind kind, object? proof = null);
 }
 
-/// <summary>Names the actors of circuits. Peers may have any name, but actors may not.</summary>
+/// <summary>
+/// Builds the names of circuit actors. A peer name may contain characters that Akka forbids in an actor name.
+/// </summary>
 internal static class CircuitName
 {
     private const int MaxLength = 120;

@@ -21,8 +21,8 @@ namespace CretoAkka.Peers;
 /// removes them. Thread-safe.
 /// </summary>
 /// <remarks>
-/// A peer is found only when it is complete, so its actor exists. Messages go straight to the mailbox of that actor,
-/// and messages from one thread arrive in the order in which they were sent.
+/// A peer becomes visible to <see cref="Find"/> only after its actor has been created. Messages go straight to the
+/// mailbox of that actor, so messages from one thread arrive in the order in which they were sent.
 /// </remarks>
 internal sealed class PeerTable
 {
@@ -34,14 +34,14 @@ internal sealed class PeerTable
     private readonly IRunningCalls _calls;
     private readonly ILoggingAdapter _log;
 
-    // The lock protects all of these.
+    // The lock _changing protects the following fields.
     private readonly Dictionary<PeerId, Handover> _handovers = [];
-    private readonly Dictionary<IActorRef, CircuitGate> _byActor = []; // Asked once for each peer that is removed.
+    private readonly Dictionary<IActorRef, CircuitGate> _byActor = []; // Lets FindBy avoid a scan of all gates.
     private readonly FirstUsePeers _unnamed = new();
     private readonly HashSet<PeerId> _ownSettings = [];
     private readonly HashSet<PeerId> _namedInCodeFirst = []; // Added in code before the settings named them.
     private readonly HashSet<PeerId> _removedInCode = []; // Removed in code, but still in the settings.
-    private readonly Dictionary<string, long> _watermarks = new(StringComparer.Ordinal); // For peers that come later.
+    private readonly Dictionary<string, long> _watermarks = new(StringComparer.Ordinal); // Kept for peers added later.
     private readonly PeerRecords _records;
     private long _actors;
     private bool _hasLoggedEviction;
@@ -74,14 +74,16 @@ internal sealed class PeerTable
     public IEnumerable<CircuitGate> Gates => _gates.Select(pair => pair.Value);
 
     /// <summary>
-    /// The names of all peers. Reading them applies no elapsed time to the circuits, unlike other readings.
+    /// The names of all peers. Unlike reading statistics, reading the names does not advance any circuit's time.
     /// </summary>
     public IReadOnlyCollection<PeerId> Names => [.. _gates.Keys];
 
     /// <summary>Sets the context of the circuits. Must be called before the first peer is added.</summary>
     public void Open(CircuitContext context) => _context = context;
 
-    /// <summary>The actor that finds other peers for messages.</summary>
+    /// <summary>
+    /// The actor that redirects messages to other peers while the circuit of their addressee is open.
+    /// </summary>
     public IActorRef Router => _context.Fallback;
 
     /// <summary>The gate of a peer; null if the peer is unknown.</summary>
@@ -95,14 +97,16 @@ internal sealed class PeerTable
     /// <summary>Returns the gate of a peer, and adds the peer if it is unknown.</summary>
     /// <param name="peer">The peer.</param>
     /// <param name="named">
-    /// Set if the application names the peer explicitly; changes the settings that a new peer starts with. Null: the
-    /// peer is added on first use.
+    /// Not null if the application adds the peer explicitly. The function adjusts the settings that a new peer starts
+    /// with. Null if the peer is added implicitly, on first use.
     /// </param>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers can be added.</exception>
     public CircuitGate GetOrAdd(PeerId peer, Func<PeerSettings, PeerSettings>? named = null) =>
         TryGetOrAdd(peer, named) ?? throw Full(peer);
 
-    /// <summary>Adds a peer as the settings have it, even if the application had removed it.</summary>
+    /// <summary>
+    /// Adds a peer with its configured settings, even if the application had removed the peer earlier.
+    /// </summary>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers can be added.</exception>
     public void Add(PeerId peer)
     {
@@ -116,22 +120,22 @@ internal sealed class PeerTable
     }
 
     /// <summary>
-    /// Returns the gate of a peer, and adds the peer if it is unknown; null if no more peers can be added. At the
-    /// limit, an idle peer that was added on first use is evicted.
+    /// Returns the gate of a peer, and adds the peer if it is unknown. At the peer limit, an idle peer that was added
+    /// on first use is evicted to make room. Returns null if there is still no room.
     /// </summary>
     public CircuitGate? TryGetOrAdd(PeerId peer, Func<PeerSettings, PeerSettings>? named = null) =>
         named is null && _gates.TryGetValue(peer, out var gate) ? gate : TryAdd(peer, named, mayEvict: true);
 
     /// <summary>
-    /// Does the same for a peer that another node names. No peer is evicted for it, so made-up names cannot replace
-    /// the peers of this node.
+    /// Returns the gate of a peer that is named in a message from another node, and adds the peer if there is room. No
+    /// peer is evicted, so made-up names cannot displace the peers of this node.
     /// </summary>
     public CircuitGate? TryGetOrAddInbound(PeerId peer) =>
         _gates.TryGetValue(peer, out var gate) ? gate : TryAdd(peer, named: null, mayEvict: false);
 
     /// <summary>
-    /// Returns a peer's gate, and never adds the peer. An unknown peer gets a temporary gate without an actor, metrics
-    /// or a budget slot, or null if there would be no room to add it.
+    /// Returns a peer's gate without adding the peer. For an unknown peer, returns a temporary gate that has no actor,
+    /// metrics or budget slot, or null if there would be no room to add the peer.
     /// </summary>
     public CircuitGate? Peek(PeerId peer)
     {
@@ -154,8 +158,8 @@ internal sealed class PeerTable
         : new(peer, _settings.Quorum.MaxUnknownPeers, "creto.quorum.max-unknown-peers");
 
     /// <summary>
-    /// Returns why a peer receives no messages and what to do. The reason may be a misspelled name, so it suggests a
-    /// similar one.
+    /// Returns a text that explains why messages cannot be sent to a peer and how to fix that. The peer's name may be
+    /// misspelled, so the text suggests a similar known name.
     /// </summary>
     public string WhyNoAddress(PeerId peer)
     {
@@ -185,7 +189,9 @@ internal sealed class PeerTable
 
     /// <summary>Changes the transport that the application gave a peer.</summary>
     /// <param name="gate">The gate of the peer.</param>
-    /// <param name="change">Returns the new transport for the present one, which is null if there is none.</param>
+    /// <param name="change">
+    /// Receives the current transport, or null if the peer has none, and returns the new transport.
+    /// </param>
     /// <exception cref="ArgumentException">The peer has an address, or another kind of transport.</exception>
     public void Connect(CircuitGate gate, Func<IPeerTransport?, IPeerTransport> change)
     {
@@ -200,8 +206,10 @@ internal sealed class PeerTable
         }
     }
 
-    /// <summary>Removes a peer. Its record is kept for a while, in case it comes back.</summary>
-    /// <returns>Whether it was known.</returns>
+    /// <summary>
+    /// Removes a peer. The state of its circuit is kept for a while, in case the peer is added again.
+    /// </summary>
+    /// <returns>Whether the peer was known.</returns>
     public bool Remove(PeerId peer)
     {
         lock (_changing)
@@ -228,7 +236,7 @@ internal sealed class PeerTable
     }
 
     /// <summary>
-    /// Returns the circuits that opened by themselves and are not closed yet, also those of peers that were removed.
+    /// Returns the circuits that opened automatically and are not closed yet, including the circuits of removed peers.
     /// </summary>
     public IReadOnlyDictionary<PeerId, RememberedCircuit> Remember()
     {
@@ -242,7 +250,10 @@ internal sealed class PeerTable
         }
     }
 
-    /// <summary>Restores a quarantine that another process remembered, now or when the peer is added.</summary>
+    /// <summary>
+    /// Restores a quarantine that an earlier process saved. For an unknown peer, the quarantine applies when the peer
+    /// is added.
+    /// </summary>
     public void RecallQuarantine(PeerId peer)
     {
         lock (_changing)
@@ -252,7 +263,9 @@ internal sealed class PeerTable
         }
     }
 
-    /// <summary>Restores a circuit that another process remembered, now or when the peer is added.</summary>
+    /// <summary>
+    /// Restores a circuit that an earlier process saved. For an unknown peer, the state applies when the peer is added.
+    /// </summary>
     public void Recall(PeerId peer, RememberedCircuit circuit)
     {
         lock (_changing)
@@ -273,7 +286,7 @@ internal sealed class PeerTable
     }
 
     /// <summary>
-    /// Starts a new actor for a circuit whose actor has stopped. It continues where the first one stopped.
+    /// Starts a new actor for a circuit whose actor has stopped. The new actor takes over the state of the old actor.
     /// </summary>
     public void ReplaceActor(CircuitGate gate)
     {
@@ -367,10 +380,12 @@ internal sealed class PeerTable
     }
 
     /// <summary>
-    /// Applies other settings of the node. Adds the peers that are new in them, and removes those that are gone, except
-    /// peers that the application had added before the settings named them.
+    /// Replaces the settings of the node. Adds the peers that are new in the settings, and removes the peers that are
+    /// no longer listed. A peer that the application added before the settings listed it is not removed.
     /// </summary>
-    /// <param name="settings">Valid settings. They may differ only in what a running node can apply.</param>
+    /// <param name="settings">
+    /// Valid settings. They may differ from the current settings only in values that can change at run time.
+    /// </param>
     public void Replace(CretoSettings settings)
     {
         lock (_changing)
@@ -432,7 +447,7 @@ internal sealed class PeerTable
             if (_gates.TryGetValue(peer, out var gate))
             {
                 if (named is not null)
-                    _unnamed.Remove(peer); // It was used before the application named it.
+                    _unnamed.Remove(peer); // The peer was added on first use and is now added explicitly.
                 return gate;
             }
             var isConfigured = IsConfigured(peer);
@@ -450,23 +465,26 @@ internal sealed class PeerTable
             _handovers[peer] = new Handover();
             Start(gate);
             _context.Latency.Tell(new LatencyActor.Track(gate));
-            // Other threads may use the peer as soon as they find it. Any other peer must be found before it opens,
-            // because the budget may want its slot back.
+            // Other threads can use the peer as soon as it is in _gates. A peer that is proven faulty is therefore
+            // quarantined before it is published. Any other peer is published before its circuit is restored, because
+            // an open circuit holds a budget slot, and the budget must be able to find the gate to evict it.
             var isCharged = _budget.Charges.Contains(peer.Value);
             if (isCharged)
-                Remember(gate);
+                RestoreState(gate);
             _gates[peer] = gate;
             if (gate.Peer.Address is { } address)
                 Addresses.Put(peer, address);
             _count++;
             if (!isCharged)
-                Remember(gate);
+                RestoreState(gate);
             return gate;
         }
     }
 
-    // All nodes may share one file that lists all of them. A node takes calls under its own name, but no messages,
-    // unless the application adds it with an address. Likewise, a removed peer that returns on first use gets none.
+    // Drops the configured address in two cases. First, all nodes may share one file that lists every node, so this
+    // node may find itself in the settings. It then sends no messages to itself unless the application adds it with an
+    // address. Second, a peer that the application removed must not regain its address when it is added again on first
+    // use.
     private PeerSettings SettingsOf(PeerId peer) => IsSelf(peer) || _removedInCode.Contains(peer)
         ? _settings.For(peer) with { Address = null }
         : _settings.For(peer);
@@ -486,7 +504,7 @@ internal sealed class PeerTable
             gate.Peer.Actor.Tell(new AdvanceWatermark(lane, instance));
     }
 
-    private void Remember(CircuitGate gate)
+    private void RestoreState(CircuitGate gate)
     {
         if (_records.Remove(gate.Peer.Id, _clock.Now) is { } record)
             gate.Recall(record);
@@ -494,12 +512,12 @@ internal sealed class PeerTable
             gate.Quarantine();
     }
 
-    // Called under the lock of the gate. All gates share this method, so none needs a delegate of its own.
+    // Called under the gate's lock. The gate is a parameter so that no closure is needed for each gate.
     private void Notify(CircuitGate gate, IGateNotice notice) =>
         (notice is EvidenceStands ? _context.Supervisor : gate.Peer.Actor).Tell(notice, ActorRefs.NoSender);
 
-    // If members are declared, peers that are not members and were added on first use have a limit of their own. The
-    // answer assumes that "leaving" of them are evicted first.
+    // Once a membership is declared, non-members that were added on first use have a separate limit, max-unknown-peers.
+    // The result assumes that "leaving" such peers are evicted first.
     private bool HasRoomFor(PeerId peer, bool isNamed, int leaving = 0)
     {
         if (_count - leaving >= _settings.MaxPeers)

@@ -9,18 +9,18 @@ using CretoAkka.Sessions;
 namespace CretoAkka.Peers;
 
 /// <summary>
-/// Turns events of Akka.Remote into hints for the circuits of the peers concerned. It also tells them when their last
-/// connection has ended. The circuit limits how often a hint has an effect.
+/// Turns events of Akka.Remote into hints for the circuits of the affected peers. It also notifies a circuit when the
+/// last connection to its peer has ended. Each circuit limits how often a hint has an effect.
 /// </summary>
 /// <remarks>
-/// Also reports quarantines. If Akka.Remote has quarantined a connection, it refuses every new one between the same two
-/// processes, so the circuits cannot close before one of the processes restarts.
+/// This actor also reports quarantines. After Akka.Remote has quarantined a connection, it refuses every new connection
+/// between the same two processes, so the circuit cannot close until one of the processes restarts.
 /// </remarks>
 internal sealed class RemoteSensor : ReceiveActor, IWithTimers
 {
-    // The node that has quarantined the other one refuses its connections at once. A connection that lasts this long is
-    // accepted, so one of the processes has restarted.
-    private static readonly TimeSpan Accepted = TimeSpan.FromSeconds(1);
+    // While a quarantine lasts, new connections are refused immediately. If a new connection is not refused within this
+    // time, one of the two processes must have restarted, and the quarantine is over.
+    private static readonly TimeSpan AcceptedAfter = TimeSpan.FromSeconds(1);
 
     private readonly bool _usesPassiveConnections =
         Context.System.Settings.Config.GetBoolean("akka.remote.use-passive-connections");
@@ -49,7 +49,7 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
         Receive<AssociationEvent>(m => Hint(m.RemoteAddress, PeerHint.MayBeGone));
         Receive<QuarantinedEvent>(m => Quarantine(m.Address, byPeer: false));
         Receive<ThisActorSystemQuarantinedEvent>(m => Quarantine(m.RemoteAddress, byPeer: true));
-        Receive<RemotingLifecycleEvent>(_ => { }); // The rest is about this node.
+        Receive<RemotingLifecycleEvent>(_ => { }); // The other events concern no particular peer.
         Receive<ConnectionAccepted>(m => EndQuarantine(m.Peer));
     }
 
@@ -70,7 +70,8 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
             Context.Parent.Tell(new ChannelProtocol.Hinted(peer, hint));
     }
 
-    // A node sends only over the connection that it has opened, unless Akka's passive connections are on.
+    // A node sends only over connections that it has opened itself, unless Akka's passive connections are on. Without
+    // them, the end of an inbound connection does not affect sending.
     private void Disassociate(Address address, bool isInbound)
     {
         Hint(address, PeerHint.MayBeGone);
@@ -96,10 +97,11 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
         }
         Hint(address, PeerHint.MayBeBack);
         foreach (var peer in _book.At(address).Where(peer => _find(peer) is { Peer.NeedsRestart: true }))
-            Timers.StartSingleTimer(peer, new ConnectionAccepted(peer), Accepted);
+            Timers.StartSingleTimer(peer, new ConnectionAccepted(peer), AcceptedAfter);
     }
 
-    // A node that was quarantined by the other one hears of it again at each attempt to connect.
+    // If the peer has quarantined this node, Akka.Remote repeats the event at each attempt to connect. Only the first
+    // event is logged and published.
     private void Quarantine(Address address, bool byPeer)
     {
         Hint(address, PeerHint.MayBeGone);

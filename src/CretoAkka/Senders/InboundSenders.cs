@@ -4,9 +4,11 @@ using CretoAkka.Payloads;
 
 namespace CretoAkka.Senders;
 
-/// <summary>Opens the envelopes of one peer, and finds the senders of its messages. Not thread-safe.</summary>
+/// <summary>
+/// Unwraps the messages received from one peer and creates the reference that appears as their sender. Not thread-safe.
+/// </summary>
 /// <param name="peer">The peer.</param>
-/// <param name="isProven">Whether its session has keys.</param>
+/// <param name="isProven">Whether the peer's session is authenticated with keys.</param>
 internal sealed class InboundSenders(Peer peer, bool isProven)
 {
     private readonly IActorRef _target =
@@ -18,7 +20,9 @@ internal sealed class InboundSenders(Peer peer, bool isProven)
     private (string? Enveloped, RouteEnvelope Envelope, string Manifest, IActorRef? Sender) _last;
 
     /// <summary>Takes a message out of its envelope, if it has one.</summary>
-    /// <returns>The message, its sender, and the token of its recipient; 0: it is for the target actor.</returns>
+    /// <returns>
+    /// The message, its sender, and the token of its recipient. The token is 0 if the message is for the target actor.
+    /// </returns>
     public (Payload Payload, IActorRef Sender, ulong To) Open(in Payload payload)
     {
         if (payload.Serializer != RouteEnvelope.Number)
@@ -26,7 +30,7 @@ internal sealed class InboundSenders(Peer peer, bool isProven)
         if (payload.Manifest != _last.Enveloped)
         {
             if (RouteEnvelope.Read(payload.Manifest) is not var (read, manifest))
-                return (payload, _target, 0); // No serializer has its number, so it is refused.
+                return (payload, _target, 0); // Malformed. No serializer has the envelope's ID, so it is refused later.
             _last = (payload.Manifest, read, manifest, null);
         }
         var envelope = _last.Envelope;

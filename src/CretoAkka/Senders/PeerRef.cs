@@ -10,12 +10,14 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Senders;
 
 /// <summary>
-/// Stands in for an actor of a peer: its target actor, or the sender of one of its messages. Messages of the
-/// application that are told to it are sent through the circuit. All others go to the actor of the circuit.
+/// A local proxy for an actor on a peer: either the peer's target actor, or the sender of a message from the peer.
+/// Application messages told to this reference are sent to the peer through the circuit. All other messages go to the
+/// circuit's actor.
 /// </summary>
 /// <remarks>
-/// No path resolves to this class. The reference for the target has the path of the circuit's actor, which sends
-/// nothing that it gets by path. So another node cannot have its messages sent under the keys of this one.
+/// No actor path resolves to this reference. The proxy for the target actor shares the path of the circuit's actor, and
+/// that actor never sends on a message that reaches it by path. Another node therefore cannot use the path to have its
+/// messages sent with this node's keys.
 /// </remarks>
 [SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
 internal sealed class PeerRef : StandInRef
@@ -29,7 +31,7 @@ internal sealed class PeerRef : StandInRef
     /// <summary>The name of the peer.</summary>
     public PeerId Peer => _peer.Id;
 
-    /// <summary>Whether this is the sender of a message that came in a session with keys.</summary>
+    /// <summary>Whether this reference is the sender of a message that arrived in an authenticated session.</summary>
     public bool IsProven { get; private init; }
 
     private bool IsAsk { get; init; }
@@ -41,11 +43,16 @@ internal sealed class PeerRef : StandInRef
     public static IActorRef Of(Peer peer) =>
         peer.Reference ?? peer.KeepReference(new PeerRef(peer, peer.Actor.Path, token: 0));
 
-    /// <summary>Returns the sender of a message of a peer.</summary>
+    /// <summary>Returns the reference that appears as the sender of a message received from a peer.</summary>
     /// <param name="peer">The peer.</param>
-    /// <param name="token">The token under which the peer knows the sender; 0: it is the target actor.</param>
-    /// <param name="isAsk">Whether the sender is an <c>Ask</c>. Its path says so, as that of Akka's does.</param>
-    /// <param name="isProven">Whether the message came in a session with keys.</param>
+    /// <param name="token">
+    /// The token that identifies the sender on the peer's node. 0 means the peer's target actor.
+    /// </param>
+    /// <param name="isAsk">
+    /// Whether the sender is an <c>Ask</c>. If so, the reference gets a path under <c>/temp</c>, like Akka's own
+    /// <c>Ask</c> references.
+    /// </param>
+    /// <param name="isProven">Whether the message arrived in an authenticated session.</param>
     public static PeerRef SenderOf(Peer peer, ulong token, bool isAsk, bool isProven)
     {
         var (circuit, name) = (Of(peer).Path, token.ToString("x16", CultureInfo.InvariantCulture));
@@ -53,7 +60,9 @@ internal sealed class PeerRef : StandInRef
         return new(peer, path, token) { IsProven = isProven, IsAsk = isAsk && token != 0 };
     }
 
-    /// <summary>Returns whether a message is for the actor of a circuit, and is never sent to its peer.</summary>
+    /// <summary>
+    /// Returns whether a message is meant for the circuit's actor and must never be sent to the peer.
+    /// </summary>
     public static bool IsForCircuit(object? message) => message is null
         || PayloadCodec.IsControlMessage(message)
         || message is IReply or ActorIdentity or ListenerMessage
@@ -73,11 +82,12 @@ internal sealed class PeerRef : StandInRef
 }
 
 /// <summary>
-/// The sender of a message that another peer has relayed. It equals no <see cref="PeerRef"/>, because otherwise the
-/// author could vote as the relay. Commands go to the circuit of the relay.
+/// The sender of a message that one peer wrote and another peer relayed. This reference equals no
+/// <see cref="PeerRef"/>, because otherwise the application could count the author's message as a vote of the relaying
+/// peer. Commands go to the circuit of the relaying peer.
 /// </summary>
 /// <param name="carrier">The peer that has relayed the message.</param>
-/// <param name="refuse">Reports a reply, which has no way to the author.</param>
+/// <param name="refuse">Reports a reply as undeliverable, because there is no route back to the author.</param>
 [SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
 internal sealed class RelayedSender(Peer carrier, Action<object> refuse)
     : StandInRef(PeerRef.Of(carrier).Path / "relayed", carrier.Actor)
@@ -96,8 +106,8 @@ internal sealed class RelayedSender(Peer carrier, Action<object> refuse)
 }
 
 /// <summary>
-/// The sender that a peer sees if it is an actor of this node. Its replies go to the original sender, and its commands
-/// to its circuit.
+/// The sender reference that a peer sees when the peer is an actor of this node. Replies told to this reference go to
+/// the original sender, and commands go to the peer's circuit.
 /// </summary>
 /// <param name="peer">The peer.</param>
 /// <param name="target">The actor of the peer.</param>
@@ -108,7 +118,9 @@ internal sealed class LocalSender(Peer peer, IActorRef target, IActorRef origin)
     /// <inheritdoc/>
     protected override IActorRef Actor => origin;
 
-    /// <summary>Returns whether this reference can be used for another message.</summary>
+    /// <summary>
+    /// Returns whether this reference can be reused for a message with the given target and original sender.
+    /// </summary>
     public bool IsFor(IActorRef otherTarget, IActorRef otherOrigin) =>
         ReferenceEquals(target, otherTarget) && ReferenceEquals(origin, otherOrigin);
 

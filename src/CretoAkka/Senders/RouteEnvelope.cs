@@ -6,43 +6,52 @@ using CretoAkka.Payloads;
 namespace CretoAkka.Senders;
 
 /// <summary>
-/// What a message says about its sender and its recipient. It travels in front of the manifest, so the bytes of a
-/// broadcast are still shared by all peers. A peer may forge every field.
+/// A header that identifies the sender and the recipient of a message. The envelope is prepended to the manifest rather
+/// than to the payload, so all peers can share the serialized bytes of a broadcast. A peer can forge every field.
 /// </summary>
-/// <param name="Serializer">The number of the message's own serializer.</param>
-/// <param name="From">The token of the sender; 0: there is no sender.</param>
-/// <param name="FromPath">The hash of the sender's path, by which the receiver recognizes its target actor.</param>
-/// <param name="To">The token of the recipient; 0: the target actor.</param>
-/// <param name="IsAsk">Whether the sender takes one reply only.</param>
+/// <param name="Serializer">The ID of the serializer of the wrapped message.</param>
+/// <param name="From">The token of the sender. 0 if the message has no sender.</param>
+/// <param name="FromPath">
+/// The hash of the sender's path. The receiving node uses it to recognize that the sender is the peer's target actor.
+/// </param>
+/// <param name="To">The token of the recipient. 0 means the target actor.</param>
+/// <param name="IsAsk">Whether the sender is an <c>Ask</c>, which accepts only one reply.</param>
 internal readonly record struct RouteEnvelope(int Serializer, ulong From, ulong FromPath, ulong To, bool IsAsk)
 {
-    /// <summary>The number that marks a message with an envelope, in place of that of its serializer.</summary>
+    /// <summary>
+    /// The serializer ID that marks a message with an envelope. It is sent instead of the ID of the real serializer.
+    /// </summary>
     public const int Number = 38_273;
 
     /// <summary>The lowest wire version that reads envelopes.</summary>
     public const int MinVersion = 4;
 
-    /// <summary>The size of an envelope.</summary>
+    /// <summary>The length of an encoded envelope, in characters.</summary>
     public const int Characters = Bytes / 3 * 4;
 
-    // Little-endian: From, FromPath, To, Serializer, and two bytes of flags. In Base64 it has no padding.
+    // The layout is From, FromPath, To, Serializer and two bytes of flags, all little-endian. 30 bytes encode to Base64
+    // without padding.
     private const int Bytes = 30;
 
     /// <summary>Returns how many bytes the envelope of a route may add to a message.</summary>
     public static int SizeFor(Route? route) => route is null ? 0 : Characters;
 
-    /// <summary>Returns the 64-bit FNV-1a hash of a path without an address. It is the same in every process.</summary>
+    /// <summary>
+    /// Returns the 64-bit FNV-1a hash of a path that has no address. The hash is the same in every process.
+    /// </summary>
     public static ulong HashOf(string path) =>
         path.Aggregate(0xcbf29ce484222325, static (hash, c) => unchecked((hash ^ c) * 0x100000001b3));
 
-    /// <summary>Returns the hash of a path, whatever its address.</summary>
+    /// <summary>Returns the hash of a path, ignoring its address.</summary>
     public static ulong HashOf(ActorPath path) => HashOf("/" + string.Join('/', path.Elements));
 
-    /// <summary>Returns whether a message of a peer is for another actor than the target.</summary>
+    /// <summary>
+    /// Returns whether a message from a peer is a reply, that is, addressed to an actor other than the target actor.
+    /// </summary>
     public static bool IsReply(int serializer, string manifest) =>
         serializer == Number && Read(manifest) is { Envelope.To: not 0 };
 
-    /// <summary>Returns the manifest of a message in this envelope.</summary>
+    /// <summary>Returns a message's manifest with this envelope prepended.</summary>
     public string Write(string manifest)
     {
         Span<byte> bytes = stackalloc byte[Bytes];
@@ -56,7 +65,10 @@ internal readonly record struct RouteEnvelope(int Serializer, ulong From, ulong 
         return string.Concat(text, manifest);
     }
 
-    /// <summary>Returns the envelope at the start of a manifest, and the rest; null if there is none.</summary>
+    /// <summary>
+    /// Splits a manifest into the envelope and the original manifest. Returns null if it does not start with a valid
+    /// envelope.
+    /// </summary>
     public static (RouteEnvelope Envelope, string Manifest)? Read(string manifest)
     {
         Span<byte> bytes = stackalloc byte[Bytes];
@@ -75,13 +87,13 @@ internal readonly record struct RouteEnvelope(int Serializer, ulong From, ulong 
     }
 }
 
-/// <summary>A message to a peer that has a sender, or is a reply.</summary>
+/// <summary>An outgoing message that has a sender or is a reply.</summary>
 internal sealed record RoutedMessage : Outgoing
 {
     /// <summary>Adds a route to a message.</summary>
     /// <param name="message">The message.</param>
     /// <param name="route">The route.</param>
-    /// <param name="enveloped">The manifest with the envelope; null: the message needs none.</param>
+    /// <param name="enveloped">The manifest with the envelope prepended. Null if the message needs no envelope.</param>
     public RoutedMessage(Outgoing message, Route route, string? enveloped)
         : base(message)
     {
@@ -95,8 +107,8 @@ internal sealed record RoutedMessage : Outgoing
     private string? Enveloped { get; }
 
     /// <summary>
-    /// Returns the number and the manifest under which a message is sent. The version of the peer is often not known
-    /// while the message is queued.
+    /// Returns the serializer ID and the manifest to send. The envelope is included only if the peer's wire version
+    /// supports it. This is decided at send time, because the version is often unknown when the message is queued.
     /// </summary>
     public static (int Serializer, string Manifest) HeaderOf(Outgoing message, int? version) =>
         message is RoutedMessage { Enveloped: { } enveloped } && version >= RouteEnvelope.MinVersion

@@ -19,14 +19,17 @@ namespace CretoAkka.Senders;
 /// <item>Back on this node, <c>TargetDispatcher</c> looks the token up with <see cref="ResolveRecipient"/>.</item>
 /// </list>
 /// <para>
-/// A local actor or <c>Ask</c> is watched, and removed when it ends. The sender of a forwarded message is on another
-/// node and cannot be watched. Such a sender is removed with its reply if it is an <c>Ask</c>, and otherwise when newer
-/// senders need its room.
+/// A local actor or <c>Ask</c> is watched, and is removed from the table when it ends. The sender of a forwarded
+/// message may be on another node and then cannot be watched. An unwatched <c>Ask</c> is removed when its reply
+/// arrives. When there are too many unwatched senders, the least recently used sender is removed.
 /// </para>
 /// </remarks>
 internal sealed class SenderTable
 {
-    /// <summary>The maximum number of senders that are not watched. Peers decide how many there are.</summary>
+    /// <summary>
+    /// The maximum number of unwatched senders. They live on other nodes, so without a limit those nodes could make the
+    /// table grow without bound.
+    /// </summary>
     public const int MaxUnwatched = 16_384;
 
     private readonly Dictionary<IActorRef, Entry> _byActor = [];
@@ -49,7 +52,7 @@ internal sealed class SenderTable
     /// <summary>The number of senders.</summary>
     public int Count => _byToken.Count;
 
-    /// <summary>Returns a message with the envelope of its route.</summary>
+    /// <summary>Wraps a message in an envelope for its route, and assigns a token to its sender if necessary.</summary>
     public RoutedMessage Wrap(Outgoing message, Route route)
     {
         var entry = route.Origin is { } origin ? Add(origin, route.Ask is not null) : null;
@@ -58,11 +61,13 @@ internal sealed class SenderTable
         return new(message, route, entry?.Write(envelope, message.Manifest) ?? envelope.Write(message.Manifest));
     }
 
-    /// <summary>Remembers a queued message of an <c>Ask</c>, so that it ends with the <c>Ask</c>.</summary>
+    /// <summary>
+    /// Tracks a queued message of an <c>Ask</c>, so that the message can be dropped when the <c>Ask</c> ends.
+    /// </summary>
     public void Track(IActorRef ask, Pending<Outgoing> message) =>
         (Add(ask, isAsk: true).Questions ??= []).Add(message);
 
-    /// <summary>Returns the recipient of a reply; null if it has ended, or if the token is made up.</summary>
+    /// <summary>Returns the recipient of a reply. Null if the recipient has ended or the token is unknown.</summary>
     public IActorRef? ResolveRecipient(ulong token)
     {
         if (!_byToken.TryGetValue(token, out var entry))
@@ -85,9 +90,12 @@ internal sealed class SenderTable
             _abandoned.AddRange(questions);
     }
 
-    /// <summary>Ends the messages of <c>Ask</c>s that have ended.</summary>
+    /// <summary>Expires the pending messages whose <c>Ask</c> has ended.</summary>
     /// <param name="queue">The queue of the peer.</param>
-    /// <param name="isClosed">Whether the circuit is closed. A message in flight then probably arrives.</param>
+    /// <param name="isClosed">
+    /// Whether the circuit is closed. If so, messages already in flight are not expired, because they will probably
+    /// arrive.
+    /// </param>
     public void EndAbandoned(OutboundQueue<Outgoing> queue, bool isClosed)
     {
         foreach (var question in _abandoned)
@@ -98,7 +106,9 @@ internal sealed class SenderTable
         _abandoned.RemoveAll(static question => question.State == PendingState.Ended);
     }
 
-    /// <summary>Removes all senders, so that living actors do not keep this table in memory.</summary>
+    /// <summary>
+    /// Removes and unwatches all senders. Otherwise the watch on a running actor would keep this table in memory.
+    /// </summary>
     public void Clear()
     {
         foreach (var entry in _byToken.Values.Where(entry => entry.Unwatched is null))
@@ -141,7 +151,8 @@ internal sealed class SenderTable
 
         public bool IsAsk => isAsk;
 
-        // An actor of a third node must not pass for the target actor of this one, although it may have the same path.
+        // The peer uses this hash to recognize this node's target actor. An actor on a third node may have the same
+        // path and must not be mistaken for the target actor, so its hash is 0.
         public ulong PathHash { get; } =
             isAsk || actor.Path.Address.HasGlobalScope ? 0 : RouteEnvelope.HashOf(actor.Path);
 
