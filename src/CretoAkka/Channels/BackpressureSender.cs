@@ -10,8 +10,9 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Channels;
 
 /// <summary>
-/// The caller's side of <c>SendAsync</c>. It uses the credit that the peer's actor has granted, or asks that actor for
-/// room and ends the wait in time. <see cref="WaitingSenders"/> is the actor's side. Thread-safe.
+/// The caller's side of <c>SendAsync</c>. If the circuit's actor has granted credit, the message is sent at once.
+/// Otherwise this class asks the actor for room in the queue, and enforces the timeout of the wait.
+/// <see cref="WaitingSenders"/> is the actor's side. Thread-safe.
 /// </summary>
 internal sealed class BackpressureSender(NodeContext node, NodeClock clock)
 {
@@ -19,15 +20,16 @@ internal sealed class BackpressureSender(NodeContext node, NodeClock clock)
 
     private static readonly MessageTraits DefaultReserved = new() { IsReserved = true };
 
-    // A request in the mailbox of an actor that stops is lost, so the end of the node must find all of them.
+    // All unanswered requests. A request is lost if it is in the mailbox of an actor that stops, so Close uses this set
+    // to fail the requests when the node stops.
     private readonly ConcurrentDictionary<SendRequest, bool> _open = [];
     private volatile bool _isClosed;
 
     /// <summary>Sends a message when its queue has room.</summary>
     /// <param name="message">The message.</param>
-    /// <param name="gate">The gate of its peer; null if the peer cannot be added.</param>
+    /// <param name="gate">The gate of the message's peer. Null if the peer is unknown and cannot be added.</param>
     /// <param name="supervisor">Refuses the message if there is no gate.</param>
-    /// <param name="token">Ends the wait.</param>
+    /// <param name="token">Cancels the wait.</param>
     public ValueTask SendAsync(Send message, CircuitGate? gate, IActorRef supervisor, CancellationToken token)
     {
         if (token.IsCancellationRequested)
@@ -59,7 +61,8 @@ internal sealed class BackpressureSender(NodeContext node, NodeClock clock)
             request.Refuse(Stopped);
     }
 
-    // A message that the actor might refuse, or give to another peer, uses no credit and asks the actor.
+    // Credit is not used for a message that the actor might refuse or redirect to another peer. The caller of such a
+    // message must wait for the actor's decision.
     private static bool TryUseCredit(Send message, SendCredit credit, IActorRef circuit) =>
         message.Traits is { Substitutable: false } traits
         && !(traits.Expiry <= TimeSpan.Zero)

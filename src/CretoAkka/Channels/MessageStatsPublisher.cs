@@ -27,8 +27,8 @@ internal sealed class MessageStatsPublisher(
             node.Publish(new PeerBusy(peer.Id, _published.IsBusy));
     }
 
-    // Saves a snapshot after events that change no counter, such as received frames. The totals need no comparison,
-    // because they are the sums of the three classes.
+    // Avoids allocating a snapshot after events that change no counter, such as received frames. The totals are not
+    // compared, because they are the sums of the three classes.
     private bool IsCurrent(OutboundSession? session) => _published.Outstanding == (session?.Outstanding ?? 0)
         && _published.IsEstablished == (session?.IsEstablished ?? false)
         && _published.Trickled == (session?.SentWhileOpen ?? 0)

@@ -17,8 +17,9 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Channels;
 
 /// <summary>
-/// Drives all traffic to and from one peer. It connects the queue to a transport, passes each event to the part that
-/// handles it, and runs the flush and the timer. Used only by the actor of the peer's circuit, and outlives that actor.
+/// Drives all traffic to and from one peer. The channel connects the queue to a transport, passes each event to the
+/// component that handles it, and schedules the flush and the timer. Used only by the actor of the peer's circuit. If
+/// that actor is replaced, the new actor takes over the channel.
 /// </summary>
 /// <remarks>
 /// A new message goes into the <see cref="SendQueue"/>. At the next flush it passes four layers, from top to bottom:
@@ -32,7 +33,8 @@ namespace CretoAkka.Channels;
 /// </remarks>
 internal sealed class PeerChannel
 {
-    // In messages per second. Without acknowledgements, nothing shows how fast a recovered peer can take its backlog.
+    // In messages per second. A peer without a session sends no acknowledgements that could pace the sender, so its
+    // backlog is sent at a fixed rate after it recovers.
     private const int DefaultPlainDrainRate = 500;
 
     // A burst is sent without waiting for the flush as soon as it fills this many frames.
@@ -81,7 +83,9 @@ internal sealed class PeerChannel
     /// <summary>Hands the channel to an actor that replaces a stopped one.</summary>
     public void Attach(IChannelOwner owner) => (_owner, _isFlushScheduled) = (owner, false);
 
-    /// <summary>Cancels the timers, because the actor stops. A shutdown no longer waits for this channel.</summary>
+    /// <summary>
+    /// Cancels the timers when the actor stops, and tells a running shutdown not to wait for this channel.
+    /// </summary>
     public void Detach()
     {
         _timer.Cancel();
@@ -95,7 +99,9 @@ internal sealed class PeerChannel
         ScheduleFlush();
     }
 
-    /// <summary>Sends a message with the next flush. The parameters and the result are those of the queue.</summary>
+    /// <summary>
+    /// Sends a message with the next flush. See <see cref="SendQueue.Add"/> for the parameters and the result.
+    /// </summary>
     /// <seealso cref="SendQueue.Add"/>
     public IReply? Send(Send message, MessageTraits traits, IActorRef? receiptTo)
     {
@@ -121,7 +127,9 @@ internal sealed class PeerChannel
         return true;
     }
 
-    /// <summary>Wraps a message so that another peer can relay it. Returns null if it cannot be relayed.</summary>
+    /// <summary>
+    /// Wraps a message so that another peer can relay it. Returns null if the message cannot be relayed.
+    /// </summary>
     public RelayedMessage? WrapForRelay(object payload)
     {
         if (Session is not { } session
@@ -198,7 +206,7 @@ internal sealed class PeerChannel
         }
     }
 
-    /// <summary>Makes sure that the actor is woken when <see cref="Advance"/> must be called next.</summary>
+    /// <summary>Sets the timer that wakes the actor for the next call of <see cref="Advance"/>.</summary>
     public void SetTimer()
     {
         var now = _gate.Now;
@@ -206,7 +214,10 @@ internal sealed class PeerChannel
         _timer.Set(_owner.Context, TimerDue.Instance, next, now);
     }
 
-    /// <summary>Handles a new state of the circuit. Only schedules a flush, because sending may throw.</summary>
+    /// <summary>
+    /// Handles a new state of the circuit. Sending is left to a later flush, so that an exception from the transport
+    /// cannot interrupt the transition.
+    /// </summary>
     public void Enter(CircuitState state)
     {
         var now = _gate.Now;
@@ -225,8 +236,8 @@ internal sealed class PeerChannel
     }
 
     /// <summary>
-    /// During a shutdown, checks whether the peer is still worth waiting for. If not, ends the pending messages and
-    /// lets the shutdown continue.
+    /// During a shutdown, checks whether to keep waiting for the peer's acknowledgements. If not, ends the pending
+    /// messages and lets the shutdown continue.
     /// </summary>
     public void CheckShutdown()
     {
@@ -257,7 +268,8 @@ internal sealed class PeerChannel
         return new(_gate, _node, _policy, dispatcher, _anomalies);
     }
 
-    // Hints change when the peer is pinged. A hint never counts as a success or a failure.
+    // Handles indirect news about the peer. These events change when the peer is pinged or probed, and are not outcomes
+    // themselves. A lost connection becomes a failure later, in ConnectionWatch, unless it is replaced in time.
     private void OnHint(object message, TimeSpan now)
     {
         switch (message)
@@ -334,7 +346,8 @@ internal sealed class PeerChannel
         _owner.Context.Self.Tell(FlushDue.Instance);
     }
 
-    // In a long burst the flush is far back in the mailbox, and the connection would be idle until then.
+    // During a long burst, the flush message waits behind many sends in the mailbox, and the connection would be idle
+    // until then. So send as soon as the burst fills several frames.
     private void SendLargeBurst()
     {
         var (messages, bytes) = Queue.Burst;

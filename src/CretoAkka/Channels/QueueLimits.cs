@@ -8,12 +8,13 @@ using CretoAkka.Sessions;
 namespace CretoAkka.Channels;
 
 /// <summary>
-/// Decides which limits apply to one peer's queue, and keeps it within the limit over all peers. Used by the actor of
-/// the peer's circuit only.
+/// Decides which limits apply to one peer's queue, and enforces the byte limit that all queues share. Used only by the
+/// actor of the peer's circuit.
 /// </summary>
 /// <remarks>
-/// While the peer answers, only bytes and age are limited. The number of messages is limited once the peer is cut off.
-/// A session may be wrong about that, so its trips get a grace period.
+/// While the peer answers, only bytes and age are limited. The number of messages is also limited once the circuit has
+/// opened. A session can open the circuit of a healthy peer by mistake, so in that case the limit on the number applies
+/// only after a grace period.
 /// </remarks>
 internal sealed class QueueLimits(CircuitGate gate, NodeContext node, OutboundQueue<Outgoing> queue)
 {
@@ -26,13 +27,16 @@ internal sealed class QueueLimits(CircuitGate gate, NodeContext node, OutboundQu
         ? _openedAt + node.Settings.Fallback.GracePeriod
         : _openedAt;
 
-    /// <summary>Returns when the grace period ends; null if none is running.</summary>
+    /// <summary>Returns when the grace period ends, or null if no grace period is running.</summary>
     public TimeSpan? NextDue(TimeSpan now) => CutOffAt is { } at && at > now ? at : null;
 
     public void Enter(CircuitState state, TimeSpan now) =>
         _openedAt = state == CircuitState.Closed ? null : _openedAt ?? now;
 
-    /// <summary>Limits the number of messages if the peer is cut off, by its circuit or otherwise.</summary>
+    /// <summary>
+    /// Limits the number of messages if the circuit has cut the peer off, or if <paramref name="isCutOffAnyway"/> is
+    /// set.
+    /// </summary>
     public void LimitCount(bool isCutOffAnyway, TimeSpan now) =>
         queue.LimitCount(isCutOffAnyway || (CutOffAt <= now && !gate.Circuit.AdmitsFreely), now);
 
@@ -41,12 +45,12 @@ internal sealed class QueueLimits(CircuitGate gate, NodeContext node, OutboundQu
     {
         LimitCount(isCutOffAnyway, now);
         Count();
-        // A single message of the largest size fits without its overhead.
+        // One message's overhead is subtracted, so that a single message of the maximum size still fits.
         while (node.Queues.IsExceededBy(_counted - Overhead) && queue.DropOldest(now) is not null)
             Count();
     }
 
-    /// <summary>Updates this queue's part of the bytes over all peers.</summary>
+    /// <summary>Updates this queue's contribution to the total bytes of all queues.</summary>
     public void Count()
     {
         if (_counted == queue.Footprint)
@@ -55,7 +59,7 @@ internal sealed class QueueLimits(CircuitGate gate, NodeContext node, OutboundQu
         _counted = queue.Footprint;
     }
 
-    /// <summary>Returns what a sender that waits for room may add to a class.</summary>
+    /// <summary>Returns how many messages and bytes <c>SendAsync</c> may still add to a message class.</summary>
     public (int Messages, long Bytes) RoomFor(MessageClass of)
     {
         Count();
@@ -64,7 +68,9 @@ internal sealed class QueueLimits(CircuitGate gate, NodeContext node, OutboundQu
         return (limits.MaxQueueSize - waiting.Waiting, Math.Min(bytes, node.Queues.RoomFor(_counted)));
     }
 
-    /// <summary>Returns whether such a sender may add a message. An empty class always has room for one.</summary>
+    /// <summary>
+    /// Returns whether <c>SendAsync</c> may add a message. An empty class always has room for one message.
+    /// </summary>
     public bool HasRoomFor(MessageClass of, int bytes) => queue.HeadOf(of) is null
         || (RoomFor(of) is { Messages: > 0 } room && bytes + Overhead <= room.Bytes);
 }

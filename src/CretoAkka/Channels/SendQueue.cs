@@ -12,8 +12,8 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Channels;
 
 /// <summary>
-/// The messages that wait for one peer. It serializes and queues each new message or refuses it, keeps the queue within
-/// its limits, and reports how messages end. Used only by the actor of the peer's circuit.
+/// The send queue of one peer. This class serializes and queues each new message or refuses it, enforces the queue's
+/// limits, and reports the outcome of each message. Used only by the actor of the peer's circuit.
 /// </summary>
 internal sealed class SendQueue
 {
@@ -59,7 +59,8 @@ internal sealed class SendQueue
 
     private OutboundSession? Session => Sender as OutboundSession;
 
-    // A peer that is a stopped actor of this node receives nothing, although its circuit stays closed.
+    // True if the peer is a local actor that has stopped. Such a peer receives nothing, although its circuit stays
+    // closed.
     private bool IsStoppedActor => Sender is PlainSender { Transport.IsUp: false };
 
     /// <summary>Queues a message, or refuses it.</summary>
@@ -112,7 +113,9 @@ internal sealed class SendQueue
     public void Complete(Send admitted, IReply? receipt) =>
         _waiting!.Complete(admitted, receipt, grantsCredit: Session is { IsOrdered: true });
 
-    /// <summary>Removes the queued messages that other peers can answer. Call it while the peer is cut off.</summary>
+    /// <summary>
+    /// Removes the queued messages that other peers can answer. Call this method while the circuit is not closed.
+    /// </summary>
     public IReadOnlyList<Send> RemoveSubstitutable() => _substitutable?.RemoveDue(_gate.Now) ?? [];
 
     /// <summary>Ends the queued messages that a watermark has made obsolete.</summary>
@@ -138,7 +141,10 @@ internal sealed class SendQueue
         _stats.Publish(Session);
     }
 
-    /// <summary>Does the same as <see cref="Trim"/>, and also ends the messages that nobody waits for.</summary>
+    /// <summary>
+    /// Does the same as <see cref="Trim"/>. Also ends the messages of abandoned <c>Ask</c> calls, and refuses the
+    /// waiting <c>SendAsync</c> calls if the peer's target is stuck.
+    /// </summary>
     public void Advance(TimeSpan now)
     {
         Burst = default;
@@ -159,7 +165,9 @@ internal sealed class SendQueue
         return _waiting is { IsEmpty: false } ? Times.Earliest(next, now + WaitingSenders.Interval) : next;
     }
 
-    /// <summary>Ends all messages that are queued or unacknowledged, and refuses those that wait for room.</summary>
+    /// <summary>
+    /// Ends all queued and unacknowledged messages, and refuses the <c>SendAsync</c> calls that wait for room.
+    /// </summary>
     public void EndAll(PendingOutcome outcome)
     {
         _gate.Peer.Credit?.Revoke();
@@ -172,7 +180,7 @@ internal sealed class SendQueue
         _stats.Publish(Session);
     }
 
-    // A message is not serialized here if its peer is an actor of this node, or if Akka.Remote gets it at once.
+    // Serialization is skipped if the peer is a local actor, or if the message is handed to Akka.Remote at once.
     private bool TryPrepare(
         Send message,
         MessageTraits traits,
@@ -193,7 +201,8 @@ internal sealed class SendQueue
         return outgoing is not null && refusal is null;
     }
 
-    // A broadcast is serialized once for all peers, unless the message has been wrapped for relaying since.
+    // A broadcast is serialized once for all peers. The shared bytes cannot be used if the payload has since been
+    // wrapped for relaying.
     private Outgoing? Serialize(Send message, out string? refusal)
     {
         var isPlain = Sender is PlainSender;

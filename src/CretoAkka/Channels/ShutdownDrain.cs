@@ -7,7 +7,7 @@ namespace CretoAkka.Channels;
 
 /// <summary>
 /// One channel's part in a <see cref="ShutdownFlush"/>. A stopping node waits only for a peer whose circuit is closed,
-/// and only as long as the peer acknowledges. Used by the actor of the circuit only.
+/// and only as long as the peer keeps acknowledging messages. Used only by the circuit's actor.
 /// </summary>
 internal sealed class ShutdownDrain(CircuitGate gate, TimeSpan keepAlive)
 {
@@ -21,7 +21,8 @@ internal sealed class ShutdownDrain(CircuitGate gate, TimeSpan keepAlive)
     /// <summary>Whether the shutdown is waiting for this channel.</summary>
     public bool IsRunning => _asker is not null;
 
-    // Usually the circuit opens earlier. The current timeout is no good measure, because it is long for a new peer.
+    // How long the shutdown waits without progress. Usually the circuit opens sooner, which also ends the wait. The
+    // circuit's current timeout is not used here, because that timeout is long for a new peer.
     private TimeSpan MaxSilence
     {
         get
@@ -31,7 +32,9 @@ internal sealed class ShutdownDrain(CircuitGate gate, TimeSpan keepAlive)
         }
     }
 
-    /// <summary>Wakes the actor periodically until <see cref="Complete"/> answers the asker.</summary>
+    /// <summary>
+    /// Starts waking the circuit's actor periodically to check progress, until <see cref="Complete"/> is called.
+    /// </summary>
     public void Begin(IActorRef asker, IActorContext context)
     {
         _asker = asker;
@@ -42,7 +45,7 @@ internal sealed class ShutdownDrain(CircuitGate gate, TimeSpan keepAlive)
 
     /// <summary>Returns whether the pending messages are still worth waiting for.</summary>
     /// <param name="ended">The number of messages of the channel that have ended so far.</param>
-    /// <param name="session">The session with the peer; null: there is none.</param>
+    /// <param name="session">The session with the peer, or null if there is none.</param>
     /// <param name="now">The current time.</param>
     public bool ShouldWait(long ended, OutboundSession? session, TimeSpan now)
     {

@@ -7,8 +7,8 @@ using CretoAkka.Sessions;
 namespace CretoAkka.Channels;
 
 /// <summary>
-/// Waits, while the node stops, until every circuit has sent the messages that its peer still accepts. It runs in a
-/// phase of its own in Akka's <see cref="CoordinatedShutdown"/>.
+/// Delays the node's shutdown until every circuit has sent the messages that its peer still accepts. The flush runs in
+/// its own phase of Akka's <see cref="CoordinatedShutdown"/>.
 /// </summary>
 internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
 {
@@ -43,8 +43,8 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
     /// <summary>Makes the circuits of a supervisor flush during a coordinated shutdown.</summary>
     /// <param name="system">The actor system.</param>
     /// <param name="supervisor">The supervisor, which handles <see cref="Begin"/>.</param>
-    /// <param name="timeout">The maximum duration; zero: no flush.</param>
-    /// <param name="log">Receives a warning if the phase is shorter than that.</param>
+    /// <param name="timeout">The maximum duration of the flush. Zero disables the flush.</param>
+    /// <param name="log">Receives a warning if the shutdown phase is shorter than the timeout.</param>
     public static void Register(ExtendedActorSystem system, IActorRef supervisor, TimeSpan timeout, ILoggingAdapter log)
     {
         if (timeout == TimeSpan.Zero)

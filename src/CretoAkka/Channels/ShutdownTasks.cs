@@ -6,9 +6,9 @@ using CretoAkka.Configuration;
 namespace CretoAkka.Channels;
 
 /// <summary>
-/// Adds tasks to the <see cref="CoordinatedShutdown"/> of an actor system as soon as something else creates it. This
-/// class does not create it itself. With it, Akka handles the signals that end the process, and a program may want to
-/// handle them on its own. Thread-safe.
+/// Adds tasks to the <see cref="CoordinatedShutdown"/> of an actor system as soon as other code creates that extension.
+/// This class never triggers the creation, because the extension makes Akka handle the process's termination signals,
+/// and the application may want to handle those signals itself. Thread-safe.
 /// </summary>
 internal sealed class ShutdownTasks : IExtension
 {
@@ -54,7 +54,8 @@ internal sealed class ShutdownTasks : IExtension
         }
     }
 
-    // Akka creates an extension when it is first used. Registering this one does not use it.
+    // Replaces Akka's factory for CoordinatedShutdown. Akka calls the factory only on first use of the extension, so
+    // registering the factory does not create the extension.
     private sealed class OnFirstUse(ShutdownTasks tasks) : IExtensionId
     {
         public Type ExtensionType => typeof(CoordinatedShutdown);
@@ -83,7 +84,10 @@ internal sealed class ShutdownPhase
 
     private readonly CoordinatedShutdown _shutdown;
 
-    /// <summary>Finds the phase, and orders it among the others if the configuration does not.</summary>
+    /// <summary>
+    /// Finds the flush phase. If the configuration does not order that phase, tries to place it after the application's
+    /// phases.
+    /// </summary>
     public ShutdownPhase(CoordinatedShutdown shutdown)
     {
         _shutdown = shutdown;
@@ -112,8 +116,9 @@ internal sealed class ShutdownPhase
         return Akka.Done.Instance;
     });
 
-    // An application that sets a list of phases replaces the list of reference.conf. And Akka reads the phases only
-    // once: if Akka.Cluster created the coordinated shutdown before the circuits, it may not know this phase at all.
+    // The flush phase can be missing for two reasons. An application's own list of phases replaces the list in
+    // reference.conf. Also, Akka reads the phases only once, so a coordinated shutdown that Akka.Cluster created before
+    // the circuits started may not know the phase at all.
     private static bool IsConfigured(CoordinatedShutdown shutdown)
     {
         var phases = shutdown.System.Settings.Config.GetConfig(AkkaDefaults.Phases);

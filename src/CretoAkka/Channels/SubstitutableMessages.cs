@@ -8,34 +8,38 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Channels;
 
 /// <summary>
-/// The messages in one peer's queue that any peer can answer. If the circuit opens, those that were never sent go to
-/// other peers, as fast as these have room. Until then they keep their positions. Used by the circuit's actor only.
+/// Tracks the messages in one peer's queue that any peer can answer. If the circuit opens, the unsent messages among
+/// them are redirected as fast as other peers have room. Until then, each message keeps its position in the queue. Used
+/// only by the circuit's actor.
 /// </summary>
 internal sealed class SubstitutableMessages(CircuitGate gate, NodeContext node, OutboundQueue<Outgoing> queue)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
     private readonly Queue<(Pending<Outgoing> Message, MessageTraits Traits)> _waiting = [];
-    private TimeSpan _nextTake;
+    private TimeSpan _nextRemoval;
 
-    /// <summary>When to call <see cref="RemoveDue"/> again; null if no such message waits.</summary>
-    public TimeSpan? NextDue => _waiting.Count > 0 ? _nextTake : null;
+    /// <summary>When to call <see cref="RemoveDue"/> next. Null if no substitutable message is waiting.</summary>
+    public TimeSpan? NextDue => _waiting.Count > 0 ? _nextRemoval : null;
 
     public void Add(Pending<Outgoing> message, MessageTraits traits) => _waiting.Enqueue((message, traits));
 
-    /// <summary>Forgets the oldest messages if they no longer wait.</summary>
+    /// <summary>Stops tracking the oldest messages if they have already been sent or have ended.</summary>
     public void Prune()
     {
         while (_waiting.TryPeek(out var oldest) && oldest.Message.State != PendingState.Queued)
             _waiting.Dequeue();
     }
 
-    /// <summary>Ends messages as forwarded, and returns them with the rest of their time.</summary>
+    /// <summary>
+    /// Removes as many messages from the queue as other peers have room for, with the outcome Forwarded. Each returned
+    /// message has its remaining time as its expiry.
+    /// </summary>
     public IReadOnlyList<Send> RemoveDue(TimeSpan now)
     {
         if (!(NextDue <= now))
             return [];
-        _nextTake = now + Interval;
+        _nextRemoval = now + Interval;
         List<Send> taken = [];
         for (var room = node.RoomAtOtherPeers(); taken.Count < room && _waiting.TryDequeue(out var next);)
         {

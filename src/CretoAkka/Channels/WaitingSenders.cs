@@ -7,15 +7,19 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Channels;
 
 /// <summary>
-/// The messages whose senders wait for room in one peer's queue, in the order of their calls within each class. Used by
-/// the actor of the peer's circuit only.
+/// Holds the messages of the <c>SendAsync</c> calls that wait for room in one peer's queue. Within each message class,
+/// the messages keep the order of the calls. Used only by the actor of the peer's circuit.
 /// </summary>
 internal sealed class WaitingSenders(CircuitGate gate, NodeContext node, QueueLimits limits)
 {
-    /// <summary>How often to look for room. Room in the limits of the node appears without a notice.</summary>
+    /// <summary>
+    /// How often to poll for room. Polling is needed because no notification arrives when another peer's queue frees
+    /// room in the node-wide limits.
+    /// </summary>
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
-    // Messages that use credit are not yet counted in the limit over all peers, so each peer gets little at a time.
+    // A message that is sent on credit counts towards the node-wide byte limit only once it is queued. So each grant is
+    // small, to bound the excess.
     private const int MaxCreditBytes = 1024 * 1024;
     private const int MinPurge = 64;
 
@@ -27,7 +31,10 @@ internal sealed class WaitingSenders(CircuitGate gate, NodeContext node, QueueLi
 
     private int Count => _classes[0].Count + _classes[1].Count + _classes[2].Count + _unmeasured.Count;
 
-    /// <summary>Adds a message. A message without a size does not wait, because it will be refused.</summary>
+    /// <summary>
+    /// Adds a message. If its size is null, the message does not wait for room, because the queue will refuse it
+    /// anyway.
+    /// </summary>
     public void Add(Send message, int? bytes, TimeSpan now)
     {
         var isRefused = bytes is null || message.Traits!.Expiry <= TimeSpan.Zero;
@@ -51,7 +58,10 @@ internal sealed class WaitingSenders(CircuitGate gate, NodeContext node, QueueLi
         return false;
     }
 
-    /// <summary>Tells the sender of an admitted message the result, and lets it use the rest of the room.</summary>
+    /// <summary>
+    /// Completes the <c>SendAsync</c> call of an admitted message. If <paramref name="grantsCredit"/> is set, also
+    /// grants the remaining room as credit for later calls.
+    /// </summary>
     public void Complete(Send admitted, IReply? reply, bool grantsCredit)
     {
         var of = admitted.Traits!.Class;
@@ -86,7 +96,8 @@ internal sealed class WaitingSenders(CircuitGate gate, NodeContext node, QueueLi
         return false;
     }
 
-    // While the peer is cut off, a substitutable message waits for any healthy peer, and not in this queue.
+    // While the peer is cut off, a substitutable message goes to the fallback router instead of this peer's queue. So
+    // the room that matters is the router's.
     private bool HasRoom(Waiter waiter) => waiter.Message.Traits!.Substitutable && !gate.Circuit.AdmitsFreely
         ? node.HeldMessages() < node.Settings.Fallback.MaxQueueSize
         : limits.HasRoomFor(waiter.Message.Traits.Class, waiter.Bytes);

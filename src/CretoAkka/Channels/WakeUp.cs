@@ -3,12 +3,12 @@ using Akka.Actor;
 namespace CretoAkka.Channels;
 
 /// <summary>
-/// A message that wakes an actor at a given time, or somewhat earlier. The actor then checks what is due and sets the
-/// next one.
+/// A timer that sends a message to an actor at a given time, or earlier. The actor then checks what is due, and sets
+/// the timer again.
 /// </summary>
 /// <remarks>
-/// A message that is already set for the same time or earlier is kept. So setting one again costs nothing, unlike with
-/// Akka's timers.
+/// If the timer is already set for the same time or earlier, it is left unchanged. Setting it repeatedly is therefore
+/// cheap, unlike with Akka's timers.
 /// </remarks>
 internal struct WakeUp
 {
@@ -21,8 +21,10 @@ internal struct WakeUp
     /// <summary>Makes sure that the actor gets the message in time.</summary>
     /// <param name="context">The context of the actor.</param>
     /// <param name="message">The message.</param>
-    /// <param name="at">When to send it; a time in the past: at once; null: never.</param>
-    /// <param name="now">The time, on the same scale.</param>
+    /// <param name="at">
+    /// When to send the message. A time in the past sends it at once, and null cancels the timer.
+    /// </param>
+    /// <param name="now">The current time, from the same clock as <paramref name="at"/>.</param>
     public void Set(IActorContext context, object message, TimeSpan? at, TimeSpan now)
     {
         if (_scheduled is not null && _at > now && _at <= at)
@@ -38,7 +40,7 @@ internal struct WakeUp
     }
 
     /// <summary>
-    /// Cancels the message, or forgets one that has arrived. A message that was already sent still arrives.
+    /// Cancels the timer, or resets it after it has fired. A message that was already sent still arrives.
     /// </summary>
     public void Cancel()
     {

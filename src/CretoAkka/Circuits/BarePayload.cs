@@ -19,10 +19,12 @@ internal sealed class BarePayload : DirectActorRef
     private BarePayload(Route route)
         : base(Nowhere, provider: null) => Route = route;
 
-    /// <summary>Names the real sender of the message.</summary>
+    /// <summary>The route, which holds the real sender of the message.</summary>
     public Route Route { get; }
 
-    /// <summary>Sends a message to the actor of a circuit, unless the actor would take it for a command.</summary>
+    /// <summary>
+    /// Sends a payload to a circuit's actor, unless the actor would mistake the payload for a command.
+    /// </summary>
     /// <param name="circuit">The actor of the circuit.</param>
     /// <param name="transport">The transport of its peer.</param>
     /// <param name="payload">The message.</param>
@@ -43,7 +45,9 @@ internal sealed class BarePayload : DirectActorRef
         return true;
     }
 
-    /// <summary>Returns the route of a message that a circuit got in this way; null for any other message.</summary>
+    /// <summary>
+    /// Returns the route of a message that was sent with <see cref="TryTell"/>, or null for any other message.
+    /// </summary>
     public static Route? RouteOf(object message, IActorRef sender) =>
         sender is BarePayload bare && message is not IPossiblyHarmful ? bare.Route : null;
 }

@@ -8,7 +8,9 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Circuits;
 
-/// <summary>Logs the notices of one circuit's gate, and publishes them as events. Used only by its actor.</summary>
+/// <summary>
+/// Logs the notices of one circuit's gate, and publishes them as events. Used only by the circuit's actor.
+/// </summary>
 internal sealed class CircuitAnnouncer(CircuitContext shared, Subscriptions subscriptions, ILoggingAdapter log)
 {
     /// <summary>Announces a change of state. An exception in a subscriber is logged, and not passed on.</summary>

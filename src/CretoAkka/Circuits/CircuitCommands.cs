@@ -8,10 +8,10 @@ namespace CretoAkka.Circuits;
 /// <summary>Executes the commands that need only a circuit's gate: reports, operator commands and queries.</summary>
 internal static class CircuitCommands
 {
-    /// <summary>Returns whether a command only reads.</summary>
+    /// <summary>Returns whether a command is a read-only query.</summary>
     public static bool IsQuery(ICommand command) => command is GetStats or GetState or GetTimeout or GetLatencyStats;
 
-    /// <summary>Returns the reply to a command that only reads.</summary>
+    /// <summary>Returns the reply to a read-only query.</summary>
     public static IReply Answer(ICommand query, CircuitGate gate) => query switch
     {
         GetState when gate.Stats() is var stats => new Position(gate.Peer.Id, stats.State, stats.Mode),
@@ -33,7 +33,7 @@ internal static class CircuitCommands
         _ => Answer(command, gate),
     };
 
-    /// <summary>Converts the core's result of an operator command to the result that users get.</summary>
+    /// <summary>Converts the result of an operator command from the core's type to the public type.</summary>
     public static CommandReply ToCommandReply(this CircuitReply reply) => reply switch
     {
         CircuitReply.Refused => CommandReply.Quarantined,

@@ -5,7 +5,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Circuits;
 
-/// <summary>The forms in which the states of a <see cref="CircuitActor"/> see a command to send a message.</summary>
+/// <summary>The FSM events into which a <see cref="CircuitActor"/> converts the commands that send a message.</summary>
 internal static class SendEvents
 {
     /// <summary>Looks up the traits and the route of a <see cref="Send"/> or a <see cref="Relay"/>.</summary>
@@ -27,7 +27,9 @@ internal static class SendEvents
 
     /// <summary>A message that is ready to be sent. The state of the circuit decides what happens to it.</summary>
     /// <param name="Command">The command, with its route.</param>
-    /// <param name="Traits">The traits of the command, or else those declared for the type of the message.</param>
+    /// <param name="Traits">
+    /// The traits given in the command or, if there are none, the traits declared for the message's type.
+    /// </param>
     /// <param name="Sender">The sender of the command, which gets the receipts.</param>
     internal sealed record Sendable(Send Command, MessageTraits Traits, IActorRef Sender)
     {
@@ -47,6 +49,6 @@ internal static class SendEvents
     /// <summary>A message of <c>SendAsync</c>. It becomes a <see cref="Sendable"/> when the queue has room.</summary>
     internal sealed record AwaitRoom(Send Command);
 
-    /// <summary>A message that has no traits, because the application's function for them threw.</summary>
+    /// <summary>A message that must be refused, because the application's traits function threw an exception.</summary>
     internal sealed record Invalid(Send Command, string Reason);
 }

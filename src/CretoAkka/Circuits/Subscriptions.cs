@@ -10,13 +10,15 @@ namespace CretoAkka.Circuits;
 
 /// <summary>The subscribers to the transitions of one circuit. Used by the actor of the circuit only.</summary>
 /// <remarks>
-/// Akka's FSM would name the actor in its notifications, and forget its subscribers when it stops. They know the peer's
-/// reference instead, and are stored in the <see cref="Peer"/>: both outlive the actor.
+/// Akka's FSM has built-in subscriptions, but it names the actor in its notifications and forgets the subscribers when
+/// the actor stops. This type names the peer's reference instead, and stores the subscribers in the <see cref="Peer"/>.
+/// Subscriptions therefore survive the replacement of the actor.
 /// </remarks>
 internal readonly struct Subscriptions(Peer peer, IActorContext context)
 {
     /// <summary>
-    /// Handles a message if it is one of Akka's four that subscribe to an FSM or unsubscribe from it.
+    /// Handles Akka's four messages that subscribe to an FSM or unsubscribe from it. Returns false for any other
+    /// message.
     /// </summary>
     public bool TryHandle(object message, CircuitState state)
     {

@@ -3,7 +3,8 @@ using CretoAkka.Metrics;
 namespace CretoAkka.Sessions;
 
 /// <summary>
-/// Counts unexpected messages on both sides of one peer's session. Used by the actor of one circuit only.
+/// Counts the unexpected messages from one peer, for both the inbound and the outbound session. Used only by the actor
+/// of the peer's circuit.
 /// </summary>
 internal sealed class AnomalyLog
 {

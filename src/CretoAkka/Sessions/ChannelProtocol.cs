@@ -3,22 +3,26 @@ using CretoAkka.Peers;
 
 namespace CretoAkka.Sessions;
 
-/// <summary>The local messages for a peer's channel. Send them to the actor of its circuit.</summary>
+/// <summary>The local messages for a peer's channel. Send them to the actor of the peer's circuit.</summary>
 internal static class ChannelProtocol
 {
-    /// <summary>A message that the actor passes to its channel in every state.</summary>
+    /// <summary>A message that the circuit's actor passes to its channel in every state.</summary>
     internal interface IChannelMessage : ILocalMessage;
 
-    /// <summary>A hint about the peer from another source. It never counts as an outcome.</summary>
+    /// <summary>
+    /// A hint about the peer's health from outside the session. A hint never counts as a success or a failure.
+    /// </summary>
     internal sealed record Hinted(PeerId Peer, PeerHint Hint) : IChannelMessage;
 
-    /// <summary>A connection of Akka.Remote to the peer has begun, or the last one has ended.</summary>
+    /// <summary>Akka.Remote has opened a connection to the peer, or has lost its last connection to the peer.</summary>
     internal sealed record AssociationChanged(bool IsConnected) : IChannelMessage;
 
     /// <summary>The address of the peer changed.</summary>
     internal sealed record AddressChanged(string Address) : IChannelMessage;
 
-    /// <summary>The application gave the peer a new connection, or another actor.</summary>
+    /// <summary>
+    /// The application has replaced the peer's connection, or the local actor that represents the peer.
+    /// </summary>
     internal sealed class ConnectionChanged : IChannelMessage
     {
         public static readonly ConnectionChanged Instance = new();
@@ -27,6 +31,9 @@ internal static class ChannelProtocol
     /// <summary>The peer asks this node to relay a message to another peer.</summary>
     internal sealed record RelayRequested(RelayedMessage Message) : IChannelMessage;
 
-    /// <summary>Another peer's message for this peer. Only a closed circuit accepts it.</summary>
+    /// <summary>
+    /// A message that this node relays to the peer on behalf of another peer. Only a closed circuit accepts the
+    /// message.
+    /// </summary>
     internal sealed record RelayToPeer(RelayedMessage Message) : ILocalMessage;
 }

@@ -7,8 +7,8 @@ using CretoAkka.Senders;
 namespace CretoAkka.Sessions;
 
 /// <summary>
-/// Joins the chunks of one stream, which have consecutive numbers. They come from the network and may be wrong on
-/// purpose, so nothing here throws. Not thread-safe.
+/// Reassembles large messages from the chunks of one stream. The chunks of a message have consecutive sequence numbers.
+/// A peer may send invalid chunks on purpose, so they are refused without an exception. Not thread-safe.
 /// </summary>
 internal sealed class ChunkJoiner(NodeContext node)
 {
@@ -19,12 +19,12 @@ internal sealed class ChunkJoiner(NodeContext node)
     /// <summary>Whether the unfinished message is a reply.</summary>
     public bool IsJoiningReply => _message is not null && RouteEnvelope.IsReply(_type.Serializer, _type.Manifest);
 
-    /// <summary>Adds the chunk with the next number of the stream.</summary>
-    /// <param name="payload">The number and bytes of the chunk.</param>
-    /// <param name="chunk">Its position in the message.</param>
-    /// <param name="arrival">Gets the reason if the message is refused.</param>
+    /// <summary>Adds the next chunk of the stream.</summary>
+    /// <param name="payload">The sequence number and the bytes of the chunk.</param>
+    /// <param name="chunk">The position of the chunk in its message.</param>
+    /// <param name="arrival">Provides the current time, and the dispatcher that reports a refused message.</param>
     /// <param name="whole">The message if this chunk completes it; otherwise null.</param>
-    /// <param name="status">Whether the chunk was taken, or why not.</param>
+    /// <param name="status">Delivered if the chunk was accepted; otherwise the reason for the refusal.</param>
     /// <returns>False if the chunk begins a message for which there is no room now.</returns>
     public bool TryAdd(
         in Payload payload, Chunk chunk, in Arrival arrival, out Payload? whole, out DeliveryStatus status)
@@ -54,14 +54,17 @@ internal sealed class ChunkJoiner(NodeContext node)
         return true;
     }
 
-    /// <summary>Frees the unfinished message if its stream has gone on without it.</summary>
+    /// <summary>
+    /// Discards the unfinished message if the stream has already moved past the sequence number of the message's next
+    /// chunk. Such a message can never be completed.
+    /// </summary>
     public void ReleaseIfPassed(long received)
     {
         if (received >= _nextNumber)
             Release();
     }
 
-    /// <summary>Frees everything, because the session has ended.</summary>
+    /// <summary>Releases the reassembly memory. Call this method when the session has ended.</summary>
     public void Close()
     {
         Release();

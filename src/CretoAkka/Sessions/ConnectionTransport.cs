@@ -7,13 +7,14 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Sessions;
 
 /// <summary>
-/// Sends the session of one peer over connections of the application, one after the other. A frame has the length of
-/// its manifest in one byte, the manifest in ASCII, and the message as <see cref="CretoSerializer"/> writes it.
-/// Thread-safe.
+/// Carries the session of one peer over connections that the application provides, using one connection at a time. A
+/// frame consists of the length of the manifest (one byte), the manifest in ASCII, and the message as
+/// <see cref="CretoSerializer"/> writes it. Thread-safe.
 /// </summary>
 internal sealed class ConnectionTransport : IPeerTransport
 {
-    // An application may never disconnect the connections that it replaces, so only the latest ones are kept.
+    // Replaced connections are kept as fallbacks. An application might never disconnect them, so only the latest few
+    // are kept.
     private const int MaxReplaced = 3;
 
     private readonly Lock _changing = new();
@@ -60,8 +61,11 @@ internal sealed class ConnectionTransport : IPeerTransport
         return this;
     }
 
-    /// <summary>Forgets a connection. If it was in use, the latest one that is still open takes its place.</summary>
-    /// <returns>Whether it was in use.</returns>
+    /// <summary>
+    /// Removes a connection. If that connection was in use, the transport falls back to the most recently replaced
+    /// connection that is still open.
+    /// </summary>
+    /// <returns>Whether the removed connection was in use.</returns>
     public bool TryClose(IPeerConnection connection)
     {
         lock (_changing)
@@ -98,7 +102,9 @@ internal sealed class ConnectionTransport : IPeerTransport
         // There is nothing to resolve: the application connects again.
     }
 
-    /// <summary>Asks the application to close the connection in use, because it is silent.</summary>
+    /// <summary>
+    /// Asks the application to close the current connection, because the peer has stopped answering on it.
+    /// </summary>
     public void RequestClose()
     {
         if (_connection is not { } connection)
@@ -115,8 +121,10 @@ internal sealed class ConnectionTransport : IPeerTransport
         }
     }
 
-    /// <summary>Reads a frame of the peer, and gives it to the actor of the peer's circuit.</summary>
-    /// <returns>Whether the peer may have written it.</returns>
+    /// <summary>
+    /// Deserializes a frame from the peer, and passes the message to the actor of the peer's circuit.
+    /// </summary>
+    /// <returns>False if the frame is unreadable, or names another peer as its sender.</returns>
     public bool Receive(ReadOnlySpan<byte> frame, IActorRef circuit)
     {
         if (Read(frame, out var flaw) is not { } message)
@@ -133,7 +141,7 @@ internal sealed class ConnectionTransport : IPeerTransport
         return true;
     }
 
-    // A message for which there is no connection is lost, as on any network. The session sends it again.
+    // If there is no connection, the message is dropped. The session treats that as network loss and retransmits.
     private void Send(ISessionMessage message)
     {
         if (_connection is not { } connection)
@@ -170,12 +178,15 @@ internal sealed class ConnectionTransport : IPeerTransport
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            flaw = e.Message; // The bytes come from the network.
+            flaw = e.Message; // Bytes from the network may be invalid, so report the error instead of throwing.
             return null;
         }
     }
 
-    /// <summary>The sender of the peer's frames. Answers to it go over the current connection.</summary>
+    /// <summary>
+    /// The Akka sender of the frames that arrive from the peer. An answer that is told to this reference is sent over
+    /// the current connection.
+    /// </summary>
     [System.Diagnostics.CodeAnalysis.SuppressMessage(
         "Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
     private sealed class AnswerRef(ConnectionTransport transport, IActorRefProvider provider)

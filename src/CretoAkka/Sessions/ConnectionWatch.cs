@@ -7,18 +7,19 @@ using CretoAkka.Wire;
 namespace CretoAkka.Sessions;
 
 /// <summary>
-/// Opens a session's circuit when its connection has ended, and asks a silent connection to close. Used by the actor of
-/// the peer's circuit only.
+/// Reports a failure to the circuit when the peer's connection has ended, and asks the application to close a
+/// connection on which the peer no longer answers. Used only by the actor of the peer's circuit.
 /// </summary>
 internal sealed class ConnectionWatch(CircuitGate gate, IPeerTransport transport)
 {
-    // Another connection may take the place of one that has ended.
+    // How long to wait for a replacement connection before a lost connection counts as a failure.
     private static readonly TimeSpan ReplacementTime = TimeSpan.FromMilliseconds(100);
 
-    // The same as the pause of Akka.Remote's transport failure detector in reference.conf.
+    // Equal to the heartbeat pause that reference.conf sets for Akka.Remote's transport failure detector.
     private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(15);
 
-    // Null for Akka.Remote, which replaces its silent connections itself.
+    // The transport if the application provides the connections. Null for Akka.Remote, which replaces silent
+    // connections itself.
     private readonly ConnectionTransport? _own = transport as ConnectionTransport;
     private bool _wasUp = true;
     private TimeSpan? _lostAt;
@@ -37,8 +38,13 @@ internal sealed class ConnectionWatch(CircuitGate gate, IPeerTransport transport
 
     public void OnReceived(TimeSpan now) => _activeAt = now;
 
-    /// <summary>Acts on what is due.</summary>
-    /// <param name="isEstablished">Whether the peer has answered. One that has not may still be starting.</param>
+    /// <summary>
+    /// Reports a lost connection, or asks to close a silent connection, once the deadline for that has passed.
+    /// </summary>
+    /// <param name="isEstablished">
+    /// Whether the peer has accepted the session. If not, the peer may still be starting, and a lost connection does
+    /// not count as a failure.
+    /// </param>
     /// <param name="now">The current time.</param>
     public void Advance(bool isEstablished, TimeSpan now)
     {

@@ -13,12 +13,13 @@ namespace CretoAkka.Sessions;
 /// as Akka's <c>Dropped</c> event. Used only by the actor of the peer's circuit.
 /// </summary>
 /// <remarks>
-/// A message can fail in three places: this node refuses to queue it, it ends in the queue, or the peer receives it but
-/// cannot deliver it. <see cref="PayloadCodec"/> writes the explanations for messages that cannot be serialized.
+/// A message can fail in three places: this node refuses to queue the message, the queue drops the message, or the peer
+/// receives the message but cannot deliver it. <see cref="PayloadCodec"/> writes the explanations for messages that
+/// cannot be serialized.
 /// </remarks>
 internal sealed class DropReporter(CircuitGate gate, NodeContext node)
 {
-    // The last message that the peer could not deliver. It is already reported, so its end is not reported again.
+    // The last message that Undelivered has reported. Ended skips this message, so that the loss is not reported twice.
     private Outgoing? _undelivered;
     private (PendingOutcome Outcome, string Reason)? _lastLoss;
     private string? _whyNoAddress;
@@ -41,7 +42,7 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
     /// <summary>The explanation for another peer's message that this node cannot relay.</summary>
     public string CannotRelay => $"This node cannot relay it: its own circuit to {Peer} is open, or busy.";
 
-    /// <summary>Returns the explanation for a message without any time left.</summary>
+    /// <summary>Returns the explanation for a message that has expired before it could be queued.</summary>
     public static string AlreadyExpired(object payload) =>
         $"The {payload.GetType().Name} expired before it was sent: its Expiry is not above zero.";
 
@@ -54,7 +55,9 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
             + Invariant($" {limits.QueueBytes}: raise creto.circuit-breaker.fallback.{key}.");
     }
 
-    /// <summary>Returns why a peer with this wire version cannot read a message, or null if it can.</summary>
+    /// <summary>
+    /// Returns why a peer with this wire version cannot read a message, or null if the peer can read it.
+    /// </summary>
     public string? TooNewFor(int? version, Outgoing message)
     {
         var maxBytes = node.Codec.MaxFrameBytes;
@@ -74,9 +77,11 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
         return new(Peer, reason, null);
     }
 
-    // The message ends in the queue.
+    // The message leaves the queue without being delivered.
 
-    /// <summary>Reports a message that has ended, unless it was delivered, superseded or forwarded.</summary>
+    /// <summary>
+    /// Reports a message that has left the queue as lost, unless it was delivered, superseded or forwarded.
+    /// </summary>
     public void Ended(Outgoing message, PendingOutcome outcome)
     {
         var isLost = outcome is not (PendingOutcome.Delivered or PendingOutcome.Superseded or PendingOutcome.Forwarded);
@@ -91,7 +96,10 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
     public void EndedTogether(int count, PendingOutcome outcome) =>
         node.MessageLog.Ended(Peer, count, WhyLost(outcome), outcome == PendingOutcome.ShutDown);
 
-    /// <summary>Returns the explanation for an outcome. It is cached, because a full queue repeats it often.</summary>
+    /// <summary>
+    /// Returns the explanation for an outcome. The last explanation is cached, because a full queue needs the same text
+    /// for every message that it drops.
+    /// </summary>
     public string WhyLost(PendingOutcome outcome)
     {
         if (_lastLoss?.Outcome != outcome)
@@ -115,7 +123,7 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
 
     // The peer receives the message, but cannot deliver it.
 
-    /// <summary>Reports a message that the peer cannot deliver. Call it before the message ends.</summary>
+    /// <summary>Reports a message that the peer cannot deliver. Call this method before <see cref="Ended"/>.</summary>
     /// <param name="message">The message.</param>
     /// <param name="status">The reason that the peer gave.</param>
     /// <param name="version">The wire version of the session.</param>

@@ -31,8 +31,8 @@ internal sealed class FrameWriter(CircuitGate gate, NodeContext node, IPeerTrans
     /// <summary>Whether the transport has changed its connection since <see cref="UseNewConnection"/>.</summary>
     public bool HasNewConnection => transport.Connection != _connection;
 
-    // The link must learn of a new connection before it uses that connection. Otherwise queued messages would overtake
-    // the messages that were lost with the old one.
+    // After a reconnect, the transport counts as down until the link has been told of the new connection. Otherwise
+    // queued messages would overtake the messages that were lost with the old connection.
     public bool IsUp => transport.IsUp && !HasNewConnection;
 
     public bool JoinsParts => Version >= 2;
@@ -81,7 +81,7 @@ internal sealed class FrameWriter(CircuitGate gate, NodeContext node, IPeerTrans
         (Handshake, Version) = (null, null);
     }
 
-    // The queue itself counts and reports the messages that leave or end, so these three methods have nothing to do.
+    // The SendQueue counts and reports the messages that are sent or that end, so these three callbacks are empty.
     public void Taken(Pending<Outgoing> message)
     {
     }
@@ -130,7 +130,8 @@ internal sealed class FrameWriter(CircuitGate gate, NodeContext node, IPeerTrans
         };
     }
 
-    // The link counts the manifest as the first bytes of a message. On the wire, offsets refer to the data alone.
+    // The link's chunk offsets count the manifest as the first bytes of the message, but offsets on the wire count only
+    // the data. This method converts the link's offsets to wire offsets.
     private static Chunk WithoutManifest(Chunk chunk, Outgoing message)
     {
         var manifest = message.Bytes - message.Data.Length;

@@ -8,24 +8,27 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Sessions;
 
 /// <summary>
-/// Checks that the peer wrote the messages of an <see cref="InboundSession"/>, and counts and reports those that fail.
-/// The keys are in the <see cref="InboundHandshake"/>. Use it only under the lock of the <see cref="InboundState"/>.
+/// Verifies that the messages of an <see cref="InboundSession"/> come from the peer, and counts and reports the
+/// messages that fail verification. The keys are in the <see cref="InboundHandshake"/>. Use this class only under the
+/// lock of the <see cref="InboundState"/>.
 /// </summary>
 internal sealed class InboundAuthenticator(CircuitGate gate, NodeContext node, InboundState state, AnomalyLog anomalies)
 {
-    // Each denial costs a signature, and anybody can cause one, so denials are rate-limited.
+    // A denial is the signed UnknownSession answer. Signing is expensive, and anybody can trigger a denial by sending a
+    // frame, so denials are rate-limited.
     private static readonly TimeSpan MinDenialInterval = TimeSpan.FromMilliseconds(250);
 
     private TimeSpan _nextDenial;
 
-    // The session of the last verified frame, its highest marker, and whether the peer was charged for it.
+    // The session of the last verified frame, the highest marker seen in that session, and whether an invalid frame of
+    // that session has already been reported as evidence against the peer.
     private ulong? _session;
     private long _highestMarker;
     private bool _isCharged;
 
     private InboundHandshake Handshake => state.Handshake!;
 
-    /// <summary>Returns the answer to a signed hello; null if the hello is dropped.</summary>
+    /// <summary>Returns the answer to a signed hello, or null if the hello fails verification and is dropped.</summary>
     public Welcome? Answer(Hello hello)
     {
         var welcome = Handshake.Answer(hello);
@@ -34,7 +37,10 @@ internal sealed class InboundAuthenticator(CircuitGate gate, NodeContext node, I
         return welcome;
     }
 
-    /// <summary>Returns whether the MAC of a frame is valid. A frame of an unknown session gets a denial.</summary>
+    /// <summary>
+    /// Returns whether the MAC of a frame is valid. If the frame's session is unknown, the sender gets a rate-limited
+    /// <see cref="UnknownSession"/> answer.
+    /// </summary>
     public bool Verify(AuthenticatedFrame frame, IActorRef sender, TimeSpan now)
     {
         if (!Handshake.Knows(frame.Nonce))
@@ -46,13 +52,16 @@ internal sealed class InboundAuthenticator(CircuitGate gate, NodeContext node, I
         return false;
     }
 
-    /// <summary>Returns whether the previous verified frame belonged to this session.</summary>
+    /// <summary>Returns whether the previous verified frame belonged to the session with this nonce.</summary>
     public bool IsCurrent(ulong nonce) => _session == nonce;
 
     /// <summary>Records the first verified frame of a session.</summary>
     public void BeginSession(ulong nonce) => (_session, _highestMarker, _isCharged) = (nonce, 0, false);
 
-    /// <summary>Records the marker of a frame. Returns whether it is the highest so far, and so no replay.</summary>
+    /// <summary>
+    /// Records the marker of a frame. Returns true if the marker is the highest so far, which proves that the frame is
+    /// not a replay.
+    /// </summary>
     public bool TryAdvanceMarker(long marker)
     {
         if (marker <= _highestMarker)
@@ -61,7 +70,10 @@ internal sealed class InboundAuthenticator(CircuitGate gate, NodeContext node, I
         return true;
     }
 
-    /// <summary>Reads a verified frame; null if it is invalid, which is evidence against the peer.</summary>
+    /// <summary>
+    /// Deserializes a frame whose MAC is valid. Returns null if the frame is malformed or addressed to another process.
+    /// The MAC proves that the peer wrote such a frame, so the frame is evidence against the peer.
+    /// </summary>
     public Frame? Read(AuthenticatedFrame verified)
     {
         if (Mac.Frame(verified) is { } frame && frame.To == node.Incarnation)
@@ -76,7 +88,10 @@ internal sealed class InboundAuthenticator(CircuitGate gate, NodeContext node, I
         return null;
     }
 
-    /// <summary>Verifies and reads a report; null if that fails. A late report is no fault of the peer.</summary>
+    /// <summary>
+    /// Verifies and deserializes a report. Returns null if the report is invalid or outdated. That is not evidence
+    /// against the peer, because the network may have delayed the report.
+    /// </summary>
     public MemberReports.Reported? Read(AuthenticatedPrimaryReport message)
     {
         if (Handshake.Open(message) is { } report)

@@ -5,13 +5,14 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Sessions;
 
 /// <summary>
-/// Authenticates the sessions that one peer opens: the active session, and at most one proposed session. Used by the
-/// actor of one circuit only.
+/// Authenticates the sessions that one peer opens: the active session, and at most one proposed session. Used only by
+/// the actor of the peer's circuit.
 /// </summary>
 /// <remarks>
-/// A signed hello may be a replayed copy, so it does not end the active session. The proposed session becomes active
-/// when a frame arrives under its keys, which only the real opener has. Until then this node's key for it stays the
-/// same, so that replayed hellos do not invalidate the answer that the opener got.
+/// A signed hello may be a replay, so a hello only proposes a session and does not end the active session. The proposed
+/// session becomes active when a frame arrives with a valid MAC for that session, which only the real peer can compute.
+/// Until then this node keeps the same key-exchange key, so that a replayed hello cannot invalidate the answer that the
+/// real peer has received.
 /// </remarks>
 internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeContext node)
 {
@@ -22,8 +23,8 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
     /// <summary>The keys of the active session.</summary>
     public SessionKeys? Keys => _live?.Keys;
 
-    /// <summary>Checks a hello with a signature.</summary>
-    /// <returns>The answer; null if the peer did not sign the hello, or if it cannot open a session.</returns>
+    /// <summary>Verifies a signed hello, and creates the signed answer.</summary>
+    /// <returns>The answer, or null if the signature is not the peer's or the hello cannot open a session.</returns>
     public Welcome? Answer(Hello m)
     {
         var handshake = new HandshakeData(
@@ -43,16 +44,18 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
         };
     }
 
-    /// <summary>Returns whether the peer's present key is the one that opened the active session.</summary>
+    /// <summary>
+    /// Returns whether the hello that opened the active session still verifies with the peer's current key.
+    /// </summary>
     public bool IsStillValid() => _live is { Hello: { } hello } session
         && by.Verify(peer, session.HandshakeData.Hello(hello.Ping), hello.Proof!.Signature.Span);
 
-    /// <summary>Returns whether a session with this number is active or proposed.</summary>
+    /// <summary>Returns whether a session with this nonce is active or proposed.</summary>
     public bool Knows(ulong nonce) => Find(nonce) is not null;
 
     /// <summary>
-    /// Returns whether the authentication code of a frame is valid. A valid frame of the proposed session makes it
-    /// active.
+    /// Returns whether the MAC of a frame is valid. The first valid frame of the proposed session activates that
+    /// session.
     /// </summary>
     public bool HasValidMac(AuthenticatedFrame m)
     {
@@ -69,7 +72,8 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
 
     /// <summary>Reads a report about other peers.</summary>
     /// <returns>
-    /// The report; null if the peer did not write it in this session, or if it is a copy or older than another one.
+    /// The report. Null if the peer did not write the report in a known session, or if the report is not newer than the
+    /// last accepted report.
     /// </returns>
     public PrimaryReport? Open(AuthenticatedPrimaryReport m)
     {
@@ -108,7 +112,7 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
     private sealed record Proposal(
         HandshakeData HandshakeData, int Version, ReadOnlyMemory<byte> OwnKey, SessionKeys Keys)
     {
-        /// <summary>The number of the latest report about other peers; 0: none has come.</summary>
+        /// <summary>The number of the latest report about other peers, or 0 if no report has arrived.</summary>
         public long LastReport { get; set; }
 
         /// <summary>The latest hello whose signature was valid.</summary>

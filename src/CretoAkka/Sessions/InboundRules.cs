@@ -8,12 +8,12 @@ using CretoAkka.Wire;
 namespace CretoAkka.Sessions;
 
 /// <summary>
-/// Decides by the bytes of a message of Akka.Remote whether another node may tell it to the actor that it names.
-/// Thread-safe.
+/// Inspects the bytes of an incoming Akka.Remote message, and decides whether the message may be delivered to its
+/// recipient. Thread-safe.
 /// </summary>
 /// <remarks>
-/// The fields are those of Akka's WireFormats.proto and ContainerFormats.proto. A field that is there twice is refused:
-/// Akka would join the two, and read other bytes than this class has checked.
+/// The field numbers come from Akka's WireFormats.proto and ContainerFormats.proto. A message that contains a field
+/// twice is refused, because Akka would merge the two values and so read different bytes than this class has checked.
 /// </remarks>
 internal sealed class InboundRules(ExtendedActorSystem system)
 {
@@ -29,7 +29,7 @@ internal sealed class InboundRules(ExtendedActorSystem system)
     private readonly AdmittedSerializers _serializers = new(system);
     private readonly ConcurrentDictionary<string, bool> _logged = new(StringComparer.Ordinal);
 
-    /// <summary>Whether a message may come in. If not, the log says why, once for each reason.</summary>
+    /// <summary>Returns whether a message is allowed. Each reason for a refusal is logged once.</summary>
     public bool Admit(ReadOnlySpan<byte> message, Address from)
     {
         if (WhyRefused(message) is not { } reason)
@@ -42,7 +42,7 @@ internal sealed class InboundRules(ExtendedActorSystem system)
         return false;
     }
 
-    /// <summary>Why a message must not come in; null: it may.</summary>
+    /// <summary>Returns the reason to refuse a message, or null if the message is allowed.</summary>
     internal string? WhyRefused(ReadOnlySpan<byte> message)
     {
         const string malformed = "it is not a message of Akka.Remote.";
@@ -66,11 +66,11 @@ internal sealed class InboundRules(ExtendedActorSystem system)
         var payload = envelope[fields[2]];
         // ActorRefData: 1 path.
         return TryFind(recipient, fields) && TryReadPayload(payload, out var read)
-            ? WhyKeptOut(read, recipient[fields[1]])
+            ? WhyPayloadRefused(read, recipient[fields[1]])
             : malformed;
     }
 
-    private string? WhyKeptOut(RemotePayload payload, ReadOnlySpan<byte> recipient)
+    private string? WhyPayloadRefused(RemotePayload payload, ReadOnlySpan<byte> recipient)
     {
         if (payload.Serializer == CretoSerializer.Number)
             return null;
@@ -93,7 +93,7 @@ internal sealed class InboundRules(ExtendedActorSystem system)
         }
         catch (FormatException)
         {
-            return ""; // Akka throws where what follows # is no number.
+            return ""; // Akka throws if the text after # is not a number.
         }
     }
 
@@ -106,7 +106,8 @@ internal sealed class InboundRules(ExtendedActorSystem system)
             : "it is not a selection of actors.";
     }
 
-    // Hyperion creates any type that its bytes name, whatever it is bound to.
+    // Hyperion is always refused: it instantiates any type that the bytes name, regardless of the serialization
+    // bindings.
     private string? FlawOf(RemotePayload payload)
     {
         if (payload.Serializer == Cluster)
@@ -136,7 +137,8 @@ internal sealed class InboundRules(ExtendedActorSystem system)
 
     private static bool IsAbsent(Range field) => field.Equals(default);
 
-    // Locates the listed fields. Returns false if the message is truncated, or has one of them twice.
+    // Stores the byte range of protobuf field n in fields[n]. Returns false if the message is truncated, or contains
+    // one of these fields twice.
     private static bool TryFind(ReadOnlySpan<byte> message, Span<Range> fields)
     {
         fields.Clear();

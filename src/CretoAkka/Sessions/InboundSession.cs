@@ -10,7 +10,8 @@ namespace CretoAkka.Sessions;
 
 /// <summary>
 /// The receiving side of one peer's session: it answers hellos, passes frames to its <see cref="Inbox"/>, and sends the
-/// acknowledgements. <see cref="InboundAuthenticator"/> checks who wrote a message. Used by the circuit's actor only.
+/// acknowledgements. <see cref="InboundAuthenticator"/> verifies the author of each message. Used only by the circuit's
+/// actor.
 /// </summary>
 internal sealed class InboundSession(
     CircuitGate gate, NodeContext node, SessionPolicy policy, TargetDispatcher dispatcher, AnomalyLog anomalies)
@@ -20,18 +21,19 @@ internal sealed class InboundSession(
     private ReportThrottle? _reports;
     private IActorRef _sender = ActorRefs.Nobody;
 
-    // A second sender of the same authenticated frames. One of the two is the peer, the other replays its frames.
+    // Set when the same authenticated frames arrive from two senders. One sender is the peer and the other replays the
+    // peer's frames. This node cannot tell them apart, so both get the acknowledgements.
     private IActorRef _secondSender = ActorRefs.Nobody;
 
-    /// <summary>When <see cref="Advance"/> has something to do next; null: not before a message comes.</summary>
+    /// <summary>When <see cref="Advance"/> must be called next. Null if nothing is scheduled.</summary>
     public TimeSpan? NextDue { get; private set; }
 
-    /// <summary>The node that the frames come from; null before the first.</summary>
+    /// <summary>The address of the node that sends the frames. Null before the first frame.</summary>
     public Address? Address => _sender.IsNobody() ? null : _sender.Path.Address;
 
     private InboundAuthenticator Authenticator => _authenticator ??= new(gate, node, _state, anomalies);
 
-    // How long a message waits for its target to exist, and for its confirmation.
+    // How long a message may wait for its target actor to be created, and how long the target has to confirm it.
     private TimeSpan Timeout => gate.Peer.Settings.Circuit.OpenTimeout;
 
     /// <summary>Handles a message of the peer. Call <see cref="Advance"/> afterwards.</summary>
@@ -53,7 +55,10 @@ internal sealed class InboundSession(
             _state.Inbox?.Confirm(delivery, now);
     }
 
-    /// <summary>Ends unconfirmed deliveries, sends an acknowledgement and passes a report on, if due.</summary>
+    /// <summary>
+    /// Does the work that is due: expires unconfirmed deliveries, sends an acknowledgement, and forwards a rate-limited
+    /// report.
+    /// </summary>
     public void Advance(TimeSpan now)
     {
         _reports?.Advance(now);
@@ -71,7 +76,10 @@ internal sealed class InboundSession(
         }
     }
 
-    /// <summary>Keeps the session for a while after the peer is removed, in case it is added again.</summary>
+    /// <summary>
+    /// Releases the session's state when the peer is removed. The state is retained for a while, in case the peer is
+    /// added again.
+    /// </summary>
     public void Retire(TimeSpan now) => node.InboundStates.Release(gate.Peer.Id, now);
 
     private void SendAck(in Acknowledgement acknowledgement)
@@ -103,7 +111,9 @@ internal sealed class InboundSession(
                 _sender = sender;
                 return Deliver(m, now) ? PeerActivity.NewData : PeerActivity.Alive;
             case Frame m when _state.IsActive(m.Nonce):
-                // Not answered: the peer would begin a new session, and send messages again that have arrived.
+                // The frame belongs to the active session but names another incarnation of this node, so it is damaged.
+                // Do not answer UnknownSession: the peer would begin a new session and resend messages that have
+                // already arrived.
                 anomalies.Increment(SessionAnomaly.WrongNonce);
                 node.MessageLog.NotRead(gate.Peer.Id, "frame", "it is cut off or damaged");
                 break;
@@ -134,8 +144,9 @@ internal sealed class InboundSession(
     private void Answer(Welcome welcome, IActorRef to) =>
         to.Tell(welcome with { MaxBytes = node.Codec.MaxFrameBytes }, gate.Peer.Actor);
 
-    // Akka accepts messages for a node only at the address that the node gives itself. So if that differs from the
-    // settings, another node has the name of the peer, or the peer does not get what is sent to it.
+    // Warns if the peer sends from an address other than its configured address. Akka accepts messages for a node only
+    // at the address that the node itself announces. A mismatch therefore means that another node uses the peer's name,
+    // or that messages to the configured address do not reach the peer.
     private void CheckAddress(Address from)
     {
         if (from.Host is null || gate.Peer.Address is null)
@@ -146,7 +157,8 @@ internal sealed class InboundSession(
             node.MessageLog.DuplicateNodeName(gate.Peer.Id, from, known);
     }
 
-    // The first frame of a session shows which wire version its sender uses. Returns whether anything was new.
+    // The first frame of a session selects the inbox, because its format shows the sender's wire version. Returns
+    // whether the frame contained a new message.
     private bool Deliver(Frame frame, TimeSpan now)
     {
         if (!_state.IsActive(frame.Nonce))
@@ -189,7 +201,7 @@ internal sealed class InboundSession(
         }
     }
 
-    // The MAC is valid, so the peer wrote the frame. But it may be old, or replayed by somebody else.
+    // The MAC is valid, so the peer wrote the frame. But the frame may be old, or replayed by somebody else.
     private PeerActivity HandleVerified(AuthenticatedFrame message, IActorRef sender, TimeSpan now)
     {
         if (!Authenticator.IsCurrent(message.Nonce))
@@ -211,7 +223,8 @@ internal sealed class InboundSession(
         return hasNewData ? PeerActivity.NewData : hasNewMarker ? PeerActivity.Alive : PeerActivity.None;
     }
 
-    // A repeated frame must not redirect the answers, even if the copy arrives before the original.
+    // Chooses who gets the acknowledgements. An attacker's copy of a frame may arrive before the original, so a new
+    // sender never simply replaces the current sender: both get the acknowledgements.
     private void AnswerTo(IActorRef sender, bool isFresh)
     {
         if (sender.Equals(_sender))
@@ -226,7 +239,7 @@ internal sealed class InboundSession(
 /// <summary>What a message shows about the peer that sent it.</summary>
 internal enum PeerActivity
 {
-    /// <summary>Nothing: it may be forged or replayed.</summary>
+    /// <summary>The message proves nothing, because it may be forged or replayed.</summary>
     None,
 
     /// <summary>The peer is alive.</summary>

@@ -1,14 +1,15 @@
 namespace CretoAkka.Sessions;
 
-/// <summary>
-/// What this node has received in the sessions of one peer. Use it only under its <see cref="Lock"/>.
-/// </summary>
-/// <remarks>The actor of a removed peer may still be working when the actor of the same peer's return starts.</remarks>
+/// <summary>The receive state of one peer's sessions. Use the state only under its <see cref="Lock"/>.</summary>
+/// <remarks>
+/// The lock is needed when a peer is removed and added again: the old circuit actor may still be running when the new
+/// actor starts, and both share this state.
+/// </remarks>
 internal sealed class InboundState(InboundHandshake? handshake)
 {
     private const int MaxPast = 16;
 
-    // The nonces of earlier sessions. A delayed hello of one of them must not begin it again.
+    // The nonces of earlier sessions. They are remembered so that a delayed hello cannot restart an old session.
     private readonly Queue<ulong> _past = [];
     private ulong _active;
     private ulong? _proposed;
@@ -18,7 +19,7 @@ internal sealed class InboundState(InboundHandshake? handshake)
     /// <summary>Null if this node has no authenticator.</summary>
     public InboundHandshake? Handshake => handshake;
 
-    /// <summary>The messages of the active session; null before the first frame.</summary>
+    /// <summary>The inbox of the active session. Null before the first frame.</summary>
     public Inbox? Inbox { get; private set; }
 
     public bool IsActive(ulong nonce) => Inbox is not null && nonce == _active;
@@ -29,8 +30,9 @@ internal sealed class InboundState(InboundHandshake? handshake)
     public bool Knows(ulong nonce) => IsActive(nonce) || nonce == _proposed;
 
     /// <summary>
-    /// Records a hello. It may be a delayed one, so only a frame ends the active session. Otherwise the peer would
-    /// begin another, and send messages again that have arrived.
+    /// Records the session of a hello as proposed. The active session continues until a frame of the proposed session
+    /// arrives, because the hello may be an old, delayed message. If such a hello ended the active session, the peer
+    /// would begin a new session and resend messages that have already arrived.
     /// </summary>
     public void Propose(ulong nonce)
     {
@@ -52,18 +54,22 @@ internal sealed class InboundState(InboundHandshake? handshake)
 }
 
 /// <summary>
-/// The <see cref="InboundState"/> of each peer. It outlives the removal of its peer for a while. Otherwise a peer that
-/// is added again would deliver a second time what it had received but not yet acknowledged. Thread-safe.
+/// Holds the <see cref="InboundState"/> of each peer, and retains the state for a while after the peer is removed.
+/// Otherwise, if the peer were added again, this node would deliver a second time the messages that it had received but
+/// not yet acknowledged. Thread-safe.
 /// </summary>
 /// <param name="retain">How long the state of a removed peer is kept.</param>
-/// <param name="maxRetired">How many such states are kept. The oldest are removed first.</param>
+/// <param name="maxRetired">The maximum number of retained states. The oldest are removed first.</param>
 internal sealed class InboundStates(TimeSpan retain, int maxRetired)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<PeerId, Entry> _entries = [];
     private readonly LinkedList<(PeerId Peer, TimeSpan Until)> _retired = [];
 
-    /// <summary>Returns the state of a peer. A kept session ends if the peer's key has changed meanwhile.</summary>
+    /// <summary>
+    /// Returns the state of a peer. A retained state is replaced with a new state if the peer's key has changed in the
+    /// meantime.
+    /// </summary>
     public InboundState Acquire(PeerId peer, NodeContext node)
     {
         lock (_lock)

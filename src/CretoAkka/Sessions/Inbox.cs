@@ -8,15 +8,16 @@ namespace CretoAkka.Sessions;
 /// </summary>
 internal abstract class Inbox(NodeContext node, SessionPolicy policy)
 {
-    // Until when the acknowledgement waits for a frame that the peer has announced; null: it does not wait.
+    // If the peer has announced that another frame follows, the acknowledgement is delayed until this time, so that it
+    // can cover both frames. Null if the acknowledgement is not delayed.
     private TimeSpan? _heldUntil;
 
-    /// <summary>When the next acknowledgement must leave; null if there is nothing to acknowledge.</summary>
+    /// <summary>When the next acknowledgement must be sent. Null if there is nothing to acknowledge.</summary>
     public TimeSpan? AckDueAt => _heldUntil ?? ReceiverDueAt;
 
     /// <summary>
-    /// The number of the next delivery. The next session goes on from it, so that a late confirmation cannot confirm
-    /// one of its messages.
+    /// The number of the next delivery. The next session continues from this number, so that a late confirmation from
+    /// an old session cannot confirm a message of the new session.
     /// </summary>
     public abstract long NextDelivery { get; }
 
@@ -33,7 +34,7 @@ internal abstract class Inbox(NodeContext node, SessionPolicy policy)
     /// <param name="dispatcher">Gives messages to their target.</param>
     /// <param name="timeout">How long messages wait for a target that does not exist.</param>
     /// <param name="now">The current time.</param>
-    /// <returns>Whether the frame had a message that was new.</returns>
+    /// <returns>Whether the frame contained a new message.</returns>
     public bool Deliver(Frame frame, TargetDispatcher dispatcher, TimeSpan timeout, TimeSpan now)
     {
         var mayWait = frame is { IsFollowed: true, Marker: 0, IsBulk: false } && !NeedsConfirmation;
@@ -44,14 +45,14 @@ internal abstract class Inbox(NodeContext node, SessionPolicy policy)
     /// <summary>Handles the confirmation that the target has processed a delivery.</summary>
     public abstract void Confirm(long delivery, TimeSpan now);
 
-    /// <summary>Returns when <see cref="Expire"/> has something to do; null: never.</summary>
+    /// <summary>Returns when <see cref="Expire"/> must be called next, or null if no delivery can expire.</summary>
     public virtual TimeSpan? NextExpiry(TimeSpan timeout) => null;
 
     /// <summary>Ends the deliveries that were not confirmed in time, and returns their number.</summary>
     public virtual int Expire(TimeSpan timeout, TimeSpan now) => 0;
 
-    /// <summary>Reads the target's mailbox, if that is due.</summary>
-    /// <returns>When it is due again; null: with the next frame.</returns>
+    /// <summary>Checks the backlog in the target's mailbox, if a check is due.</summary>
+    /// <returns>The time of the next check, or null if no check is needed before the next frame.</returns>
     public virtual TimeSpan? CheckMailbox(TimeSpan now) => null;
 
     /// <summary>Creates an acknowledgement of everything that has arrived, and clears <see cref="AckDueAt"/>.</summary>
@@ -61,7 +62,9 @@ internal abstract class Inbox(NodeContext node, SessionPolicy policy)
         return OnAckDue();
     }
 
-    /// <summary>Frees what the session holds of the node's memory, because it has ended.</summary>
+    /// <summary>
+    /// Releases the memory that the session has reserved. Call this method when the session has ended.
+    /// </summary>
     public virtual void Close()
     {
     }

@@ -5,10 +5,14 @@ using CretoAkka.Wire;
 namespace CretoAkka.Sessions;
 
 /// <summary>
-/// Sends to a peer that is an actor of this actor system, or whose reference the application maintains. Thread-safe.
+/// Sends to a peer that is a plain actor reference: a local actor, or a reference that the application keeps up to
+/// date. Thread-safe.
 /// </summary>
 /// <param name="target">The actor.</param>
-/// <param name="onlyReportsCount">Whether a message that nobody confirms proves nothing.</param>
+/// <param name="onlyReportsCount">
+/// Whether only the application can report a success. If false, a probe also succeeds when its timeout passes without a
+/// reported failure.
+/// </param>
 internal sealed class LocalTransport(IActorRef target, bool onlyReportsCount) : IPeerTransport
 {
     private volatile IActorRef _actor = target;
@@ -17,7 +21,10 @@ internal sealed class LocalTransport(IActorRef target, bool onlyReportsCount) : 
     /// <summary>The actor of the peer.</summary>
     public IActorRef Actor => _actor;
 
-    /// <summary>The sender of the latest message, kept so that the next one from its actor allocates none.</summary>
+    /// <summary>
+    /// The sender reference of the latest message. It is cached, so that the next message from the same actor needs no
+    /// allocation.
+    /// </summary>
     public IActorRef? LastSender { get; set; }
 
     /// <summary>Whether only reports of the application show that the peer is healthy.</summary>

@@ -3,18 +3,20 @@ using CretoAkka.Payloads;
 
 namespace CretoAkka.Sessions;
 
-/// <summary>Messages between sessions and the actor that watches the primary, about peers that fail.</summary>
+/// <summary>
+/// The messages about failing peers that the sessions exchange with the actor that watches the primary.
+/// </summary>
 internal static class MemberReports
 {
-    /// <summary>A circuit tells its peer which others this node cannot reach.</summary>
-    /// <param name="Primary">The primary of the view; this node itself: none was named.</param>
+    /// <summary>Asks a circuit to tell its peer which other peers this node cannot reach.</summary>
+    /// <param name="Primary">The primary of the view, or the name of this node if no primary was named.</param>
     /// <param name="View">The view.</param>
     /// <param name="IsWithdrawn">Whether this node does not suspect the primary.</param>
-    /// <param name="Failing">The peers to which the circuits of this node have opened.</param>
+    /// <param name="Failing">The peers whose circuits on this node have opened.</param>
     internal sealed record SendReport(
         string Primary, long View, bool IsWithdrawn, ImmutableArray<string> Failing) : ChannelProtocol.IChannelMessage
     {
-        /// <summary>Returns the same report without what it says about a peer.</summary>
+        /// <summary>Returns a copy of the report that does not accuse the given peer.</summary>
         public SendReport Without(string peer) => this with
         {
             IsWithdrawn = IsWithdrawn || peer == Primary,
@@ -22,11 +24,11 @@ internal static class MemberReports
         };
     }
 
-    /// <summary>A peer has proven to have sent a report.</summary>
+    /// <summary>A report that was received from a peer, and whose MAC has been verified.</summary>
     internal sealed record Reported(
         PeerId Author, string Primary, long View, bool IsWithdrawn, ImmutableArray<string> Failing) : ILocalMessage;
 
-    /// <summary>Enough members report to a circuit that its peer fails, or is back.</summary>
+    /// <summary>Tells a circuit that enough members report its peer as failing, or as recovered.</summary>
     internal sealed record MembersAgree(bool IsBack) : ChannelProtocol.IChannelMessage
     {
         public static readonly MembersAgree Failing = new(IsBack: false);

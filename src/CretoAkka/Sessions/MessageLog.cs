@@ -6,22 +6,24 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Sessions;
 
 /// <summary>
-/// Reports why a message does not arrive. The log gets the first message of each peer, type and reason, and then one
-/// entry per minute with a count. The event stream gets Akka's <see cref="Dropped"/>, up to
-/// <see cref="DroppedPerSecond"/>. Thread-safe.
+/// Reports why a message does not arrive. For each combination of peer, message type and reason, the first occurrence
+/// is logged at once, and later occurrences are logged at most once a minute with a count. The event stream gets Akka's
+/// <see cref="Dropped"/> events, at most <see cref="DroppedPerSecond"/> per second. Thread-safe.
 /// </summary>
 /// <param name="system">The actor system that logs and publishes.</param>
 /// <param name="clock">The clock of the node.</param>
 /// <param name="publish">Publishes an event of the circuits.</param>
 internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<object> publish)
 {
-    // The entries need a bound, because reasons may contain sizes, and a peer chooses the names of its messages.
+    // The throttle tables need a size limit, because their keys are unbounded: a reason may contain a byte count, and a
+    // peer chooses the type names of its messages.
     private const int MaxPeers = 1000;
     private const int MaxKinds = 32;
     private const int MaxQuoteLength = 200;
 
     /// <summary>
-    /// The maximum number of <see cref="Dropped"/> events per second. The next event tells how many were left out.
+    /// The maximum number of <see cref="Dropped"/> events per second. Further events are suppressed, and the next
+    /// published event states their number.
     /// </summary>
     internal const int DroppedPerSecond = 100;
 
@@ -33,13 +35,14 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
     private readonly Dictionary<string, Dictionary<(string What, string Why), LogThrottle>> _refused =
         new(StringComparer.Ordinal);
 
-    // A table of its own, because its keys come from peers, which may be malicious.
+    // Incoming messages have a separate table. A malicious peer chooses its keys, and could otherwise crowd out the
+    // entries for this node's own messages.
     private readonly Dictionary<string, Dictionary<(string What, string Why), LogThrottle>> _unread =
         new(StringComparer.Ordinal);
 
     private TimeSpan _secondEnds;
-    private int _announced;
-    private long _unannounced;
+    private int _published;
+    private long _suppressed;
     private long _unknownPeerRefusals;
 
     /// <summary>Reports a message of this node that was refused here or not accepted by its peer.</summary>
@@ -80,7 +83,7 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
         Drop(message, Reason, supervisor);
     }
 
-    /// <summary>Publishes that an accepted message of this node does not arrive.</summary>
+    /// <summary>Publishes a <see cref="Dropped"/> event for a message, unless the rate limit is reached.</summary>
     public void Drop(object message, string reason, IActorRef circuit)
     {
         long more;
@@ -88,14 +91,14 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
         {
             var now = clock.Now;
             if (now >= _secondEnds)
-                (_secondEnds, _announced) = (now + Second, 0);
-            if (_announced == DroppedPerSecond)
+                (_secondEnds, _published) = (now + Second, 0);
+            if (_published == DroppedPerSecond)
             {
-                _unannounced++;
+                _suppressed++;
                 return;
             }
-            _announced++;
-            (more, _unannounced) = (_unannounced, 0);
+            _published++;
+            (more, _suppressed) = (_suppressed, 0);
         }
         if (more > 0)
             reason = FormattableString.Invariant($"{reason} Before it, {more} were dropped without an event.");
@@ -111,14 +114,14 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
         Drop(message, reason, circuit);
     }
 
-    /// <summary>Reports that messages stay with this node, because their peer cannot take them yet.</summary>
+    /// <summary>Reports that messages stay in this node's queue, because the peer cannot accept them yet.</summary>
     public void Deferred(PeerId peer, string reason)
     {
         if (ShouldLog(_refused, peer.Value, "", reason, out _))
             _log.Warning("Messages for {Peer} wait: {Reason}", peer, reason);
     }
 
-    /// <summary>Reports deliveries of a peer that their target did not confirm in time.</summary>
+    /// <summary>Reports messages from a peer that the local target actor did not confirm in time.</summary>
     public void Unconfirmed(PeerId peer, int count)
     {
         if (ShouldLog(_unread, peer.Value, "", nameof(Unconfirmed), out _))
@@ -128,7 +131,7 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
                 count, peer);
     }
 
-    /// <summary>Reports a target actor that takes no messages.</summary>
+    /// <summary>Reports a target actor that has stopped processing its mailbox.</summary>
     public void Stuck(ActorPath target)
     {
         var path = target.ToStringWithoutAddress();
@@ -163,7 +166,8 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
     }
 
     /// <summary>
-    /// Reports that a message of a peer cannot be read. The peer chooses its name and parts of the reason.
+    /// Reports that a message from a peer cannot be read. The message name and parts of the reason come from the peer,
+    /// so both are truncated and sanitized.
     /// </summary>
     public void NotRead(PeerId peer, string message, string reason)
     {
@@ -172,7 +176,7 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
             _log.Warning("A message of {Peer} is not read, {Message}: {Reason}", peer, name, Quote(reason));
     }
 
-    /// <summary>Reports that a connection of the application failed while it sent.</summary>
+    /// <summary>Reports that a connection provided by the application has thrown an exception.</summary>
     public void Disconnected(PeerId peer, string reason)
     {
         if (ShouldLog(_refused, peer.Value, "", nameof(Disconnected), out _))
@@ -182,10 +186,10 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
                 peer, Quote(reason));
     }
 
-    /// <summary>Reports that another node than expected has the name of a peer, or of this node.</summary>
+    /// <summary>Reports that an unexpected node uses the name of a peer, or the name of this node.</summary>
     /// <param name="peer">The name.</param>
     /// <param name="from">The address of the node that sends under this name.</param>
-    /// <param name="known">The address of the peer as this node knows it; null: the name is that of this node.</param>
+    /// <param name="known">The configured address of the peer. Null if the name is this node's own name.</param>
     public void DuplicateNodeName(PeerId peer, Address from, Address? known)
     {
         var address = Quote(from.HostPort());
@@ -212,7 +216,7 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
         }
     }
 
-    // Peers and kinds beyond the limit share one entry.
+    // When a table is full, all further peers share one entry, and so do all further kinds of message of one peer.
     private bool ShouldLog(
         Dictionary<string, Dictionary<(string What, string Why), LogThrottle>> table,
         string peer, string what, string why, out long suppressed)

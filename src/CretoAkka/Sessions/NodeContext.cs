@@ -9,7 +9,7 @@ namespace CretoAkka.Sessions;
 
 /// <summary>Everything that the channels of one node share. Thread-safe.</summary>
 /// <param name="Name">The name of this node.</param>
-/// <param name="Incarnation">Identifies this process. Every process at this address has another number.</param>
+/// <param name="Incarnation">Identifies this process. The number changes when the node restarts.</param>
 /// <param name="Settings">The settings of the node.</param>
 /// <param name="Codec">Writes and reads messages.</param>
 /// <param name="Traits">The declared traits of message types.</param>
@@ -38,24 +38,25 @@ internal sealed record NodeContext(
     public required Func<PeerId, string> WhyNoAddress { get; init; }
 
     /// <summary>
-    /// Returns how long other members go first when all of them want to ask a peer at the same time.
+    /// Returns how long this node waits for its turn to ping a peer. The delay keeps the members from all pinging the
+    /// peer at the same time.
     /// </summary>
     public Func<PeerId, TimeSpan> TurnAt { get; init; } = static _ => TimeSpan.Zero;
 
     /// <summary>The highest wire version that this node announces.</summary>
     public int HighestVersion { get; init; } = SessionProtocol.WireVersion;
 
-    /// <summary>Returns how many messages of a peer that is cut off the other peers can take over now.</summary>
+    /// <summary>Returns how many messages the healthy peers can currently take over from an unreachable peer.</summary>
     public Func<int> RoomAtOtherPeers { get; init; } = static () => 0;
 
-    /// <summary>Returns how many messages wait for any healthy peer.</summary>
+    /// <summary>Returns how many messages are waiting for a healthy peer to become available.</summary>
     public Func<int> HeldMessages { get; init; } = static () => 0;
 
-    /// <summary>The memory for large messages of all peers that have not arrived whole yet.</summary>
+    /// <summary>The memory budget for partly received large messages, shared by all peers.</summary>
     public ReassemblyBudget Reassemblies { get; } = new(
         Math.Max(Settings.Fallback.MaxTotalBytes, (long)Codec.MaxMessageBytes + RouteEnvelope.Characters),
         Settings.Default.Circuit.OpenTimeout);
 
-    /// <summary>What this node has received in the sessions of its peers.</summary>
+    /// <summary>The receive state of each peer's sessions.</summary>
     public InboundStates InboundStates { get; } = new(Settings.Quorum.RetainRecord, Settings.MaxPeers);
 }

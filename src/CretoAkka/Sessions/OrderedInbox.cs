@@ -8,18 +8,20 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Sessions;
 
 /// <summary>
-/// Receives the frames of wire version 4, and delivers the messages of each class in order. A message behind a gap,
-/// without a target yet, or without room stays with its sender, who sends it again.
+/// Receives the frames of wire version 4, and delivers the messages of each class in order. A message is not buffered
+/// if an earlier message is missing, if its target does not exist yet, or if this node has no room for it. The sender
+/// keeps such a message and retransmits it.
 /// </summary>
 internal sealed class OrderedInbox : Inbox
 {
     private readonly NodeContext _node;
     private readonly StreamReceiver _receiver;
 
-    // For each class; created with its first chunk.
+    // One joiner for each message class, created when the first chunk of that class arrives.
     private readonly ChunkJoiner?[] _joiners = new ChunkJoiner?[MessageStats.Classes];
 
-    // Null if it is turned off, or if confirmations already show whether the target keeps up.
+    // Watches the target's mailbox. Null if stuck-timeout is off, or if confirmations already show whether the target
+    // keeps up.
     private readonly TargetWatch? _watch;
     private TimeSpan? _targetMissingSince;
     private long _nextDelivery;
@@ -78,7 +80,7 @@ internal sealed class OrderedInbox : Inbox
         if (frame.Marker > 0)
             _receiver.OnMarker(frame.Marker, now);
         if (position.Class == MessageClass.Bulk)
-            _receiver.DueBy(now); // The window of bulk messages may be as small as one frame.
+            _receiver.DueBy(now); // Acknowledge at once: the bulk window may hold only one frame.
         return _receiver[position.Class].Received > before;
     }
 
@@ -91,7 +93,7 @@ internal sealed class OrderedInbox : Inbox
         {
             if (!stream.IsNew(payload.Number))
             {
-                _receiver.Acknowledge(payload.Bytes, arrival.Now); // It came again because an ack was lost.
+                _receiver.Acknowledge(payload.Bytes, arrival.Now); // A duplicate: the earlier ack was lost.
                 continue;
             }
             var deferral = arrival.Now - _targetMissingSince < timeout && !IsReply(payload, position)
@@ -106,7 +108,8 @@ internal sealed class OrderedInbox : Inbox
         }
     }
 
-    // A reply needs no target. Only the first chunk of a message says whether it is one.
+    // A reply needs no target actor. Only the first chunk of a message shows whether the message is a reply, so the
+    // joiner remembers that for the later chunks.
     private bool IsReply(in Payload payload, StreamPosition position) => position.Chunk is null or { Offset: 0 }
         ? RouteEnvelope.IsReply(payload.Serializer, payload.Manifest)
         : _joiners[position.Class.Index]?.IsJoiningReply == true;
@@ -131,8 +134,9 @@ internal sealed class OrderedInbox : Inbox
         return true;
     }
 
-    // Bulk messages are acknowledged as soon as the target has them. If markers waited for their processing, they would
-    // open the circuit for votes too.
+    // Bulk messages are acknowledged as soon as the target has them, without waiting for confirmation. Otherwise slow
+    // bulk processing would delay the answers to markers and open the circuit, which would also hold up urgent messages
+    // such as votes.
     private DeliveryStatus Dispatch(in Payload message, MessageClass of, in Arrival arrival)
     {
         var delivery = NeedsConfirmation ? _nextDelivery++ : (long?)null;

@@ -20,7 +20,7 @@ internal sealed class OutboundHandshake : IDisposable
             node.Name, peer.Value, nonce, node.Incarnation, LowestVersion, node.HighestVersion, _own.PublicKey);
     }
 
-    /// <summary>The keys of the session; null until the peer has answered.</summary>
+    /// <summary>The keys of the session. Null until the peer has answered.</summary>
     public SessionKeys? Keys { get; private set; }
 
     /// <summary>Adds this node's signature to a hello.</summary>
@@ -32,7 +32,7 @@ internal sealed class OutboundHandshake : IDisposable
         && _by.Verify(
             _peer, _handshake.Welcome(m.Ping, m.Incarnation, m.Version, proof.Key.Span), proof.Signature.Span);
 
-    /// <summary>Returns whether the peer has signed that it does not know this session.</summary>
+    /// <summary>Returns whether the peer has signed this <see cref="UnknownSession"/> answer.</summary>
     public bool IsSigned(UnknownSession m) => m.Proof is { } proof
         && _by.Verify(
             _peer,
@@ -40,7 +40,7 @@ internal sealed class OutboundHandshake : IDisposable
             proof.Signature.Span);
 
     /// <summary>
-    /// Derives the session's keys from a signed answer; false if the public key in the answer is not valid.
+    /// Derives the session's keys from a signed answer. Returns false if the public key in the answer is not valid.
     /// </summary>
     public bool Agree(Welcome m)
     {
@@ -52,7 +52,9 @@ internal sealed class OutboundHandshake : IDisposable
         return true;
     }
 
-    /// <summary>Returns whether an answer belongs to the session with these keys.</summary>
+    /// <summary>
+    /// Returns whether an answer carries the same public key as the answer from which the session's keys were derived.
+    /// </summary>
     public bool Fits(Welcome m) => m.Proof!.Key.Span.SequenceEqual(_theirs.Span);
 
     /// <summary>Returns whether the authentication code of an acknowledgement is valid.</summary>

@@ -19,10 +19,10 @@ namespace CretoAkka.Sessions;
 /// </summary>
 internal sealed class OutboundSession : IChannelSender
 {
-    // With all headers, a frame of this size stays out of the large object heap, see Fragments.
+    // A frame of this size, including all headers, stays out of the large object heap. See Fragments.
     private const int MaxFrameBytes = 76 * 1024;
 
-    // Beyond this, the window of a peer without streams gains nothing, because its number of messages is fixed.
+    // Before wire version 4, the window holds a fixed number of messages, so a larger byte limit gains nothing.
     private const int DefaultMaxUnorderedWindow = 768 * 1024;
 
     private readonly CircuitGate _gate;
@@ -33,7 +33,7 @@ internal sealed class OutboundSession : IChannelSender
     private readonly ConnectionWatch _watch;
     private SessionPolicy _policy;
 
-    // How many bytes of messages the peer can take in one frame; 0: it does not say.
+    // The maximum payload bytes per frame that the peer has announced, or 0 if the peer announced no limit.
     private int _peerFrameBytes;
 
     public OutboundSession(
@@ -68,7 +68,7 @@ internal sealed class OutboundSession : IChannelSender
     /// <summary>The number of messages that were sent while the circuit was not closed.</summary>
     public long SentWhileOpen => _link.Trickled;
 
-    /// <summary>Whether everything that is queued would be sent at once.</summary>
+    /// <summary>Whether the send window has room for all queued messages.</summary>
     public bool HasRoomForAll => _link.HasRoomForAll;
 
     /// <summary>Whether the peer is known to keep each class of messages in order.</summary>
@@ -77,7 +77,7 @@ internal sealed class OutboundSession : IChannelSender
     /// <summary>The bytes that the peer has acknowledged in this session.</summary>
     public long AcknowledgedBytes => _link.AcknowledgedBytes;
 
-    /// <summary>Whether the peer says that its target actor takes no messages.</summary>
+    /// <summary>Whether the peer reports that its target actor has stopped processing messages.</summary>
     public bool IsTargetStuck => _link.IsTargetStuck;
 
     /// <summary>Applies a new policy. The window keeps its size.</summary>
@@ -105,7 +105,7 @@ internal sealed class OutboundSession : IChannelSender
     /// <summary>Forgets earlier trips, because an operator has reset the circuit.</summary>
     public void ForgetTrips() => _link.ForgetTrips();
 
-    /// <summary>Handles a message from the peer, which shows that it is alive.</summary>
+    /// <summary>Handles an incoming message as a sign that the peer is alive.</summary>
     public void OnPeerActivity(PeerActivity activity, TimeSpan now)
     {
         _watch.OnReceived(now);
@@ -115,10 +115,12 @@ internal sealed class OutboundSession : IChannelSender
             _link.OnPeerData(now);
     }
 
-    /// <summary>Handles a hint about the peer from another source.</summary>
+    /// <summary>Handles a hint about the peer's health from outside the session.</summary>
     public void Hint(PeerHint hint, TimeSpan now) => _link.Hint(hint == PeerHint.MayBeBack, now);
 
-    /// <summary>Handles the start of a connection of Akka.Remote to the peer, or the end of the last one.</summary>
+    /// <summary>
+    /// Handles the news that Akka.Remote has opened a connection to the peer, or has lost its last connection.
+    /// </summary>
     public void OnAssociation(bool isConnected, TimeSpan now)
     {
         if (isConnected)
@@ -127,7 +129,7 @@ internal sealed class OutboundSession : IChannelSender
             _watch.OnEnded(now);
     }
 
-    /// <summary>Handles what enough other members report about the peer.</summary>
+    /// <summary>Handles the news that enough other members report the peer as failing, or as recovered.</summary>
     public void OnMembersAgree(MemberReports.MembersAgree report, TimeSpan now)
     {
         if (report.IsBack)
@@ -136,7 +138,9 @@ internal sealed class OutboundSession : IChannelSender
             _link.HearOfFailure(now);
     }
 
-    /// <summary>Handles a new connection to the peer. What was sent over the earlier one may be lost.</summary>
+    /// <summary>
+    /// Handles a new connection to the peer. Frames that were sent over the old connection may be lost.
+    /// </summary>
     public void Reconnected(TimeSpan now)
     {
         _writer.UseNewConnection();
@@ -144,13 +148,15 @@ internal sealed class OutboundSession : IChannelSender
         _link.Reconnected(now);
     }
 
-    /// <summary>Forgets the messages that were sent but not acknowledged, because all of them have ended.</summary>
+    /// <summary>
+    /// Stops tracking the unacknowledged messages. Call this method after the queue has ended all its messages.
+    /// </summary>
     public void Abandon() => _link.Abandon(_gate.Now);
 
     /// <summary>Tells the peer which members this node cannot reach, bypassing the queue and the circuit.</summary>
     public void Report(MemberReports.SendReport report)
     {
-        if (IsEstablished) // Otherwise the report is lost, but it is repeated for as long as it matters.
+        if (IsEstablished) // Dropping a report is safe: reports are repeated while they apply.
             _writer.Report(report, _link.Nonce);
     }
 
@@ -198,8 +204,9 @@ internal sealed class OutboundSession : IChannelSender
             _anomalies.Increment(SessionAnomaly.WrongNonce);
     }
 
-    // Frames grow only to what both nodes can carry. Over the application's own connections only chunks grow. The size
-    // that the peer names is not signed, so it has a lower bound.
+    // Returns the policy with frame and chunk sizes that both nodes support. On a connection that the application
+    // provides, only chunks may grow, and other frames keep their size. The peer's announced limit is not signed, so a
+    // lower bound keeps a forged value from making the chunks tiny.
     private SessionPolicy Agreed(SessionPolicy own)
     {
         var largest = Math.Min(Math.Min(MaxFrameBytes, _node.Codec.MaxFrameBytes), _peerFrameBytes);
@@ -233,7 +240,8 @@ internal sealed class OutboundSession : IChannelSender
             OnContradiction(isProven);
     }
 
-    // If the peer is authenticated, nobody else can have sent the contradiction.
+    // An authenticated acknowledgement can only come from the peer, so a contradiction in it is evidence against the
+    // peer.
     private void OnContradiction(bool isProven)
     {
         _anomalies.Increment(SessionAnomaly.Contradiction);
@@ -269,7 +277,7 @@ internal sealed class OutboundSession : IChannelSender
                 Drop(AuthenticationFailure.NoProof);
                 break;
             default:
-                _anomalies.Increment(SessionAnomaly.WrongNonce); // It belongs to an earlier session.
+                _anomalies.Increment(SessionAnomaly.WrongNonce); // The answer belongs to an earlier session.
                 break;
         }
     }

@@ -14,9 +14,9 @@ namespace CretoAkka.Sessions;
 /// of the peer's circuit only.
 /// </summary>
 /// <remarks>
-/// Nothing acknowledges these messages, so only reports of the application show the health of the peer. While
-/// half-open, one message is sent at a time, as a probe. It succeeds if no failure is reported before its timeout has
-/// passed.
+/// These messages are not acknowledged, so the peer's health is known only from the outcomes that the application
+/// reports. While the circuit is half-open, one message at a time is sent as a probe. The probe succeeds if no failure
+/// is reported within the timeout.
 /// </remarks>
 internal sealed class PlainSender(
     CircuitGate gate,
@@ -41,8 +41,8 @@ internal sealed class PlainSender(
         && transport.IsUp;
 
     /// <summary>
-    /// Sends a message at once, without serializing or queueing it, if no other message waits and nothing about it must
-    /// be stored.
+    /// Sends a message at once, without serializing or queueing it. This is possible only if no other message is
+    /// waiting, and the message has no supersede key, lane or expiry.
     /// </summary>
     /// <returns>Whether it was sent.</returns>
     public bool TrySendDirectly(object payload, MessageTraits traits, Route? route)
@@ -50,7 +50,7 @@ internal sealed class PlainSender(
         if (!IsIdle || pace.NextAt > TimeSpan.Zero || traits is not { SupersedeKey: null, Lane: null, Expiry: null }
             || PayloadCodec.IsControlMessage(payload))
             return false;
-        gate.Peer.Counters.Passed(traits.Class); // Accounted for first: telling may throw.
+        gate.Peer.Counters.Passed(traits.Class); // Counted first, because sending may throw.
         transport.TellPlain(payload, SenderFor(route?.Origin));
         return true;
     }
@@ -124,7 +124,8 @@ internal sealed class PlainSender(
         transport.TellPlain(message.Item.Message, SenderFor((message.Item as RoutedMessage)?.Route.Origin));
     }
 
-    // The actor of the circuit takes commands, and sends no reply back to the peer.
+    // Returns the sender that the peer sees. Without an origin, that is the circuit's actor, so the peer can send it
+    // commands. A local peer gets a LocalSender, which passes replies to the origin and commands to the circuit.
     private IActorRef SenderFor(IActorRef? origin)
     {
         if (origin is null)

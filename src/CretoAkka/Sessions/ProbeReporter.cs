@@ -8,7 +8,7 @@ namespace CretoAkka.Sessions;
 
 /// <summary>Reports the results of pings and markers to the circuit. Used by the actor of one circuit only.</summary>
 /// <param name="gate">The gate of the circuit.</param>
-/// <param name="newIncarnation">Called when the peer is a new process.</param>
+/// <param name="newIncarnation">Called when the peer turns out to have restarted.</param>
 internal sealed class ProbeReporter(CircuitGate gate, Action newIncarnation) : ICircuitDoor<Admission>
 {
     /// <inheritdoc/>
@@ -29,7 +29,7 @@ internal sealed class ProbeReporter(CircuitGate gate, Action newIncarnation) : I
         return true;
     }
 
-    /// <summary>Reports an answer in time: a success.</summary>
+    /// <summary>Reports a success: the answer arrived in time.</summary>
     public void Succeed(Admission permit, TimeSpan? latency, TimeSpan now)
     {
         if (latency is { } measured)
@@ -39,7 +39,8 @@ internal sealed class ProbeReporter(CircuitGate gate, Action newIncarnation) : I
     }
 
     /// <summary>
-    /// Reports an answer in time that only proves that the peer is alive, and counts as neither success nor failure.
+    /// Reports an answer that arrived in time, but proves only that the peer is alive. The answer counts as neither a
+    /// success nor a failure.
     /// </summary>
     public void Hear(Admission permit, TimeSpan latency, TimeSpan now)
     {
@@ -48,7 +49,8 @@ internal sealed class ProbeReporter(CircuitGate gate, Action newIncarnation) : I
     }
 
     /// <summary>
-    /// Reports that the timeout has passed without a reported failure: a success, but no sign of life.
+    /// Reports a success, because the timeout passed without a reported failure. The peer has not answered, so the
+    /// success is not recorded as a sign of life.
     /// </summary>
     public void Pass(Admission permit)
     {
@@ -56,7 +58,9 @@ internal sealed class ProbeReporter(CircuitGate gate, Action newIncarnation) : I
         gate.CompleteProbe(permit, Outcome.Success, FailureCause.Unspecified);
     }
 
-    /// <summary>Reports an answer in time, but too many of the earlier messages were lost: a failure.</summary>
+    /// <summary>
+    /// Reports a failure: the answer arrived in time, but too many of the earlier messages were lost.
+    /// </summary>
     public void FailByLoss(Admission permit, TimeSpan? latency, TimeSpan now) =>
         Fail(permit, FailureCause.Loss, latency, now);
 
@@ -74,7 +78,8 @@ internal sealed class ProbeReporter(CircuitGate gate, Action newIncarnation) : I
     }
 
     /// <summary>
-    /// Reports that no answer came in time: a failure. The metrics include it, but the adaptive timeout does not.
+    /// Reports a failure: no answer arrived in time. The time waited goes into the latency metrics, but does not affect
+    /// the adaptive timeout.
     /// </summary>
     public void FailBySilence(Admission permit, TimeSpan waited, TimeSpan now)
     {
@@ -83,7 +88,8 @@ internal sealed class ProbeReporter(CircuitGate gate, Action newIncarnation) : I
     }
 
     /// <summary>
-    /// Reports an answer that came after the failure: a latency sample, but neither success nor failure.
+    /// Reports an answer that arrived after its probe had timed out. The answer gives a latency sample, but counts as
+    /// neither a success nor a failure.
     /// </summary>
     public void Late(TimeSpan? latency, TimeSpan now)
     {

@@ -4,9 +4,9 @@ namespace CretoAkka.Sessions;
 
 /// <summary>Counts the queued bytes of all peers of a node. Thread-safe.</summary>
 /// <remarks>
-/// If there are too many, each queue above an equal share must drop messages. So the backlog of one peer costs no other
-/// peer its messages. Then at least one queue is above its share, and drops messages when it is next checked; until
-/// then at most twice the limit is queued.
+/// When the total exceeds the limit, each queue that holds more than an equal share must drop messages. One peer's
+/// backlog therefore never makes a queue within its share lose messages. A queue drops messages only when it is next
+/// checked, so the total can temporarily reach twice the limit.
 /// </remarks>
 internal sealed class QueueBudget(long maxBytes)
 {
@@ -25,9 +25,11 @@ internal sealed class QueueBudget(long maxBytes)
         Math.Max(
             maxBytes - Bytes, (maxBytes / Math.Max(1, Volatile.Read(ref _queues) + (queue == 0 ? 1 : 0))) - queue);
 
-    /// <summary>Counts the bytes of a broadcast once, however many queues hold them.</summary>
-    /// <param name="message">A message that begins or ceases to wait in one queue.</param>
-    /// <param name="isWaiting">Whether it begins to wait.</param>
+    /// <summary>
+    /// Corrects the total so that the bytes of a broadcast count once, however many queues hold the message.
+    /// </summary>
+    /// <param name="message">A message that enters or leaves one queue.</param>
+    /// <param name="isWaiting">True if the message enters the queue, false if it leaves.</param>
     public void Share(Outgoing message, bool isWaiting)
     {
         if (message.Holders is not { } holders)

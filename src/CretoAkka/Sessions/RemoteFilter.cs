@@ -4,12 +4,12 @@ using Akka.Remote.Transport;
 namespace CretoAkka.Sessions;
 
 /// <summary>
-/// Refuses messages of other nodes before Akka.Remote reads them, so that none of them can end an actor. Without it a
-/// single <see cref="Kill"/> does, also where <c>akka.remote.untrusted-mode</c> is on.
+/// Filters messages from other nodes before Akka.Remote deserializes them, so that no remote message can stop an actor.
+/// Without this filter, a single <see cref="Kill"/> stops an actor, even if <c>akka.remote.untrusted-mode</c> is on.
 /// </summary>
 /// <remarks>
 /// <para>
-/// Akka.Remote makes it, if the configuration says so, without a space in the name of the type:
+/// Akka.Remote creates the filter from this configuration. The type name must not contain a space:
 /// <code>
 /// akka.remote {
 ///   untrusted-mode = on
@@ -19,10 +19,11 @@ namespace CretoAkka.Sessions;
 /// </code>
 /// </para>
 /// <para>
-/// It lets in: sessions; messages with a serializer of the application's own, or of bytes, text and numbers, for actors
-/// that <c>akka.remote.trusted-selection-paths</c> names, and answers to questions; and what Akka.Cluster tells itself.
-/// It refuses all else: messages that act on actors, remote deployment and death watch, and whatever Akka's own
-/// serializers write, which make any type that the bytes name.
+/// The filter allows session messages and Akka.Cluster's internal messages. It also allows replies to an <c>Ask</c> and
+/// messages for the actors in <c>akka.remote.trusted-selection-paths</c>, if they use one of the application's own
+/// serializers or are bytes, text or numbers. Everything else is refused: messages that control actors, remote
+/// deployment, remote death watch, and the output of Akka's general-purpose serializers, which instantiate any type
+/// that the bytes name.
 /// </para>
 /// </remarks>
 public sealed class RemoteFilter : ITransportAdapterProvider
@@ -80,7 +81,7 @@ public sealed class RemoteFilter : ITransportAdapterProvider
 
         public override bool Write(Google.Protobuf.ByteString payload) => _handle.Write(payload);
 
-#pragma warning disable CS0618, CS0672 // Akka.Remote still calls it.
+#pragma warning disable CS0618, CS0672 // Akka.Remote still calls this obsolete method.
         public override void Disassociate() => _handle.Disassociate();
 #pragma warning restore CS0618, CS0672
     }
@@ -101,7 +102,8 @@ public sealed class RemoteFilter : ITransportAdapterProvider
         }
     }
 
-    // The wrapped transport asks for a listener before Akka.Remote has registered its own.
+    // The wrapped transport asks for a listener before Akka.Remote has registered one. So the wrapped transport gets
+    // the filtering listener later, as soon as Akka.Remote's listener exists.
     private static void Connect<T>(Task<T> above, TaskCompletionSource<T> below, Func<T, T> wrap) =>
         _ = above.ContinueWith(
             listening => below.TrySetResult(wrap(listening.Result)),

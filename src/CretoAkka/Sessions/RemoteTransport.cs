@@ -6,9 +6,9 @@ using CretoAkka.Wire;
 namespace CretoAkka.Sessions;
 
 /// <summary>
-/// Sends to a peer at an actor path on another node. It never uses a reference received from there. Such a reference
-/// belongs to one process, and after a restart of the peer it would lose every message silently. A reference made from
-/// the path alone reaches the current process.
+/// Sends to a peer at an actor path on another node. The transport never uses an actor reference received from that
+/// node: such a reference is bound to one process, and would silently lose every message after the peer restarts. A
+/// reference resolved from the path alone always reaches the current process.
 /// </summary>
 internal sealed class RemoteTransport : IPeerTransport
 {
@@ -55,7 +55,7 @@ internal sealed class RemoteTransport : IPeerTransport
 
     /// <summary>Parses an address.</summary>
     /// <exception cref="ArgumentException">
-    /// The address is not the absolute path of an actor. The message says so with an example.
+    /// The address is not the absolute path of an actor. The exception's message shows a valid example.
     /// </exception>
     public static ActorPath Parse(string address) => ActorPath.TryParse(address, out var path)
         ? path
@@ -68,16 +68,17 @@ internal sealed class RemoteTransport : IPeerTransport
     {
         try
         {
-            // Not an ActorSelection, which would serialize each frame twice. The entry point exists as long as its
-            // actor system, while other actors come and go. The receiver remembers the actor that a path named last.
+            // Frames go to a resolved reference, because an ActorSelection would serialize each frame twice. They are
+            // addressed to the entry point, because the receiving node caches the actor for a path, and only the entry
+            // point is sure to live as long as its actor system.
             _node = ((ExtendedActorSystem)_system).Provider.ResolveActorRef(
                 SupervisorName.EntryPoint(_target.Address, _entryPoint));
             _plain = _system.ActorSelection(_target);
         }
         catch (RemoteTransportException e)
         {
-            // Akka.Remote does not support the protocol of the address, so nothing reaches this peer. The operator must
-            // learn the reason: akka.tcp and akka.ssl.tcp are different protocols.
+            // Akka.Remote does not support the protocol of the address, for example akka.ssl.tcp on a node that uses
+            // akka.tcp. No message can reach this peer, so log the reason for the operator.
             Logging.GetLogger(_system, typeof(RemoteTransport)).Error(
                 "Messages do not reach {Address}: {Reason}", Printable.Line($"{_target}"), Printable.Line(e.Message));
             (_node, _plain) = (_system.DeadLetters, _system.ActorSelection(_system.DeadLetters.Path));

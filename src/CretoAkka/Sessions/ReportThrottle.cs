@@ -5,8 +5,9 @@ namespace CretoAkka.Sessions;
 
 /// <summary>Limits the rate of one peer's reports about other peers. Used by the actor of its circuit only.</summary>
 /// <remarks>
-/// All reports go to one actor, which no peer may keep busy. A short burst passes at once, then one report in each
-/// interval. A report replaces the previous one, so only the latest waits.
+/// The reports of all peers go to a single actor, so one peer must not be able to flood that actor. A short burst
+/// passes at once, and after that one report per interval. Each report supersedes the previous report, so only the
+/// latest is kept while waiting.
 /// </remarks>
 internal sealed class ReportThrottle(Peer peer)
 {
@@ -16,10 +17,10 @@ internal sealed class ReportThrottle(Peer peer)
     private MemberReports.Reported? _waiting;
     private TimeSpan _nextAt;
 
-    /// <summary>When <see cref="Advance"/> must be called next; null: no report waits.</summary>
+    /// <summary>When <see cref="Advance"/> must be called next. Null if no report is waiting.</summary>
     public TimeSpan? NextDue => _waiting is null ? null : _nextAt;
 
-    /// <summary>Passes a report to the actor of the circuit, now or when it is due.</summary>
+    /// <summary>Passes a report to the circuit's actor, at once or as soon as the rate limit allows.</summary>
     public void Add(MemberReports.Reported report, TimeSpan now)
     {
         _waiting = report;

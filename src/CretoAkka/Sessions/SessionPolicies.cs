@@ -12,7 +12,8 @@ internal static class SessionPolicies
     public static SessionPolicy Of(CircuitGate gate, NodeContext node)
     {
         var session = node.Settings.Session;
-        // A size that the user chose may be meant as a bound, so it grows only if the user asks for that too.
+        // A user who sets the window size may mean it as an upper limit. So a configured window grows only if the user
+        // also sets a maximum size.
         var isDefaultWindow = session.WindowMaxBytes == 0 && session.WindowBytes == SessionPolicy.Default.WindowBytes;
         return SessionPolicy.Default with
         {

@@ -8,13 +8,13 @@ using CretoAkka.Senders;
 namespace CretoAkka.Sessions;
 
 /// <summary>
-/// Reads the messages of one peer and gives them to their target, or passes relayed ones on. Used by the actor of the
-/// peer's circuit only.
+/// Deserializes the messages from one peer, and delivers them to their target actor or forwards them for relaying. Used
+/// only by the actor of the peer's circuit.
 /// </summary>
 internal sealed class TargetDispatcher(
     CircuitGate gate, NodeContext node, TargetFinder targets, Func<SenderTable?> senders, AnomalyLog anomalies)
 {
-    // Stands for a message that was read and needs no delivery.
+    // A sentinel that Read returns for a message that is already handled and must not be delivered.
     private static readonly object Done = new();
 
     private readonly RelayLog _relayLog = new();
@@ -24,10 +24,15 @@ internal sealed class TargetDispatcher(
     /// <inheritdoc cref="TargetFinder.Find"/>
     public IActorRef? Find(string path) => targets.Find(path);
 
-    /// <summary>Reads a message, and gives it to its target, or to the sender that it answers.</summary>
+    /// <summary>
+    /// Deserializes a message and delivers it to the target. A reply goes to the actor that sent the request instead.
+    /// </summary>
     /// <param name="payload">The message.</param>
-    /// <param name="target">The target; it may be null for a reply.</param>
-    /// <param name="delivery">The number that the target confirms; null: it gets the bare message.</param>
+    /// <param name="target">The target actor. May be null for a reply.</param>
+    /// <param name="delivery">
+    /// The delivery number that the target must confirm. If null, the target gets the message without a <c>Delivery</c>
+    /// wrapper.
+    /// </param>
     public Dispatched Dispatch(in Payload payload, IActorRef? target, long? delivery)
     {
         var (opened, sender, to) = _inbound.Open(payload);
@@ -42,7 +47,10 @@ internal sealed class TargetDispatcher(
         return Dispatched.ToTarget;
     }
 
-    /// <summary>Counts and logs a message that this node cannot read. The reason is a clause.</summary>
+    /// <summary>
+    /// Counts and logs a message that this node cannot read. The reason is a lower-case clause that completes the log
+    /// entry.
+    /// </summary>
     public void ReportUnreadable(string manifest, string reason)
     {
         anomalies.Increment(SessionAnomaly.UnreadablePayload);
@@ -52,8 +60,8 @@ internal sealed class TargetDispatcher(
     /// <summary>Logs deliveries that the target did not confirm in time.</summary>
     public void ReportUnconfirmed(int count) => node.MessageLog.Unconfirmed(gate.Peer.Id, count);
 
-    // Returns null if this node cannot read the message, or the peer may not send it. A relayed message proves nothing
-    // against its relay, so its sender names no peer.
+    // Returns null if this node cannot read the message, or if the peer may not send it. A relayed message gets a
+    // sender that identifies no peer, so that the application does not attribute the message to the relaying peer.
     private object? Read(in Payload payload, ref IActorRef sender)
     {
         var message = node.Codec.Read(payload, out var refusal);
@@ -65,7 +73,7 @@ internal sealed class TargetDispatcher(
         return read;
     }
 
-    // A peer may only ask to forward its own messages. A message that was forwarded once is not forwarded again.
+    // A peer may ask this node to relay only the peer's own messages. A message is therefore relayed at most once.
     private object? Unwrap(RelayedMessage relayed, out string? refusal)
     {
         refusal = null;
@@ -87,7 +95,7 @@ internal sealed class TargetDispatcher(
         gate.Peer.Id, reply, "It answers a message that this peer has only relayed. Send it to the author.",
         gate.Peer.Actor);
 
-    // As a dead letter in Akka, this is usual after an Ask has timed out.
+    // A reply whose recipient is gone is dropped without a warning. That is normal after an Ask has timed out.
     private Dispatched Reply(object message, IActorRef sender, ulong token)
     {
         if (senders()?.ResolveRecipient(token) is { } recipient)
@@ -101,15 +109,18 @@ internal sealed class TargetDispatcher(
     private static bool IsName(string name) => name.Length is > 0 and <= PeerId.MaxLength;
 }
 
-/// <summary>Where a message of a peer went.</summary>
+/// <summary>The result of dispatching a message from a peer.</summary>
 internal enum Dispatched
 {
-    /// <summary>The target has it.</summary>
+    /// <summary>The message was delivered to the target.</summary>
     ToTarget,
 
-    /// <summary>It is not for the target: it is a reply, is relayed to another peer, or is a relayed copy.</summary>
+    /// <summary>
+    /// The message is not for the target: it is a reply, must be relayed to another peer, or is a duplicate of a
+    /// relayed message.
+    /// </summary>
     Elsewhere,
 
-    /// <summary>This node cannot read it, or the peer may not send it.</summary>
+    /// <summary>This node cannot read the message, or the peer may not send it.</summary>
     Unreadable,
 }

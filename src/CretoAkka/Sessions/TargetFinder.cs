@@ -13,11 +13,12 @@ internal sealed class TargetFinder(ExtendedActorSystem system)
     private string? _path;
     private IActorRef? _found;
 
-    /// <summary>The actor that the peer has named last; null if there was none.</summary>
+    /// <summary>The result of the latest lookup. Null if there was no lookup, or if it found no actor.</summary>
     public IActorRef? Last => _found;
 
     /// <summary>
-    /// Returns the application's actor at a path; null if there is none. Peers cannot send to actors of the circuits.
+    /// Returns the application's actor at a path, or null if there is none. The library's own actors are never
+    /// returned, so peers cannot send to them.
     /// </summary>
     public IActorRef? Find(string path)
     {

@@ -5,7 +5,10 @@ using CretoAkka.Core.Streams;
 
 namespace CretoAkka.Sessions;
 
-/// <summary>Gives readings of a session's target to a <see cref="MailboxMonitor"/>. Not thread-safe.</summary>
+/// <summary>
+/// Samples the mailbox of a session's target actor, and passes the samples to a <see cref="MailboxMonitor"/>. Not
+/// thread-safe.
+/// </summary>
 internal sealed class TargetWatch(NodeContext node, SessionPolicy policy)
 {
     private IActorRef? _target;
@@ -17,7 +20,7 @@ internal sealed class TargetWatch(NodeContext node, SessionPolicy policy)
 
     public TimeSpan? NextReading => _monitor?.NextReading;
 
-    /// <summary>Counts a message of the peer that the target has got.</summary>
+    /// <summary>Counts a message from the peer that was delivered to the target.</summary>
     public void Add(int bytes) => _added = (_added.Messages + 1, _added.Bytes + bytes);
 
     /// <summary>Reads the mailbox of the last target again.</summary>

@@ -10,7 +10,7 @@ internal sealed class TraitsTable
 
     public TraitsTable() => _declared = ImmutableDictionary<Type, Func<object, MessageTraits>>.Empty;
 
-    /// <summary>Creates a table with the declarations of another one.</summary>
+    /// <summary>Creates a copy of another table.</summary>
     public TraitsTable(TraitsTable other) => _declared = Volatile.Read(ref other._declared);
 
     /// <summary>Declares the traits of a type. A later declaration of the same type replaces the earlier one.</summary>
@@ -24,8 +24,12 @@ internal sealed class TraitsTable
             traits);
     }
 
-    /// <summary>Returns the given traits, or else the declared ones.</summary>
-    /// <returns>False if the declaring function has thrown. The flaw then says so in a sentence.</returns>
+    /// <summary>
+    /// Gets the traits of a message: the given traits if there are any, otherwise the declared traits.
+    /// </summary>
+    /// <returns>
+    /// False if the application's traits function threw. <paramref name="flaw"/> then describes the exception.
+    /// </returns>
     public bool TryGet(
         object payload, MessageTraits? given, out MessageTraits traits, [NotNullWhen(false)] out string? flaw)
     {

@@ -49,7 +49,8 @@ internal sealed class UnorderedInbox : Inbox
         var hasNew = false;
         foreach (var payload in frame.Payloads)
         {
-            // The number of a fragment stays new until the last one, however often a fragment is repeated.
+            // A fragmented message counts as new until its last fragment arrives, so a replayed fragment would look new
+            // too. Fragments therefore never count as new data.
             hasNew |= frame.Fragment is null && IsNew(payload);
             if (frame.Part is { } part)
                 DeliverPart(payload, part, arrival);
@@ -70,8 +71,9 @@ internal sealed class UnorderedInbox : Inbox
 
     private bool IsNew(in Payload payload) => _receiver.IsNew(payload.Number) && !_unprocessed.IsOpen(payload.Number);
 
-    // Bulk messages are acknowledged as soon as the target has them. If markers waited for their processing, they would
-    // open the circuit for votes too. The target sees no difference, and its confirmation has no effect.
+    // Bulk messages are acknowledged as soon as the target has them, without waiting for confirmation. Otherwise slow
+    // bulk processing would delay the answers to markers and open the circuit, which would also hold up urgent messages
+    // such as votes. The target may still confirm a bulk message, but that has no effect.
     private void Deliver(in Payload payload, bool isBulk, in Arrival arrival)
     {
         if (NeedsConfirmation && arrival.Target is not null && !isBulk)
@@ -89,8 +91,8 @@ internal sealed class UnorderedInbox : Inbox
             _receiver.Unreadable(payload.Number);
     }
 
-    // A message is accepted only when the target has confirmed it. A message that is still open or already processed is
-    // not delivered again.
+    // A message is acknowledged only after the target has confirmed it. A retransmission is not delivered again,
+    // whether the original is still unconfirmed or already processed.
     private void DeliverForConfirmation(in Payload payload, in Arrival arrival)
     {
         if (!_receiver.IsNew(payload.Number) || _unprocessed.Add(payload.Number, payload.Bytes) is not { } delivery)
@@ -102,7 +104,8 @@ internal sealed class UnorderedInbox : Inbox
             _receiver.Unreadable(payload.Number);
     }
 
-    // Handles a part of a bulk message. If there is no target, the sender learns it from the first part.
+    // Handles one part of a bulk message. A missing target is reported to the sender from the first part on, without
+    // waiting for the whole message.
     private void DeliverPart(in Payload payload, MessagePart part, in Arrival arrival)
     {
         if (_receiver.Accept(payload.Number, payload.Bytes, arrival.Now) != Reception.New)
@@ -140,8 +143,8 @@ internal sealed class UnorderedInbox : Inbox
     }
 }
 
-/// <summary>Where the messages of one frame go, and when they arrived.</summary>
-/// <param name="Dispatcher">Gives them to the target.</param>
-/// <param name="Target">The target; null if there is no actor at its path.</param>
+/// <summary>The target and the arrival time of the messages in one frame.</summary>
+/// <param name="Dispatcher">Delivers the messages to the target.</param>
+/// <param name="Target">The target actor. Null if there is no actor at the frame's target path.</param>
 /// <param name="Now">The current time.</param>
 internal readonly record struct Arrival(TargetDispatcher Dispatcher, IActorRef? Target, TimeSpan Now);

@@ -1,18 +1,20 @@
 namespace CretoAkka.Sessions;
 
 /// <summary>
-/// Messages that the target has received but not confirmed, and the markers that wait for them. A marker covers
-/// everything sent before it, so it is answered when no earlier message is open.
+/// Tracks the open messages, which the target has received but not yet confirmed, and the markers that wait for them. A
+/// marker covers everything sent before it, so a marker is answered only when no earlier message is open.
 /// </summary>
 /// <remarks>
-/// Deliveries have numbers of their own. Otherwise a late confirmation from an earlier session could confirm a message
-/// of this one. The number of messages and markers is bounded, whatever window the sender claims.
+/// Delivery numbers are separate from sequence numbers, which restart in each session. Otherwise a late confirmation
+/// from an earlier session could confirm a message of the current session. The number of messages and markers is
+/// limited, whatever window the sender claims.
 /// </remarks>
 /// <param name="first">The number of the first delivery.</param>
 /// <param name="maxOpen">The maximum number of open messages.</param>
 internal sealed class Unprocessed(long first, int maxOpen)
 {
-    // Markers come from the network, so their number needs a bound. A later marker also covers the earlier ones.
+    // Markers come from the network, so their number needs a limit. Dropping the oldest marker is safe, because a later
+    // marker also covers the earlier ones.
     private const int MaxMarkers = 64;
 
     private readonly Dictionary<long, (long Number, int Bytes)> _deliveries = [];
@@ -23,10 +25,11 @@ internal sealed class Unprocessed(long first, int maxOpen)
     /// <summary>The number of the next delivery.</summary>
     public long Next { get; private set; } = first;
 
-    /// <summary>
-    /// Adds a message that is delivered to the target; null if it is already open, or if too many are.
-    /// </summary>
-    /// <returns>The number that the target must confirm.</returns>
+    /// <summary>Adds a message that is about to be delivered to the target.</summary>
+    /// <returns>
+    /// The delivery number that the target must confirm. Null if the message is already open, or if too many messages
+    /// are open.
+    /// </returns>
     public long? Add(long number, int bytes)
     {
         if (_open.Count >= maxOpen || !_open.Add(number))
@@ -36,14 +39,14 @@ internal sealed class Unprocessed(long first, int maxOpen)
         return Next++;
     }
 
-    /// <summary>Returns the number of a delivery that needs no confirmation.</summary>
+    /// <summary>Allocates a number for a delivery that needs no confirmation.</summary>
     public long Skip() => Next++;
 
     /// <summary>Returns whether a message is delivered but not confirmed.</summary>
     public bool IsOpen(long number) => _open.Contains(number);
 
-    /// <summary>Removes a confirmed delivery; null if it is not open.</summary>
-    /// <returns>The number and size of the message.</returns>
+    /// <summary>Removes a confirmed delivery.</summary>
+    /// <returns>The sequence number and size of the message, or null if the delivery is not open.</returns>
     public (long Number, int Bytes)? Remove(long delivery)
     {
         if (!_deliveries.Remove(delivery, out var message))
@@ -60,7 +63,9 @@ internal sealed class Unprocessed(long first, int maxOpen)
         _markers.Enqueue((marker, _highest));
     }
 
-    /// <summary>Removes and returns the highest marker with no open message before it; 0 if there is none.</summary>
+    /// <summary>
+    /// Removes the markers that no longer wait for an open message. Returns the highest of them, or 0 if there is none.
+    /// </summary>
     public long RemoveAnswerableMarker()
     {
         var ready = 0L;
