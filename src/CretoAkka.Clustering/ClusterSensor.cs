@@ -20,9 +20,9 @@ public static class ClusterSensor
     /// <remarks>
     /// A node that the cluster has downed may only be hanging, so it stays a peer and member, and the protocol must
     /// count it as failed. The downed node is removed only when it restarts and then leaves gracefully, when another
-    /// node comes up under its name, or when this sensor is stopped and started again. Nodes that join later never
-    /// learn of the downed node, so their memberships differ. For that reason the sensor logs a warning if a downing
-    /// provider is active.
+    /// node comes up under its name, or when this sensor is stopped and started again. A node that joins later never
+    /// learns of the downed node, so it declares a different membership than the older nodes do. The sensor therefore
+    /// logs a warning at startup if a downing provider is active.
     /// </remarks>
     /// <param name="system">
     /// An actor system whose actor provider is <c>cluster</c>. Start one sensor for each instance of circuits.
@@ -206,9 +206,8 @@ internal sealed class MemberTable(PeerId self, Address selfAddress, Func<Cluster
     public PeerId? At(Address address) => _names.TryGetValue(address, out var peer) ? peer : (PeerId?)null;
 
     /// <summary>
-    /// Adds a node that is up. The new node replaces any node with the same name, because a node that restarts at
-    /// another address comes up under its old name. It also replaces any node with the same address, because that node
-    /// no longer exists.
+    /// Adds a node that is up. An earlier node with the same name is replaced, because a node may restart at another
+    /// address. An earlier node with the same address is replaced too, because two nodes cannot run at one address.
     /// </summary>
     /// <returns>Whether anything changed.</returns>
     public bool Up(ClusterNode node)

@@ -23,9 +23,10 @@ public static class CircuitBreakerHostingExtensions
     /// <returns>The same <paramref name="builder"/>.</returns>
     /// <remarks>
     /// <para>
-    /// Call this method after <c>AddHocon</c> and before <c>WithActors</c>. It registers the circuits' supervisor as
-    /// <see cref="PeerSupervisor"/> for actors that are added later, and adds the Akka.Remote settings of
-    /// <c>reference.conf</c> as a fallback of the existing HOCON.
+    /// Call this method after <c>AddHocon</c> and before <c>WithActors</c>. It must follow <c>AddHocon</c> because it
+    /// appends the Akka.Remote settings of <c>reference.conf</c> as a fallback of the HOCON added so far. It must
+    /// precede <c>WithActors</c> so that your actors find the circuits' supervisor in the registry, under the key
+    /// <see cref="PeerSupervisor"/>.
     /// </para>
     /// <para>
     /// If a setting is wrong, the host fails to start with a <see cref="CretoConfigurationException"/> that holds one
@@ -150,7 +151,7 @@ public static class CircuitBreakerHostingExtensions
     }
 
     // Returns only the akka section of reference.conf. The circuits add the creto section themselves, as the lowest
-    // layer. Adding that section here would override HOCON files that are appended later.
+    // layer. If the creto section were added here, its defaults would override HOCON files that are appended later.
     private static Config AkkaSection()
     {
         var akka = new HoconObject();

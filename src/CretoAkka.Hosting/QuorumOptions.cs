@@ -21,14 +21,15 @@ public sealed class QuorumOptions
     public long? MaxOpen { get; set; }
 
     /// <summary>
-    /// How much higher a failing peer's average failure rate must be than that of a peer that is cut off, for the
-    /// failing peer to take that peer's slot in the isolation budget: 0 to 1, default 0.2. Key <c>margin</c>.
+    /// When the isolation budget is full, a failing peer can take the slot of a peer that is cut off. To do so, its
+    /// average failure rate must be higher by this margin: 0 to 1, default 0.2. Key <c>margin</c>.
     /// </summary>
     public double? Margin { get; set; }
 
     /// <summary>
-    /// If so many members are silent for this long that the others cannot form a quorum, this node suspects that it is
-    /// cut off itself: 1 ms to 1 day, default 2 s. Key <c>local-isolation-window</c>.
+    /// How long members must be silent before this node suspects that it is cut off itself. The suspicion arises only
+    /// if the remaining members cannot form a quorum. Range: 1 ms to 1 day, default 2 s. Key
+    /// <c>local-isolation-window</c>.
     /// </summary>
     public TimeSpan? LocalIsolationWindow { get; set; }
 

@@ -110,9 +110,9 @@ public sealed class SessionWindowOptions
     public long? Bytes { get; set; }
 
     /// <summary>
-    /// The maximum size to which the window grows with the link's bandwidth and round-trip time: up to 64 MiB. The
-    /// default, 0, means 16 MiB if <see cref="Bytes"/> has its default value, and otherwise no growth. Key
-    /// <c>max-bytes</c>.
+    /// The maximum size to which the window grows with the link's bandwidth and round-trip time: up to 64 MiB. With the
+    /// default, 0, the window grows to 16 MiB, unless <see cref="Bytes"/> was changed from its default; the window then
+    /// keeps that fixed size. Key <c>max-bytes</c>.
     /// </summary>
     public long? MaxBytes { get; set; }
 }

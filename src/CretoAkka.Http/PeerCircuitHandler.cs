@@ -39,8 +39,9 @@ public sealed class PeerCircuitHandler : DelegatingHandler
     {
     }
 
-    // For IHttpClientFactory, which replaces its handlers every few minutes. The health checks must then outlive this
-    // handler, and get the current pipeline from the `pipeline` function.
+    // For IHttpClientFactory, which replaces its handlers every few minutes. The health checks must outlive each
+    // handler, so this handler does not stop them when it is disposed. Each check calls `pipeline` to get the factory's
+    // current handlers.
     internal PeerCircuitHandler(
         PeerCircuits circuits, PeerCircuitHandlerOptions options, Func<HttpMessageHandler>? pipeline)
     {

@@ -4,9 +4,9 @@ using System.Text;
 namespace CretoAkka.Persistence;
 
 /// <summary>
-/// The checksum of a stored JSON object: a final field that holds the SHA-256 of all bytes before it. The checksum is a
-/// JSON field so that a release without checksums can still read the object. Every later format must keep this field
-/// unchanged.
+/// The checksum of a stored JSON object: a final field that holds the SHA-256 of all bytes before it. Because the
+/// checksum is an ordinary JSON field, a release that does not know it can still read the object. Every later format
+/// version must write the field in the same way.
 /// </summary>
 internal static class Checksum
 {

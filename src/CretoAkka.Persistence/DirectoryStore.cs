@@ -90,8 +90,8 @@ internal sealed class DirectoryStore : ReceiveActor
         where metadata?.SequenceNr <= criteria.MaxSequenceNr
         select metadata;
 
-    // Returns null if the rest of the file name is not "number-ticks". That happens for the files of another
-    // persistence id that begins with this id.
+    // Parses the part of a file name after the id. Returns null if that part is not "number-ticks". For example, a
+    // search for the id "a" also finds the files of the id "a-b", whose rest is "b-number-ticks".
     private static SnapshotMetadata? Parse(string id, string rest) =>
         rest.Split('-') is [var first, var second]
         && long.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out var number)

@@ -22,8 +22,8 @@ internal sealed class MemoryActor : ReceiveActor, IWithTimers
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(30);
 
-    // Longer than the 20 s after which Akka's stores report a failure themselves. This timeout is for a store that
-    // cannot start, and so never answers.
+    // How long to wait for a store that never answers, such as one that cannot start. A running Akka store reports its
+    // own failure after 20 s, so this timeout is longer than that.
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(30);
 
     private readonly NodeMemory _memory;
@@ -35,8 +35,8 @@ internal sealed class MemoryActor : ReceiveActor, IWithTimers
     private TimeSpan _backoff = FirstBackoff;
     private bool _hasReportedFailure;
 
-    // The highest snapshot number in use. Each attempt takes a new number, because Akka deletes the snapshot of a
-    // failed save.
+    // The highest snapshot number in use. Each save attempt takes a new number. After a failed save, Akka deletes the
+    // snapshot with that number, which could delete a retry that reused the number.
     private long _number;
     private (long Number, string? Key) _saved;
     private (SnapshotMetadata Metadata, string? Key)? _saving;
@@ -176,8 +176,8 @@ internal sealed class MemoryActor : ReceiveActor, IWithTimers
         Continue();
     }
 
-    // Starts the next save if one is needed. A shutdown waits for any save in progress, and then gets exactly one more
-    // attempt, without the usual pause.
+    // Starts the next save if one is needed. At shutdown, any save in progress finishes first. Then exactly one more
+    // attempt saves any remaining changes, without the usual pause. SaveNow is answered even if that attempt fails.
     private void Continue()
     {
         if (_saving is not null)
@@ -232,8 +232,8 @@ internal sealed class MemoryActor : ReceiveActor, IWithTimers
             SaveNext();
             return;
         }
-        // Keep the previous good snapshot, in case the latest snapshot gets damaged. Never delete "up to number 0":
-        // some stores then delete all snapshots.
+        // Delete the snapshots before the previous good snapshot, which stays as a fallback in case the new one gets
+        // damaged. Skip the deletion if its upper bound would be 0, because some stores treat 0 as unbounded.
         if (_saved.Number > 1)
             _store.Tell(new DeleteSnapshots(_id, new SnapshotSelectionCriteria(_saved.Number - 1)));
         _saved = (metadata.SequenceNr, key);
@@ -247,7 +247,8 @@ internal sealed class MemoryActor : ReceiveActor, IWithTimers
             _log.Error("This node stops, and the latest changes of its circuits cannot be stored: {Reason}", reason);
         else if (!_hasReportedFailure)
             _log.Error("The circuits cannot be stored. This node retries until the store works: {Reason}", reason);
-        // The store may have kept the snapshot despite the failure, so save again even if the state changes back.
+        // The store may have written the snapshot despite the failure, so its content is now unknown. Clearing the
+        // saved key forces another save, even if the state returns to what was last saved successfully.
         (_hasReportedFailure, _mayHaveChanged, _saved.Key) = (true, true, null);
         BackOff();
         Continue();

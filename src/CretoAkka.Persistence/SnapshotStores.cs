@@ -37,11 +37,12 @@ internal static class SnapshotStores
         if (type.IsAssignableTo(typeof(MemorySnapshotStore)) || type == typeof(NoSnapshotStore))
             throw Wrong(
                 "creto.memory.snapshot-store", plugin, "a store that outlives the process: this one keeps nothing");
-        // Akka's local store reads this key, regardless of its own plugin path.
+        // Akka's local store is replaced by a DirectoryStore in the same directory. The local store always takes its
+        // directory from local.dir, even if it is configured under another plugin path.
         if (type == typeof(LocalSnapshotStore))
             return InDirectory(system, $"{Stores}.local.dir", config.GetString($"{Stores}.local.dir"), name);
-        // A proxy works only under its own plugin path, so it cannot be copied as below. It needs no copy: only the
-        // store behind the proxy has a circuit breaker.
+        // A proxy is used directly, not as a private copy like the stores below, because it works only under its own
+        // plugin path. A copy would not help anyway: the circuit breaker belongs to the store behind the proxy.
         if (type == typeof(PersistencePluginProxy))
             return persistence.SnapshotStoreFor(plugin);
 

@@ -6,8 +6,9 @@ namespace CretoAkka.Prometheus;
 /// <summary>Converts the name of a peer to a label value. Different names always give different values.</summary>
 /// <remarks>
 /// prometheus-net escapes quotes, backslashes and line ends. This class also writes control characters and unpaired
-/// surrogates as <c>\uXXXX</c>. Otherwise all unpaired surrogates would look alike, and two peers could share one
-/// series. If a name already contains such an escape sequence, its backslash is escaped too.
+/// surrogates as <c>\uXXXX</c>. Unescaped, all unpaired surrogates would be exported as the same character, and two
+/// peers could share one series. If a name contains the literal text <c>\uXXXX</c>, that backslash is escaped too, so
+/// that the name cannot collide with an escaped name.
 /// </remarks>
 internal static class LabelValue
 {

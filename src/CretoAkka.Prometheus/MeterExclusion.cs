@@ -13,12 +13,14 @@ namespace CretoAkka.Prometheus;
 /// <remarks>
 /// <para>
 /// prometheus-net has one configuration for all meters. Each call of <c>ConfigureMeterAdapter</c> replaces that
-/// configuration, and the first scrape reads it. The application may set its own filter before or after this class
-/// runs. So this class wraps the configuration now, and again just before the first scrape if it has been replaced.
+/// configuration, and the first scrape reads it. This class wraps the configuration in one that also filters out the
+/// circuits' meter. The application may later replace that wrapper with its own configuration, so this class checks
+/// just before the first scrape and wraps again if needed.
 /// </para>
 /// <para>
-/// prometheus-net has no public API for this, so private fields are used. If these fields ever change, a filter that
-/// the application set earlier is replaced.
+/// prometheus-net has no public API to read the configuration or to run code before it is applied, so this class uses
+/// private fields. If a later version renames them, the last call of <c>ConfigureMeterAdapter</c> wins, and a filter
+/// that the application set earlier is lost.
 /// </para>
 /// </remarks>
 internal static class MeterExclusion

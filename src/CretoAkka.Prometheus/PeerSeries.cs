@@ -96,8 +96,9 @@ internal sealed class LatencySeries : IPeerMetrics
 
 /// <summary>The series of the node's own metrics, which have no peer label.</summary>
 /// <remarks>
-/// A registry cannot delete a series without labels; it can only hide the series. A counter therefore keeps its old
-/// value, and the next node that uses the registry adds its counts to that value.
+/// A registry cannot delete a series without labels; it can only hide the series. A hidden counter keeps its value. If
+/// another node later uses the same registry, the counter therefore starts at that old value, and the new node's counts
+/// are added to it.
 /// </remarks>
 internal sealed class NodeSeries(ICollectorChild[] series, Func<NodeFacts> facts)
 {

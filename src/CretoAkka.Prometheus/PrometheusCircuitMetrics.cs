@@ -18,9 +18,9 @@ namespace CretoAkka.Prometheus;
 /// </para>
 /// <para>
 /// The first <see cref="MetricsSettings.MaxPeers"/> peers get their own series. Further peers, and any peer named
-/// <c>other</c>, share the series with <c>peer_id="other"</c>. The shared counters are the sum over all peers that ever
-/// shared them. The shared state is the worst current state (open, then half-open, then closed), so an alert on open
-/// circuits covers these peers too. Each other shared gauge is a sum or a maximum.
+/// <c>other</c>, share the series with <c>peer_id="other"</c>. A shared counter is the sum over all these peers,
+/// including removed ones. The shared state is the worst current state (open, then half-open, then closed), so an alert
+/// on open circuits covers these peers too. The remaining shared gauges are sums or maximums.
 /// </para>
 /// <para>
 /// Only the first <see cref="MetricsSettings.DetailedPeers"/> peers get their own series for every metric. The

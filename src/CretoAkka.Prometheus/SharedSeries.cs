@@ -96,7 +96,8 @@ internal sealed class PeerFactsReader(Values values, Func<PeerFacts> facts)
 {
     private readonly Lock _lock = new();
 
-    // The counts from before each counter's restart. Allocated only when a counter restarts, which is rare.
+    // For each counter, the total that it had reached before it restarted at 0. Null until a counter restarts, which is
+    // rare.
     private double[]? _before;
     private double[]? _final;
 
@@ -108,8 +109,8 @@ internal sealed class PeerFactsReader(Values values, Func<PeerFacts> facts)
     /// </summary>
     public double[] Read(double[] buffer)
     {
-        // The values are read inside the lock. Otherwise two scrapes could store them in the wrong order, which would
-        // look like a circuit that restarted.
+        // Read the values inside the lock. Otherwise, with two concurrent scrapes, the older reading could be applied
+        // after the newer one, and its lower counters would be mistaken for a restart.
         lock (_lock)
             return _final ?? ApplyReading(values.Of(facts(), buffer));
     }

@@ -6,8 +6,9 @@ using Akka.Dispatch;
 namespace CretoAkka.Testing;
 
 /// <summary>
-/// Counts the running and scheduled actors of one system. If the count is zero, a test can advance its clock without
-/// first sending a message to each actor, which would take far longer. Thread-safe.
+/// Counts the running and scheduled actors of one system. A count of zero shows that all messages have been handled, so
+/// a test can advance its clock. This is much faster than sending a message to each actor and awaiting the answers.
+/// Thread-safe.
 /// </summary>
 internal sealed class RunningActors
 {

@@ -34,9 +34,9 @@ public sealed class VirtualCircuits
         akka.loglevel = WARNING
         """;
 
-    // Handling a message can cause more messages, so settling takes three rounds: for the messages that are already
-    // waiting, for those that a gate sends while it handles a timer, and for the actor of a peer that these messages
-    // add.
+    // Handling a message can cause more messages, so Settle waits for the actors three times. Round 1 covers the
+    // messages that are already in the mailboxes. Round 2 covers the messages that a gate sent while handling a timer.
+    // Round 3 covers the circuit actors of any peers that were added during the earlier rounds.
     private const int Rounds = 3;
 
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(50);
@@ -132,9 +132,9 @@ public sealed class VirtualCircuits
     }
 
     /// <summary>
-    /// Drives a peer's circuit into a state through normal transitions: it resets the circuit, records enough failures
-    /// to open it, and lets the open period pass, as far as needed. Adds the peer if it is unknown. The counters and
-    /// events that these steps cause are not undone.
+    /// Drives a peer's circuit into a state through normal transitions. The circuit is first reset to closed. For open
+    /// and half-open, enough failures are then recorded to open it. For half-open, the open period then passes. Adds
+    /// the peer if it is unknown. The counters and events that these steps cause are not undone.
     /// </summary>
     /// <param name="peer">The peer.</param>
     /// <param name="state">The state to reach.</param>
@@ -188,8 +188,8 @@ internal static class SettleBarrier
                 found[path] = helper;
             left.Signal();
         });
-        // Use GetTimeout, not GetStats. Reading the statistics would apply elapsed time to the circuit, and the test
-        // must see the circuit's own timers do that.
+        // Use GetTimeout, not GetStats. GetStats applies elapsed time, and so could itself make an open circuit
+        // half-open. That would hide from the test whether the circuit's own timer works.
         foreach (var peer in peers)
             circuits.Supervisor.Tell(new CircuitProtocol.GetTimeout(peer), answers);
         // The supervisor may still have a message for a peer that it has not added yet. Wait for the supervisor too, so

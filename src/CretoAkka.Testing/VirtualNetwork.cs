@@ -11,7 +11,8 @@ namespace CretoAkka.Testing;
 /// <summary>
 /// Simulates several nodes and the network between them in one process and one virtual time. Each node has its own
 /// actor system, and each direction between two nodes is a <see cref="VirtualWire"/> that can delay, lose or hold
-/// messages. Messages between nodes are serialized, as between processes. Not thread-safe.
+/// messages. Session messages are serialized, as between processes; messages to a peer without a session are passed as
+/// objects. Not thread-safe.
 /// </summary>
 /// <example>
 /// <code>
@@ -109,7 +110,8 @@ public sealed class VirtualNetwork : IDisposable
     public void Pass(TimeSpan span, Action? each = null)
     {
         Settle();
-        // Settle in the step after a busy step too, because an actor may have answered after the previous wait ended.
+        // A step is busy if it fires a timer, runs `each` or delivers a message. The following step settles too, even
+        // if it is idle itself, because an actor may have sent a message after the busy step's last Settle returned.
         for (var (end, isBusy) = (Now + span, true); Now < end;)
         {
             each?.Invoke();

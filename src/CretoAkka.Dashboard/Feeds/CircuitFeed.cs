@@ -92,8 +92,9 @@ internal sealed class CircuitFeed : IDisposable
     /// <summary>Reads the current state as a frame.</summary>
     public FeedFrame Read()
     {
-        // Read the number of the last entry before reading the state, so that a client never gets an entry that its
-        // state does not reflect yet. An entry that is added in between is sent with the next frame.
+        // Read the number of the last timeline entry first, then the state. In the opposite order, a client could get
+        // an entry together with a state from before that entry. An entry that is added between the two reads is sent
+        // with the next frame.
         var last = _source.Timeline.Last;
         var node = _source.Read();
         var state = JsonSerializer.Serialize(node, DashboardJson.Default.NodeJson);

@@ -4,8 +4,9 @@ using CretoAkka.Core.Circuits;
 namespace CretoAkka.Dashboard.Feeds;
 
 /// <summary>
-/// Assigns wall-clock start times to the outages of peers. Every reading of an outage gets the same start time, so that
-/// time identifies which readings and events belong to the same outage. Thread-safe.
+/// Assigns wall-clock start times to the outages of peers. A circuit reports only how long an outage has lasted. This
+/// class calculates the start time once and reuses it, so all readings and events of one outage carry the same start
+/// time and can be grouped by it. Thread-safe.
 /// </summary>
 internal sealed class OutageDates(TimeProvider time)
 {
@@ -71,7 +72,8 @@ internal sealed class OutageDates(TimeProvider time)
             _last.TryRemove(gone, out _);
     }
 
-    // An event may arrive late and belong to an earlier outage than the stored outage. The newer outage is kept.
+    // Returns the outage to store. If the two outages differ, the one that began later wins. That is not always `next`,
+    // because an event of an earlier outage may arrive late.
     private static DatedOutage Merge(DatedOutage last, DatedOutage next)
     {
         if (IsSame(last, next))

@@ -16,8 +16,8 @@ internal sealed class SystemWatch(Timelines timelines) : IDisposable
     private bool _disposed;
 
     /// <summary>
-    /// Subscribes to the events of an actor system. The previous actor need not be stopped, because it stopped with its
-    /// own system.
+    /// Subscribes to the events of an actor system, unless already subscribed. A different system means that the node
+    /// has restarted. The previous watcher actor has then stopped with the old system, so it is not stopped here.
     /// </summary>
     public void Subscribe(ActorSystem system)
     {
@@ -55,8 +55,8 @@ internal sealed class SystemWatch(Timelines timelines) : IDisposable
 /// <summary>Passes the events of circuits and quorum to the timelines, in order.</summary>
 /// <remarks>
 /// This is not a ReceiveActor, because Akka shares compiled handlers among all ReceiveActors that receive the same
-/// types. If an actor of the application registered an <c>Action</c> of a base class for these types, casting the
-/// shared handler would fail here.
+/// types. An actor of the application may handle the same event types with an <c>Action</c> of their base class. A
+/// ReceiveActor here would then get the handler compiled for that actor, and fail with an invalid cast.
 /// </remarks>
 internal sealed class TimelineWatcher : UntypedActor, IWithTimers
 {

@@ -114,8 +114,8 @@ internal sealed class Timeline(TimeProvider time)
         _ => null,
     };
 
-    // A circuit that the isolation budget keeps closed asks again as the peer keeps failing. The repeated refusals
-    // would fill the timeline.
+    // Returns whether the entry is a refusal that repeats the peer's latest entry. While the isolation budget keeps a
+    // failing peer's circuit closed, the circuit keeps asking to open. Recording every refusal would fill the timeline.
     private bool IsRefusedAgain(EntryJson entry) =>
         entry.Kind == EntryKind.Refused
         && _entries.LastOrDefault(before => before.Peer == entry.Peer) is { Kind: EntryKind.Refused } last

@@ -151,8 +151,8 @@ internal static class ControlGuard
         request.Headers.Origin.Count == 0
         || request.Headers.Origin is [var origin] && origin == $"{request.Scheme}://{request.Host}";
 
-    // Both hashes have the same length and are compared in constant time, so the duration reveals nothing about the
-    // token.
+    // Compares hashes instead of the tokens themselves. Hashes always have the same length, so the constant-time
+    // comparison reveals neither the content nor the length of the token.
     private static bool HasToken(HttpRequest request, string token) =>
         token.Length > 0
         && request.Headers.Authorization is [{ } header]

@@ -55,7 +55,7 @@ internal sealed class PageEndpoints
     }
 
     // Returns the URL of the page itself, which is the base for the links to its files. The URL is relative, because a
-    // proxy may have stripped a prefix from the path that the browser uses.
+    // proxy may strip a path prefix, so this server may not know the full path that the browser requested.
     private static string PageLink(HttpRequest request)
     {
         var path = request.PathBase.Add(request.Path).ToUriComponent();

@@ -50,8 +50,8 @@ internal sealed class HostedSettings : Setup
     public void Add(string root, CretoOptions options) =>
         Add(_options, below => OptionsLayer.Over(below, root, options));
 
-    // Register the ConfigurationLayers setup only when the first layer is added. A host without layers may then pass
-    // complete settings built in code, which would conflict with that setup.
+    // The ConfigurationLayers setup cannot be combined with complete settings built in code. Register the setup only
+    // when the first layer is added, so that a host without layers can still pass such settings.
     private void Add(
         List<Func<CretoConfiguration, CretoConfiguration>> layers, Func<CretoConfiguration, CretoConfiguration> layer)
     {

@@ -101,7 +101,8 @@ internal static class SectionLayer
         from child in section.GetChildren()
         let isName = NameSections.Contains(inside, StringComparer.Ordinal)
         let segment = isName ? Key.Quote(child.Key) : SegmentOf(inside, child.Key)
-        // An instance or a peer repeats the known sections, so the relative path starts again below a name.
+        // The keys below an instance or peer name are the usual setting keys again. Restart the relative path after the
+        // name, so that those keys are recognized.
         let below = isName ? "" : inside.Length == 0 ? segment : $"{inside}.{segment}"
         from value in ValuesAt($"{key}.{segment}", below, child)
         select value;
@@ -114,7 +115,8 @@ internal static class SectionLayer
         from length in Enumerable.Range(1, segments.Length)
         select string.Join('.', segments[..length])).Distinct().ToDictionary(Plain, path => path.Split('.')[^1]));
 
-    // The second lookup is for the keys of a peer, which are the keys of the circuit-breaker section.
+    // Returns the HOCON spelling of one key segment. A peer's keys are not in the table, but they repeat the keys of
+    // the circuit-breaker section, so the second lookup tries that section.
     private static string SegmentOf(string inside, string name)
     {
         var path = Plain(inside.Length == 0 ? name : $"{inside}.{name}");
