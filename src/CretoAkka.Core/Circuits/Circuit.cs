@@ -103,8 +103,9 @@ public sealed record Circuit
 
     /// <summary>
     /// The number of earlier trips that lengthen the next open period. The exponent stops growing once the period has
-    /// reached its maximum. It decreases by one for each open timeout that the circuit stays closed without a failure;
-    /// the decrease is applied at the next failure or transition.
+    /// reached its maximum. While the circuit is closed, the exponent decreases by one each time that
+    /// <c>OpenTimeout</c> passes without a failure. This property shows the decrease only after the next failure or
+    /// transition.
     /// </summary>
     public int BackoffExponent { get; private set; }
 
@@ -120,8 +121,8 @@ public sealed record Circuit
     // Whether the open period was shortened because the peer answered a ping.
     private bool IsAnswered { get; init; }
 
-    // Applies to a half-open circuit that failed calls opened. Until this time only successful calls count toward
-    // closing the circuit; answered pings do not.
+    // Used only while the circuit is half-open, and only if failed calls opened it. Until this time, successful calls
+    // count toward closing the circuit, but answered pings do not. See WaitsForCalls.
     private TimeSpan WaitsForCallsUntil { get; init; }
 
     // Whether a session failure opened the circuit. If so, a success that the application reports does not help to
@@ -130,9 +131,9 @@ public sealed record Circuit
 
     private ulong Seed { get; init; }
 
-    // The time since which the circuit has been closed without a failure. BackoffExponent decreases by one for each
-    // full open timeout after this time. In ObserveOnly mode, this is the time at which the circuit would have stopped
-    // being open after the last observed trip.
+    // The start of the current period without failures. BackoffExponent decreases by one for each full OpenTimeout
+    // since this time. In ObserveOnly mode, an observed trip sets this time into the future, to the end of the period
+    // for which a real circuit would be open.
     private TimeSpan QuietSince { get; init; }
 
     // When the current generation began. Later than EnteredAt if the epoch or the peer's incarnation has changed in the
@@ -322,8 +323,9 @@ public sealed record Circuit
     private Circuit EndRun(OutcomeSource source) =>
         FailureRuns[source] == 0 ? this : this with { FailureRuns = FailureRuns.End(source) };
 
-    // An answer before the minimum open time moves the deadline to the end of that time. Ignoring the answer could keep
-    // the circuit open for the full period, because the peer may not answer again.
+    // If the peer answers before the minimum open time (`wait`) is over, the deadline is brought forward to the end of
+    // that time. Such an early answer must not be ignored: the peer may not answer again, and the circuit would then
+    // stay open for the full period.
     private Circuit Answered(TimeSpan wait, TimeSpan now, CircuitPolicy policy)
     {
         var doublings = OpenedBy == OutcomeSource.Calls ? FailedProbes : 0;
@@ -334,13 +336,14 @@ public sealed record Circuit
         return earliest < Deadline ? this with { Deadline = earliest, IsAnswered = true } : this;
     }
 
-    // A peer may answer pings and still fail calls, so a circuit that calls opened first waits for calls to probe it.
-    // If no call comes in time, pings may close the circuit; otherwise queued messages would wait forever.
+    // A peer may answer pings and still fail calls. So if failed calls opened the circuit, at first only successful
+    // calls can close it. If no call is made in time, answered pings count too, because otherwise the circuit would
+    // never close and queued messages would wait forever.
     private bool WaitsForCalls(TimeSpan now) => OpenedBy == OutcomeSource.Calls && now < WaitsForCallsUntil;
 
-    // The half-open deadline starts with the first probe. If the deadline started on entering the state, a circuit
-    // without traffic would alternate between open and half-open forever. While the circuit waits for calls, a ping's
-    // deadline starts only when that wait ends.
+    // Admits a probe. The first probe starts the half-open deadline. If entering the half-open state started the
+    // deadline, a circuit without traffic would alternate between open and half-open forever. A ping cannot close the
+    // circuit while WaitsForCalls is true, so such a ping moves the deadline to a full period after that wait ends.
     private Circuit Probe(in CircuitInput input, TimeSpan now, CircuitPolicy policy)
     {
         var timeout = input.Time.GetValueOrDefault();
@@ -436,8 +439,9 @@ public sealed record Circuit
         GenerationBegan = now,
     };
 
-    // A forced circuit stays forced, and switches to the configured mode when the forced mode ends. Any other change of
-    // mode closes the circuit, because it enters or leaves ObserveOnly or Off, which admit every use.
+    // A forced circuit stays forced, and switches to the configured mode when the forced mode ends. For any other
+    // circuit, the old or the new mode is ObserveOnly or Off. A circuit is always closed in those two modes, so the
+    // result is a closed circuit.
     private Circuit SetMode(CircuitMode mode, TimeSpan now, CircuitPolicy policy) =>
         mode == Mode || Mode is CircuitMode.ForcedOpen or CircuitMode.ForcedClosed
             ? this
@@ -555,8 +559,8 @@ public sealed record Circuit
         return opened;
     }
 
-    // The half-open period expired without a failed probe, so the back-off does not grow: the circuit reopens for as
-    // long as the last time.
+    // The half-open period expired without a failed probe, so the circuit reopens for as long as the last time. The
+    // last trip has already raised the exponent for the next period, which is why 1 is subtracted.
     private Circuit Reopen(TimeSpan now, CircuitPolicy policy) =>
         Open(now, policy, TransitionCause.HalfOpenExpired, LastFailure, Math.Max(0, BackoffExponent - 1));
 

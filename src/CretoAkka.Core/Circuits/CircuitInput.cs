@@ -184,9 +184,9 @@ public readonly record struct CircuitInput
     public static CircuitInput Renew() => new() { Kind = What.Renew };
 
     /// <summary>
-    /// Returns a copy of this input that cannot open the circuit. Use it when the <see cref="Quorums.IsolationBudget"/>
-    /// allows no more open circuits and a failure, a <see cref="ForceOpen"/> or a <see cref="Quarantine"/> would open a
-    /// closed circuit.
+    /// Returns a copy of this input that cannot open the circuit. Use it for a failure, a <see cref="ForceOpen"/> or a
+    /// <see cref="Quarantine"/> that would open a closed circuit, if the <see cref="Quorums.IsolationBudget"/> allows
+    /// no more open circuits.
     /// </summary>
     public CircuitInput Declined() => this with { IsDeclined = true };
 

@@ -67,8 +67,8 @@ public sealed record BackoffPolicy(double Factor, TimeSpan Maximum, double Jitte
 
     private long MaxTicks(TimeSpan basePeriod) => Math.Max(Maximum.Ticks, basePeriod.Ticks);
 
-    // The finalizer of SplitMix64 (Steele, Lea, Flood, OOPSLA 2014): neighbouring seeds give unrelated numbers in [0,
-    // 1).
+    // Returns a number from 0 to less than 1. This is the finalizer of SplitMix64 (Steele, Lea, Flood, OOPSLA 2014), so
+    // neighbouring seeds give unrelated numbers.
     private static double UnitRandom(ulong seed)
     {
         var z = seed + 0x9E3779B97F4A7C15UL;

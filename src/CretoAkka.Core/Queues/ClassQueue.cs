@@ -8,11 +8,12 @@ internal sealed class ClassQueue<TItem>(
     StepCount steps,
     Action<Pending<TItem>, PendingOutcome>? whenEnded = null)
 {
-    // Simple messages (Pending.IsSimple) expire in the order in which they are sent, so one list holds both orders.
+    // The waiting simple messages (Pending.IsSimple). Their sending order is also their expiry order, so one list is
+    // enough.
     private readonly PendingList<TItem> _simple = new();
 
-    // All other waiting messages are ordered twice: by position, in one of three chains, and by expiry, in _due. The
-    // two orders differ when a newer version takes the position of an older message.
+    // Every other waiting message is stored twice: in sending order in one of the next three chains, and in expiry
+    // order in _due. The two orders can differ, for example when a newer version takes the position of an older one.
     private readonly SortedChain<Pending<TItem>> _keyed = new(steps);
     private readonly SortedChain<Pending<TItem>> _unkeyed = new(steps);
     private readonly SortedChain<Pending<TItem>> _reserved = new(steps);
@@ -168,11 +169,11 @@ internal sealed class ClassQueue<TItem>(
     /// key. Keys mark messages that a protocol needs, such as votes, so other traffic must not displace them.
     /// </summary>
     /// <param name="spared">
-    /// The message that was just added. It is returned only if no other message can be dropped in its place: it has no
-    /// key and all other messages have a key, or all other messages are reserved.
+    /// The message that was just added. If it has a key, any other unreserved message is dropped before it. If it has
+    /// no key, only the other unreserved messages without a key are dropped before it.
     /// </param>
     /// <returns>Null if the queue is empty or holds only reserved messages.</returns>
-    // A new message without a key needs no special case, because it is the last of the messages without a key.
+    // FirstUnkeyed need not skip `spared`: a new message comes last, so it is first only if no other lacks a key.
     public Pending<TItem>? FirstToDrop(Pending<TItem>? spared = null) =>
         FirstUnkeyed ?? Oldest(_keyed, spared) ?? _keyed.First?.Value;
 
@@ -192,8 +193,8 @@ internal sealed class ClassQueue<TItem>(
     }
 
     /// <summary>
-    /// Returns whether a message is obsolete because of a newer version or a watermark. Do not call it for a waiting
-    /// message.
+    /// Returns whether a message is obsolete because of a newer version or a watermark. Do not call this method for a
+    /// waiting message: a message with a key would find its own version waiting, and count as obsolete.
     /// </summary>
     public bool IsSuperseded(Pending<TItem> message) =>
         message.Lane?.IsSuperseded(message.Label.Instance) == true || _keys.IsSuperseded(message.Label);

@@ -35,9 +35,9 @@ internal sealed class KeyVersionTable<TItem>(StepCount steps)
 /// The known versions of one key. The record exists only while a message with that key is waiting or in flight.
 /// </summary>
 /// <remarks>
-/// Once no such message is left, none can return to the queue, so the record is not needed. Memory is therefore bounded
-/// by the queue and the window. The messages in flight are ordered by version, because an older version is not accepted
-/// after a newer version.
+/// The record can be removed with the key's last message, because no older version is then left that could be requeued.
+/// So there are never more records than waiting and in-flight messages. The messages in flight form a list in sending
+/// order. That is also the order of their versions, because an older version is not accepted after a newer version.
 /// </remarks>
 internal sealed class KeyVersions<TItem>(string key)
 {

@@ -14,9 +14,10 @@ namespace CretoAkka.Core.Queues;
 /// position.
 /// </para>
 /// <para>
-/// A newer version of a key replaces the waiting older version and takes its position, so the order is kept. A message
-/// is superseded as soon as it is enqueued or requeued if the same version is waiting, or if a newer version is
-/// waiting, is in flight or was delivered. Messages in flight are not recalled. The queue remembers a delivered version
+/// Each class has its own keys. A newer version of a key replaces the waiting older version and takes its position; an
+/// older version that is already in flight is not recalled. A message that is enqueued or requeued ends at once as
+/// superseded if the same version is waiting, or if a newer version is waiting, is in flight or was delivered. To bound
+/// memory, the queue remembers a delivered version only while another message with that key is waiting or in flight.
 /// only while another message with its key is waiting or in flight, so memory is bounded. Each class has its own keys.
 /// </para>
 /// <para>
@@ -263,7 +264,8 @@ public sealed class OutboundQueue<TItem>
     public Pending<TItem>? TrickleHead => _critical.Head ?? _lanes.Lowest(MessageClass.Normal) ?? _normal.Head;
 
     /// <summary>
-    /// The next normal message for a rate-limited send. A message without a key never overtakes another message.
+    /// The next normal message for a rate-limited send. This is the message with the lowest instance in any lane, if
+    /// that message has a key. Otherwise it is the first in the queue, so a message without a key is never sent early.
     /// </summary>
     internal Pending<TItem>? OrderedRateLimitedHead =>
         _lanes.Lowest(MessageClass.Normal) is { Key: not null } lowest ? lowest : _normal.Head;

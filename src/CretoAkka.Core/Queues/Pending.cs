@@ -24,9 +24,9 @@ public enum PendingState
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Pending<TItem>
 {
-    // Null while the message is simple (see IsSimple), which saves more than half of its memory. Setting any detail
-    // allocates this object and makes IsSimple false, so no such setter may be called while the message is in
-    // ClassQueue's list of simple messages.
+    // Null while the message is simple (see IsSimple), which saves more than half of its memory. The setters below that
+    // use Detailed allocate this object, and so make IsSimple false. Do not call them while the message is in
+    // ClassQueue's list of simple messages, because ClassQueue uses IsSimple to find the list to remove it from.
     private Details? _details;
 
     internal Pending(TItem item, int bytes, long sequence, TimeSpan enqueuedAt, in MessageLabel label)

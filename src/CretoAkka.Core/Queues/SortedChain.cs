@@ -5,10 +5,10 @@ namespace CretoAkka.Core.Queues;
 /// Adding elsewhere takes O(log n). These costs are amortized and expected, because the tree is randomized.
 /// </summary>
 /// <remarks>
-/// A linked list holds the order, and a treap over the same nodes finds the position for an insertion. A heap would
-/// need less memory, but every removal would cost O(log n); here only the few out-of-order insertions do. A link that
-/// is appended enters the treap only when a later search has to pass it, so a chain that is used as a plain queue
-/// builds no tree.
+/// A linked list holds the order. A treap (a randomized search tree) over the same links finds the position for an
+/// out-of-order insertion. A heap would need less memory, but would cost O(log n) for every removal, whereas this type
+/// pays that cost only for the few out-of-order insertions. An appended link is added to the treap only when a link of
+/// higher rank is later inserted out of order, so a chain that is used as a plain queue builds no tree.
 /// </remarks>
 internal sealed class SortedChain<TValue>(StepCount steps)
 {

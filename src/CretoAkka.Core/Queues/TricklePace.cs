@@ -5,14 +5,14 @@ namespace CretoAkka.Core.Queues;
 /// <summary>The rate limit for sending to a peer whose circuit is not closed: a token bucket.</summary>
 /// <remarks>
 /// <para>
-/// The bucket starts with four tokens. Each token allows one frame of <see cref="FrameBytes"/>. Tokens are refilled,
-/// one every 250 ms, only while the most recent frame is acknowledged. A healthy peer whose circuit an operator holds
-/// open therefore receives nearly all important messages.
+/// The bucket starts with four tokens. Each token allows one frame of <see cref="FrameBytes"/>. One token is refilled
+/// every 250 ms, but the refill pauses from when a frame is sent until the most recent frame is acknowledged. A healthy
+/// peer whose circuit an operator holds open keeps acknowledging, so it receives nearly all important messages.
 /// </para>
 /// <para>
-/// When a frame is acknowledged, its round-trip time is credited to the refill, up to one token. A distant peer
-/// therefore does not lose the time that the frame was in flight, and a peer that acknowledges slowly cannot collect
-/// tokens for a burst.
+/// When the refill resumes, the frame's round-trip time counts as refill time, so that a distant peer does not get
+/// fewer tokens than a near one. At most 250 ms (one token) count, so that a peer that acknowledges slowly cannot
+/// collect tokens for a burst.
 /// </para>
 /// <para>
 /// If the bucket is empty and the last frame is unacknowledged, one frame of at most <see cref="ProbeBytes"/> may be

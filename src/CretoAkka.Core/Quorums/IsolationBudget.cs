@@ -91,10 +91,11 @@ public sealed class IsolationBudget
     /// evicted before open circuits, and within each group the peer with the best outcomes is evicted first.
     /// </para>
     /// <para>
-    /// A quarantine or an operator command may evict any such circuit. An automatic trip may evict a circuit only if
-    /// that circuit's peer has been isolated for <see cref="IsolationPolicy.Hold"/>, and the requested peer's outcomes
-    /// are worse by <see cref="IsolationPolicy.Margin"/>. The margin does not apply to a circuit that has been
-    /// half-open for the hold time, because without traffic that circuit might stay half-open forever.
+    /// A quarantine or an operator command may evict any such circuit. An automatic trip must meet two conditions: the
+    /// peer to evict has been isolated for at least <see cref="IsolationPolicy.Hold"/>, and the outcomes of the peer to
+    /// isolate are worse than that peer's by at least <see cref="IsolationPolicy.Margin"/>. The second condition is
+    /// waived if the circuit to evict has been half-open for the hold time, because without traffic that circuit might
+    /// stay half-open forever.
     /// </para>
     /// </remarks>
     /// <param name="request">The peer to isolate.</param>

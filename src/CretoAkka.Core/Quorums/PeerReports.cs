@@ -62,9 +62,9 @@ public sealed class PeerReports
             failing.Where(peer => peer != author && members.WeightOf(peer) > 0), before, until, now);
         var next = new PeerReports(members, _reports.SetItem(author, report));
 
-        // A peer is returned for each new reporter, even if enough members had already reported it: some earlier
-        // reporters may have lied, and the peer may be failing only now. Repeated reports are skipped, because they add
-        // nothing and would be expensive to check.
+        // A failing peer is returned each time that another member starts to report it, not only when the reports first
+        // become enough. The earlier reporters may have lied, and the peer may really be failing only now. A peer that
+        // this author already reported is skipped, because the repetition adds nothing and is expensive to check.
         var named = report.Failing.Keys.Where(peer => !before.ReportsFailing(peer, now));
         var withdrawn = report.Back.Keys.Where(peer => before.ReportsFailing(peer, now));
         return new(

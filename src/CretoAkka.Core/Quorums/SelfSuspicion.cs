@@ -9,13 +9,13 @@ namespace CretoAkka.Core.Quorums;
 /// <param name="Since">When this node began to suspect that it is cut off. Null if there is no such suspicion.</param>
 /// <remarks>
 /// <para>
-/// The suspicion begins when the silent members weigh more than n - Q (the total weight minus the quorum). A member
-/// counts as silent if it has left requests unanswered for a full window. A member whose circuit has been open for
-/// longer than the window does not count.
+/// The suspicion begins when the silent members weigh more than n - Q (the total weight minus the quorum). A member is
+/// silent if it has left requests unanswered for at least the window that is passed to <c>Look</c>. A member whose
+/// circuit opened more than one window ago and has not closed since is left out.
 /// </para>
 /// <para>
-/// The suspicion ends when enough members have acknowledged something since it began to form a quorum together with
-/// this node.
+/// The suspicion ends when this node and the responsive members together form a quorum. A member is responsive if it
+/// has acknowledged something since the suspicion began.
 /// </para>
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -22,7 +22,7 @@ internal sealed class Alternatives(
     /// </summary>
     public int Room { get; } = Math.Max(1, bounds.MaxQueueSize / RedirectDivisor);
 
-    /// <summary>The limit of <see cref="Room"/>, in bytes.</summary>
+    /// <summary>The same limit as <see cref="Room"/>, but in bytes instead of messages.</summary>
     public long RoomInBytes { get; } = bounds.QueueBytes / RedirectDivisor;
 
     /// <summary>Returns a ranking of the healthy peers that accept messages and have room in their queue.</summary>
@@ -54,8 +54,8 @@ internal sealed class Alternatives(
 /// <summary>Orders peers by their <see cref="HealthScore"/>, which is based on recent outcomes and latencies.</summary>
 internal static class PeerHealth
 {
-    // Scores are rounded to two decimals. An old failure never leaves a moving average completely, and without rounding
-    // it would still decide the order.
+    // Scores are rounded to two decimals. A moving average never forgets a failure completely, so without rounding a
+    // peer that failed once long ago would still rank below an otherwise equal peer.
     private const int Digits = 2;
 
     /// <summary>

@@ -67,9 +67,9 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
             Dispatch(message, ranking, healthiest, isAnswered: false);
             return;
         }
-        // The message goes back to the addressee's circuit in two cases. If no peer can relay it and the addressee is
-        // only suspected, the circuit can still send it directly. If it cannot be held, the circuit tells the sender
-        // why.
+        // No peer can take the message now, so it is held. In two cases it goes back to the addressee's circuit
+        // instead. First, it was to be relayed, but that circuit is closed (the addressee may be only suspected) and
+        // can send it directly. Second, it cannot be held; the circuit then tells the sender why.
         if ((message.Relayed is not null && message.Gate.Circuit.AdmitsFreely)
             || _held.Hold(message, _clock.Now, Watch) is not { } reply)
         {

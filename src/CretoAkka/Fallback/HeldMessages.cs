@@ -81,7 +81,8 @@ internal sealed class HeldMessages
     }
 
     /// <summary>
-    /// Removes the oldest message of the highest class, from the messages to relay or from the messages to answer.
+    /// Removes the oldest message of the most important class. <c>isRelay</c> selects the queue: true for messages that
+    /// another peer is to relay, false for messages that another peer is to answer.
     /// </summary>
     public bool TryDequeue(bool isRelay, TimeSpan now, [NotNullWhen(true)] out HeldMessage? held)
     {
@@ -141,8 +142,8 @@ internal sealed class HeldMessages
         bytes = held.Relayed?.Payload.Bytes ?? 0;
         if (held.Relayed is not null)
             return true;
-        // The message may go to a peer with or without a session. More types can be sent without a session, so try that
-        // format second.
+        // The receiving peer is not known yet, so either format may be needed. Try the session format first, and then
+        // the plain format (for peers without a session), which supports more message types.
         if (!_node.Codec.TryWrite(held.Message.Payload, isPlain: false, out var written, out _)
             && !_node.Codec.TryWrite(held.Message.Payload, isPlain: true, out written, out _))
             return false;

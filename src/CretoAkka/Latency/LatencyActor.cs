@@ -7,8 +7,8 @@ namespace CretoAkka.Latency;
 
 /// <summary>Reads the new latencies of all peers at each tick, and updates their timeouts.</summary>
 /// <remarks>
-/// If there is nothing to recompute, the timer sends no tick to the actor. Waking a thread for each tick would be the
-/// main cost of an idle node.
+/// The scheduler's callback sends a tick only if there is something to recompute. Otherwise every tick would wake a
+/// thread to run the actor, which would be the main cost of an idle node.
 /// </remarks>
 internal sealed class LatencyActor : ReceiveActor
 {

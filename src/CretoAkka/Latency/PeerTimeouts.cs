@@ -15,7 +15,8 @@ internal sealed class PeerTimeouts
     private readonly ConcurrentQueue<TrackedPeer> _withNewSamples = [];
     private readonly List<TrackedPeer> _read = [];
 
-    // The timeouts that are limited by the median over all peers, and that median for each kind of call.
+    // _limited contains the timeouts that are long enough to be capped by the median timeout of all peers (see
+    // PeerTimeout.DependsOnMedian). _medians contains that median for each kind of call.
     private readonly HashSet<TrackedPeer> _limited = [];
     private readonly Dictionary<string, TimeSpan> _medians = new(StringComparer.Ordinal);
     private volatile bool _hasChanged;

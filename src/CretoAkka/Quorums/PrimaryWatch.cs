@@ -33,7 +33,7 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
     private readonly NodeClock _clock;
     private readonly NodeContext _node;
 
-    // For each member, the time at which this node's last report of a failing peer expires at that member.
+    // For each member, the time at which the last report that told the member of a failing peer expires.
     private readonly Dictionary<string, TimeSpan> _informedUntil = [];
     private PeerReports _reports = PeerReports.None;
     private ImmutableArray<string> _failing = [];
@@ -96,9 +96,10 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
         Announce();
     }
 
-    // A report is kept even if the application has not named its primary yet, because the report may be about the next
-    // view. A withdrawal removes only a report about the same view. So when a member moves on to the next view, its
-    // report about the previous view stays until it expires.
+    // A report is stored even if it is not about this node's current primary, because its author may already be in the
+    // next view. A withdrawal removes the author's stored report only if both name the same view. So an author that
+    // moves on to the next view does not withdraw its report about the previous primary, which this node may still
+    // need.
     private void UpdateAdvice(Reported m, TimeSpan until)
     {
         var advice = Current();
@@ -158,9 +159,9 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
     private bool IsFailing(string peer) => _find(peer)?.Circuit is { } circuit
         && (circuit.IsSuspected || circuit is { State: not CircuitState.Closed, Mode: not CircuitMode.ForcedOpen });
 
-    // Sends this node's report to the other members. A member is never told that it is failing itself, so a recovered
-    // peer is not flooded with reports. A withdrawal may be lost, so it is repeated until the withdrawn report has
-    // expired at the member.
+    // Sends this node's report to the other members. Each member's copy leaves out that member's own name, so that a
+    // recovered peer is not flooded with reports about itself. A copy that names no failing peer withdraws the earlier
+    // report. That copy may be lost, so it is repeated until the earlier report has expired at the member.
     private void Report()
     {
         if (_node.Authentication.Authenticator is null || _advice.Membership is not { } members)
