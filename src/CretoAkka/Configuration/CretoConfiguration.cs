@@ -26,8 +26,8 @@ namespace CretoAkka.Configuration;
 /// </example>
 public sealed class CretoConfiguration
 {
-    // Concat creates a string that is not interned. IsReference compares it by reference, so a user's own file named
-    // reference.conf is not mistaken for the library's.
+    // IsReference compares this string by reference, so that a user's own file named reference.conf is not mistaken for
+    // the library's. Concat makes the instance unique: a literal would be interned and shared with equal literals.
     internal static readonly string ReferenceName = string.Concat("reference", ".conf");
 
     private readonly ImmutableArray<ObjectExpression> _layers;
@@ -208,8 +208,8 @@ public sealed class CretoConfiguration
     }
 
     /// <summary>
-    /// Returns the warnings that cannot be found any more in the result of <see cref="ToOwnConfig"/>: missing included
-    /// files, and values that the same file overrides.
+    /// Returns the warnings about missing included files, and about keys that one file sets twice. These must be
+    /// collected here, because the result of <see cref="ToOwnConfig"/> keeps only the final values.
     /// </summary>
     internal IEnumerable<ConfigurationProblem> FileWarnings()
     {

@@ -48,8 +48,9 @@ internal sealed class FileWatch : IDisposable
     }
 
     /// <summary>
-    /// Logs that changed settings were refused, once for each change. Until the settings are accepted, the change
-    /// callback then runs every second, because the mistake may be in a newly included file that is not watched yet.
+    /// Logs that changed settings were refused, once for each change. From then on, the change callback runs every
+    /// second until the settings are accepted. Waiting for a watched file to change would not be enough: the fix may be
+    /// made in a newly included file, which is not watched yet.
     /// </summary>
     /// <param name="problems">The problems, or an empty string if the settings were accepted.</param>
     public void Refuse(string problems)

@@ -90,9 +90,10 @@ internal sealed class CircuitMeter : IDisposable
 }
 
 /// <summary>
-/// The peers of one meter. To limit cardinality, only the first <c>max-peers</c> peers get their own tag value, and
-/// only <c>detailed-peers</c> of them use it for the detail metrics too. All other values are merged under
-/// <see cref="Others"/>. The merged counters keep the counts of removed peers, so they never decrease. Thread-safe.
+/// The peers of one meter. Thread-safe. To limit cardinality, only the first <c>max-peers</c> peers get series of their
+/// own, and only the first <c>detailed-peers</c> of those get their own series of the detail metrics too. All other
+/// measurements are merged into the series tagged <see cref="Others"/>. A merged counter keeps the counts of removed
+/// peers, so it never decreases.
 /// </summary>
 internal sealed class MeteredPeers(MetricsSettings settings)
 {

@@ -19,9 +19,10 @@ internal sealed class CallProbes(TimeSpan interval)
 
     /// <summary>Whether a call may ask a half-open circuit for a permit.</summary>
     /// <remarks>
-    /// If failed health checks opened the circuit, only health checks may probe it, because a check fails fast while a
-    /// call would wait for its long timeout. Last-resort calls are the exception: the protocol cannot make progress
-    /// without a quorum, so rejecting them gains nothing. They are spaced by the interval until a probe succeeds.
+    /// If failed health checks opened the circuit, calls may not probe it. Further health checks do the probing,
+    /// because a check fails fast while a call would wait for its long timeout. Last-resort calls are the exception,
+    /// because this node has no quorum without the peer. Until a probe succeeds, at most one such call starts per
+    /// interval.
     /// </remarks>
     public bool Allows(Circuit circuit, bool isChecked, TimeSpan now) => circuit.Cause == TransitionCause.LastResort
         ? circuit.ProbesSucceeded > 0 || !(now - _lastStart < interval)

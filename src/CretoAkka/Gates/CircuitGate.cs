@@ -177,8 +177,9 @@ internal sealed class CircuitGate
         }
     }
 
-    // All successes of the old generation must be counted before the renewal ends that generation. If another thread
-    // counts a success between the flush and the seal, the seal fails and the loop tries again.
+    // Returns the step that renews the circuit. The old generation's successes must all be flushed before it ends, but
+    // other threads count successes without the lock. Sealing the counter stops them. If a success was counted between
+    // the flush and the seal, TrySeal fails and the loop flushes again.
     private CircuitStep RenewalStep(TimeSpan now)
     {
         while (true)
@@ -471,8 +472,8 @@ internal sealed class CircuitGate
 
     private void RecordInWindow(OutcomeWindow? window, in CircuitStep step, TimeSpan now)
     {
-        // A failure leaves the circuit unchanged if the mode is Off or the circuit has already tripped. Such a failure
-        // is not added to the window.
+        // The circuit ignores a failure, and the step changes nothing, if the mode is Off or if ObserveOnly is
+        // simulating an open period. An ignored failure is not added to the window either.
         if (!ReferenceEquals(step.Next, _circuit))
             window?.Fail(now);
         if (step.Observed != TransitionCause.None)
@@ -493,8 +494,8 @@ internal sealed class CircuitGate
     // failures are counted separately from the failures of calls.
 
     /// <summary>
-    /// Sets the interval between markers. The session's failure window uses the interval to stay long enough for the
-    /// minimum number of outcomes.
+    /// Sets the interval between markers. If markers are rare, the session's failure window is lengthened so that it
+    /// can still hold the minimum number of outcomes that its rule requires.
     /// </summary>
     public void MarkersEvery(TimeSpan interval) => _windows.MarkersEvery(interval);
 
@@ -734,8 +735,8 @@ internal sealed class CircuitGate
     }
 
     /// <summary>
-    /// Sets the actor of this gate. If the previous actor stopped before it announced a transition, the new actor
-    /// receives that transition in its first message.
+    /// Sets the actor of this gate. The previous actor may have stopped before it announced the latest change of state.
+    /// In that case, the first message to the new actor carries the missed transition.
     /// </summary>
     /// <param name="actor">The new actor.</param>
     /// <param name="announced">The state in which the new actor starts.</param>

@@ -34,8 +34,8 @@ internal sealed class FailureWindows(PeerSettings settings, FailureRateRule? ses
     }
 
     /// <summary>
-    /// Sets the interval between markers, so that <see cref="Session"/> stays long enough for the minimum number of
-    /// outcomes. Needs no lock.
+    /// Sets the interval between markers. If markers are rare, <see cref="Session"/> is lengthened so that it can still
+    /// hold the minimum number of outcomes that its rule requires. Needs no lock.
     /// </summary>
     public void MarkersEvery(TimeSpan interval) => Volatile.Write(ref _markerInterval, interval.Ticks);
 
@@ -48,8 +48,8 @@ internal sealed class FailureWindows(PeerSettings settings, FailureRateRule? ses
     }
 
     /// <summary>
-    /// Records that the next <see cref="Flush"/> includes a slow success, which must not be counted again as a fast
-    /// call.
+    /// Records that the next <see cref="Flush"/> includes a slow success. That call is already in <see cref="Slow"/>,
+    /// so the flush must not add it there again as a fast call.
     /// </summary>
     public void ExpectSlowSuccess() => _slowUnflushed++;
 

@@ -12,8 +12,8 @@ namespace CretoAkka.Gates;
 internal sealed class IsolationLease(PeerId peer, SharedBudget? budget)
 {
     /// <summary>
-    /// Whether the peer was removed. A retired lease no longer acquires, updates or releases a slot by name, because a
-    /// new peer with the same name may hold that slot.
+    /// Whether the peer was removed. Slots are keyed by peer name, and a peer that is added again under the same name
+    /// gets a new lease. A retired lease therefore no longer acquires, updates or releases the slot under that name.
     /// </summary>
     public bool IsRetired { get; private set; }
 

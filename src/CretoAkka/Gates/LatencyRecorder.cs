@@ -96,8 +96,8 @@ internal sealed class LatencyRecorder
 
     /// <summary>Decides whether to sample the latency of a call that starts now.</summary>
     /// <param name="turn">
-    /// A number that is compared with the sampling rate. The numbers of successive calls must be evenly distributed
-    /// over the range of <see cref="uint"/>.
+    /// The call is sampled if this number does not exceed the sampling rate, which is scaled to the range of
+    /// <see cref="uint"/>. The numbers of successive calls must be evenly distributed over that range.
     /// </param>
     public bool Chooses(uint turn)
     {
@@ -122,7 +122,7 @@ internal sealed class LatencyRecorder
     }
 
     /// <summary>
-    /// Records the latency of an answer that no longer counts as an outcome but is still a valid sample.
+    /// Records a latency sample without an outcome, such as the latency of a late acknowledgement.
     /// </summary>
     public void Sample(TimeSpan latency, TimeSpan now)
     {

@@ -8,9 +8,9 @@ namespace CretoAkka.Gates;
 /// Thread-safe.
 /// </summary>
 /// <remarks>
-/// A message class has no credit while a sender's request for room is pending. This has two effects. The actor has
-/// handled all messages sent on the previous credit before it grants new credit, and no message can overtake a sender
-/// that is waiting for room.
+/// When a sender asks the actor for room, the message class loses its credit and gets none until the request ends. So
+/// no message can use credit to overtake the waiting sender. Also, messages sent on the old credit are ahead of the
+/// request in the actor's mailbox, so the actor has handled them all before it grants new credit.
 /// </remarks>
 internal sealed class SendCredit
 {

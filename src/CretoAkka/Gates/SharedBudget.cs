@@ -9,10 +9,10 @@ namespace CretoAkka.Gates;
 /// compare-and-swap, so two circuits can never both acquire the last slot. Thread-safe; readers take no lock.
 /// </summary>
 /// <remarks>
-/// A gate that requests a slot holds its own lock while it takes the lock of the gate that it evicts. This cannot
-/// deadlock. A requesting gate is closed and holds no slot, so no plan made after it took its lock can evict it. Two
-/// gates could therefore wait for each other only if each had taken its lock after the other. Being evicted never makes
-/// a gate request a slot.
+/// A gate that requests a slot holds its own lock while it takes the lock of the gate that it evicts. A deadlock would
+/// need two requesting gates, A and B, that evict each other. But a requesting gate is closed and holds no slot. So if
+/// A plans to evict B, then A read the budget, under its own lock, before B took its lock. The same would have to be
+/// true the other way round, which is impossible. An evicted gate requests no slot, so evictions do not cascade.
 /// </remarks>
 /// <param name="policy">The limits of the budget.</param>
 /// <param name="find">Finds a peer's gate.</param>
@@ -70,16 +70,18 @@ internal sealed class SharedBudget(
     }
 
     // The local isolation check reads every member, so running it on every trip would take quadratic time when all
-    // circuits open. A large group therefore runs it only on every few trips. A circuit that opens wrongly between two
-    // checks is covered by LocalIsolation.Reconsider, like a circuit that opened before the isolation was detected.
+    // circuits open. A large group therefore runs the check only once every few trips. Between two checks, a circuit
+    // may open although this node is the one that is cut off. LocalIsolation.Reconsider lets that circuit probe its
+    // peer as soon as the isolation ends.
     private bool IsCheckDue() =>
         Interlocked.Increment(ref _trips) % (1 + ((Now.Membership?.Weights.Count ?? 0) / MembersPerTrip)) == 0;
 
     /// <summary>Returns the weight of the members that this node reaches, itself included.</summary>
     public Int128 Reached(Membership members) => Reached(members, Now, without: null);
 
-    // Whether an operator's command would cut off a reachable peer and leave less than a quorum. Peers that already
-    // hold a slot count as cut off, so that only one of two concurrent commands can succeed.
+    // Whether an operator's command would cut off a reachable peer and leave less than a quorum. A peer counts as cut
+    // off as soon as it holds a slot, even before its circuit opens. Otherwise two concurrent commands could each pass
+    // this check and together lose the quorum.
     private bool WouldLoseQuorum(in IsolationRequest request, IsolationBudget budget) =>
         request is { Rank: IsolationRank.ForcedOpen, IsOverride: false }
         && budget.Membership is { } members

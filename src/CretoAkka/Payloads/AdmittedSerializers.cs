@@ -128,8 +128,9 @@ internal sealed class AdmittedSerializers(ExtendedActorSystem system)
         return type;
     }
 
-    // If two serializers have the same identifier, Akka deserializes with only one of them. So an identifier is
-    // admitted only if that serializer belongs to the application.
+    // Rebuilds the table of the application's serializers, by identifier. Two serializers may share an identifier, and
+    // Akka then deserializes with only one of them. The identifier is admitted only if the serializer that Akka would
+    // use belongs to the application.
     private Bindings Refresh()
     {
         var serialization = system.Serialization;
@@ -146,8 +147,8 @@ internal sealed class AdmittedSerializers(ExtendedActorSystem system)
         && SerializerTables.BindingsOf(system.Serialization).GetValueOrDefault(typeof(object))?.Identifier
             != serializer.Identifier;
 
-    // Akka's modules bind their own serializers. The Akka.Serialization.* packages are an exception: only an
-    // application binds their serializers, so they count as the application's.
+    // Whether an assembly is one of Akka's modules, which bind their serializers themselves. The Akka.Serialization.*
+    // packages do not count: their serializers are bound by the application, and so are treated as the application's.
     private static bool IsOfAkka(Assembly assembly) =>
         assembly.GetName().Name?.Split('.') is ["Akka"] or ["Akka", not "Serialization", ..]
         && CompanyOf(assembly) == AkkaCompany;

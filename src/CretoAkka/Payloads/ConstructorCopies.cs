@@ -23,8 +23,8 @@ internal static class ConstructorCopies
         return TryInterpret(constructor, arguments, copies) ? copies : null;
     }
 
-    // Interprets the IL symbolically. Instead of a value, each stack entry is the position of a parameter of the
-    // outermost constructor.
+    // Interprets the IL without real values. Each stack entry says which parameter of the inspected constructor it
+    // holds: the parameter's position, or This. A call to a base or sibling constructor is followed recursively.
     private static bool TryInterpret(MethodBase constructor, int[] arguments, Dictionary<FieldInfo, int> copies)
     {
         if (constructor.GetMethodBody()?.GetILAsByteArray() is not { } code)

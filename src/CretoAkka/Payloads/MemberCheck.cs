@@ -61,8 +61,8 @@ internal static class MemberCheck
         return type.IsValueType || type.IsSealed || type.IsAbstract ? null : found => MustBe(type, found);
     }
 
-    // A tuple has one field for each type argument. The nullability of those fields is declared on the member that
-    // holds the tuple.
+    // Checks each item of a tuple. Whether an item may be null is not declared on the tuple's field, but on the
+    // matching type argument of the member that holds the tuple.
     private static Action<object> EachItem(Type tuple, NullabilityInfo? declared)
     {
         var items = StateFields.AllOf(tuple).OrderBy(field => field.MetadataToken).Select((field, i) =>

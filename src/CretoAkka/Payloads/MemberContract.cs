@@ -33,8 +33,8 @@ internal static class MemberContract
     }
 
     /// <summary>
-    /// Returns whether every field of a type is certain to survive serialization unchanged, assuming that the values of
-    /// its members survive it.
+    /// Returns whether JSON is certain to write every field of a type and to restore it unchanged. Only this type is
+    /// checked, not the types of its members.
     /// </summary>
     public static bool CarriesAllFields(JsonTypeInfo type)
     {
@@ -62,8 +62,8 @@ internal static class MemberContract
     private static bool IsAutomatic(JsonPropertyInfo member) => member.AttributeProvider is not PropertyInfo property
         || property.GetAccessors(nonPublic: true).All(one => one.IsDefined(typeof(CompilerGeneratedAttribute)));
 
-    // JSON cannot represent a default ImmutableArray. Such a member may be omitted if the receiver reads the missing
-    // member as a default array again.
+    // JSON cannot represent a default ImmutableArray, so such a value can be sent only by omitting the member. Returns
+    // whether that is safe: the receiver must leave the missing member at its default, and not initialize it.
     private static bool MayOmitDefaultArray(JsonTypeInfo type, JsonPropertyInfo member) =>
         MemberTypes.IsImmutableArray(member.PropertyType)
         && !member.IsRequired

@@ -122,8 +122,9 @@ internal sealed class PayloadCodec(
         return WriteForTrusted(payload, ref refusal);
     }
 
-    // The last resort, used only if JSON has failed. Because JSON comes first, nodes that do not trust their peers yet
-    // can still read the JSON messages, and trusted-peers can be turned on one node at a time.
+    // Falls back to Akka's own serializer if trusted-peers is on and the message cannot be sent as JSON. JSON is tried
+    // first because a node with trusted-peers off can read it too. The setting can thus be turned on one node at a
+    // time.
     private Outgoing? WriteForTrusted(object payload, ref string? refusal)
     {
         if (!MessageTable.Travels(payload.GetType()))
@@ -261,7 +262,7 @@ internal sealed class PayloadCodec(
     /// <summary>
     /// Returns whether a message controls actors instead of carrying data. Such messages are never sent.
     /// </summary>
-    // Otherwise a peer could stop an actor, or use it to reach other actors.
+    // If they were allowed, a peer could stop an actor of this node, or use that actor to reach other actors.
     public static bool IsControlMessage(object message) =>
         message is IPossiblyHarmful or IAutoReceivedMessage or ISystemMessage or INotAPayload;
 

@@ -10,7 +10,8 @@ namespace CretoAkka.Payloads;
 internal sealed record Route(IActorRef? Origin, ulong To = 0)
 {
     /// <summary>
-    /// The route of a message without a sender. Replies do not go to the actor that told the message to the circuit.
+    /// The route of a message whose replies go to no actor. A null route is different: the circuit's actor would then
+    /// route replies to the sender of the <c>Send</c> command.
     /// </summary>
     public static readonly Route None = new(Origin: null);
 

@@ -34,8 +34,8 @@ internal sealed class FirstUsePeers
     }
 
     /// <summary>
-    /// Returns the least recently used of the examined peers that may be evicted, or null if none may be. A peer with a
-    /// running call is never evicted, because the outcome of that call would be lost.
+    /// Examines a limited number of peers and returns the least recently used one that may be evicted, or null if it
+    /// finds none. A peer with a running call is never evicted, because the outcome of that call would be lost.
     /// </summary>
     /// <param name="isMember">Whether a peer is a member of the quorum. Members are never evicted.</param>
     /// <param name="called">The gates of all running calls.</param>

@@ -29,8 +29,8 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     // grow without bound.
     private const int MaxLoggedUnknownPeers = 1000;
 
-    // If a circuit's actor stops within this time after it was started as a replacement, the next replacement is
-    // delayed by this time.
+    // The minimum time between two replacements of one circuit's actor. If a replacement stops within this time, the
+    // supervisor waits this long before it starts the next.
     private static readonly TimeSpan ReplacementPause = TimeSpan.FromSeconds(1);
 
     private readonly HashSet<PeerId> _loggedUnknownPeers = [];
@@ -143,8 +143,9 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
             Answer(new Rejected(command.Peer, reason, null));
     }
 
-    // A circuit actor whose peer has no address sends a message here and expects it back. If that actor was replaced in
-    // the meantime, the new actor does not expect the message, so it is handled as a new command.
+    // A circuit actor whose peer has no address sends each message on a round trip through this mailbox, so that a
+    // pending AddPeer is handled first. This method sends the message back. If the actor was replaced or its peer
+    // removed in the meantime, no actor is waiting for the message, so it is handled as a new command.
     private void Return(CircuitActor.WithoutAddress asked)
     {
         if (_peers.Find(asked.Message.Peer) is { } gate && gate.Peer.Actor.Equals(asked.Circuit))

@@ -135,7 +135,7 @@ internal sealed class PeerTable
 
     /// <summary>
     /// Returns a peer's gate without adding the peer. For an unknown peer, returns a temporary gate that has no actor,
-    /// metrics or budget slot, or null if there would be no room to add the peer.
+    /// metrics or budget slot. Returns null if the peer is unknown and there would be no room to add it.
     /// </summary>
     public CircuitGate? Peek(PeerId peer)
     {
@@ -465,9 +465,10 @@ internal sealed class PeerTable
             _handovers[peer] = new Handover();
             Start(gate);
             _context.Latency.Tell(new LatencyActor.Track(gate));
-            // Other threads can use the peer as soon as it is in _gates. A peer that is proven faulty is therefore
-            // quarantined before it is published. Any other peer is published before its circuit is restored, because
-            // an open circuit holds a budget slot, and the budget must be able to find the gate to evict it.
+            // Other threads can use the peer as soon as it is in _gates, so the order matters. A peer that is proven
+            // faulty is quarantined first, so that no call gets through. Any other peer is put into _gates first: its
+            // restored circuit may be open and hold a budget slot, and the budget looks in _gates for the gate to
+            // evict.
             var isCharged = _budget.Charges.Contains(peer.Value);
             if (isCharged)
                 RestoreState(gate);
@@ -481,10 +482,10 @@ internal sealed class PeerTable
         }
     }
 
-    // Drops the configured address in two cases. First, all nodes may share one file that lists every node, so this
-    // node may find itself in the settings. It then sends no messages to itself unless the application adds it with an
-    // address. Second, a peer that the application removed must not regain its address when it is added again on first
-    // use.
+    // Returns the configured settings of a peer, but without the address in two cases:
+    // - The peer is this node, as happens when all nodes share one file that lists every node. The node sends no
+    // messages to itself unless the application adds it with an address.
+    // - The application has removed the peer. The peer must not regain its address if it is added again on first use.
     private PeerSettings SettingsOf(PeerId peer) => IsSelf(peer) || _removedInCode.Contains(peer)
         ? _settings.For(peer) with { Address = null }
         : _settings.For(peer);
@@ -516,8 +517,9 @@ internal sealed class PeerTable
     private void Notify(CircuitGate gate, IGateNotice notice) =>
         (notice is EvidenceStands ? _context.Supervisor : gate.Peer.Actor).Tell(notice, ActorRefs.NoSender);
 
-    // Once a membership is declared, non-members that were added on first use have a separate limit, max-unknown-peers.
-    // The result assumes that "leaving" such peers are evicted first.
+    // Checks max-peers. Once a membership is declared, non-members that are added on first use must also fit within
+    // max-unknown-peers. "leaving" is the number of peers that the caller would evict first; it is subtracted from both
+    // counts.
     private bool HasRoomFor(PeerId peer, bool isNamed, int leaving = 0)
     {
         if (_count - leaving >= _settings.MaxPeers)

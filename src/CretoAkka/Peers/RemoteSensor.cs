@@ -18,8 +18,8 @@ namespace CretoAkka.Peers;
 /// </remarks>
 internal sealed class RemoteSensor : ReceiveActor, IWithTimers
 {
-    // While a quarantine lasts, new connections are refused immediately. If a new connection is not refused within this
-    // time, one of the two processes must have restarted, and the quarantine is over.
+    // How long a new connection must last to show that a quarantine is over. During a quarantine, Akka.Remote refuses
+    // new connections immediately. A connection that lasts this long means that one of the two processes has restarted.
     private static readonly TimeSpan AcceptedAfter = TimeSpan.FromSeconds(1);
 
     private readonly bool _usesPassiveConnections =
@@ -70,8 +70,8 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
             Context.Parent.Tell(new ChannelProtocol.Hinted(peer, hint));
     }
 
-    // A node sends only over connections that it has opened itself, unless Akka's passive connections are on. Without
-    // them, the end of an inbound connection does not affect sending.
+    // If Akka's use-passive-connections is off, this node sends only over outbound connections. The end of an inbound
+    // connection then does not affect sending, and is only a hint.
     private void Disassociate(Address address, bool isInbound)
     {
         Hint(address, PeerHint.MayBeGone);

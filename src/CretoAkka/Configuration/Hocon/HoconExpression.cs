@@ -55,8 +55,8 @@ internal sealed record AppendExpression(
     public AppendExpression? With(AppendExpression next) =>
         next.Items.TrueForAll(IsPlain) ? next with { Before = Before, Items = Items.AddRange(next.Items) } : null;
 
-    // Only items without substitutions can be merged, because a substitution may refer to the list as it was just
-    // before its own append.
+    // Whether a value contains no substitution. Only such items can be merged into the previous append: a substitution
+    // may refer to the list itself, and must then see the items that the previous append added.
     private static bool IsPlain(HoconExpression value) => value switch
     {
         TextExpression or NullExpression => true,
@@ -181,7 +181,8 @@ internal sealed record ObjectNode(ImmutableDictionary<string, ConfigurationNode>
         new(ImmutableDictionary<string, ConfigurationNode>.Empty, ConfigurationOrigin.Unknown);
 
     /// <summary>
-    /// Whether this section was assigned after a value that is not a section, and so hides all older values.
+    /// Whether this section hides all older values of its key instead of merging with them. True if the key's previous
+    /// value was not a section, as in <c>a { x = 1 }, a = 5, a { y = 2 }</c>, where x is lost.
     /// </summary>
     public bool ReplacesOlder { get; private init; }
 

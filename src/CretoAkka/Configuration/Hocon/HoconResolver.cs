@@ -63,8 +63,8 @@ internal sealed class HoconResolver(ObjectExpression root, Func<string, string?>
     private bool CollectAll(List<HoconExpression> values, ImmutableArray<string> path, List<Assignment> oldestFirst) =>
         values.TrueForAll(value => Collect(value, path, oldestFirst));
 
-    // Evaluates the assignments lazily, newest first. Stops after an assignment that replaces an enclosing section,
-    // because that hides all older values.
+    // Yields the value that each assignment gives the path, lazily and newest first. Stops after an assignment that
+    // replaces an enclosing section instead of merging with it: a = 5 hides every older value of a.b.
     private IEnumerable<ConfigurationNode?> ValuesOf(List<Assignment> oldestFirst)
     {
         foreach (var (value, path) in Enumerable.Reverse(oldestFirst))
@@ -214,8 +214,8 @@ internal sealed class HoconResolver(ObjectExpression root, Func<string, string?>
         ConfigurationNode? joined = null;
         foreach (var (blanks, part, node) in parts)
         {
-            // A null adds nothing to a list or a section, so that += works after a null. In a text, it becomes the word
-            // "null".
+            // A null is skipped in a list or a section, so that += works after a null. In a text, a required
+            // substitution that resolves to null becomes the word "null".
             var next = node is not NullNode ? node
                 : isText && part is SubstitutionExpression { Optional: false } ? new TextNode("null", part.Origin)
                 : null;

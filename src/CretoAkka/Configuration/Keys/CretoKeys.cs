@@ -232,8 +232,8 @@ internal static class PeerKeys
             d => d.Settings.Session, (d, v) => d with { Settings = d.Settings with { Session = v } }),
     ];
 
-    // Without back-off, backoff.max has no effect, and settings built in code may leave it unlimited. Return a value
-    // that passes the range check in that case.
+    // Returns the value of backoff.max to check. If the open period does not grow, the key has no effect, and settings
+    // built in code may leave it unlimited. That would fail the range check, so the largest allowed value is returned.
     private static TimeSpan MaxPeriod(PeerDraft draft) =>
         draft.Backoff.Grows ? draft.Backoff.Maximum : Ranges.MaxTime;
 

@@ -40,7 +40,8 @@ internal abstract class SettingKey<TDraft>(string path) : SettingKey(path)
     public abstract object? ValueOf(TDraft draft);
 
     /// <summary>
-    /// Returns this key as seen from an outer draft, which holds this key's draft in the given section.
+    /// Wraps this key for use with an outer draft that contains this key's draft. The path of the new key is prefixed
+    /// with <paramref name="section"/>.
     /// </summary>
     public SettingKey<TOuter> Within<TOuter>(
         string section, Func<TOuter, TDraft> get, Func<TOuter, TDraft, TOuter> set) =>

@@ -17,8 +17,8 @@ internal static class StraySections
             .OrderBy(leaf => leaf.Value.Origin.Line)
             .ThenBy(leaf => leaf.Value.Origin.Column)
             .FirstOrDefault()
-        // In configuration that Akka has parsed, a top-level section such as session or metrics may belong to another
-        // library. There, report only circuit-breaker and misplaced copies of creto.
+        // An unknown origin means that Akka has parsed the configuration. Its top-level sections, such as session or
+        // metrics, may belong to other libraries, so report only circuit-breaker and misplaced copies of creto.
         where first.Value is not null
             && (first.Value.Origin != ConfigurationOrigin.Unknown || section.Within is "" or $"{CretoKeys.Circuits}.")
         select Problem(section.Path, section.Within, first.Path[1..], first.Value);

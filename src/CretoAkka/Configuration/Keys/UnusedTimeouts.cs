@@ -44,8 +44,8 @@ internal static class UnusedTimeouts
             Expected,
             $"{path}.{PeerKeys.BaseTimeout.Path}");
 
-    // Configuration that Akka has parsed has no origins, and may include reference.conf. There, a value that equals the
-    // default counts as not set by the user.
+    // Whether the timeout was left at its default. If Akka has parsed the configuration, the origin is unknown and the
+    // value may still come from reference.conf. A value that equals the default is then assumed to come from there.
     private static bool IsDefault(ConfigurationNode written, PeerSettings settings) =>
         CretoConfiguration.IsReference(written.Origin)
         || (written.Origin == ConfigurationOrigin.Unknown

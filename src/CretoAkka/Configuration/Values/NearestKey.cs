@@ -5,8 +5,9 @@ internal static class NearestKey
 {
     private const int MaxComparedLength = 200;
 
-    // Added to the distance if only the last segments of two keys are compared. It is small, because a correct key in
-    // the wrong section is a more likely mistake than a badly misspelled key.
+    // Keys are also compared by their last segments alone, to find a correct key in the wrong section. This penalty is
+    // added to the distance of such a match. It is small, because a wrong section is more likely than a bad
+    // misspelling.
     private const int OtherSectionPenalty = 3;
 
     /// <summary>Returns the most similar known key. All keys are dotted paths.</summary>
