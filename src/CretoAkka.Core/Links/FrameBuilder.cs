@@ -119,8 +119,8 @@ internal abstract class FrameBuilder<TItem>(Outbox<TItem> outbox, long incarnati
     {
         for (var i = 1; i <= frames.Count; i++)
         {
-            // A frame with a single message may be very large, so the receiver is never asked to delay its
-            // acknowledgement.
+            // IsFollowed lets the receiver delay its acknowledgement. It is never set on a frame with a single message,
+            // because such a frame may be very large.
             var frame = frames[i - 1];
             var isFollowed = i < frames.Count && frame.Messages.Length > 1 && i % FramesPerAck != 0;
             outbox.Transport.Tell(isFollowed ? frame with { IsFollowed = true } : frame);

@@ -16,9 +16,9 @@ internal sealed class HealthChecks<TPermit>(LinkCircuit<TPermit> circuit)
     // Whether the next marker must be sent at once, because there is a new connection.
     private bool _isUrgent;
 
-    // _reportedCheck is the time of an extra marker, sent because other members report that the peer has failed. It is
-    // null if no report is pending. _nextReportedCheck rate-limits these markers: a report that arrives sooner takes
-    // effect at that time.
+    // When other members report that the peer has failed, an extra marker checks the peer. _reportedCheck is when that
+    // marker is due, or null if no report is pending. _nextReportedCheck is the earliest time for the next extra
+    // marker, which limits them to one per probe interval.
     private TimeSpan? _reportedCheck;
     private TimeSpan _nextReportedCheck;
 

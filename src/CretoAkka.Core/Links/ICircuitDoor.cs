@@ -90,8 +90,8 @@ public interface ICircuitDoor<TPermit>
 
     /// <summary>Reports that the peer's process has restarted.</summary>
     /// <param name="isTrusted">
-    /// True if the outstanding permits become invalid. False if the peer has restarted twice in a short time; its
-    /// unanswered probes then still count as failures.
+    /// True for an ordinary restart, which invalidates the outstanding permits. False if the peer has restarted twice
+    /// in a short time. The permits then stay valid, so unanswered probes still count as failures.
     /// </param>
     /// <param name="now">The current monotonic time.</param>
     void Renew(bool isTrusted, TimeSpan now);

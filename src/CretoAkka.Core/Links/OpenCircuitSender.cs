@@ -58,8 +58,9 @@ internal sealed class OpenCircuitSender<TItem>(LinkCircuit circuit, IPeerWay<TIt
 
     private bool HasWork(FrameBuilder<TItem> session) => session.HasBatch || NeedsMarker(session);
 
-    // No probes are sent while the circuit is forced open, or while it is open because the peer's target is stuck.
-    // Without a marker, the link would never learn that messages were lost or that the target has recovered.
+    // Returns whether to send a marker even if there is no message to send. No probes are sent while the circuit is
+    // forced open, or while it is open because the peer's target is stuck. This marker is then the only way to learn
+    // that messages were lost or that the target has recovered.
     private bool NeedsMarker(FrameBuilder<TItem> session) => session.Markers.Log.Waiting == 0
         && (session.Mailbox == MailboxState.Stuck
             || (circuit.Mode == CircuitMode.ForcedOpen

@@ -176,8 +176,9 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     private bool IsBacklogged(OutboundStream<TItem> stream) => MaySend(stream)
         && (stream.IsRewound || stream.Partial is not null || Queue.HeadOf(stream.Class) is not null);
 
-    // A stream that waits for the receiver's memory must not block lower classes. A partly received message of a lower
-    // class may hold that memory, and frees it only when the message is complete.
+    // A backlogged stream blocks the lower classes, unless it is waiting for memory on the receiver. A partly received
+    // message of a lower class may hold that memory. Blocking the rest of that message would keep the memory from being
+    // freed.
     private bool BlocksLowerClasses(OutboundStream<TItem> stream) =>
         stream.Deferral != Deferral.NoRoom && IsBacklogged(stream);
 
@@ -367,9 +368,10 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
             Outbox.End(stream.Next.Message, outcome);
     }
 
-    // A peer that makes progress is alive, even if its markers are delayed by queued data or a longer route, so their
-    // deadlines are extended. The progress was sent up to one round trip ago, and that time is subtracted. A peer that
-    // hangs is therefore detected no later than without the extension.
+    // Extends the deadlines of the waiting markers after a sign of life from the peer, because the markers may merely
+    // be delayed by queued data or a longer route. The new deadline is one timeout after the peer sent that sign, which
+    // is taken to be one round trip ago. Counting from then, not from now, keeps the extension from delaying the
+    // detection of a peer that hangs.
     private void PostponeMarkers(TimeSpan maxWait, TimeSpan now)
     {
         if (Markers.Log.Waiting == 0)

@@ -94,9 +94,9 @@ public sealed class OutboundLink<TItem, TPermit>
     private FrameBuilder<TItem>? Active =>
         _circuit.State != CircuitState.Open && _pings.IsProbeAnswered ? _session : null;
 
-    // The session if messages are sent at a limited rate, otherwise null. The rate limit applies while the circuit is
-    // open. A half-open circuit normally sends messages with its probes instead; it uses the rate limit only while the
-    // first probe is still to be sent or calls hold all permits.
+    // The session if messages must be sent through _whileOpen, at its limited rate; otherwise null. This is the case
+    // while the circuit is open. It is also the case while the circuit is half-open but has no probe to carry the
+    // messages, because the first probe is still unsent or calls hold all permits.
     private FrameBuilder<TItem>? RateLimited => _transport.IsUp
         && _circuit is { IsCurrent: true, Mode: not CircuitMode.Quarantined }
         && (_circuit.State == CircuitState.Open
@@ -259,9 +259,9 @@ public sealed class OutboundLink<TItem, TPermit>
     /// have forgotten the session.
     /// </para>
     /// <para>
-    /// A third party can also make the peer forget the session, by opening sessions in this node's name or by replaying
-    /// signed handshakes. So the second report is a failure only if the peer has acknowledged no marker since the
-    /// first.
+    /// The second report does not count as a failure if the peer has acknowledged a marker since the first report. Such
+    /// a peer may not be at fault: a third party can make it forget the session, by opening sessions in this node's
+    /// name or by replaying signed handshakes.
     /// </para>
     /// </remarks>
     /// <param name="incarnation">Identifies the peer's process.</param>
@@ -435,9 +435,10 @@ public sealed class OutboundLink<TItem, TPermit>
             : next;
     }
 
-    // A peer that has just answered a ping is known to have this session, so the second probe is sent without waiting
-    // for the answer to the first. That saves a round trip. Before wire version 4 the second probe must wait, because
-    // its messages would overtake lost messages.
+    // Sends a ping as a probe, if one is due. In a half-open circuit, the second probe (a marker with messages)
+    // normally waits until this ping is answered. If the circuit became half-open because the peer answered an earlier
+    // ping, the peer is known to have this session, so the wait is skipped to save a round trip. Before wire version 4
+    // it is never skipped, because the second probe's messages would overtake lost messages.
     private void Probe(TimeSpan now)
     {
         if (!_pings.TryProbe(Nonce, now, out var isFirst) || !isFirst)

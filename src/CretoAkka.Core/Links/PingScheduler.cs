@@ -19,8 +19,8 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
     private long _backHintUsedIn = -1;
     private long _goneHintUsedIn = -1;
 
-    // Rate-limits the early pings that reports of other members cause. A report that arrives sooner takes effect at
-    // this time.
+    // When other members report that the peer is back, the next ping is brought forward, but not to before this time.
+    // This limits such pings to one per probe interval.
     private TimeSpan _nextReportedReturn;
 
     // The number of trips in the current outage. The ping interval doubles with each trip.
@@ -176,14 +176,15 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
             (usedIn, NextPing) = (circuit.Circuit.Generation, Times.Min(NextPing, now + transport.Turn));
     }
 
-    // Staggers the pings of members whose circuits opened at the same time. The first ping is sent earlier by this
-    // offset, which shifts all later pings too. The offset is less than half an interval, so that the circuit stays
-    // open for at least the other half.
+    // Returns how much earlier this member sends the first ping of an outage, which shifts its later pings too. Members
+    // whose circuits opened at the same time thus ping at different times. The result is less than half a ping
+    // interval, so the first ping still waits for at least half an interval.
     private TimeSpan TurnWithinInterval() =>
         TimeSpan.FromTicks(transport.Turn.Ticks % Math.Max(1, Interval(0).Ticks / 2));
 
-    // Open periods that began at the same time also end at the same time, so the members stagger their first probes. If
-    // an answered ping ended the open period, that ping was already staggered.
+    // Returns the delay before the first probe of a half-open circuit. If the open period expired, other members' open
+    // periods may have expired at the same moment, so each member waits for its turn. If an answered ping ended the
+    // open period, no delay is needed, because the members' pings are already staggered.
     private TimeSpan WaitForTurn() =>
         circuit.Circuit.Cause == TransitionCause.OpenExpired ? transport.Turn : TimeSpan.Zero;
 

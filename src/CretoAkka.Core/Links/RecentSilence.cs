@@ -10,8 +10,8 @@ namespace CretoAkka.Core.Links;
 /// </remarks>
 internal sealed class RecentSilence(LinkCircuit circuit)
 {
-    // An outage counts for at most this many probe intervals. Otherwise a penalty would count as silence and
-    // cause the next penalty, and a single long outage would make a peer look unstable.
+    // One outage adds at most this many probe intervals to the silent time. Without the cap, a single long outage would
+    // make a peer look unstable. Also, a penalty prolongs the outage, so each penalty would cause the next.
     private const int MaxIntervalsPerOutage = 2;
 
     // The penalty is the silent time multiplied by the ratio of silent to responsive time. This constant caps the

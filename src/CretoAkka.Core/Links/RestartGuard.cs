@@ -13,9 +13,10 @@ internal sealed class RestartGuard<TPermit>(LinkCircuit<TPermit> circuit, Health
     public long? Incarnation { get; private set; }
 
     /// <summary>
-    /// Whether the peer has recently contradicted itself, forgotten its session or restarted repeatedly. Until the peer
-    /// acknowledges a marker again, its answers to pings do not count as successes. Otherwise the ping that opens each
-    /// new session would reset the count of consecutive failures.
+    /// Whether the peer has recently contradicted itself, forgotten its session or restarted repeatedly. Until such a
+    /// peer acknowledges a marker again, its answers to pings do not count as successes. Each of these faults begins a
+    /// new session with a ping. If the answer to that ping were a success, it would reset the count of consecutive
+    /// failures after every fault.
     /// </summary>
     public bool IsDistrusted { get; private set; }
 

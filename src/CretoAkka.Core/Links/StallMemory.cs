@@ -18,12 +18,13 @@ internal sealed class StallMemory
     // On a link that stalls repeatedly, the timeout stays between MinGrowth and MaxFactor times the usual timeout.
     private const double MinGrowth = 2;
 
-    // Late answers that are less than this far apart belong to the same stall, or come from a flapping peer.
+    // A stall counts as a repeat only if it comes at least this long after the previous stall. Late answers that are
+    // closer together belong to a single stall, or come from a flapping peer.
     private static readonly TimeSpan MinGap = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan Retention = TimeSpan.FromMinutes(30);
 
-    // The adaptive timeout recovers from a stall within this period, so the shortest timeout of a period is taken as
-    // the usual timeout.
+    // A stall raises the adaptive timeout for less than this long. The shortest timeout of the current and previous
+    // periods is therefore unaffected by the stall, and serves as the usual timeout.
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(30);
 
     // The shortest timeouts of the current period and of the previous period.

@@ -49,8 +49,8 @@ internal sealed class UnorderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     public override TimeSpan MarkerDueAt(TimeSpan timeout) => _sender.MarkerDueAt(timeout);
 
-    // A message is normally checked for expiry when it is lost. Between two parts nothing is in flight that could be
-    // lost, so the check is made here.
+    // Whether to give up a message is normally decided when it is reported lost. A large message that waits to send its
+    // next part has nothing in flight and so cannot be reported lost. It is checked here instead.
     public override void DropObsoletePartial(TimeSpan now)
     {
         if (_transfer.Message is not { } message)

@@ -56,8 +56,9 @@ internal sealed class MarkerLog
     /// acknowledged marker and <paramref name="marker"/>.
     /// </summary>
     /// <remarks>
-    /// The receiver does not report which messages arrived. A transport loses consecutive frames, and
-    /// <paramref name="marker"/> did arrive, so the loss is attributed to the earliest messages.
+    /// The receiver reports only how many messages arrived, not which ones. A transport loses runs of consecutive
+    /// frames, and <paramref name="marker"/> did arrive. So the messages sent just before it are assumed to have
+    /// arrived, and the earliest messages are assumed to be the lost ones.
     /// </remarks>
     public void CountArrived(long marker, long arrived)
     {
@@ -72,7 +73,8 @@ internal sealed class MarkerLog
 
     /// <summary>Moves the deadlines, so that the oldest waiting marker fails no earlier than a given time.</summary>
     /// <param name="until">
-    /// The earliest deadline for the oldest waiting marker. Each later marker gets as much time as the oldest.
+    /// The time before which the oldest waiting marker must not fail. Each later marker gets the same time to be
+    /// acknowledged as the oldest, counted from when it was sent.
     /// </param>
     /// <param name="maxWait">The maximum time from sending a marker to its postponed deadline.</param>
     public void Postpone(TimeSpan until, TimeSpan maxWait)
@@ -125,8 +127,8 @@ internal sealed class MarkerLog
     /// <param name="now">When the acknowledgement arrived.</param>
     /// <param name="policy">Contains the share of the messages that may be missing.</param>
     /// <param name="judged">
-    /// True if all these markers fail because of loss, false if none does. Null decides for each marker from its own
-    /// count of missing messages.
+    /// Overrides the check for loss: true fails all these markers because of loss, and false fails none of them. If
+    /// null, each marker is judged by its own count of missing messages.
     /// </param>
     public IReadOnlyList<SettledMarker> Settle(long marker, TimeSpan now, SessionPolicy policy, bool? judged)
     {

@@ -5,12 +5,13 @@ internal sealed class MarkerSchedule
 {
     private long _sendsSinceMarker;
 
-    // The time from which the next marker is scheduled. This is normally when the last marker was due, so that a late
-    // wake-up delays only one marker. If the last marker was sent early or a whole interval late, it is the time of
-    // sending.
+    // The next marker is due one interval after this time. It is normally the time at which the last marker was due,
+    // not the time at which it was sent, so that one late wake-up does not shift all later markers. If the last marker
+    // was sent early, or at least a whole interval late, the time of sending is used instead.
     private TimeSpan _scheduledFrom;
 
-    // The last marker that was sent before latency measurement restarted.
+    // The number of the last marker at the time of RestartMeasurement, or 0. The next SessionPolicy.FirstMarkers
+    // markers after it are sent at the faster rate.
     private long _measuredFrom;
 
     /// <summary>The markers that are not acknowledged yet.</summary>

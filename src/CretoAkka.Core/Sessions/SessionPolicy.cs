@@ -153,8 +153,8 @@ public sealed record SessionPolicy
         FrameBytes, Math.Min(FrameMaxBytes, (long)FrameBytes * windowBytes / Math.Max(1, WindowBytes)));
 
     /// <summary>
-    /// Returns how many consecutive frames share one acknowledgement. If the frames have grown because the link is
-    /// fast, this is half a window, but at most five frames. Otherwise it is one.
+    /// Returns how many consecutive frames share one acknowledgement. Normally each frame gets its own. Once frames
+    /// have grown because the link is fast, the frames of half a window share one, up to five frames.
     /// </summary>
     internal int FramesPerAck(int windowMessages, int windowBytes)
     {

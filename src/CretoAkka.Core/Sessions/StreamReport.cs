@@ -103,7 +103,8 @@ internal enum MailboxState
 /// <param name="Class">The stream of the frame's messages.</param>
 /// <param name="After">
 /// The sequence number that was sent just before the frame's first message. The frame is in order if the receiver has
-/// that number. Any numbers skipped after it, or between the frame's messages, were given up.
+/// that number. A gap between that number and the first message, or between two messages of the frame, is not a loss:
+/// the sender has given up the skipped numbers.
 /// </param>
 /// <param name="Lowest">
 /// For each stream, the lowest sequence number for which the sender still expects an acknowledgement.
@@ -117,9 +118,9 @@ internal sealed record StreamPosition(MessageClass Class, long After, PerClass<l
 
     /// <summary>
     /// The number of messages that the frame counts for in the loss rate. The receiver reports the sum of the weights
-    /// that arrived, and the sender compares it with the sum that was sent. All retransmitted segments in a frame
-    /// together count as one; otherwise the retransmissions after a loss would lower the loss rate. Bulk segments do
-    /// not count.
+    /// that arrived, and the sender compares it with the sum that was sent. Each new segment adds 1. The frame's
+    /// retransmitted segments add only 1 in total, so that the many retransmissions after a loss do not dilute the loss
+    /// rate. A bulk frame has the weight 0.
     /// </summary>
     public int Weight { get; init; }
 }

@@ -7,8 +7,9 @@ namespace CretoAkka.Core.Streams;
 /// stuck. Every message that the target dequeues counts as progress, regardless of its sender. Not thread-safe.
 /// </summary>
 /// <remarks>
-/// The mailbox may hold one window of the peer's messages, or as much as the target dequeued from this peer in the last
-/// second if that is more. The larger limit keeps a fast target busy until the peer learns that it may resume.
+/// The mailbox counts as full when the peer's messages in it reach a limit. The limit is one window, or the amount of
+/// the peer's data that the target dequeued in the last second if that is more. A fast target thus gets a higher limit,
+/// and does not run out of work before the paused peer learns that it may resume.
 /// </remarks>
 /// <param name="policy">Contains the size of a window.</param>
 /// <param name="stuckTimeout">
@@ -16,8 +17,9 @@ namespace CretoAkka.Core.Streams;
 /// </param>
 internal sealed class MailboxMonitor(SessionPolicy policy, TimeSpan stuckTimeout)
 {
-    // A long gap between two readings may be a pause of the whole process. Each gap therefore counts for at most
-    // stuckTimeout / MinReadings.
+    // It takes at least this many readings without progress to declare the target stuck, because the time between two
+    // readings counts for at most stuckTimeout / MinReadings. One pause of the whole process therefore cannot make the
+    // target look stuck.
     private const int MinReadings = 4;
 
     // A message that has waited less than this may only be waiting for a dispatcher thread, so it does not make the

@@ -50,8 +50,8 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     public Pending<TItem>? Partial { get; private set; }
 
     /// <summary>
-    /// Why the receiver is not accepting messages. While it is not, the stream retries with a single segment after each
-    /// acknowledged marker.
+    /// Why the receiver is deferring this stream's messages, if it is. During a deferral, the stream sends only a
+    /// single segment after each acknowledged marker, as a retry.
     /// </summary>
     public Deferral Deferral { get; private set; }
 
@@ -128,7 +128,7 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
 
     /// <summary>
     /// Abandons the <see cref="Partial"/> message after it was given up. This uses up a sequence number that is never
-    /// sent, which tells the peer to discard the chunks that it has.
+    /// sent. The skipped number tells the peer to discard the chunks that it has of the message.
     /// </summary>
     public void AbandonPartial()
     {

@@ -9,9 +9,10 @@ namespace CretoAkka.Core.Streams;
 /// confirmation. It decides when to acknowledge. Not thread-safe.
 /// </summary>
 /// <remarks>
-/// A marker is acknowledged once the target has confirmed every delivery before the marker, or any delivery after it. A
-/// target that confirms a later delivery is evidently working. So the earlier deliveries that it has skipped (the
-/// overtaken deliveries) do not delay markers; they end as unconfirmed at their deadline.
+/// A marker is acknowledged once the target has confirmed every delivery before the marker, or any delivery after it.
+/// An unconfirmed delivery is called overtaken once the target has confirmed a later one. Overtaken deliveries do not
+/// delay markers, because the target is evidently working. They end as unconfirmed if the target has not confirmed them
+/// by their deadline.
 /// </remarks>
 internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long incarnation)
 {
@@ -91,8 +92,8 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     }
 
     /// <summary>
-    /// Records a delivery whose confirmation is not awaited. If the target confirms it anyway, earlier deliveries still
-    /// count as overtaken.
+    /// Records a delivery that the target does not have to confirm. If the target confirms it anyway, the unconfirmed
+    /// deliveries before it count as overtaken, as after any other confirmation.
     /// </summary>
     public void Skip(long delivery) => _lastDelivery = delivery;
 
@@ -156,9 +157,10 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
         };
     }
 
-    // Returns the time from which a delivery's timeout runs. A target that confirms nothing may be stuck. If all its
-    // deliveries expired together, the sender would add another full window to its mailbox. So the timeout restarts
-    // after every MaxExpiredPerTimeout expiries, except for deliveries that the sender has given up.
+    // Returns the time from which a delivery's timeout runs. Each expiry frees room in the sender's window. If all
+    // deliveries to a stuck target expired together, the sender would add another full window to the target's mailbox.
+    // So after every MaxExpiredPerTimeout expiries, the timeout of the remaining deliveries restarts. A delivery that
+    // the sender has given up keeps its original timeout.
     private TimeSpan WaitsSince(in OpenDelivery oldest) =>
         oldest.Number < this[oldest.Class].Lowest ? oldest.At : Times.Max(oldest.At, _lastExpiry);
 

@@ -16,15 +16,17 @@ internal sealed class StreamWindow(bool isBulk)
     /// <summary>The smallest window of the bulk stream, and the smallest chunk.</summary>
     public const int MinBulkBytes = 16 * 1024;
 
-    // On a short link, the processing delays at both ends exceed two round trips, so the window covers MinPeriod
-    // instead. That larger window is capped at this size, beyond which loopback gets no faster.
+    // On a low-latency link, the processing delays at both ends exceed two round trips, so a window of two round trips
+    // would be too small. The window is then sized from what the peer acknowledged in the last MinPeriod, but only up
+    // to this many bytes. A larger window does not make a loopback connection faster.
     private const int MaxShortLinkBytes = 768 * 1024;
     private const int BulkShareOfPeriod = 5;
     private const int BucketsPerPeriod = 16;
 
-    // 1 Mbit/s, in bytes per second. The window is at least what such a link carries in one period (up to WindowBytes),
-    // so that bulk transfers speed up sooner on a long link. The price: if the link really is that slow, other messages
-    // wait behind bulk data for two round trips.
+    // 1 Mbit/s, in bytes per second. Every link is assumed to be at least this fast: the window is never less than this
+    // rate times one period, or than WindowBytes if that is smaller. Bulk transfers therefore speed up sooner on a
+    // high-latency link. The drawback is that on a link of only this speed, other messages wait behind bulk data for
+    // two round trips.
     private const int SlowLinkRate = 125_000;
 
     private static readonly TimeSpan MinPeriod = TimeSpan.FromMilliseconds(100);
