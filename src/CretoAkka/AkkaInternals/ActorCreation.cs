@@ -10,9 +10,10 @@ internal static class ActorCreation
     /// <param name="props">The props of the child. Its constructor runs later, on its own dispatcher.</param>
     /// <param name="name">The name, which no other child may have.</param>
     /// <remarks>
-    /// This is safe because an actor cell updates its children by compare-and-swap. Akka relies on that too:
-    /// <see cref="ActorSystem.ActorOf"/> adds children to the guardian from any thread. The parent must not come from
-    /// <see cref="ActorSystem.ActorOf"/>, though: such an actor starts asynchronously, and may have no cell yet.
+    /// Adding a child from any thread is safe, because an actor cell updates its children by compare-and-swap. Akka's
+    /// own <see cref="ActorSystem.ActorOf"/> relies on that too. However, an actor that
+    /// <see cref="ActorSystem.ActorOf"/> has created cannot be the parent: such an actor starts asynchronously, and may
+    /// have no cell yet.
     /// </remarks>
     public static IActorRef Create(IActorRef parent, Props props, string name) =>
         ((ActorCell)((ActorRefWithCell)parent).Underlying).ActorOf(props, name);

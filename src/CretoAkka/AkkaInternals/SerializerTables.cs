@@ -39,7 +39,8 @@ internal static class SerializerTables
             ByName(after)[name] = serializer;
         foreach (var (number, serializer) in ByNumber(before).ToList())
             ByNumber(after)[number] = serializer;
-        // A cached look-up of a type must not hide the binding that the change has added for that type.
+        // Copy the old bindings and cached look-ups, except those for a newly bound type or its subtypes. Such an old
+        // entry would hide the new binding.
         foreach (var (type, serializer) in ByType(before).Where(binding => !added.Exists(binding.Key.IsAssignableTo)))
             ByType(after)[type] = serializer;
     }

@@ -9,9 +9,9 @@ namespace CretoAkka.AkkaInternals;
 /// <see cref="CoordinatedShutdown"/>.
 /// </summary>
 /// <remarks>
-/// Akka has no public API for this, and the existing phases do not help. A task in the application's last phase would
-/// run concurrently with the application's tasks, not after them. A task in the phase that stops the actor system would
-/// begin too late.
+/// Akka has no public API for this. The flush needs a phase of its own, because neither neighbouring phase would do: in
+/// the application's last phase, the flush would run concurrently with the application's tasks instead of after them,
+/// and in the phase that stops the actor system, the flush would begin too late.
 /// </remarks>
 internal static class ShutdownOrder
 {

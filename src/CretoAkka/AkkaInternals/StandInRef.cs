@@ -32,8 +32,9 @@ internal abstract class StandInRef(ActorPath path, IActorRef first)
         });
     }
 
-    // Reports the termination of the actor under the stand-in's reference, because that is what the watcher watched.
-    // The path includes the stand-in's name, because one actor may watch several stand-ins.
+    // Watches the current actor on behalf of an actor that watches the stand-in, and reports the termination as that of
+    // the stand-in. The path includes the stand-in's name, so that the watches of one actor on different stand-ins stay
+    // distinct.
     [SuppressMessage("Design", "MA0097", Justification = "Nobody orders these.")]
     private sealed class Watcher(IInternalActorRef watcher, StandInRef watched) : DirectActorRef(
         (watcher.Path / Uri.EscapeDataString(watched.Path.Name)).WithUid(watcher.Path.Uid), provider: null)

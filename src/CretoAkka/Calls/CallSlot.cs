@@ -8,8 +8,8 @@ namespace CretoAkka.Calls;
 
 /// <summary>
 /// The state of one running call: its permit, its deadline, the operation's token and the source of the caller's value
-/// task. A slot is reused for later calls, unless its call timed out or was cancelled: the operation may then still be
-/// running.
+/// task. Slots are reused for later calls. The slot of a call that timed out or was cancelled is not reused, because
+/// the operation may still be running.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "A token source without a timer holds nothing to dispose.")]
 internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
@@ -19,7 +19,8 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
 
     private readonly Action _onCompleted;
 
-    // Not reused between calls: work that an operation began, such as a stream, may keep its token.
+    // Each call gets a new token source, because work that the operation began, such as a stream, may keep the token
+    // after the call has ended.
     private CancellationTokenSource _cancellation = null!;
     private ManualResetValueTaskSourceCore<T> _source;
     private ValueTask<T> _running;
@@ -29,9 +30,10 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     private int _version;
     private bool _abandoned;
 
-    // True while the slot is in use but still stored in its thread's cache. This saves a second thread-local look-up
-    // for a call that completes synchronously. The flag is cleared when the operation returns, and until then only the
-    // calling thread uses it.
+    // True while a call uses this slot, but the slot is still stored in _cached. Rent sets this flag instead of
+    // clearing _cached, so a call that completes synchronously need not put the slot back, which saves a thread-local
+    // look-up. The flag needs no synchronization: only the calling thread uses it, and that thread clears the flag when
+    // the operation returns.
     private bool _isLent;
 
     private CallSlot(SlotTable table)
@@ -76,9 +78,9 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
             Trace = trace;
         if (options is not null)
             _options = options;
-        // Register for cancellation before the call starts, so that any thread that ends the call can remove the
-        // registration. If the caller cancels before the start, the callback finds no running call, so the token is
-        // checked again below.
+        // Register the callback before Start: from then on another thread may end the call, and that thread must find
+        // the registration to remove it. A callback that fires before Start finds no running call and does nothing, so
+        // the token is checked again after Start.
         if (caller.CanBeCanceled)
         {
             _caller = caller;
@@ -314,9 +316,9 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         Report(isLate ? Outcome.Failure : Outcome.Neutral, FailureCause.Timeout, now);
     }
 
-    // The caller may cancel while Begin is still starting the call. After the process-wide fence, either the second
-    // TryCancel finds the call running, or Begin sees the cancellation. A fence in Begin would work too, but every call
-    // would pay for it.
+    // The caller may cancel while Begin is starting the call on another thread, and each thread could miss the other's
+    // write. The process-wide fence prevents that: either the second TryCancel finds the call running, or Begin sees
+    // the cancellation. A fence in Begin would work too, but would slow down every call.
     private void OnCancelled()
     {
         if (TryCancel())
@@ -348,8 +350,8 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         }
         catch (Exception)
         {
-            // The caller's synchronization context accepts no more work. Continue, because this thread has other calls
-            // to end.
+            // The caller's synchronization context has refused the continuation. Ignore the exception, because this
+            // thread may have other calls to end.
         }
         _ = _cancellation.CancelAsync();
     }

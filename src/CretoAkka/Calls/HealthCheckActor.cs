@@ -10,8 +10,8 @@ namespace CretoAkka.Calls;
 
 /// <summary>
 /// Schedules the health checks of all peers. Checks run at intervals while a peer is idle or its circuit is not closed.
-/// They run back to back while each success brings a half-open circuit closer to closing. A peer has at most one
-/// running check.
+/// In a half-open circuit, the next check follows at once if the previous check counted as a successful probe. A peer
+/// has at most one running check.
 /// </summary>
 /// <remarks>A check reports its outcome to the gate in the same way as a call.</remarks>
 internal sealed class HealthCheckActor : ReceiveActor, IWithTimers

@@ -34,8 +34,9 @@ internal abstract class PermitSlot(SlotTable table)
     private LatencyRecorder? _samples;
     private bool _voided;
 
-    // The stripe of the gate's counters that gets this slot's outcomes. It belongs to a processor that used the slot
-    // recently. Cached, because looking up the current processor costs as much as the increment itself.
+    // The gate's counters are striped by processor, and this slot counts its outcomes in this stripe. The stripe is
+    // refreshed only every UsesPerStripe permits, because looking up the current processor costs as much as the
+    // increment itself.
     private int _stripe;
 
     // A pseudo-random sequence that decides whether the latency of the next permit is sampled. Each slot starts at a
@@ -93,8 +94,8 @@ internal abstract class PermitSlot(SlotTable table)
     /// method.
     /// </summary>
     /// <remarks>
-    /// To keep calls cheap, this method has no memory fence. The rare code that must see every running permit issues a
-    /// process-wide fence instead.
+    /// To keep calls cheap, this method has no memory fence, so other threads may see the new permit late. Code that
+    /// must not miss a running permit, such as <c>SlotTable.Close</c>, runs rarely and issues a process-wide fence.
     /// </remarks>
     /// <param name="gate">The gate of the peer.</param>
     /// <param name="admission">The generation that the outcome belongs to.</param>
@@ -113,8 +114,9 @@ internal abstract class PermitSlot(SlotTable table)
         bool isTimed = false)
     {
         table.Expect(timeout);
-        // Write the references only if they have changed, because each write of a reference costs a GC write barrier. A
-        // counter belongs to one generation of one gate, so an unchanged counter implies an unchanged gate.
+        // Write the references only if they have changed, because each write of a reference costs a GC write barrier.
+        // Comparing the admission's counter is enough for both Gate and _admission, because each generation of each
+        // gate has its own counter.
         if (admission.Counter is null || !ReferenceEquals(_admission.Counter, admission.Counter))
             (Gate, _admission) = (gate, admission);
         if (!ReferenceEquals(_samples, samples))
@@ -271,9 +273,9 @@ internal abstract class PermitSlot(SlotTable table)
             Gate.Latency.Observe(latency, Status(outcome, cause));
     }
 
-    // An untimed call has no deadline until its operation returns a task, so an operation that blocks its thread would
-    // never time out. For such a call, the timeout starts at the first sweep that sees it. The call started before that
-    // sweep, so it never times out early.
+    // An untimed call gets its deadline only when its operation returns a task, so an operation that blocks its thread
+    // would never time out. This method therefore measures the timeout from the first sweep that saw the call running.
+    // That sweep came after the start of the call, so the call never times out early.
     private bool IsBlockedPastTimeout(long word, TimeSpan now)
     {
         if (_timing != CallTiming.Untimed)

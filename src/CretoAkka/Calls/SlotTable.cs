@@ -25,8 +25,8 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
     private readonly Stack<int> _free = [];
     private readonly List<PermitSlot> _retiring = []; // Used only by the sweeper.
 
-    // The pools are queues, not stacks. The longest-unused slots are then at the front, where retired slots can be
-    // removed, and steady use allocates nothing.
+    // The pools are queues, not stacks. A queue has its longest-unused slots at the front, where DropRetired can remove
+    // them. Also, a ConcurrentQueue allocates nothing in steady use, whereas a ConcurrentStack allocates on every push.
     private readonly ConcurrentDictionary<Type, ConcurrentQueue<PermitSlot>> _pools = new();
     private PermitSlot?[] _slots = new PermitSlot?[16];
     private bool _hasSwept;
@@ -90,8 +90,8 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
 
     /// <summary>Adds a slot that is new, or that was removed before.</summary>
     /// <remarks>
-    /// The slot's permit may have ended between its start and this call. The table then holds an unused slot, which a
-    /// sweep removes about a minute later.
+    /// A running permit adds its slot again if the sweeper has just retired the slot. If that permit has already ended
+    /// by then, the table gains an unused slot. That is harmless: a sweep removes the slot about a minute later.
     /// </remarks>
     public void Add(PermitSlot slot)
     {
@@ -126,15 +126,15 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
     /// deadlines instead.
     /// </summary>
     /// <remarks>
-    /// A permit never expires early, and at most one interval late. If an untimed call blocks its thread before it
-    /// returns a task, it may expire later by the blocked time, but by at most one more interval. This method must not
-    /// run concurrently with itself.
+    /// A permit never expires early, and normally expires at most one interval late. The exception is an untimed call
+    /// whose operation blocks its thread before it returns a task: the time spent blocking delays the expiry, by at
+    /// most one more interval. This method must not run concurrently with itself.
     /// </remarks>
     public void Sweep()
     {
         var now = clock.Now;
-        // Read Tick before SweptAt. Shorten writes them in the opposite order, so a new, short tick is never compared
-        // with an old gap.
+        // Read Tick before SweptAt, because Shorten writes them in the opposite order. Otherwise this sweep could
+        // combine the new, short Tick with the old SweptAt, and mistake the old, long interval for a pause.
         var maxGap = Max(MaxSweepGap, 2 * Tick);
         var paused = _hasSwept && now - SweptAt > maxGap;
         _hasSwept = true;
@@ -167,8 +167,9 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
             slot?.Close();
     }
 
-    // Shortens the interval to half or less, so that a slowly shrinking timeout restarts the timer only a few times.
-    // The interval never grows again: that would save few wake-ups, and the short timeout is likely to return.
+    // Each change at least halves the interval (down to MinTick), so that a slowly shrinking timeout restarts the timer
+    // only a few times. The interval never grows again: a longer interval would save few wake-ups, and another call
+    // with the short timeout is likely.
     private void Shorten(TimeSpan timeout)
     {
         lock (_lock)

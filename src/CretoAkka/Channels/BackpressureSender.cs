@@ -20,8 +20,8 @@ internal sealed class BackpressureSender(NodeContext node, NodeClock clock)
 
     private static readonly MessageTraits DefaultReserved = new() { IsReserved = true };
 
-    // All unanswered requests. A request is lost if it is in the mailbox of an actor that stops, so Close uses this set
-    // to fail the requests when the node stops.
+    // All unanswered requests, so that Close can refuse them when the node stops. The circuit's actor cannot do that
+    // for a request that is still in its mailbox when it stops.
     private readonly ConcurrentDictionary<SendRequest, bool> _open = [];
     private volatile bool _isClosed;
 

@@ -12,9 +12,9 @@ namespace CretoAkka.Channels;
 /// actor of the peer's circuit.
 /// </summary>
 /// <remarks>
-/// While the peer answers, only bytes and age are limited. The number of messages is also limited once the circuit has
-/// opened. A session can open the circuit of a healthy peer by mistake, so in that case the limit on the number applies
-/// only after a grace period.
+/// The bytes and the age of queued messages are always limited. Their number is limited only after the circuit has
+/// opened, or if the peer is a local actor that has stopped. If the session's health checks opened the circuit, the
+/// limit on the number starts after a grace period, because those checks can mistake a healthy peer for a failed peer.
 /// </remarks>
 internal sealed class QueueLimits(CircuitGate gate, NodeContext node, OutboundQueue<Outgoing> queue)
 {

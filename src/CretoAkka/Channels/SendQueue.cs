@@ -239,8 +239,9 @@ internal sealed class SendQueue
         var now = _gate.Now;
         if (route is { To: not 0 })
             traits = traits.ForReplyTo(route.To);
-        // While the mailbox of the peer's target is full, only critical messages are sent. The target may be blocked
-        // until it gets this reply, so the reply must not wait for room in that mailbox.
+        // A normal reply to an Ask is promoted to critical. The peer's target actor may be blocked waiting for this
+        // reply while its mailbox fills up. Only critical messages are sent while that mailbox is full, so a normal
+        // reply would never unblock the target.
         if (route is { AnswersAsk: true } && traits.Class == MessageClass.Normal)
             traits = traits with { Class = MessageClass.Critical };
         if (!traits.IsReserved)

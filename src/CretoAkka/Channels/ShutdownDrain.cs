@@ -21,8 +21,9 @@ internal sealed class ShutdownDrain(CircuitGate gate, TimeSpan keepAlive)
     /// <summary>Whether the shutdown is waiting for this channel.</summary>
     public bool IsRunning => _asker is not null;
 
-    // How long the shutdown waits without progress. Usually the circuit opens sooner, which also ends the wait. The
-    // circuit's current timeout is not used here, because that timeout is long for a new peer.
+    // How long the shutdown waits without progress. The circuit of a silent peer usually opens sooner, which also ends
+    // the wait. This limit does not use the circuit's adaptive timeout, which is still long for a new peer and would
+    // delay the shutdown.
     private TimeSpan MaxSilence
     {
         get

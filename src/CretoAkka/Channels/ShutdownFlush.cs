@@ -7,8 +7,8 @@ using CretoAkka.Sessions;
 namespace CretoAkka.Channels;
 
 /// <summary>
-/// Delays the node's shutdown until every circuit has sent the messages that its peer still accepts. The flush runs in
-/// its own phase of Akka's <see cref="CoordinatedShutdown"/>.
+/// Delays the node's shutdown until every circuit has sent its queued messages or has given up on its peer. The flush
+/// runs in its own phase of Akka's <see cref="CoordinatedShutdown"/>.
 /// </summary>
 internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
 {

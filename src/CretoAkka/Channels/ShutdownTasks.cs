@@ -6,9 +6,9 @@ using CretoAkka.Configuration;
 namespace CretoAkka.Channels;
 
 /// <summary>
-/// Adds tasks to the <see cref="CoordinatedShutdown"/> of an actor system as soon as other code creates that extension.
-/// This class never triggers the creation, because the extension makes Akka handle the process's termination signals,
-/// and the application may want to handle those signals itself. Thread-safe.
+/// Adds tasks to the <see cref="CoordinatedShutdown"/> of an actor system, but waits until other code has created that
+/// extension. Creating the extension makes Akka handle the process's termination signals, which the application may
+/// want to handle itself. Thread-safe.
 /// </summary>
 internal sealed class ShutdownTasks : IExtension
 {
@@ -116,9 +116,10 @@ internal sealed class ShutdownPhase
         return Akka.Done.Instance;
     });
 
-    // The flush phase can be missing for two reasons. An application's own list of phases replaces the list in
-    // reference.conf. Also, Akka reads the phases only once, so a coordinated shutdown that Akka.Cluster created before
-    // the circuits started may not know the phase at all.
+    // Returns whether Akka knows the flush phase, and another phase depends on it. Akka may not know the phase because
+    // it reads the phases only once, and Akka.Cluster may have created the coordinated shutdown before the circuits
+    // started. The dependency may be missing because an application's own depends-on list replaces the list in
+    // reference.conf.
     private static bool IsConfigured(CoordinatedShutdown shutdown)
     {
         var phases = shutdown.System.Settings.Config.GetConfig(AkkaDefaults.Phases);

@@ -8,9 +8,9 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Channels;
 
 /// <summary>
-/// Tracks the messages in one peer's queue that any peer can answer. If the circuit opens, the unsent messages among
-/// them are redirected as fast as other peers have room. Until then, each message keeps its position in the queue. Used
-/// only by the circuit's actor.
+/// Tracks the substitutable messages in one peer's queue: the messages that any other peer could answer instead. If the
+/// circuit opens, the unsent ones are redirected as fast as other peers have room. A message keeps its position in the
+/// queue until it is redirected. Used only by the circuit's actor.
 /// </summary>
 internal sealed class SubstitutableMessages(CircuitGate gate, NodeContext node, OutboundQueue<Outgoing> queue)
 {

@@ -18,8 +18,8 @@ internal sealed class WaitingSenders(CircuitGate gate, NodeContext node, QueueLi
     /// </summary>
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
-    // A message that is sent on credit counts towards the node-wide byte limit only once it is queued. So each grant is
-    // small, to bound the excess.
+    // The maximum bytes of one grant of credit. Messages that are sent on credit count towards the node-wide byte limit
+    // only once they are queued, so large grants could let the node exceed that limit by far.
     private const int MaxCreditBytes = 1024 * 1024;
     private const int MinPurge = 64;
 

@@ -15,9 +15,10 @@ namespace CretoAkka.Senders;
 /// circuit's actor.
 /// </summary>
 /// <remarks>
-/// No actor path resolves to this reference. The proxy for the target actor shares the path of the circuit's actor, and
-/// that actor never sends on a message that reaches it by path. Another node therefore cannot use the path to have its
-/// messages sent with this node's keys.
+/// Only code in this process can send to the peer through this reference, because no actor path resolves to it. The
+/// proxy for the target actor has the path of the circuit's actor, so a message to that path reaches the circuit's
+/// actor, which does not forward it to the peer. Another node therefore cannot use the path to have its messages sent
+/// with this node's keys.
 /// </remarks>
 [SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
 internal sealed class PeerRef : StandInRef
@@ -82,9 +83,9 @@ internal sealed class PeerRef : StandInRef
 }
 
 /// <summary>
-/// The sender of a message that one peer wrote and another peer relayed. This reference equals no
-/// <see cref="PeerRef"/>, because otherwise the application could count the author's message as a vote of the relaying
-/// peer. Commands go to the circuit of the relaying peer.
+/// The sender of a message that one peer wrote and another peer relayed. This reference is not equal to any
+/// <see cref="PeerRef"/>, so the application cannot mistake the author's message for a message of the relaying peer,
+/// for example when it counts votes. Commands go to the circuit of the relaying peer.
 /// </summary>
 /// <param name="carrier">The peer that has relayed the message.</param>
 /// <param name="refuse">Reports a reply as undeliverable, because there is no route back to the author.</param>

@@ -151,8 +151,9 @@ internal sealed class SenderTable
 
         public bool IsAsk => isAsk;
 
-        // The peer uses this hash to recognize this node's target actor. An actor on a third node may have the same
-        // path and must not be mistaken for the target actor, so its hash is 0.
+        // The peer compares this hash with the path of this node's target actor, to recognize messages from that actor.
+        // The hash is 0 for an Ask, and for an actor on another node: the hash ignores the address, so a remote actor
+        // with the same path would be mistaken for the target actor.
         public ulong PathHash { get; } =
             isAsk || actor.Path.Address.HasGlobalScope ? 0 : RouteEnvelope.HashOf(actor.Path);
 

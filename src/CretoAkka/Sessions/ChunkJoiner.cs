@@ -8,7 +8,8 @@ namespace CretoAkka.Sessions;
 
 /// <summary>
 /// Reassembles large messages from the chunks of one stream. The chunks of a message have consecutive sequence numbers.
-/// A peer may send invalid chunks on purpose, so they are refused without an exception. Not thread-safe.
+/// An invalid chunk is refused with a status, not an exception, because a malicious peer can send such chunks at will.
+/// Not thread-safe.
 /// </summary>
 internal sealed class ChunkJoiner(NodeContext node)
 {

@@ -13,8 +13,8 @@ namespace CretoAkka.Sessions;
 /// </summary>
 internal sealed class ConnectionTransport : IPeerTransport
 {
-    // Replaced connections are kept as fallbacks. An application might never disconnect them, so only the latest few
-    // are kept.
+    // A replaced connection is kept as a fallback in case the current connection closes. The number of fallbacks is
+    // limited, because the application might never disconnect them.
     private const int MaxReplaced = 3;
 
     private readonly Lock _changing = new();

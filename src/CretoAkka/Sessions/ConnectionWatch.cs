@@ -18,8 +18,8 @@ internal sealed class ConnectionWatch(CircuitGate gate, IPeerTransport transport
     // Equal to the heartbeat pause that reference.conf sets for Akka.Remote's transport failure detector.
     private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(15);
 
-    // The transport if the application provides the connections. Null for Akka.Remote, which replaces silent
-    // connections itself.
+    // The same object as transport if the application provides the connections, otherwise null. Only such connections
+    // are checked for silence, because Akka.Remote replaces its silent connections itself.
     private readonly ConnectionTransport? _own = transport as ConnectionTransport;
     private bool _wasUp = true;
     private TimeSpan? _lostAt;

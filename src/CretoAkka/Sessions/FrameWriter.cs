@@ -31,8 +31,8 @@ internal sealed class FrameWriter(CircuitGate gate, NodeContext node, IPeerTrans
     /// <summary>Whether the transport has changed its connection since <see cref="UseNewConnection"/>.</summary>
     public bool HasNewConnection => transport.Connection != _connection;
 
-    // After a reconnect, the transport counts as down until the link has been told of the new connection. Otherwise
-    // queued messages would overtake the messages that were lost with the old connection.
+    // After a reconnect, IsUp stays false until UseNewConnection is called. Otherwise the link would send queued
+    // messages on the new connection before it resends the earlier messages that were lost with the old connection.
     public bool IsUp => transport.IsUp && !HasNewConnection;
 
     public bool JoinsParts => Version >= 2;
@@ -81,7 +81,7 @@ internal sealed class FrameWriter(CircuitGate gate, NodeContext node, IPeerTrans
         (Handshake, Version) = (null, null);
     }
 
-    // The SendQueue counts and reports the messages that are sent or that end, so these three callbacks are empty.
+    // These three callbacks are empty, because the SendQueue already counts and reports sent and ended messages.
     public void Taken(Pending<Outgoing> message)
     {
     }

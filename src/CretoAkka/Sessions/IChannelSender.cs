@@ -18,7 +18,10 @@ internal interface IChannelSender
     /// <summary>Handles the deadlines that have passed, and sends what the circuit's state allows.</summary>
     void Advance(TimeSpan now);
 
-    /// <summary>Sends queued messages during a burst, while the peer's answers may still be in the mailbox.</summary>
+    /// <summary>
+    /// Sends queued messages in the middle of a burst of sends. The actor may not have handled the peer's latest
+    /// answers yet, because they wait in its mailbox behind the burst.
+    /// </summary>
     void SendWaiting(TimeSpan now);
 
     /// <summary>Returns when <see cref="Advance"/> must be called next, or null if nothing is scheduled.</summary>

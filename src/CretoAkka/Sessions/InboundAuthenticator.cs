@@ -72,7 +72,7 @@ internal sealed class InboundAuthenticator(CircuitGate gate, NodeContext node, I
 
     /// <summary>
     /// Deserializes a frame whose MAC is valid. Returns null if the frame is malformed or addressed to another process.
-    /// The MAC proves that the peer wrote such a frame, so the frame is evidence against the peer.
+    /// Such an invalid frame is reported as evidence against the peer, because the MAC proves that the peer wrote it.
     /// </summary>
     public Frame? Read(AuthenticatedFrame verified)
     {
@@ -89,8 +89,8 @@ internal sealed class InboundAuthenticator(CircuitGate gate, NodeContext node, I
     }
 
     /// <summary>
-    /// Verifies and deserializes a report. Returns null if the report is invalid or outdated. That is not evidence
-    /// against the peer, because the network may have delayed the report.
+    /// Verifies and deserializes a report. Returns null if the report is invalid or outdated. A rejected report is not
+    /// evidence against the peer, because an honest report is also rejected if the network has delayed it.
     /// </summary>
     public MemberReports.Reported? Read(AuthenticatedPrimaryReport message)
     {

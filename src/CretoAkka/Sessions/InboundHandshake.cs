@@ -11,8 +11,8 @@ namespace CretoAkka.Sessions;
 /// <remarks>
 /// A signed hello may be a replay, so a hello only proposes a session and does not end the active session. The proposed
 /// session becomes active when a frame arrives with a valid MAC for that session, which only the real peer can compute.
-/// Until then this node keeps the same key-exchange key, so that a replayed hello cannot invalidate the answer that the
-/// real peer has received.
+/// Until then, this node answers every new hello with the same key-exchange key. If each hello got a new key, a
+/// replayed hello could make this node discard the key that it has already sent to the real peer.
 /// </remarks>
 internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeContext node)
 {

@@ -144,9 +144,9 @@ internal sealed class InboundSession(
     private void Answer(Welcome welcome, IActorRef to) =>
         to.Tell(welcome with { MaxBytes = node.Codec.MaxFrameBytes }, gate.Peer.Actor);
 
-    // Warns if the peer sends from an address other than its configured address. Akka accepts messages for a node only
-    // at the address that the node itself announces. A mismatch therefore means that another node uses the peer's name,
-    // or that messages to the configured address do not reach the peer.
+    // Warns if the peer sends from an address other than its configured address. A node sends from the address that it
+    // announces, and Akka accepts messages for that node only at the same address. So a mismatch means either that
+    // another node uses the peer's name, or that the configured address is wrong and messages do not reach the peer.
     private void CheckAddress(Address from)
     {
         if (from.Host is null || gate.Peer.Address is null)
@@ -223,8 +223,9 @@ internal sealed class InboundSession(
         return hasNewData ? PeerActivity.NewData : hasNewMarker ? PeerActivity.Alive : PeerActivity.None;
     }
 
-    // Chooses who gets the acknowledgements. An attacker's copy of a frame may arrive before the original, so a new
-    // sender never simply replaces the current sender: both get the acknowledgements.
+    // Chooses who gets the acknowledgements. If a frame comes from a new sender, both that sender and the current
+    // sender get them. Either could be the real peer, because an attacker's copy of a frame may arrive before the
+    // original.
     private void AnswerTo(IActorRef sender, bool isFresh)
     {
         if (sender.Equals(_sender))

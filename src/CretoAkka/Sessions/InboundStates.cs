@@ -54,9 +54,9 @@ internal sealed class InboundState(InboundHandshake? handshake)
 }
 
 /// <summary>
-/// Holds the <see cref="InboundState"/> of each peer, and retains the state for a while after the peer is removed.
-/// Otherwise, if the peer were added again, this node would deliver a second time the messages that it had received but
-/// not yet acknowledged. Thread-safe.
+/// Holds the <see cref="InboundState"/> of each peer. The state of a removed peer is retained for a while, in case the
+/// peer is added again. The peer then retransmits its unacknowledged messages, and this node needs the state to
+/// recognize those that it has already delivered. Thread-safe.
 /// </summary>
 /// <param name="retain">How long the state of a removed peer is kept.</param>
 /// <param name="maxRetired">The maximum number of retained states. The oldest are removed first.</param>

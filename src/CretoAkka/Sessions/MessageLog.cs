@@ -35,8 +35,8 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
     private readonly Dictionary<string, Dictionary<(string What, string Why), LogThrottle>> _refused =
         new(StringComparer.Ordinal);
 
-    // Incoming messages have a separate table. A malicious peer chooses its keys, and could otherwise crowd out the
-    // entries for this node's own messages.
+    // The throttles for incoming messages. They are separate from _refused because a peer chooses the type names that
+    // serve as keys. In a shared table, a malicious peer could use up the entries needed for outgoing messages.
     private readonly Dictionary<string, Dictionary<(string What, string Why), LogThrottle>> _unread =
         new(StringComparer.Ordinal);
 
@@ -216,7 +216,8 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
         }
     }
 
-    // When a table is full, all further peers share one entry, and so do all further kinds of message of one peer.
+    // Peers beyond the first MaxPeers share one entry of the table. Within an entry, kinds of message beyond the first
+    // MaxKinds share one throttle.
     private bool ShouldLog(
         Dictionary<string, Dictionary<(string What, string Why), LogThrottle>> table,
         string peer, string what, string why, out long suppressed)

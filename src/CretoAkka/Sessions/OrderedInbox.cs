@@ -8,9 +8,9 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Sessions;
 
 /// <summary>
-/// Receives the frames of wire version 4, and delivers the messages of each class in order. A message is not buffered
-/// if an earlier message is missing, if its target does not exist yet, or if this node has no room for it. The sender
-/// keeps such a message and retransmits it.
+/// Receives the frames of wire version 4, and delivers the messages of each class in order. This inbox discards a
+/// message if an earlier message is missing, if the target actor does not exist yet, or if this node has no room. The
+/// sender still has the discarded message, and retransmits it.
 /// </summary>
 internal sealed class OrderedInbox : Inbox
 {
@@ -134,9 +134,9 @@ internal sealed class OrderedInbox : Inbox
         return true;
     }
 
-    // Bulk messages are acknowledged as soon as the target has them, without waiting for confirmation. Otherwise slow
-    // bulk processing would delay the answers to markers and open the circuit, which would also hold up urgent messages
-    // such as votes.
+    // A bulk message is acknowledged as soon as it is told to the target, without waiting for confirmation. Markers
+    // wait for earlier unconfirmed messages, so slow bulk processing would otherwise make markers time out. The circuit
+    // would then open, and hold up urgent messages such as votes too.
     private DeliveryStatus Dispatch(in Payload message, MessageClass of, in Arrival arrival)
     {
         var delivery = NeedsConfirmation ? _nextDelivery++ : (long?)null;

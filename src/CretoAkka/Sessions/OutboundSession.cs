@@ -204,9 +204,10 @@ internal sealed class OutboundSession : IChannelSender
             _anomalies.Increment(SessionAnomaly.WrongNonce);
     }
 
-    // Returns the policy with frame and chunk sizes that both nodes support. On a connection that the application
-    // provides, only chunks may grow, and other frames keep their size. The peer's announced limit is not signed, so a
-    // lower bound keeps a forged value from making the chunks tiny.
+    // Returns the policy with frame and chunk sizes that both nodes support. Over Akka.Remote, all frames may grow to
+    // the agreed size. Over a connection that the application provides, only frames with a chunk may grow. The chunk
+    // size also has a lower bound, because the limit that the peer announces is not signed: an attacker could forge a
+    // tiny limit.
     private SessionPolicy Agreed(SessionPolicy own)
     {
         var largest = Math.Min(Math.Min(MaxFrameBytes, _node.Codec.MaxFrameBytes), _peerFrameBytes);

@@ -124,8 +124,9 @@ internal sealed class PlainSender(
         transport.TellPlain(message.Item.Message, SenderFor((message.Item as RoutedMessage)?.Route.Origin));
     }
 
-    // Returns the sender that the peer sees. Without an origin, that is the circuit's actor, so the peer can send it
-    // commands. A local peer gets a LocalSender, which passes replies to the origin and commands to the circuit.
+    // Returns the sender that the peer sees. If the message has no origin (original sender), the peer sees the
+    // circuit's actor, and can answer with commands for the circuit. Otherwise a remote peer sees the origin itself,
+    // and a local peer sees a LocalSender, which passes replies to the origin and commands to the circuit.
     private IActorRef SenderFor(IActorRef? origin)
     {
         if (origin is null)

@@ -4,9 +4,9 @@ namespace CretoAkka.Sessions;
 
 /// <summary>Counts the queued bytes of all peers of a node. Thread-safe.</summary>
 /// <remarks>
-/// When the total exceeds the limit, each queue that holds more than an equal share must drop messages. One peer's
-/// backlog therefore never makes a queue within its share lose messages. A queue drops messages only when it is next
-/// checked, so the total can temporarily reach twice the limit.
+/// When the total exceeds the limit, only the queues that hold more than an equal share must drop messages. So one
+/// peer's backlog never causes losses in a queue that is within its share. The total can temporarily reach twice the
+/// limit, because an oversized queue drops messages only when its own actor next checks the limit.
 /// </remarks>
 internal sealed class QueueBudget(long maxBytes)
 {

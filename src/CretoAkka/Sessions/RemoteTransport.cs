@@ -68,9 +68,10 @@ internal sealed class RemoteTransport : IPeerTransport
     {
         try
         {
-            // Frames go to a resolved reference, because an ActorSelection would serialize each frame twice. They are
-            // addressed to the entry point, because the receiving node caches the actor for a path, and only the entry
-            // point is sure to live as long as its actor system.
+            // Frames go to a resolved reference, because an ActorSelection would serialize each frame twice. The
+            // reference points to the peer's entry point. The receiving node caches the actor that a path resolves to,
+            // so that actor must never be replaced, and only the entry point is sure to live as long as its actor
+            // system.
             _node = ((ExtendedActorSystem)_system).Provider.ResolveActorRef(
                 SupervisorName.EntryPoint(_target.Address, _entryPoint));
             _plain = _system.ActorSelection(_target);

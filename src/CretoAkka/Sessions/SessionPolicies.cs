@@ -12,8 +12,8 @@ internal static class SessionPolicies
     public static SessionPolicy Of(CircuitGate gate, NodeContext node)
     {
         var session = node.Settings.Session;
-        // A user who sets the window size may mean it as an upper limit. So a configured window grows only if the user
-        // also sets a maximum size.
+        // The default window grows automatically. A window size that the user has set may be meant as an upper limit,
+        // so such a window grows only if the user also sets a maximum size.
         var isDefaultWindow = session.WindowMaxBytes == 0 && session.WindowBytes == SessionPolicy.Default.WindowBytes;
         return SessionPolicy.Default with
         {

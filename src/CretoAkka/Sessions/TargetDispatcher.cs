@@ -73,7 +73,8 @@ internal sealed class TargetDispatcher(
         return read;
     }
 
-    // A peer may ask this node to relay only the peer's own messages. A message is therefore relayed at most once.
+    // Handles a message that is addressed to this node, or that this node is asked to relay. This node relays a message
+    // only if the sending peer is its author, so no message passes through more than one relay.
     private object? Unwrap(RelayedMessage relayed, out string? refusal)
     {
         refusal = null;

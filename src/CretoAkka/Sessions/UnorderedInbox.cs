@@ -49,8 +49,9 @@ internal sealed class UnorderedInbox : Inbox
         var hasNew = false;
         foreach (var payload in frame.Payloads)
         {
-            // A fragmented message counts as new until its last fragment arrives, so a replayed fragment would look new
-            // too. Fragments therefore never count as new data.
+            // A frame with a fragment is never reported as new data, because a replayed fragment cannot be recognized
+            // here: all fragments of a message share one sequence number, and IsNew is true for that number until the
+            // last fragment has arrived.
             hasNew |= frame.Fragment is null && IsNew(payload);
             if (frame.Part is { } part)
                 DeliverPart(payload, part, arrival);
@@ -71,9 +72,9 @@ internal sealed class UnorderedInbox : Inbox
 
     private bool IsNew(in Payload payload) => _receiver.IsNew(payload.Number) && !_unprocessed.IsOpen(payload.Number);
 
-    // Bulk messages are acknowledged as soon as the target has them, without waiting for confirmation. Otherwise slow
-    // bulk processing would delay the answers to markers and open the circuit, which would also hold up urgent messages
-    // such as votes. The target may still confirm a bulk message, but that has no effect.
+    // A bulk message is acknowledged as soon as it is told to the target, and a later confirmation has no effect.
+    // Markers wait for earlier unconfirmed messages, so slow bulk processing would otherwise make markers time out. The
+    // circuit would then open, and hold up urgent messages such as votes too.
     private void Deliver(in Payload payload, bool isBulk, in Arrival arrival)
     {
         if (NeedsConfirmation && arrival.Target is not null && !isBulk)
@@ -104,8 +105,8 @@ internal sealed class UnorderedInbox : Inbox
             _receiver.Unreadable(payload.Number);
     }
 
-    // Handles one part of a bulk message. A missing target is reported to the sender from the first part on, without
-    // waiting for the whole message.
+    // Handles one part of a bulk message. If the target actor is missing, the part is reported as undeliverable at
+    // once, so the sender learns of the problem before it has sent the whole message.
     private void DeliverPart(in Payload payload, MessagePart part, in Arrival arrival)
     {
         if (_receiver.Accept(payload.Number, payload.Bytes, arrival.Now) != Reception.New)

@@ -5,9 +5,9 @@ namespace CretoAkka.Sessions;
 /// marker covers everything sent before it, so a marker is answered only when no earlier message is open.
 /// </summary>
 /// <remarks>
-/// Delivery numbers are separate from sequence numbers, which restart in each session. Otherwise a late confirmation
-/// from an earlier session could confirm a message of the current session. The number of messages and markers is
-/// limited, whatever window the sender claims.
+/// The target confirms a message by its delivery number, which keeps increasing across sessions. Sequence numbers
+/// restart in each session, so with them a late confirmation from an earlier session could confirm the wrong message.
+/// This class limits the number of open messages and markers itself, because the sender may ignore its window.
 /// </remarks>
 /// <param name="first">The number of the first delivery.</param>
 /// <param name="maxOpen">The maximum number of open messages.</param>

@@ -87,8 +87,8 @@ internal static class SessionProtocol
         public SessionKey? Key { get; init; }
 
         /// <summary>
-        /// Whether the frame carries a single bulk message. The receiver acknowledges markers without waiting until
-        /// that message is processed.
+        /// Whether the frame carries a single bulk message. Unlike other messages, a bulk message does not delay the
+        /// answers to later markers while the target processes it.
         /// </summary>
         public bool IsBulk { get; init; }
 
@@ -161,7 +161,6 @@ internal static class SessionProtocol
     public sealed record Unknown(string From) : IInbound;
 
     /// <summary>The answer to a frame of a session that the receiver does not know.</summary>
-    /// <remarks>Its name in creto.proto is <c>Stranger</c>.</remarks>
     public sealed record UnknownSession(string From, ulong Nonce, long Incarnation) : IAnswer
     {
         /// <summary>The signature of the answering node. Null if the message is not authenticated.</summary>

@@ -11,8 +11,8 @@ namespace CretoAkka.Wire;
 /// <summary>Converts session messages to and from their protocol buffers.</summary>
 internal static class WireMapping
 {
-    // Messages state the lowest version that can read them. Later versions only add fields, which older nodes ignore,
-    // so that is always the first version.
+    // The version field of a message names the lowest wire version that can read the message. That is always version 1,
+    // because later versions only add fields, which older nodes ignore.
     private const uint Version = SessionProtocol.LowestVersion;
     private const int MaxProofLength = 256;
 
