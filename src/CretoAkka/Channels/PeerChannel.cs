@@ -354,8 +354,14 @@ internal sealed class PeerChannel
         if (messages < BurstFrames * _policy.FrameMessages && bytes < BurstFrames * _policy.FrameBytes)
             return;
         var now = _gate.Now;
-        Queue.Sender?.SendWaiting(now);
-        Queue.Trim(now);
+        try
+        {
+            Queue.Sender?.SendWaiting(now);
+        }
+        finally
+        {
+            Queue.Trim(now);
+        }
     }
 
     private sealed class FlushDue : IChannelMessage

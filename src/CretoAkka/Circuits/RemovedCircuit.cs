@@ -11,11 +11,19 @@ namespace CretoAkka.Circuits;
 /// </summary>
 internal sealed class RemovedCircuit(PeerId peer, IActorContext context, Func<PeerChannel> channel)
 {
-    /// <summary>Replaces the behaviour of the actor.</summary>
-    public void Begin()
+    /// <summary>Replaces the behaviour of the actor, and ends the messages of its channel, if it has one.</summary>
+    public void Begin(PeerChannel? existing)
     {
         context.Become(Receive);
-        context.Self.Tell(MailboxDrained.Instance);
+        try
+        {
+            existing?.Remove();
+        }
+        finally
+        {
+            // Sent last, so that messages that arrive during the removal are refused too.
+            context.Self.Tell(MailboxDrained.Instance);
+        }
     }
 
     private bool Receive(object message)

@@ -31,7 +31,7 @@ internal static class SendEvents
     /// The traits given in the command or, if there are none, the traits declared for the message's type.
     /// </param>
     /// <param name="Sender">The sender of the command, which gets the receipts.</param>
-    internal sealed record Sendable(Send Command, MessageTraits Traits, IActorRef Sender)
+    internal sealed record Sendable(Send Command, MessageTraits Traits, IActorRef Sender) : ILocalMessage
     {
         /// <summary>Whether the message may travel to its peer through another peer.</summary>
         public bool MayBeRelayed { get; init; }
@@ -47,8 +47,8 @@ internal static class SendEvents
     }
 
     /// <summary>A message of <c>SendAsync</c>. It becomes a <see cref="Sendable"/> when the queue has room.</summary>
-    internal sealed record AwaitRoom(Send Command);
+    internal sealed record AwaitRoom(Send Command) : ILocalMessage;
 
     /// <summary>A message that must be refused, because the application's traits function threw an exception.</summary>
-    internal sealed record Invalid(Send Command, string Reason);
+    internal sealed record Invalid(Send Command, string Reason) : ILocalMessage;
 }

@@ -22,12 +22,12 @@ internal readonly struct Subscriptions(Peer peer, IActorContext context)
     /// </summary>
     public bool TryHandle(object message, CircuitState state)
     {
+        if (message is not (SubscribeTransitionCallBack or UnsubscribeTransitionCallBack or Listen or Deafen))
+            return false;
         if (((message as UnsubscribeTransitionCallBack)?.ActorRef ?? (message as Deafen)?.Listener) is { } former)
             Remove(former);
         else if (((message as SubscribeTransitionCallBack)?.ActorRef ?? (message as Listen)?.Listener) is { } added)
             Add(added, state);
-        else
-            return false;
         return true;
     }
 

@@ -14,6 +14,8 @@ public sealed class OwnMessagesTests
     // Not messages: an actor's data and its producer.
     private static readonly string[] Kept = ["Tracked", "Producer"];
 
+    private static readonly Type?[] PartsOfActors = [typeof(RemovedCircuit), typeof(SendEvents)];
+
     public static TheoryData<Type> Types => [.. typeof(PeerCircuits).Assembly.GetTypes()
         .Where(type => !type.IsAbstract && !type.IsDefined(typeof(CompilerGeneratedAttribute), false))
         .Where(type => IsOfAnActor(type) || IsCommand(type) || IsEvent(type))];
@@ -29,7 +31,7 @@ public sealed class OwnMessagesTests
         Assert.True(type.IsAssignableTo(typeof(INoSerializationVerificationNeeded)), $"Akka would serialize {type}.");
 
     private static bool IsOfAnActor(Type type) =>
-        (typeof(ActorBase).IsAssignableFrom(type.DeclaringType) || type.DeclaringType == typeof(RemovedCircuit))
+        (typeof(ActorBase).IsAssignableFrom(type.DeclaringType) || PartsOfActors.Contains(type.DeclaringType))
         && !Kept.Contains(type.Name, StringComparer.Ordinal);
 
     private static bool IsCommand(Type type) =>
