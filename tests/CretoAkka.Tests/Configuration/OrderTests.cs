@@ -1,3 +1,5 @@
+using CretoAkka.Configuration;
+
 namespace CretoAkka.Tests.Configuration;
 
 [Trait("Decision", "D21")]
@@ -42,6 +44,14 @@ public sealed class OrderTests
         + "expected at least 10, which is creto.circuit-breaker.adaptive-timeout.min-samples (reference.conf:",
         Texts.Sentence("creto.circuit-breaker.adaptive-timeout.max-samples = 9"),
         StringComparison.Ordinal);
+
+    [Fact]
+    public void A_file_of_the_user_that_is_named_like_the_reference_is_blamed_too()
+    {
+        var configuration = CretoConfiguration.Reference.WithText("creto.circuit-breaker.adaptive-timeout.max-samples = 9", "reference.conf");
+
+        Assert.Contains("max-samples is 9; expected at least 10", Assert.Single(configuration.Check()).Sentence, StringComparison.Ordinal);
+    }
 
     [Theory]
     [InlineData("circuit-breaker { timeout = 6m }")]

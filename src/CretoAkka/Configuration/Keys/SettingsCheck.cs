@@ -134,7 +134,7 @@ internal sealed class OrderCheck(
     private void Blame(ConfigurationOrigin origin, string key, string value, string expected) =>
         problems.Add(ConfigurationProblem.OfValue(origin, key, value, expected));
 
-    private static bool IsDefault(ConfigurationOrigin origin) => origin.Source == CretoConfiguration.ReferenceName;
+    private static bool IsDefault(ConfigurationOrigin origin) => CretoConfiguration.IsReference(origin);
 
     private static string Write(SettingKey key, CretoDraft all, PeerDraft draft) =>
         key is SettingKey<PeerDraft> own ? own.Write(draft) : ((SettingKey<CretoDraft>)key).Write(all);
