@@ -231,7 +231,8 @@ public sealed record Circuit
         _ => new(this, CircuitReply.Recorded),
     };
 
-    // Open: every call is rejected until the deadline passes (see Elapse) or the peer answers a ping.
+    // Open: calls are rejected until the deadline passes (see Elapse) or the peer answers a ping. The gate may end the
+    // open period earlier, if a quorum needs this peer.
     private CircuitStep WhenOpen(in CircuitInput input, TimeSpan now, CircuitPolicy policy) => input.Kind switch
     {
         CircuitInput.What.Admit => new(this, CircuitReply.Rejected),
@@ -621,7 +622,9 @@ public enum CircuitState
     /// <summary>Every use is admitted. Failures are counted, and too many of them open the circuit.</summary>
     Closed = 0,
 
-    /// <summary>Every use is rejected until the deadline passes or the peer answers a ping.</summary>
+    /// <summary>
+    /// Calls are rejected and most messages wait, until the deadline passes or the peer answers a ping.
+    /// </summary>
     Open = 1,
 
     /// <summary>

@@ -400,7 +400,7 @@ public sealed class OutboundLink<TItem, TPermit>
     }
 
     // Pings the peer, because an answer makes the circuit half-open. Sends only critical messages and the newest
-    // message of each key, at a limited rate.
+    // message of each key, in at most four frames per second after a first burst of four.
     private void AdvanceOpen(TimeSpan now)
     {
         _pings.PingOpenPeer(Nonce, IsEstablished, now);

@@ -82,7 +82,7 @@ internal sealed class BackpressureSender(NodeContext node, NodeClock clock)
         {
             using var cancellation = token.Register(() => request.Cancel(token));
             using var timer = clock.Provider.CreateTimer(
-                _ => request.Fail(NoRoom(peer)),
+                _ => request.Fail(new TimeoutException(DropReporter.NoRoom(peer))),
                 null,
                 traits.Expiry > TimeSpan.Zero ? traits.MaxWait(maxWait) : maxWait,
                 Timeout.InfiniteTimeSpan);
@@ -97,8 +97,4 @@ internal sealed class BackpressureSender(NodeContext node, NodeClock clock)
             _open.TryRemove(request, out _);
         }
     }
-
-    private static TimeoutException NoRoom(PeerId peer) => new(
-        $"The queue of {peer} had no room within the message's Expiry, or creto.circuit-breaker.fallback"
-        + ".max-queue-time. The message was not sent.");
 }

@@ -76,7 +76,7 @@ internal sealed class HeldMessages
         {
             null => new Queued(message.Peer, result.Position, traits.MaxWait(_node.Settings.Fallback.MaxQueueTime)),
             PendingOutcome.Superseded => new Superseded(message.Peer),
-            { } outcome => new Rejected(message.Peer, WhyLost(outcome), null),
+            { } outcome => new Rejected(message.Peer, DropReporter.WhyNotForwarded(outcome), null),
         };
     }
 
@@ -133,7 +133,8 @@ internal sealed class HeldMessages
     {
         var ended = _forAnswers.EndAll(PendingOutcome.ShutDown).Concat(_forRelays.EndAll(PendingOutcome.ShutDown));
         foreach (var ofPeer in ended.GroupBy(message => message.Message.Item.Message.Peer))
-            _node.MessageLog.Ended(ofPeer.Key, ofPeer.Count(), WhyLost(PendingOutcome.ShutDown), isExpected: true);
+            _node.MessageLog.Ended(
+                ofPeer.Key, ofPeer.Count(), DropReporter.WhyNotForwarded(PendingOutcome.ShutDown), isExpected: true);
         PublishStats(now);
     }
 
@@ -162,19 +163,11 @@ internal sealed class HeldMessages
         else if (message.Receipt && held.Sender.AcceptsSeveralReplies())
             held.Sender.Tell(new MessageEnded(message.Peer, message.Payload, outcome), held.Gate.Peer.Actor);
         if (outcome == PendingOutcome.Overflowed)
-            _node.MessageLog.Overflow(message.Peer, message.Payload, WhyLost(outcome), held.Gate.Peer.Actor);
+            _node.MessageLog.Overflow(
+                message.Peer, message.Payload, DropReporter.WhyNotForwarded(outcome), held.Gate.Peer.Actor);
         else if (outcome != PendingOutcome.Superseded)
-            _node.MessageLog.Drop(message.Payload, WhyLost(outcome), held.Gate.Peer.Actor);
+            _node.MessageLog.Drop(message.Payload, DropReporter.WhyNotForwarded(outcome), held.Gate.Peer.Actor);
     }
-
-    private static string WhyLost(PendingOutcome outcome) => outcome switch
-    {
-        PendingOutcome.Expired => "No healthy peer could take it within its Expiry, or within"
-            + " creto.circuit-breaker.fallback.max-queue-time.",
-        PendingOutcome.Overflowed => "No healthy peer could take it, and the queue was full (see"
-            + " creto.circuit-breaker.fallback), so the oldest message was dropped.",
-        _ => "This node stopped before a healthy peer could take it.",
-    };
 
     private void PublishStats(TimeSpan now)
     {

@@ -9,13 +9,12 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Sessions;
 
 /// <summary>
-/// Explains why a message does not reach one peer. The <see cref="MessageLog"/> logs the explanation, and publishes it
-/// as Akka's <c>Dropped</c> event. Used only by the actor of the peer's circuit.
+/// Explains why a message does not reach its recipient. The <see cref="MessageLog"/> publishes each explanation as
+/// Akka's <c>Dropped</c> event, and also logs refusals and overflows. An instance is used only by one circuit's actor.
 /// </summary>
 /// <remarks>
-/// A message can fail in three places: this node refuses to queue the message, the queue drops the message, or the peer
-/// receives the message but cannot deliver it. <see cref="PayloadCodec"/> writes the explanations for messages that
-/// cannot be serialized.
+/// A message can fail in three places: this node refuses to queue it, it ends in a queue, or the receiving node cannot
+/// deliver it. Only <see cref="PayloadCodec"/> (serialization) and the peer table (unknown peers) add explanations.
 /// </remarks>
 internal sealed class DropReporter(CircuitGate gate, NodeContext node)
 {
@@ -29,6 +28,18 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
     private IActorRef Circuit => gate.Peer.Actor;
 
     // This node refuses to queue the message.
+
+    /// <summary>The explanation for a reply to a message that arrived through a relaying peer.</summary>
+    public const string ReplyToRelayed = "It answers a message that this peer has only relayed. Send it to the author.";
+
+    /// <summary>The explanation for a broadcast while no peer has an address.</summary>
+    public const string NoRecipients =
+        "It was broadcast, but no peer has an address. Add one with AddPeer(peer, address).";
+
+    /// <summary>Returns the explanation for a call of <c>SendAsync</c> that found no room in time.</summary>
+    public static string NoRoom(PeerId peer) =>
+        $"The queue of {peer} had no room within the message's Expiry, or creto.circuit-breaker.fallback"
+        + ".max-queue-time. The message was not sent.";
 
     /// <summary>The explanation for a peer that has no address.</summary>
     public string NoAddress => _whyNoAddress ??= node.WhyNoAddress(Peer);
@@ -121,6 +132,16 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
         _ => $"This node stopped before {Peer} had acknowledged it.",
     };
 
+    /// <summary>Returns the explanation for a message that ended while it waited for any healthy peer.</summary>
+    public static string WhyNotForwarded(PendingOutcome outcome) => outcome switch
+    {
+        PendingOutcome.Expired => "No healthy peer could take it within its Expiry, or within"
+            + " creto.circuit-breaker.fallback.max-queue-time.",
+        PendingOutcome.Overflowed => "No healthy peer could take it, and the queue was full (see"
+            + " creto.circuit-breaker.fallback), so the oldest message was dropped.",
+        _ => "This node stopped before a healthy peer could take it.",
+    };
+
     // The peer receives the message, but cannot deliver it.
 
     /// <summary>Reports a message that the peer cannot deliver. Call this method before <see cref="Ended"/>.</summary>
@@ -147,6 +168,10 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
             _ => $"{Peer} cannot read it: it needs the same type and the same serializer. Its log says more.",
         });
     }
+
+    /// <summary>Returns the explanation for a reply that arrived at this node after its recipient had ended.</summary>
+    public static string RecipientEnded(PeerId peer) =>
+        $"It is a reply of {peer} to an actor or an Ask that has ended.";
 
     /// <summary>Reports that the peer cannot deliver messages yet, so they stay in this node's queue.</summary>
     public void Deferred(Deferral why, string target) => node.MessageLog.Deferred(

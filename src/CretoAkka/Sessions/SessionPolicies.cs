@@ -23,6 +23,7 @@ internal static class SessionPolicies
             WindowMaxBytes = isDefaultWindow ? DefaultMaxWindow : (int)session.WindowMaxBytes,
             MinTimeout = session.MinTimeout,
             MaxTimeout = gate.Peer.Settings.AdaptiveTimeout?.MaxTimeout ?? gate.Peer.Settings.RequestTimeout,
+            // Sends enough markers within one timeout for a silent peer to reach the threshold.
             MarkersPerTimeout = gate.Peer.Settings.Circuit.FailureThreshold,
             FirstMarkers = gate.Peer.Settings.AdaptiveTimeout?.MinSamples ?? 0,
             KeepAlive = session.KeepAlive,

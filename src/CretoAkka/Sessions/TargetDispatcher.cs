@@ -92,9 +92,8 @@ internal sealed class TargetDispatcher(
         return node.Codec.Read(relayed.Payload, out refusal) is { } message and not RelayedMessage ? message : null;
     }
 
-    private void RefuseReply(object reply) => node.MessageLog.Refuse(
-        gate.Peer.Id, reply, "It answers a message that this peer has only relayed. Send it to the author.",
-        gate.Peer.Actor);
+    private void RefuseReply(object reply) =>
+        node.MessageLog.Refuse(gate.Peer.Id, reply, DropReporter.ReplyToRelayed, gate.Peer.Actor);
 
     // A reply whose recipient is gone is dropped without a warning. That is normal after an Ask has timed out.
     private Dispatched Reply(object message, IActorRef sender, ulong token)
@@ -102,8 +101,7 @@ internal sealed class TargetDispatcher(
         if (senders()?.ResolveRecipient(token) is { } recipient)
             recipient.Tell(message, sender);
         else
-            node.MessageLog.Drop(
-                message, $"It is a reply of {gate.Peer.Id} to an actor or an Ask that has ended.", gate.Peer.Actor);
+            node.MessageLog.Drop(message, DropReporter.RecipientEnded(gate.Peer.Id), gate.Peer.Actor);
         return Dispatched.Elsewhere;
     }
 
