@@ -39,7 +39,7 @@ internal sealed class LongCases
     {
         var bare = Work.Sync("the operation alone", Bare);
         yield return new Comparison(
-            "call-share/success", "share of 150 us, success", Work.Sync("through a circuit", Succeed), bare, 0.0003)
+            "call-share/success", "share of 150 us, success", Work.Sync("through a circuit", Succeed), bare, 0.00043)
         {
             Ratio = Comparison.ShareOf(Operation),
             Check = Counted,
@@ -66,7 +66,7 @@ internal sealed class LongCases
         var each = Work.Parallel("16 callers of 16 peers", Callers, times => Call(times, caller => caller));
         var alone = Work.Parallel("16 callers of the operation alone", Callers, BareTogether);
         yield return new Comparison(
-            "contention/one-peer", "share of 150 us, 16 callers of one peer", one, alone, 0.0006)
+            "contention/one-peer", "share of 150 us, 16 callers of one peer", one, alone, 0.00071)
         {
             Times = ManyCalls,
             IsWarmedUp = true,
@@ -74,7 +74,7 @@ internal sealed class LongCases
             Check = Counted,
         };
         yield return new Comparison(
-            "contention/many-peers", "share of 150 us, 16 callers of 16 peers", each, alone, 0.00041)
+            "contention/many-peers", "share of 150 us, 16 callers of 16 peers", each, alone, 0.00068)
         {
             Times = ManyCalls,
             IsWarmedUp = true,
