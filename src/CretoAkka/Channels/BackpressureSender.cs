@@ -16,8 +16,6 @@ namespace CretoAkka.Channels;
 /// </summary>
 internal sealed class BackpressureSender(NodeContext node, NodeClock clock)
 {
-    private const string Stopped = "This node has stopped.";
-
     private static readonly MessageTraits DefaultReserved = new() { IsReserved = true };
 
     // All unanswered requests, so that Close can refuse them when the node stops. The circuit's actor cannot do that
@@ -58,7 +56,7 @@ internal sealed class BackpressureSender(NodeContext node, NodeClock clock)
     {
         _isClosed = true;
         foreach (var request in _open.Keys)
-            request.Refuse(Stopped);
+            request.Refuse(DropReporter.Stopped);
     }
 
     // Credit is not used for a message that the actor might refuse or redirect to another peer. The caller of such a
@@ -87,7 +85,7 @@ internal sealed class BackpressureSender(NodeContext node, NodeClock clock)
                 traits.Expiry > TimeSpan.Zero ? traits.MaxWait(maxWait) : maxWait,
                 Timeout.InfiniteTimeSpan);
             if (_isClosed)
-                request.Refuse(Stopped);
+                request.Refuse(DropReporter.Stopped);
             else
                 circuit.Tell(message with { Request = request }, ActorRefs.NoSender);
             await request.Task.ConfigureAwait(false);

@@ -32,6 +32,9 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
     /// <summary>The explanation for a reply to a message that arrived through a relaying peer.</summary>
     public const string ReplyToRelayed = "It answers a message that this peer has only relayed. Send it to the author.";
 
+    /// <summary>The explanation for a call of <c>SendAsync</c> after this node has stopped.</summary>
+    public const string Stopped = "This node has stopped.";
+
     /// <summary>The explanation for a broadcast while no peer has an address.</summary>
     public const string NoRecipients =
         "It was broadcast, but no peer has an address. Add one with AddPeer(peer, address).";
