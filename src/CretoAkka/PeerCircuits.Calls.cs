@@ -145,7 +145,7 @@ public sealed partial class PeerCircuits
     /// Cancels the call. By default, a cancelled call counts as neither success nor failure of the peer.
     /// </param>
     /// <param name="options">
-    /// Settings for this call. Fallbacks in them are not used: the result carries the refusal instead.
+    /// Settings for this call. A fallback is ignored: if the circuit refuses the call, the result holds the refusal.
     /// </param>
     /// <returns>The result, the error or the refusal.</returns>
     /// <exception cref="ArgumentNullException">The operation is null. Thrown at once, not through the task.</exception>
@@ -157,8 +157,8 @@ public sealed partial class PeerCircuits
         _calls.TryRun(peer, static (op, ct) => op(ct), NotNull(operation), options, cancellationToken);
 
     /// <summary>
-    /// Calls a peer like the other overload, and passes <paramref name="state"/> to the operation. A static operation
-    /// then allocates no closure.
+    /// Calls a peer like <c>ExecuteAsync</c>, but returns refusals, timeouts and exceptions as a value. Passes
+    /// <paramref name="state"/> to the operation, so that the operation can be static and needs no closure.
     /// </summary>
     /// <typeparam name="TState">The type of the state.</typeparam>
     /// <typeparam name="T">The type of the result.</typeparam>
@@ -166,7 +166,9 @@ public sealed partial class PeerCircuits
     /// <param name="operation">The work to do.</param>
     /// <param name="state">The first argument of the operation.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <param name="options">Settings for this call. Fallbacks in them are not used.</param>
+    /// <param name="options">
+    /// Settings for this call. A fallback is ignored: if the circuit refuses the call, the result holds the refusal.
+    /// </param>
     /// <returns>The result, the error or the refusal.</returns>
     /// <exception cref="ArgumentNullException">The operation is null. Thrown at once, not through the task.</exception>
     public ValueTask<CallResult<T>> TryExecuteAsync<TState, T>(

@@ -58,7 +58,8 @@ public sealed partial class PeerCircuits
     /// </remarks>
     /// <param name="peer">The peer. It is added if it is unknown.</param>
     /// <returns>
-    /// <see cref="CompletionReply.Stale"/> if the work may have begun before the circuit became half-open.
+    /// Whether the outcome counted. The reply is <see cref="CompletionReply.Stale"/> if the work may have begun before
+    /// the circuit became half-open.
     /// </returns>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
     public CompletionReply RecordSuccess(PeerId peer) => _peers.GetOrAdd(peer).ReportSuccess();
@@ -69,7 +70,10 @@ public sealed partial class PeerCircuits
     /// </summary>
     /// <param name="peer">The peer. It is added if it is unknown.</param>
     /// <param name="latency">How long the work took, at least zero. Also used to calculate when the work began.</param>
-    /// <returns><see cref="CompletionReply.Stale"/> if the work began before the circuit became half-open.</returns>
+    /// <returns>
+    /// Whether the outcome counted. The reply is <see cref="CompletionReply.Stale"/> if the work began before the
+    /// circuit became half-open.
+    /// </returns>
     /// <exception cref="ArgumentOutOfRangeException">The latency is less than zero. Nothing is recorded.</exception>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
     public CompletionReply RecordSuccess(PeerId peer, TimeSpan latency)
@@ -82,7 +86,10 @@ public sealed partial class PeerCircuits
     /// <param name="peer">The peer. It is added if it is unknown.</param>
     /// <param name="age">How long ago the failed work began. Null means just now.</param>
     /// <param name="cause">The kind of failure.</param>
-    /// <returns><see cref="CompletionReply.Stale"/> if the work began before the circuit became half-open.</returns>
+    /// <returns>
+    /// Whether the outcome counted. The reply is <see cref="CompletionReply.Stale"/> if the work began before the
+    /// circuit became half-open.
+    /// </returns>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
     public CompletionReply RecordFailure(
         PeerId peer, TimeSpan? age = null, FailureCause cause = FailureCause.Reported)

@@ -47,8 +47,8 @@ public sealed partial class PeerCircuits
     /// limits of <c>creto.circuit-breaker.fallback</c>.
     /// </summary>
     /// <param name="peer">The name of the peer.</param>
-    /// <param name="connection">The connection.</param>
-    /// <returns>Whether the connection was in use. Another connection may have replaced it already.</returns>
+    /// <param name="connection">The connection that was closed.</param>
+    /// <returns>Whether the connection was in use. A connection that was replaced is no longer in use.</returns>
     public bool Disconnect(PeerId peer, IPeerConnection connection)
     {
         ArgumentNullException.ThrowIfNull(connection);

@@ -24,7 +24,7 @@ public sealed partial class PeerCircuits
 
     /// <summary>
     /// Returns a named instance of circuits. It has its own peers, queues, sessions and isolation budget, so that its
-    /// traffic does not affect the rest.
+    /// traffic does not affect other instances.
     /// </summary>
     /// <remarks>
     /// The first call creates the instance from the section <c>creto</c>, overridden by <c>creto.instances."name"</c>.

@@ -61,10 +61,13 @@ public sealed partial class PeerCircuits
     /// this way is never dropped to make room for another message. Waiting callers are served in the order of their
     /// calls, but <see cref="Send"/> does not wait for them.
     /// </remarks>
-    /// <param name="peer">As in <see cref="Send"/>.</param>
-    /// <param name="payload">As in <see cref="Send"/>.</param>
-    /// <param name="traits">As in <see cref="Send"/>.</param>
-    /// <param name="cancellationToken">Ends the wait. The message is then not sent.</param>
+    /// <param name="peer">The peer that receives the message. It is added if it is unknown.</param>
+    /// <param name="payload">The message. It must be immutable.</param>
+    /// <param name="traits">
+    /// How the message may be treated while its receiver is unreachable. If null, the traits declared for the message's
+    /// type apply, or else <c>MessageTraits.Default</c>.
+    /// </param>
+    /// <param name="cancellationToken">Cancels the wait for room in the queue. The message is then not sent.</param>
     /// <exception cref="ArgumentNullException">The message is null.</exception>
     /// <exception cref="MessageRefusedException">The message cannot be sent, or the peer was removed.</exception>
     /// <exception cref="TimeoutException">
@@ -96,7 +99,10 @@ public sealed partial class PeerCircuits
     /// <param name="payload">
     /// The message. It must be immutable, and signed by its author, because the relaying peer may change it.
     /// </param>
-    /// <param name="traits">As in <see cref="Send"/>.</param>
+    /// <param name="traits">
+    /// How the message may be treated while its receiver is unreachable. If null, the traits declared for the message's
+    /// type apply, or else <c>MessageTraits.Default</c>.
+    /// </param>
     /// <exception cref="ArgumentNullException">The message is null.</exception>
     public void Relay(PeerId peer, object payload, MessageTraits? traits = null) =>
         Tell(peer, new Relay(peer, payload, traits));
@@ -106,7 +112,10 @@ public sealed partial class PeerCircuits
     /// are actors of this node.
     /// </summary>
     /// <param name="payload">The message. It must be immutable.</param>
-    /// <param name="traits">As in <see cref="Send"/>.</param>
+    /// <param name="traits">
+    /// How the message may be treated while its receiver is unreachable. If null, the traits declared for the message's
+    /// type apply, or else <c>MessageTraits.Default</c>.
+    /// </param>
     /// <exception cref="ArgumentNullException">The message is null.</exception>
     public void Broadcast(object payload, MessageTraits? traits = null) => SendToAll(payload, traits, Route.OfCaller());
 

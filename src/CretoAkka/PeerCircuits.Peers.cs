@@ -113,7 +113,7 @@ public sealed partial class PeerCircuits
     /// For a peer without a session, a hint cannot shorten the open period below <c>session.probe-interval</c>.
     /// </remarks>
     /// <param name="peer">The name of the peer.</param>
-    /// <param name="hint">The hint.</param>
+    /// <param name="hint">Whether the peer may be back or may be gone.</param>
     public void Hint(PeerId peer, PeerHint hint)
     {
         if (_peers.Find(peer) is not { } gate)
@@ -144,14 +144,16 @@ public sealed partial class PeerCircuits
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
     public CircuitStats GetStats(PeerId peer) => GateForQuery(peer).Stats();
 
-    /// <summary>Returns the state of one circuit. For an unknown peer, see <see cref="GetStats(PeerId)"/>.</summary>
+    /// <summary>
+    /// Returns the state of one circuit. An unknown peer is not added, and the result is that of a new circuit.
+    /// </summary>
     /// <param name="peer">The name of the peer.</param>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
     public CircuitState GetState(PeerId peer) => GateForQuery(peer).Stats().State;
 
     /// <summary>
     /// Returns the current timeout for calls to a peer. Probes and the first calls after an outage may get a longer
-    /// timeout. For an unknown peer, see <see cref="GetStats(PeerId)"/>.
+    /// timeout. An unknown peer is not added, and the result is that of a new circuit.
     /// </summary>
     /// <param name="peer">The name of the peer.</param>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
@@ -159,7 +161,7 @@ public sealed partial class PeerCircuits
 
     /// <summary>
     /// Returns a peer's latest latencies and the timeout that applies now. The latencies are updated at intervals, not
-    /// at each call. For an unknown peer, see <see cref="GetStats(PeerId)"/>.
+    /// at each call. An unknown peer is not added, and the result is that of a new circuit.
     /// </summary>
     /// <param name="peer">The name of the peer.</param>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>

@@ -123,7 +123,8 @@ public sealed partial class PeerCircuits
     /// it.
     /// </param>
     /// <returns>
-    /// <see cref="CommandReply.Done"/>, or <see cref="CommandReply.BudgetSpent"/> if the peer is only suspected.
+    /// <see cref="CommandReply.Done"/> if the peer is quarantined. <see cref="CommandReply.BudgetSpent"/> if no more
+    /// peers may be isolated, so that the peer is only suspected.
     /// </returns>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
     public CommandReply ReportEvidence(PeerId peer, EvidenceKind kind, object? proof = null)
@@ -162,7 +163,7 @@ public sealed partial class PeerCircuits
 
     /// <summary>
     /// Ends the quarantine of a peer, and forgets the faults that were proven. The circuit of a quarantined peer
-    /// becomes half-open, so that probes decide.
+    /// becomes half-open, so that probes decide whether it closes.
     /// </summary>
     /// <param name="peer">The name of the peer.</param>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>

@@ -27,7 +27,7 @@ public sealed partial class PeerCircuits
     /// </remarks>
     /// <param name="peer">The name of the peer.</param>
     /// <param name="settings">
-    /// The new settings. Take the result of <see cref="GetSettings"/> and change it with <c>with</c>.
+    /// The new settings. Derive them from the result of <see cref="GetSettings"/> by a <c>with</c> expression.
     /// </param>
     /// <returns>Whether anything changed. Equal settings change nothing.</returns>
     /// <exception cref="ArgumentException">
@@ -47,7 +47,7 @@ public sealed partial class PeerCircuits
     /// </summary>
     /// <remarks>Each circuit changes as in <see cref="UpdateSettings(PeerId, PeerSettings)"/>.</remarks>
     /// <param name="settings">
-    /// The new settings. Take <c>Default</c> of <see cref="Settings"/> and change it with <c>with</c>.
+    /// The new settings. Derive them from <c>Settings.Default</c> by a <c>with</c> expression.
     /// </param>
     /// <returns>Whether anything changed.</returns>
     /// <exception cref="ArgumentException">

@@ -72,8 +72,8 @@ public sealed class PeerCircuitsSetup : Setup
 
     /// <summary>
     /// The assembly whose records can be sent and received without a serializer of their own. If null, only registered
-    /// types can. The default is the entry assembly. In a test, the entry assembly is the test runner, so set the
-    /// test's assembly here.
+    /// types can be sent that way. The default is the entry assembly. In a test, the entry assembly is the test runner,
+    /// so set the test's assembly here.
     /// </summary>
     public Assembly? Application { get; init; } = Assembly.GetEntryAssembly();
 

@@ -59,14 +59,14 @@ public record CallOptions
     public Func<object?, Outcome>? ClassifyResult { get; init; }
 
     /// <summary>
-    /// Like <see cref="ClassifyException"/>, but also receives the duration of the call. If both are set, only this
-    /// function is called.
+    /// Decides from the operation's exception and the call's duration whether the call counts as a failure of the peer.
+    /// If set, <see cref="ClassifyException"/> is not called.
     /// </summary>
     public Func<Exception, TimeSpan, Outcome>? ClassifyTimedException { get; init; }
 
     /// <summary>
-    /// Like <see cref="ClassifyResult"/>, but also receives the duration of the call. If both are set, only this
-    /// function is called.
+    /// Decides from the operation's result and the call's duration whether the call counts as a success of the peer. If
+    /// set, <see cref="ClassifyResult"/> is not called.
     /// </summary>
     public Func<object?, TimeSpan, Outcome>? ClassifyTimedResult { get; init; }
 

@@ -28,7 +28,9 @@ internal readonly struct CallTrace
         return new(CircuitTelemetry.Call(gate.Peer.Id, gate.Circuit.State), caller);
     }
 
-    /// <summary>Makes the caller's own activity current again, after the operation has returned its task.</summary>
+    /// <summary>
+    /// Makes the caller's own activity current again. Call this when the operation has returned its task.
+    /// </summary>
     public void Leave()
     {
         if (_own is not null)

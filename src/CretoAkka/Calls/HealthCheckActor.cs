@@ -26,7 +26,7 @@ internal sealed class HealthCheckActor : ReceiveActor, IWithTimers
     public static Props Props(PeerTable peers, CallRunner calls) =>
         Akka.Actor.Props.Create(() => new HealthCheckActor(peers, calls));
 
-    /// <summary>For <see cref="Props"/> only.</summary>
+    /// <summary>Public only so that Akka can call it. Use <see cref="Props"/> to create the actor.</summary>
     public HealthCheckActor(PeerTable peers, CallRunner calls)
     {
         (_peers, _calls) = (peers, calls);

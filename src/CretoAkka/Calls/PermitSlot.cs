@@ -60,12 +60,14 @@ internal abstract class PermitSlot(SlotTable table)
     public TimeSpan Timeout => _timeout;
 
     /// <summary>
-    /// When the permit started. For an untimed permit, this is the time of the last sweep before its start.
+    /// When the permit started. If the permit's duration is not measured, this is the time of the last sweep before its
+    /// start.
     /// </summary>
     protected TimeSpan StartedAt => _startedAt;
 
     /// <summary>
-    /// The time to record as the end of the permit. For an untimed permit, this is the time of the last sweep.
+    /// The time to record as the end of the permit. If the permit's duration is not measured, this is the time of the
+    /// last sweep.
     /// </summary>
     protected TimeSpan Now => _timing == CallTiming.Untimed ? table.SweptAt : Gate.Now;
 
@@ -98,13 +100,18 @@ internal abstract class PermitSlot(SlotTable table)
     /// must not miss a running permit, such as <c>SlotTable.Close</c>, runs rarely and issues a process-wide fence.
     /// </remarks>
     /// <param name="gate">The gate of the peer.</param>
-    /// <param name="admission">The generation that the outcome belongs to.</param>
-    /// <param name="samples">Records the latency. Null for a health check.</param>
+    /// <param name="admission">
+    /// The gate's permission for this call. The permit passes it back to the gate when it reports the outcome.
+    /// </param>
+    /// <param name="samples">The recorder for the call's latency. Null if the permit is for a health check.</param>
     /// <param name="now">
-    /// The current time, if the caller has read it. If null, the clock is read only if the duration is needed.
+    /// The current time, if the caller has already read the clock. If null, the clock is read only if the call is timed
+    /// or sampled.
     /// </param>
     /// <param name="timeout">How long the permit is valid.</param>
-    /// <param name="isTimed">Whether the duration is needed even if it is not sampled.</param>
+    /// <param name="isTimed">
+    /// Whether to measure the call's duration even if the call is not chosen as a latency sample.
+    /// </param>
     public int Start(
         CircuitGate gate,
         in Admission admission,
@@ -246,7 +253,7 @@ internal abstract class PermitSlot(SlotTable table)
             Volatile.Write(ref _deadline, NodeClock.SaturatingAdd(Gate.Now, _timeout).Ticks);
     }
 
-    /// <summary>Handles a deadline that has passed.</summary>
+    /// <summary>Reports a timeout to the gate. Called after a sweep has ended the permit at its deadline.</summary>
     protected virtual void Expire() => Report(Outcome.Failure, FailureCause.Timeout, FirstDeadline);
 
     /// <summary>Called after <see cref="Close"/> has ended a running permit.</summary>
@@ -304,11 +311,12 @@ internal abstract class PermitSlot(SlotTable table)
 internal enum CallTiming
 {
     /// <summary>
-    /// The duration is not needed. Reading the clock would cost more than the rest of the call's overhead.
+    /// The duration is not measured, because nothing needs it. Reading the clock would cost more than the rest of the
+    /// call's overhead.
     /// </summary>
     Untimed,
 
-    /// <summary>The duration is measured, but not sampled.</summary>
+    /// <summary>The duration is measured, but is not a sample for the adaptive timeout.</summary>
     Timed,
 
     /// <summary>The duration is measured, and is a sample for the adaptive timeout.</summary>

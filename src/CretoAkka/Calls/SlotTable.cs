@@ -43,7 +43,7 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
     /// <summary>The time of the last sweep. It serves as a cheap clock that is up to one tick behind.</summary>
     public TimeSpan SweptAt => new(Volatile.Read(ref _sweptAt));
 
-    /// <summary>Whether the sweeps have ended.</summary>
+    /// <summary>Whether the table was closed because the actor system has terminated.</summary>
     public bool IsClosed => _closed;
 
     /// <summary>The number of slots, in use or not.</summary>

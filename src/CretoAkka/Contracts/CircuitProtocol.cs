@@ -152,13 +152,15 @@ public static class CircuitProtocol
 
     /// <summary>The reply to <see cref="GetStats"/>.</summary>
     /// <param name="Peer">The peer that was asked about.</param>
-    /// <param name="Stats">The state and the counters of its circuit.</param>
+    /// <param name="Stats">The state and the counters of the peer's circuit.</param>
     public sealed record Statistics(PeerId Peer, CircuitStats Stats) : IReply;
 
     /// <summary>The reply to <see cref="GetState"/>.</summary>
     /// <param name="Peer">The peer that was asked about.</param>
-    /// <param name="State">The state of its circuit.</param>
-    /// <param name="Mode">Whether the state follows the outcomes, or is set by an operator or a quarantine.</param>
+    /// <param name="State">The state of the peer's circuit.</param>
+    /// <param name="Mode">
+    /// Whether the circuit's state follows successes and failures, or is set by an operator or a quarantine.
+    /// </param>
     public sealed record Position(PeerId Peer, CircuitState State, CircuitMode Mode) : IReply;
 
     /// <summary>The reply to <see cref="GetLatencyStats"/>.</summary>
@@ -181,7 +183,7 @@ public static class CircuitProtocol
     /// <param name="Peer">The isolated peer.</param>
     /// <param name="Cause">Why the circuit opened.</param>
     /// <param name="LastFailure">The kind of the last failure.</param>
-    /// <param name="Stats">The counters of the circuit at that time.</param>
+    /// <param name="Stats">The counters of the circuit at the time of this event.</param>
     public sealed record CircuitOpened(PeerId Peer, TransitionCause Cause, FailureCause LastFailure, CircuitStats Stats)
         : IEvent;
 
@@ -190,7 +192,7 @@ public static class CircuitProtocol
     /// </summary>
     /// <param name="Peer">The peer that is probed.</param>
     /// <param name="Cause">Why the open period ended.</param>
-    /// <param name="Stats">The counters of the circuit at that time.</param>
+    /// <param name="Stats">The counters of the circuit at the time of this event.</param>
     public sealed record CircuitHalfOpened(PeerId Peer, TransitionCause Cause, CircuitStats Stats) : IEvent;
 
     /// <summary>The circuit closed. Calls and messages pass again.</summary>
@@ -199,7 +201,7 @@ public static class CircuitProtocol
     /// Why the circuit closed: the peer recovered, an operator closed the circuit, or a less healthy peer took its slot
     /// in the isolation budget.
     /// </param>
-    /// <param name="Stats">The counters of the circuit at that time.</param>
+    /// <param name="Stats">The counters of the circuit at the time of this event.</param>
     public sealed record CircuitClosed(PeerId Peer, TransitionCause Cause, CircuitStats Stats) : IEvent;
 
     /// <summary>
@@ -235,14 +237,14 @@ public static class CircuitProtocol
     /// Why the circuit should have opened. <c>None</c> if the reason was an operator command or a proven fault.
     /// </param>
     /// <param name="Refusal">Why the circuit may not open.</param>
-    /// <param name="Stats">The counters of the circuit at that time.</param>
+    /// <param name="Stats">The counters of the circuit at the time of this event.</param>
     public sealed record IsolationRefused(
         PeerId Peer, TransitionCause Cause, IsolationRefusal Refusal, CircuitStats Stats) : IEvent;
 
     /// <summary>The circuit would have opened now, but it is in observe-only mode.</summary>
     /// <param name="Peer">The peer that would have been isolated.</param>
     /// <param name="Cause">Why the circuit would have opened.</param>
-    /// <param name="Stats">The counters of the circuit at that time.</param>
+    /// <param name="Stats">The counters of the circuit at the time of this event.</param>
     public sealed record TripObserved(PeerId Peer, TransitionCause Cause, CircuitStats Stats) : IEvent;
 
     /// <summary>The settings of the circuit changed.</summary>
@@ -303,8 +305,14 @@ public static class CircuitProtocol
     /// <param name="Payload">
     /// The message. It must be immutable, and signed by its author, because the relaying peer may change it.
     /// </param>
-    /// <param name="Traits">As in <see cref="Send"/>.</param>
-    /// <param name="Receipt">As in <see cref="Send"/>. <see cref="Forwarded"/> names the relaying peer.</param>
+    /// <param name="Traits">
+    /// How the message may be treated while its receiver is unreachable. If null, the traits declared for the message's
+    /// type apply, or else <c>MessageTraits.Default</c>.
+    /// </param>
+    /// <param name="Receipt">
+    /// Whether the sender gets a reply that says what happened to the message. If the message is relayed, the reply is
+    /// <see cref="Forwarded"/> and names the relaying peer.
+    /// </param>
     /// <exception cref="ArgumentNullException">The message is null.</exception>
     public sealed record Relay(PeerId Peer, object Payload, MessageTraits? Traits = null, bool Receipt = false)
         : ICommand
@@ -321,13 +329,13 @@ public static class CircuitProtocol
     /// </summary>
     /// <param name="Peer">The peer that sent the message.</param>
     /// <param name="Payload">The message.</param>
-    /// <param name="Number">The number to return in <see cref="Processed"/>.</param>
+    /// <param name="Number">Identifies this delivery. Copy it into the <see cref="Processed"/> reply.</param>
     public sealed record Delivery(PeerId Peer, object Payload, long Number)
         : IPossiblyHarmful, INoSerializationVerificationNeeded;
 
     /// <summary>Confirms that the target has processed a <see cref="Delivery"/>. There is no reply.</summary>
     /// <param name="Peer">The peer that sent the message.</param>
-    /// <param name="Number">The number of the delivery.</param>
+    /// <param name="Number">The <c>Number</c> of the <c>Delivery</c> that was processed.</param>
     public sealed record Processed(PeerId Peer, long Number) : ICommand;
 
     /// <summary>
@@ -335,7 +343,10 @@ public static class CircuitProtocol
     /// <see cref="PeerCircuits.Supervisor"/> handles this command.
     /// </summary>
     /// <param name="Payload">The message. It must be immutable.</param>
-    /// <param name="Traits">As in <see cref="Send"/>.</param>
+    /// <param name="Traits">
+    /// How the message may be treated while its receiver is unreachable. If null, the traits declared for the message's
+    /// type apply, or else <c>MessageTraits.Default</c>.
+    /// </param>
     public sealed record Broadcast(object Payload, MessageTraits? Traits = null)
         : IPossiblyHarmful, INoSerializationVerificationNeeded;
 
@@ -350,7 +361,7 @@ public static class CircuitProtocol
     public sealed record AdvanceWatermark(string Lane, long Instance)
         : IPossiblyHarmful, INoSerializationVerificationNeeded;
 
-    /// <summary>The message is on its way.</summary>
+    /// <summary>The receipt for a message that is on its way to the peer.</summary>
     /// <param name="Peer">The peer that receives the message.</param>
     public sealed record Sent(PeerId Peer) : IReply;
 
@@ -369,12 +380,12 @@ public static class CircuitProtocol
 
     /// <summary>The message was passed to another peer, which will answer or relay it.</summary>
     /// <param name="Peer">The peer that the message was for.</param>
-    /// <param name="Alternative">The peer that got the message.</param>
+    /// <param name="Alternative">The peer that got the message instead of the addressee.</param>
     public sealed record Forwarded(PeerId Peer, PeerId Alternative) : IReply;
 
     /// <summary>The message was refused.</summary>
     /// <param name="Peer">The peer that the message was for.</param>
-    /// <param name="Reason">The reason, in a sentence.</param>
+    /// <param name="Reason">Why the message was refused, in a sentence.</param>
     /// <param name="RetryAfter">
     /// How long to wait before a retry. Always null at present, because a message that could be sent later is queued
     /// instead of rejected.
@@ -397,7 +408,7 @@ public static class CircuitProtocol
     /// <remarks>Each such message is also published as an Akka <c>Dropped</c>, up to a limit per second.</remarks>
     /// <param name="Peer">The peer that the message was for.</param>
     /// <param name="Payload">The message.</param>
-    /// <param name="Reason">The reason and what to do about it, in a sentence.</param>
+    /// <param name="Reason">Why the message was refused and how to fix that, in a sentence.</param>
     public sealed record MessageRefused(PeerId Peer, object Payload, string Reason) : IEvent;
 
     /// <summary>

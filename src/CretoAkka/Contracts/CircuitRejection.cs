@@ -4,8 +4,10 @@ namespace CretoAkka.Calls;
 
 /// <summary>The details of a refused call: which circuit refused it, why, and when to try again.</summary>
 /// <param name="Peer">The peer that was called.</param>
-/// <param name="State">The state of its circuit: open, or half-open with all its probes in use.</param>
-/// <param name="Mode">Whether the state follows the outcomes, or is set by an operator or a quarantine.</param>
+/// <param name="State">The state of the peer's circuit: open, or half-open with all its probes in use.</param>
+/// <param name="Mode">
+/// Whether the circuit's state follows successes and failures, or is set by an operator or a quarantine.
+/// </param>
 /// <param name="Cause">Why the circuit last opened.</param>
 /// <param name="RetryAfter">
 /// How long to wait before the next attempt. Null while the circuit is forced open or the peer is quarantined.

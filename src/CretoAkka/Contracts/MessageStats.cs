@@ -34,8 +34,8 @@ public sealed record MessageStats(
     public long Unauthenticated { get; init; }
 
     /// <summary>
-    /// The number of unexpected session messages, by kind. Includes those in <see cref="Ignored"/> and
-    /// <see cref="Unauthenticated"/>.
+    /// The number of unexpected session messages, by kind. Includes the messages that <see cref="Ignored"/> and
+    /// <see cref="Unauthenticated"/> count.
     /// </summary>
     public Counts<SessionAnomaly> Anomalies { get; init; }
 
@@ -57,7 +57,7 @@ public sealed record MessageStats(
     internal const int Classes = 3;
 
     /// <summary>Adds messages that were delivered without passing through the queue.</summary>
-    /// <param name="passed">The number of such messages in each class.</param>
+    /// <param name="passed">The number of messages that bypassed the queue, by class: critical, normal, bulk.</param>
     internal MessageStats WithPassed(long[] passed)
     {
         var (critical, normal, bulk) =

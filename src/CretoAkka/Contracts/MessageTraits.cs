@@ -43,7 +43,7 @@ public sealed record MessageTraits
 
     /// <summary>
     /// How long the message may wait before it is dropped. Must be longer than zero, or the message is refused. If null
-    /// or longer than <c>fallback.max-queue-time</c>, that setting applies instead.
+    /// or longer than <c>fallback.max-queue-time</c>, the message may wait for <c>fallback.max-queue-time</c>.
     /// </summary>
     public TimeSpan? Expiry { get; init; }
 
@@ -94,6 +94,6 @@ public sealed record MessageTraits
         };
 
     /// <summary>Returns the maximum time that a message with these traits stays queued.</summary>
-    /// <param name="maxQueueTime">The limit of the queue.</param>
+    /// <param name="maxQueueTime">The longest time that the queue keeps any message.</param>
     internal TimeSpan MaxWait(TimeSpan maxQueueTime) => Expiry < maxQueueTime ? Expiry.Value : maxQueueTime;
 }

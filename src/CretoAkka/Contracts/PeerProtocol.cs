@@ -14,7 +14,7 @@ public static class PeerProtocol
     /// <summary>A command that the supervisor handles itself.</summary>
     public interface IPeerCommand : IPossiblyHarmful, INoSerializationVerificationNeeded
     {
-        /// <summary>The peer.</summary>
+        /// <summary>The peer that the command is about.</summary>
         PeerId Peer { get; }
     }
 
@@ -37,10 +37,10 @@ public static class PeerProtocol
     /// <summary>The peer was added, or was known already.</summary>
     public sealed record PeerAdded(PeerId Peer) : IReply;
 
-    /// <summary>The address was changed.</summary>
+    /// <summary>The reply to <c>UpdatePeer</c>: the peer's address was changed.</summary>
     public sealed record PeerUpdated(PeerId Peer) : IReply;
 
-    /// <summary>The settings apply now.</summary>
+    /// <summary>The reply to <c>UpdateSettings</c>: the new settings are in effect.</summary>
     /// <param name="Peer">The peer.</param>
     /// <param name="IsChanged">Whether the new settings differ from the previous settings.</param>
     public sealed record SettingsUpdated(PeerId Peer, bool IsChanged) : IReply;
@@ -50,6 +50,6 @@ public static class PeerProtocol
 
     /// <summary>The command was refused. Nothing changed.</summary>
     /// <param name="Peer">The peer.</param>
-    /// <param name="Reason">The reason, as a sentence.</param>
+    /// <param name="Reason">Why the command was refused, as a sentence.</param>
     public sealed record PeerRefused(PeerId Peer, string Reason) : IReply;
 }

@@ -7,8 +7,8 @@ namespace CretoAkka;
 
 /// <summary>A report on one peer at one moment: settings, circuit, latencies and messages. Immutable.</summary>
 /// <param name="Peer">The name of the peer.</param>
-/// <param name="Settings">The settings of its circuit.</param>
-/// <param name="Stats">The state and the counters of its circuit.</param>
+/// <param name="Settings">The settings of the peer's circuit.</param>
+/// <param name="Stats">The state and the counters of the peer's circuit.</param>
 /// <param name="Latency">The peer's latest latencies, and the current timeout for its calls.</param>
 /// <param name="Messages">The number of messages that wait for the peer, and the outcomes of earlier messages.</param>
 public sealed record PeerReport(

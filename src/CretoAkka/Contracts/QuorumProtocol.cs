@@ -30,7 +30,9 @@ public static class QuorumProtocol
     /// </summary>
     public sealed record LocalIsolationSuspected : IEvent;
 
-    /// <summary>Enough members have acknowledged messages again.</summary>
+    /// <summary>
+    /// This node no longer seems to be isolated, because enough members have acknowledged messages again.
+    /// </summary>
     public sealed record LocalIsolationEnded : IEvent;
 
     /// <summary>
@@ -39,7 +41,7 @@ public static class QuorumProtocol
     /// event is only advice: it proves nothing, and the safety of a protocol must not depend on it.
     /// </summary>
     /// <param name="Primary">The name of the primary.</param>
-    /// <param name="View">The view that it leads.</param>
+    /// <param name="View">The number of the view that the primary leads.</param>
     public sealed record PrimarySuspected(PeerId Primary, long View) : IEvent;
 
     /// <summary>
@@ -47,7 +49,7 @@ public static class QuorumProtocol
     /// another view has begun.
     /// </summary>
     /// <param name="Primary">The name of the primary.</param>
-    /// <param name="View">The view that it leads, or led.</param>
+    /// <param name="View">The number of the view that the primary leads, or led.</param>
     public sealed record PrimarySuspicionEnded(PeerId Primary, long View) : IEvent;
 
     /// <summary>

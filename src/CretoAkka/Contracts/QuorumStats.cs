@@ -12,10 +12,10 @@ namespace CretoAkka.Quorums;
 /// <param name="Used">The total weight of the members that are cut off.</param>
 /// <param name="Limit">The maximum weight that may be cut off. Null if there is no limit.</param>
 /// <param name="Holders">The peers that are cut off.</param>
-/// <param name="Suspected">The peers that would be cut off if the limit allowed it.</param>
+/// <param name="Suspected">The peers that would be cut off if the isolation budget allowed it.</param>
 /// <param name="Charged">The peers that are proven faulty.</param>
 /// <param name="IsLocalIsolationSuspected">Whether this node itself seems to be isolated.</param>
-/// <param name="Refusals">How often a peer was not cut off because of the limit.</param>
+/// <param name="Refusals">How often a peer was not cut off because the isolation budget did not allow it.</param>
 /// <param name="Evictions">
 /// How often an open circuit had to close, to free its slot for a less healthy peer or to fit the limit of a smaller
 /// membership.
@@ -32,8 +32,8 @@ public sealed record QuorumStats(
     long Evictions)
 {
     /// <summary>
-    /// The weight that may still be cut off. Null if there is no limit. Negative after
-    /// <see cref="QuorumProtocol.BudgetExceeded"/>.
+    /// The weight that may still be cut off. Null if there is no limit. Negative if more is cut off than the limit
+    /// allows: see <see cref="QuorumProtocol.BudgetExceeded"/>.
     /// </summary>
     public Int128? Margin => Limit - Used;
 

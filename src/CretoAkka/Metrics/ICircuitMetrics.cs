@@ -25,13 +25,16 @@ public enum LatencyStatus
 /// </remarks>
 public interface ICircuitMetrics
 {
-    /// <summary>Adds the node. Called once, before the first peer is added. The default does nothing.</summary>
+    /// <summary>
+    /// Starts exporting the metrics of the node as a whole. Called once, before the first peer is added. The default
+    /// does nothing.
+    /// </summary>
     /// <param name="facts">Returns a current snapshot of the node. Any thread may call it at any time.</param>
     void AddNode(Func<NodeFacts> facts)
     {
     }
 
-    /// <summary>Adds a peer.</summary>
+    /// <summary>Starts exporting the metrics of a peer.</summary>
     /// <param name="peer">The name of the peer.</param>
     /// <param name="facts">
     /// Returns a current snapshot of the peer. Any thread may call it until the peer is removed.
@@ -39,7 +42,7 @@ public interface ICircuitMetrics
     /// <returns>The object that will receive the latencies of the peer.</returns>
     IPeerMetrics Add(PeerId peer, Func<PeerFacts> facts);
 
-    /// <summary>Removes a peer.</summary>
+    /// <summary>Stops exporting the metrics of a peer.</summary>
     /// <param name="peer">The name of the peer.</param>
     void Remove(PeerId peer);
 }

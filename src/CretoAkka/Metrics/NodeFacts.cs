@@ -18,7 +18,8 @@ public sealed record NodeFacts
     public long Unauthenticated { get; init; }
 
     /// <summary>
-    /// The messages that wait for the first healthy peer: see <see cref="PeerCircuits.GetHeldMessages"/>.
+    /// Statistics of the messages that are held until any peer can answer or relay them: see
+    /// <see cref="PeerCircuits.GetHeldMessages"/>.
     /// </summary>
     public MessageStats Held { get; init; } = MessageStats.Nothing;
 
