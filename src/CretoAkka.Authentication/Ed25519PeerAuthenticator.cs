@@ -67,7 +67,8 @@ public sealed class Ed25519PeerAuthenticator : IPeerAuthenticator, IDisposable
     }
 
     /// <summary>
-    /// Creates a new key pair for one node. Each key has 32 bytes. Only that node may have the private key.
+    /// Creates a new key pair for one node. Each key has 32 bytes. Keep the private key on that node, and give the
+    /// public key to its peers.
     /// </summary>
     public static (byte[] PrivateKey, byte[] PublicKey) CreateKeyPair()
     {
@@ -92,7 +93,8 @@ public sealed class Ed25519PeerAuthenticator : IPeerAuthenticator, IDisposable
     public IKeyExchange BeginExchange() => new X25519Exchange();
 
     /// <summary>
-    /// Disposes the private key if it was given as bytes. Call this after the actor system has terminated.
+    /// Disposes the private key if the constructor received it as bytes; an NSec key is left to its owner. Call this
+    /// after the actor system has terminated.
     /// </summary>
     public void Dispose()
     {

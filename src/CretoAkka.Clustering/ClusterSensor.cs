@@ -48,7 +48,7 @@ public static class ClusterSensor
         return system.ActorOf(ClusterSensorActor.Props(circuits, options), NameOf(options.Instance));
     }
 
-    // The name follows the same pattern as the names of the circuits' supervisors.
+    // The sensor's actor name follows the same pattern as the names of the circuits' supervisors.
     private static string NameOf(string instance) =>
         instance.Length == 0 ? DefaultActorName : $"{DefaultActorName}.{instance}";
 }
@@ -190,13 +190,15 @@ internal sealed class ClusterSensorActor : ReceiveActor
 /// <summary>Maps cluster nodes to member names. A plain class that can be tested without an actor.</summary>
 /// <param name="self">The name of this node.</param>
 /// <param name="selfAddress">The address of this node.</param>
-/// <param name="name">Returns the name of another node, or null if that node is not a peer.</param>
+/// <param name="name">Returns the peer name of a cluster node, or null if that node is not a peer.</param>
 internal sealed class MemberTable(PeerId self, Address selfAddress, Func<ClusterNode, PeerId?> name)
 {
     private readonly Dictionary<PeerId, ClusterNode> _peers = [];
     private readonly Dictionary<Address, PeerId> _names = [];
 
-    /// <summary>Whether this node itself is up in the cluster. No membership is declared while this is false.</summary>
+    /// <summary>
+    /// Whether this node itself is up in the cluster. While it is not, the sensor declares no membership.
+    /// </summary>
     public bool IsMember { get; private set; }
 
     /// <summary>All members, this node included.</summary>

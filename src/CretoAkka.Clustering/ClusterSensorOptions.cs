@@ -19,7 +19,8 @@ public sealed record ClusterSensorOptions
     public Func<ClusterNode, PeerId?> Name { get; init; } = DefaultName;
 
     /// <summary>
-    /// Returns the path of the actor that receives a node's messages. Default: <c>/user/replica</c> on that node.
+    /// Returns the path of the actor that receives the messages sent to a node. Default: <c>/user/replica</c> on that
+    /// node.
     /// </summary>
     public Func<ClusterNode, string> Target { get; init; } = static node => node.Address + "/user/replica";
 
@@ -31,8 +32,9 @@ public sealed record ClusterSensorOptions
     public bool DeclaresMembers { get; init; } = true;
 
     /// <summary>
-    /// Whether nodes that come up are added as peers, and nodes that have left are removed. Default: true. If false,
-    /// the application adds and removes the peers, and the cluster only gives hints about them.
+    /// Whether the sensor adds cluster nodes as peers when they come up, and removes them when they leave. Default:
+    /// true. If false, the application adds and removes the peers, and the cluster only gives hints about their
+    /// reachability.
     /// </summary>
     public bool AddsPeers { get; init; } = true;
 

@@ -6,9 +6,9 @@ namespace CretoAkka.Dashboard;
 public sealed class CircuitDashboardOptions
 {
     /// <summary>
-    /// Returns the circuits to show, or null while the node is down, which the page then displays. The function is
-    /// called often and from several threads. Default: the host's <see cref="PeerCircuits"/> service, or the circuits
-    /// of its <c>ActorSystem</c>.
+    /// Returns the circuits to show, or null while the node is down. For null, the page shows the node as down. The
+    /// function is called often and from several threads. Default: the host's <see cref="PeerCircuits"/> service, or
+    /// the circuits of its <c>ActorSystem</c>.
     /// </summary>
     public Func<PeerCircuits?>? Circuits { get; set; }
 
@@ -16,8 +16,8 @@ public sealed class CircuitDashboardOptions
     public string? Node { get; set; }
 
     /// <summary>
-    /// The access rights, and the nodes that the page shows. Default: <see cref="CretoSettings.Dashboard"/> of the
-    /// circuits.
+    /// The settings of the page, such as whether it may run commands and which nodes it shows. Default:
+    /// <see cref="CretoSettings.Dashboard"/> of the circuits.
     /// </summary>
     public DashboardSettings? Settings { get; set; }
 
@@ -34,7 +34,7 @@ public sealed class CircuitDashboardOptions
 public sealed record DashboardPanel(string Title, IReadOnlyList<DashboardAct> Acts);
 
 /// <summary>A button that runs a command of the application.</summary>
-/// <param name="Target">The object that the command changes, such as the name of a node.</param>
+/// <param name="Target">The name of what the command acts on, such as the name of a node.</param>
 /// <param name="Name">The name of the command, in one or two words.</param>
 /// <param name="Run">
 /// Runs the command and returns its result as a sentence for the operator. To refuse the command, throw an

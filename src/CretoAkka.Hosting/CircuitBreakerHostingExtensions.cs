@@ -50,10 +50,10 @@ public static class CircuitBreakerHostingExtensions
     /// <param name="section">
     /// A section of .NET's configuration, such as <c>Configuration.GetSection("Creto")</c>, in which
     /// <c>Creto:CircuitBreaker:Timeout</c> sets <c>creto.circuit-breaker.timeout</c>. The section overrides HOCON, and
-    /// the options override the section. The section may be absent. When it changes, the running circuits apply the
-    /// change, as with <see cref="AddCretoHoconFile"/>.
+    /// the options set by <paramref name="configure"/> override the section. The section may be absent. When it
+    /// changes, the running circuits apply the change, as with <see cref="AddCretoHoconFile"/>.
     /// </param>
-    /// <param name="configure">Sets options. May be null.</param>
+    /// <param name="configure">Sets options that override the section and HOCON. May be null.</param>
     public static AkkaConfigurationBuilder WithCircuitBreakers(
         this AkkaConfigurationBuilder builder, IConfiguration section, Action<CretoOptions>? configure = null)
     {
@@ -98,8 +98,8 @@ public static class CircuitBreakerHostingExtensions
     /// </para>
     /// </remarks>
     /// <param name="builder">The builder of the actor system.</param>
-    /// <param name="path">The file.</param>
-    /// <param name="mode">Whether the file overrides the HOCON that is already there.</param>
+    /// <param name="path">The path of the HOCON file.</param>
+    /// <param name="mode">Whether the file overrides the HOCON that was added to the builder earlier.</param>
     /// <returns>The same <paramref name="builder"/>.</returns>
     /// <exception cref="CretoConfigurationException">
     /// The file cannot be read, is not valid HOCON, or has a value that Akka cannot use.

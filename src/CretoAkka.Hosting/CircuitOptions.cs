@@ -38,17 +38,22 @@ public abstract class CircuitOptions
     public TimeSpan? RequestTimeout { get; set; }
 
     /// <summary>
-    /// The mode at the start: Automatic (default), ObserveOnly or Off. Other modes are refused. Key <c>mode</c>.
+    /// The mode in which a circuit starts: Automatic (default), ObserveOnly or Off. Other modes are refused. Key
+    /// <c>mode</c>.
     /// </summary>
     public CircuitMode? Mode { get; set; }
 
-    /// <summary>How the open period grows from trip to trip. Section <c>backoff</c>.</summary>
+    /// <summary>How the open period grows when a circuit opens repeatedly. Section <c>backoff</c>.</summary>
     public BackoffOptions Backoff { get; } = new();
 
-    /// <summary>The failure rate that opens a circuit, for calls. Section <c>failure-rate</c>.</summary>
+    /// <summary>
+    /// The rule that opens a circuit when too large a share of calls fails. Section <c>failure-rate</c>.
+    /// </summary>
     public CallFailureRateOptions FailureRate { get; } = new();
 
-    /// <summary>The share of slow calls that opens a circuit. Section <c>slow-calls</c>.</summary>
+    /// <summary>
+    /// The rule that opens a circuit when too large a share of calls is slow. Section <c>slow-calls</c>.
+    /// </summary>
     public SlowCallOptions SlowCalls { get; } = new();
 
     /// <summary>How the timeout of a call adapts to the peer's latency. Section <c>adaptive-timeout</c>.</summary>
@@ -68,11 +73,15 @@ public sealed class AdaptiveTimeoutOptions
     public bool? Enabled { get; set; }
 
     /// <summary>
-    /// The timeout while there are fewer samples than <see cref="MinSamples"/>: default 10 s. Key <c>base-timeout</c>.
+    /// The timeout of a call until the peer has <see cref="MinSamples"/> latency samples: default 10 s. Key
+    /// <c>base-timeout</c>.
     /// </summary>
     public TimeSpan? BaseTimeout { get; set; }
 
-    /// <summary>The percentile of the latency: above 0 to 100, default 99. Key <c>percentile</c>.</summary>
+    /// <summary>
+    /// The percentile of the peer's latency from which the timeout is calculated: above 0 to 100, default 99. Key
+    /// <c>percentile</c>.
+    /// </summary>
     public double? Percentile { get; set; }
 
     /// <summary>
@@ -81,19 +90,22 @@ public sealed class AdaptiveTimeoutOptions
     /// </summary>
     public double? Multiplier { get; set; }
 
-    /// <summary>The shortest timeout: 1 ms to 1 day, default 100 ms. Key <c>min-timeout</c>.</summary>
+    /// <summary>
+    /// The lower limit of the adaptive timeout: 1 ms to 1 day, default 100 ms. Key <c>min-timeout</c>.
+    /// </summary>
     public TimeSpan? MinTimeout { get; set; }
 
-    /// <summary>The longest timeout: 1 ms to 1 day, default 30 s. Key <c>max-timeout</c>.</summary>
+    /// <summary>The upper limit of the adaptive timeout: 1 ms to 1 day, default 30 s. Key <c>max-timeout</c>.</summary>
     public TimeSpan? MaxTimeout { get; set; }
 
     /// <summary>
-    /// How many of the latest latency samples are used: 1 to 10,000, default 100. Key <c>max-samples</c>.
+    /// How many of the latest latency samples are used to calculate the timeout: 1 to 10,000, default 100. Key
+    /// <c>max-samples</c>.
     /// </summary>
     public int? MaxSamples { get; set; }
 
     /// <summary>
-    /// How many samples the timeout needs before it adapts: 1 to 10,000, default 10. Key <c>min-samples</c>.
+    /// How many latency samples the timeout needs before it adapts: 1 to 10,000, default 10. Key <c>min-samples</c>.
     /// </summary>
     public int? MinSamples { get; set; }
 }
@@ -105,7 +117,8 @@ public sealed class AdaptiveTimeoutOptions
 public sealed class BackoffOptions
 {
     /// <summary>
-    /// The factor for each further trip: 1 to 100, default 1 (the period does not grow). Key <c>factor</c>.
+    /// The factor by which the open period is multiplied each time the circuit opens again: 1 to 100, default 1 (the
+    /// period does not grow). Key <c>factor</c>.
     /// </summary>
     public double? Factor { get; set; }
 
@@ -113,8 +126,8 @@ public sealed class BackoffOptions
     public TimeSpan? Max { get; set; }
 
     /// <summary>
-    /// The largest share of a period that is subtracted at random, so that nodes do not probe at the same moment: 0 to
-    /// below 1, default 0. Key <c>jitter</c>.
+    /// The largest share of an open period that is subtracted at random, so that nodes do not probe at the same moment:
+    /// 0 to below 1, default 0. Key <c>jitter</c>.
     /// </summary>
     public double? Jitter { get; set; }
 }
@@ -126,19 +139,22 @@ public sealed class BackoffOptions
 /// </summary>
 public sealed class CallFailureRateOptions
 {
-    /// <summary>Whether the rule applies: default false. Key <c>enabled</c>.</summary>
+    /// <summary>Whether a high failure rate of calls opens the circuit: default false. Key <c>enabled</c>.</summary>
     public bool? Enabled { get; set; }
 
-    /// <summary>The share of failures that opens the circuit: above 0 to 1, default 0.5. Key <c>rate</c>.</summary>
+    /// <summary>The share of failed calls that opens the circuit: above 0 to 1, default 0.5. Key <c>rate</c>.</summary>
     public double? Rate { get; set; }
 
     /// <summary>
-    /// How many outcomes the rule needs before it can open the circuit: 1 to <see cref="Window"/>, default 20. Key
-    /// <c>min-outcomes</c>.
+    /// How many calls must be recorded before their failure rate can open the circuit: 1 to <see cref="Window"/>,
+    /// default 20. Key <c>min-outcomes</c>.
     /// </summary>
     public int? MinOutcomes { get; set; }
 
-    /// <summary>How many of the latest outcomes count: 1 to 10,000, default 100. Key <c>window</c>.</summary>
+    /// <summary>
+    /// The number of recent calls over which the failure rate is calculated: 1 to 10,000, default 100. Key
+    /// <c>window</c>.
+    /// </summary>
     public int? Window { get; set; }
 }
 
@@ -148,7 +164,7 @@ public sealed class CallFailureRateOptions
 /// </summary>
 public sealed class SlowCallOptions
 {
-    /// <summary>Whether the rule applies: default false. Key <c>enabled</c>.</summary>
+    /// <summary>Whether a high share of slow calls opens the circuit: default false. Key <c>enabled</c>.</summary>
     public bool? Enabled { get; set; }
 
     /// <summary>
@@ -160,11 +176,14 @@ public sealed class SlowCallOptions
     public double? Rate { get; set; }
 
     /// <summary>
-    /// How many outcomes the rule needs before it can open the circuit: 1 to <see cref="Window"/>, default 20. Key
-    /// <c>min-outcomes</c>.
+    /// How many calls must be recorded before the share of slow calls can open the circuit: 1 to <see cref="Window"/>,
+    /// default 20. Key <c>min-outcomes</c>.
     /// </summary>
     public int? MinOutcomes { get; set; }
 
-    /// <summary>How many of the latest outcomes count: 1 to 10,000, default 100. Key <c>window</c>.</summary>
+    /// <summary>
+    /// The number of recent calls over which the share of slow calls is calculated: 1 to 10,000, default 100. Key
+    /// <c>window</c>.
+    /// </summary>
     public int? Window { get; set; }
 }

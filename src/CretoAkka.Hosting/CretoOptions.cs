@@ -42,7 +42,9 @@ public sealed class CretoOptions
 /// </summary>
 public sealed class MemoryOptions
 {
-    /// <summary>A directory for the snapshots: default none. Key <c>directory</c>.</summary>
+    /// <summary>
+    /// The directory in which the state of the circuits is stored: default none. Key <c>directory</c>.
+    /// </summary>
     public string? Directory { get; set; }
 
     /// <summary>
@@ -52,7 +54,7 @@ public sealed class MemoryOptions
     public string? SnapshotStore { get; set; }
 
     /// <summary>
-    /// How long the start of the circuits waits for the stored state: default 5 s. Key <c>restore-timeout</c>.
+    /// How long the circuits wait at startup for their stored state to load: default 5 s. Key <c>restore-timeout</c>.
     /// </summary>
     public TimeSpan? RestoreTimeout { get; set; }
 }
@@ -92,14 +94,15 @@ public sealed class MetricsOptions
     public bool? Enabled { get; set; }
 
     /// <summary>
-    /// The number of peers that get series of their own: 1 to 100,000, default 1,000. The others share one series. Key
-    /// <c>max-peers</c>.
+    /// The number of peers that get metric series of their own: 1 to 100,000, default 1,000. All further peers share
+    /// one series for each metric. Key <c>max-peers</c>.
     /// </summary>
     public int? MaxPeers { get; set; }
 
     /// <summary>
-    /// The number of peers that get their own series for every metric: 0 to 100,000, default 50. Further peers get
-    /// their own series only for the metrics that alerts need, and share the other series. Key <c>detailed-peers</c>.
+    /// The number of peers that get their own series for every metric: 0 to 100,000, default 50. Further peers, up to
+    /// <c>MaxPeers</c>, get their own series only for the metrics that alerts need. For every other metric, they share
+    /// one series. Key <c>detailed-peers</c>.
     /// </summary>
     public int? DetailedPeers { get; set; }
 }

@@ -22,20 +22,21 @@ public sealed class QuorumOptions
 
     /// <summary>
     /// When the isolation budget is full, a failing peer can take the slot of a peer that is cut off. To do so, its
-    /// average failure rate must be higher by this margin: 0 to 1, default 0.2. Key <c>margin</c>.
+    /// average failure rate must exceed that of the cut-off peer by this margin: 0 to 1, default 0.2. Key
+    /// <c>margin</c>.
     /// </summary>
     public double? Margin { get; set; }
 
     /// <summary>
     /// How long members must be silent before this node suspects that it is cut off itself. The suspicion arises only
-    /// if the remaining members cannot form a quorum. Range: 1 ms to 1 day, default 2 s. Key
+    /// if the members that still answer cannot form a quorum. Range: 1 ms to 1 day, default 2 s. Key
     /// <c>local-isolation-window</c>.
     /// </summary>
     public TimeSpan? LocalIsolationWindow { get; set; }
 
     /// <summary>
-    /// How long the record of a removed peer is kept, so that a peer cannot clear its record by leaving: 1 ms to 1 day,
-    /// default 10 minutes. Key <c>retain-record</c>.
+    /// How long the failure record of a removed peer is kept, so that a peer cannot clear its record by leaving and
+    /// rejoining: 1 ms to 1 day, default 10 minutes. Key <c>retain-record</c>.
     /// </summary>
     public TimeSpan? RetainRecord { get; set; }
 
@@ -46,7 +47,8 @@ public sealed class QuorumOptions
     public int? MaxUnknownPeers { get; set; }
 
     /// <summary>
-    /// The number of this membership, at least 0. A later membership has a higher number. Key <c>epoch</c>.
+    /// The version number of the membership in <c>Members</c>, at least 0. A later membership has a higher number. Key
+    /// <c>epoch</c>.
     /// </summary>
     public long? Epoch { get; set; }
 

@@ -5,17 +5,22 @@ namespace CretoAkka.Hosting;
 /// </summary>
 public sealed class SessionOptions
 {
-    /// <summary>Whether peers have sessions: default true. Key <c>enabled</c>.</summary>
+    /// <summary>
+    /// Whether messages to peers are sent in sessions, which number and acknowledge them: default true. Key
+    /// <c>enabled</c>.
+    /// </summary>
     public bool? Enabled { get; set; }
 
     /// <summary>How much may be sent but not yet acknowledged. Section <c>window</c>.</summary>
     public SessionWindowOptions Window { get; } = new();
 
-    /// <summary>The largest message in bytes: 1 KiB to 1 GiB, default 16 MiB. Key <c>max-message-size</c>.</summary>
+    /// <summary>
+    /// The maximum size of one message, in bytes: 1 KiB to 1 GiB, default 16 MiB. Key <c>max-message-size</c>.
+    /// </summary>
     public long? MaxMessageSize { get; set; }
 
     /// <summary>
-    /// The shortest time to wait for an acknowledgement: 1 ms to 1 day, default 500 ms. Key <c>min-timeout</c>.
+    /// The lower limit of the timeout for an acknowledgement: 1 ms to 1 day, default 500 ms. Key <c>min-timeout</c>.
     /// </summary>
     public TimeSpan? MinTimeout { get; set; }
 
@@ -57,7 +62,7 @@ public sealed class SessionOptions
     /// </summary>
     public bool? TrustedPeers { get; set; }
 
-    /// <summary>The failure rate that opens a circuit, for sessions. Section <c>failure-rate</c>.</summary>
+    /// <summary>The rule that opens a circuit when its session fails too often. Section <c>failure-rate</c>.</summary>
     public SessionFailureRateOptions FailureRate { get; } = new();
 }
 
@@ -80,19 +85,23 @@ public enum SessionAcknowledgement
 /// </summary>
 public sealed class SessionFailureRateOptions
 {
-    /// <summary>Whether the rule applies: default true. Key <c>enabled</c>.</summary>
+    /// <summary>
+    /// Whether a high failure rate of the session opens the circuit: default true. Key <c>enabled</c>.
+    /// </summary>
     public bool? Enabled { get; set; }
 
     /// <summary>The share of failures that opens the circuit: above 0 to 1, default 0.5. Key <c>rate</c>.</summary>
     public double? Rate { get; set; }
 
     /// <summary>
-    /// How many outcomes the rule needs before it can open the circuit: 1 to 512, default 20. Key <c>min-outcomes</c>.
+    /// How many successes and failures must be recorded before the failure rate can open the circuit: 1 to 512, default
+    /// 20. Key <c>min-outcomes</c>.
     /// </summary>
     public int? MinOutcomes { get; set; }
 
     /// <summary>
-    /// How far back outcomes count: 1 ms to 1 day, default 30 s; at most the latest 512 outcomes. Key <c>window</c>.
+    /// The period over which the failure rate is calculated: 1 ms to 1 day, default 30 s. Only the latest 512 outcomes
+    /// in that period count. Key <c>window</c>.
     /// </summary>
     public TimeSpan? Window { get; set; }
 }
@@ -103,10 +112,15 @@ public sealed class SessionFailureRateOptions
 /// </summary>
 public sealed class SessionWindowOptions
 {
-    /// <summary>The maximum number of messages: 1 to 65,536, default 2,048. Key <c>messages</c>.</summary>
+    /// <summary>
+    /// The maximum number of unacknowledged messages to one peer: 1 to 65,536, default 2,048. Key <c>messages</c>.
+    /// </summary>
     public int? Messages { get; set; }
 
-    /// <summary>The initial size of the window: 1 KiB to 64 MiB, default 128 KiB. Key <c>bytes</c>.</summary>
+    /// <summary>
+    /// The initial limit on the unacknowledged bytes sent to one peer: 1 KiB to 64 MiB, default 128 KiB. Key
+    /// <c>bytes</c>.
+    /// </summary>
     public long? Bytes { get; set; }
 
     /// <summary>

@@ -53,7 +53,7 @@ internal sealed class HttpHealthChecks(
             circuits.SetHealthCheck(gate, new Check(this, Endpoint.Of(request)).AskAsync);
     }
 
-    /// <summary>Ends the checks of this handler.</summary>
+    /// <summary>Stops the health checks that this object owns, but not those that a newer handler took over.</summary>
     public void Stop()
     {
         foreach (var gate in circuits.PeerNames.Select(circuits.Find).OfType<CircuitGate>())

@@ -9,7 +9,8 @@ namespace CretoAkka.Http;
 public sealed class PeerCircuitHandlerOptions
 {
     /// <summary>
-    /// Returns the peer of a request. The default is the authority of its URI, such as <c>127.0.0.1:5002</c>.
+    /// Returns the peer whose circuit a request goes through. The default is the authority of the request's URI, such
+    /// as <c>127.0.0.1:5002</c>.
     /// </summary>
     public Func<HttpRequestMessage, PeerId> PeerOf { get; set; } = static request => request.RequestUri!.Authority;
 
@@ -49,8 +50,9 @@ public sealed class PeerCircuitHandlerOptions
     public string? HealthCheckPath { get; set; }
 
     /// <summary>
-    /// The addresses of peers that are checked as soon as the handler exists, such as <c>http://127.0.0.1:5002</c>.
-    /// Other peers are checked from their first request on. The address of this node may be among them.
+    /// The addresses of peers whose health checks start as soon as the handler exists, such as
+    /// <c>http://127.0.0.1:5002</c>. Other peers are checked from their first request on. The address of this node may
+    /// be in this list.
     /// </summary>
     public IList<Uri> Peers { get; } = [];
 

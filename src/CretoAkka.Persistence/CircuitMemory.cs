@@ -18,7 +18,7 @@ public static class CircuitMemory
     /// <remarks>
     /// Blocks until the stored state has been applied, or until <see cref="MemorySettings.RestoreTimeout"/> has passed.
     /// </remarks>
-    /// <param name="circuits">The circuits.</param>
+    /// <param name="circuits">The circuits whose state is restored and stored.</param>
     /// <param name="settings">Where to store the state.</param>
     /// <exception cref="CretoConfigurationException">
     /// The store is not durable, or the directory cannot be used.

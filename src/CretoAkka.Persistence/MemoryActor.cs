@@ -17,7 +17,8 @@ internal sealed class MemoryActor : ReceiveActor, IWithTimers
     // changes.
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
-    // A check reads all peers. Without a pause between checks, a change to every peer would take quadratic time.
+    // A check for unsaved changes reads all peers. Without a pause between checks, a change to every peer would take
+    // quadratic time.
     private static readonly TimeSpan MinPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(30);
@@ -60,7 +61,7 @@ internal sealed class MemoryActor : ReceiveActor, IWithTimers
 
     private string DamagedId => $"{_id}/damaged";
 
-    // The highest snapshot number that is not known to be damaged.
+    // The highest snapshot number that the next load may return: just below the damaged snapshots found so far.
     private long LoadBound => _damaged.Count == 0 ? long.MaxValue : _damaged.Last().Snapshot.Metadata.SequenceNr - 1;
 
     /// <inheritdoc/>

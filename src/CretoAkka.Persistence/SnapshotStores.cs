@@ -20,7 +20,7 @@ internal static class SnapshotStores
     /// <summary>Returns the actor of a snapshot store for one instance of circuits.</summary>
     /// <param name="system">The actor system.</param>
     /// <param name="settings">The settings that choose the store.</param>
-    /// <param name="name">The name for the store.</param>
+    /// <param name="name">The name of the store's actor, or of its private plugin section.</param>
     /// <exception cref="CretoConfigurationException">
     /// The store is not durable, or the directory cannot be used.
     /// </exception>

@@ -98,7 +98,10 @@ internal sealed record StoredCircuits
 
     private static bool IsName(string? peer) => peer is { Length: > 0 and <= PeerId.MaxLength };
 
-    /// <summary>Returns the circuits, adjusted for the time that has passed since they were stored.</summary>
+    /// <summary>
+    /// Returns the open circuits and the peers that are proven faulty. Each open period is shortened by the time that
+    /// has passed since the snapshot was written.
+    /// </summary>
     public (IReadOnlyDictionary<PeerId, RememberedCircuit> Open, IReadOnlyCollection<string> Charged) At(
         DateTimeOffset now)
     {
@@ -108,7 +111,7 @@ internal sealed record StoredCircuits
 }
 
 /// <summary>Why a snapshot cannot be read.</summary>
-/// <param name="Reason">The reason, as the end of a sentence.</param>
+/// <param name="Reason">Why the snapshot is unreadable, as a clause for a log message.</param>
 /// <param name="IsLater">
 /// True if the snapshot is intact but has a newer format version. False if it is damaged.
 /// </param>

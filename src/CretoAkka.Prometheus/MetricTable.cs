@@ -11,7 +11,9 @@ internal sealed class MetricTable<TFacts>
     /// <summary>Registers all metrics of the catalogue.</summary>
     /// <param name="factory">Creates metrics on the registry.</param>
     /// <param name="catalogue">The metrics to register.</param>
-    /// <param name="labels">The labels that come before those of the catalogue.</param>
+    /// <param name="labels">
+    /// The names of the labels that every metric gets before its own labels, such as <c>peer_id</c>.
+    /// </param>
     /// <param name="isSilent">Whether a series is absent before its first value, instead of showing 0.</param>
     public MetricTable(
         IMetricFactory factory, IReadOnlyList<CircuitMetric<TFacts>> catalogue, string[] labels, bool isSilent = false)

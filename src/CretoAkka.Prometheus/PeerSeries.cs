@@ -40,7 +40,7 @@ internal sealed class PeerSeries
         added.ForEach(peer => peer._isRegistered = true);
     }
 
-    /// <summary>Sets the values.</summary>
+    /// <summary>Writes the given values to the series of this peer label.</summary>
     /// <param name="values">The values of all metrics, in the order of the catalogue.</param>
     public void Publish(double[] values)
     {

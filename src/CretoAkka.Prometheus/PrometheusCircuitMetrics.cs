@@ -20,7 +20,7 @@ namespace CretoAkka.Prometheus;
 /// The first <see cref="MetricsSettings.MaxPeers"/> peers get their own series. Further peers, and any peer named
 /// <c>other</c>, share the series with <c>peer_id="other"</c>. A shared counter is the sum over all these peers,
 /// including removed ones. The shared state is the worst current state (open, then half-open, then closed), so an alert
-/// on open circuits covers these peers too. The remaining shared gauges are sums or maximums.
+/// on open circuits covers these peers too. All other shared gauges are sums or maximums.
 /// </para>
 /// <para>
 /// Only the first <see cref="MetricsSettings.DetailedPeers"/> peers get their own series for every metric. The
@@ -76,8 +76,8 @@ public sealed class PrometheusCircuitMetrics : ICircuitMetrics, IDisposable
 
     /// <summary>Creates an export of all metrics to a registry.</summary>
     /// <param name="registry">
-    /// The registry. A registry can have only one export at a time, so give each actor system in a process its own
-    /// registry.
+    /// The registry to export to. A registry can have only one export at a time, so give each actor system in a process
+    /// its own registry.
     /// </param>
     /// <param name="settings">Whether anything is exported, and how many peers get series of their own.</param>
     /// <exception cref="ArgumentException"><see cref="MetricsSettings.MaxPeers"/> is negative.</exception>
@@ -94,8 +94,8 @@ public sealed class PrometheusCircuitMetrics : ICircuitMetrics, IDisposable
     /// peer.
     /// </summary>
     /// <param name="registry">
-    /// The registry. A registry can have only one export at a time, so give each actor system in a process its own
-    /// registry.
+    /// The registry to export to. A registry can have only one export at a time, so give each actor system in a process
+    /// its own registry.
     /// </param>
     /// <param name="settings">Whether anything is exported, and how many peers get series of their own.</param>
     /// <param name="ofPeers">
@@ -128,8 +128,8 @@ public sealed class PrometheusCircuitMetrics : ICircuitMetrics, IDisposable
 
     /// <summary>Sets the function that reads the metrics of the node. A later call replaces the function.</summary>
     /// <param name="facts">
-    /// Reads the current values. The function is called on the scraping thread, and must not wait for a thread that
-    /// calls this object.
+    /// Returns the current values of the node's metrics. The function is called on the scraping thread, and must not
+    /// wait for a thread that calls this object.
     /// </param>
     public void AddNode(Func<NodeFacts> facts)
     {
@@ -145,10 +145,12 @@ public sealed class PrometheusCircuitMetrics : ICircuitMetrics, IDisposable
     /// <summary>
     /// Adds the series of a peer. If the peer already has series, they are removed and start again at 0.
     /// </summary>
-    /// <param name="peer">The peer. Characters that a label cannot hold are escaped.</param>
+    /// <param name="peer">
+    /// The peer, whose name becomes the label <c>peer_id</c>. Characters that a label cannot hold are escaped.
+    /// </param>
     /// <param name="facts">
-    /// Reads the current values. The function is called on the scraping thread, and must not wait for a thread that
-    /// calls this object.
+    /// Returns the current values of the peer's metrics. The function is called on the scraping thread, and must not
+    /// wait for a thread that calls this object.
     /// </param>
     /// <returns>The object that records the peer's latencies.</returns>
     public IPeerMetrics Add(PeerId peer, Func<PeerFacts> facts)

@@ -61,7 +61,9 @@ internal sealed class SharedSeries(CircuitFamilies families)
         _departed = families.Values.None();
     }
 
-    /// <summary>Starts adding up the values of the peers that currently share series.</summary>
+    /// <summary>
+    /// Returns an empty accumulator, to which one scrape adds the values of the peers that share series.
+    /// </summary>
     public SharedValues Start()
     {
         PeerSeries.Register([_basics, _details]);

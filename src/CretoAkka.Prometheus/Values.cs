@@ -21,7 +21,9 @@ internal sealed class Values(IReadOnlyList<CircuitMetric<PeerFacts>> catalogue)
 
     public bool IsCounter(int index) => _counters[index];
 
-    /// <summary>Returns the values, with <paramref name="before"/> added to the counters.</summary>
+    /// <summary>
+    /// Returns a copy of the values, in which each counter is increased by its entry in <paramref name="before"/>.
+    /// </summary>
     public double[] Raise(double[] values, double[] before) =>
         [.. values.Select((value, i) => IsCounter(i) ? value + before[i] : value)];
 

@@ -31,7 +31,7 @@ internal sealed class RunningActors
 
     /// <summary>Waits until no actor runs.</summary>
     /// <returns>
-    /// False if an actor is still running after two seconds. A test's own actor may do that on purpose.
+    /// False if an actor is still running after two seconds. A test's own actor may run that long on purpose.
     /// </returns>
     public bool WaitForNone()
     {

@@ -27,8 +27,8 @@ public sealed class ScriptedPeer(TimeProvider? time = null)
     public void Fail(Exception exception) => Always(_ => Task.FromException(exception));
 
     /// <summary>Makes the next calls fail with an exception. Later calls behave as before.</summary>
-    /// <param name="exception">The exception.</param>
-    /// <param name="times">The number of calls.</param>
+    /// <param name="exception">The exception with which the calls fail.</param>
+    /// <param name="times">How many calls fail.</param>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="times"/> is less than 1.</exception>
     public void Fail(Exception exception, int times) => Next(_ => Task.FromException(exception), times);
 
@@ -36,7 +36,7 @@ public sealed class ScriptedPeer(TimeProvider? time = null)
     public void Hang() => Always(UntilCancelled);
 
     /// <summary>Makes the next calls hang until their tokens are cancelled. Later calls behave as before.</summary>
-    /// <param name="times">The number of calls.</param>
+    /// <param name="times">How many calls hang.</param>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="times"/> is less than 1.</exception>
     public void Hang(int times) => Next(UntilCancelled, times);
 

@@ -43,7 +43,7 @@ public sealed class TransitionLog
     public IReadOnlyList<ObservedTransition> Of(PeerId peer) => [.. All.Where(t => t.Peer == peer)];
 
     /// <summary>Asserts the states that a peer's circuit has entered since the previous call for this peer.</summary>
-    /// <param name="peer">The peer.</param>
+    /// <param name="peer">The peer whose circuit is checked.</param>
     /// <param name="states">
     /// All states that the circuit must have entered, in order. Pass no states to assert that the circuit has not
     /// changed.
@@ -68,8 +68,8 @@ public sealed class TransitionLog
 }
 
 /// <summary>A state change of a circuit. Immutable.</summary>
-/// <param name="At">The virtual time since the start.</param>
-/// <param name="Peer">The peer.</param>
+/// <param name="At">When the state changed, in virtual time since the start.</param>
+/// <param name="Peer">The peer whose circuit changed.</param>
 /// <param name="To">The new state.</param>
 /// <param name="Cause">The cause of the change.</param>
 /// <param name="Stats">The statistics of the circuit at that time.</param>

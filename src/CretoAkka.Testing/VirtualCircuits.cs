@@ -106,7 +106,7 @@ public sealed class VirtualCircuits
     /// <summary>
     /// Advances the virtual time in steps of 50 ms. After each step, waits until all messages are handled.
     /// </summary>
-    /// <param name="span">How far to advance.</param>
+    /// <param name="span">How much virtual time passes.</param>
     /// <exception cref="CircuitAssertionException">An actor did not answer within 20 s of real time.</exception>
     public void Pass(TimeSpan span)
     {
@@ -119,8 +119,8 @@ public sealed class VirtualCircuits
     }
 
     /// <summary>Advances the time until a condition is true.</summary>
-    /// <param name="holds">The condition.</param>
-    /// <param name="atMost">The maximum virtual time.</param>
+    /// <param name="holds">Returns true when the condition to wait for is met.</param>
+    /// <param name="atMost">How much virtual time may pass before the test fails.</param>
     /// <exception cref="CircuitAssertionException">
     /// The condition was still false after <paramref name="atMost"/>, or an actor did not answer.
     /// </exception>
@@ -136,7 +136,7 @@ public sealed class VirtualCircuits
     /// and half-open, enough failures are then recorded to open it. For half-open, the open period then passes. Adds
     /// the peer if it is unknown. The counters and events that these steps cause are not undone.
     /// </summary>
-    /// <param name="peer">The peer.</param>
+    /// <param name="peer">The peer whose circuit is changed.</param>
     /// <param name="state">The state to reach.</param>
     /// <exception cref="CircuitAssertionException">
     /// The circuit cannot reach the state: its mode, a quarantine or the isolation budget forbids it.

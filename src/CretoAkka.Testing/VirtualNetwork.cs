@@ -104,7 +104,7 @@ public sealed class VirtualNetwork : IDisposable
     /// Advances the time of all nodes in steps of 10 ms. After each step, delivers the messages that are due and waits
     /// until they are handled. Steps in which nothing happens take almost no real time.
     /// </summary>
-    /// <param name="span">How far to advance.</param>
+    /// <param name="span">How much virtual time passes.</param>
     /// <param name="each">An optional action that is called before each step.</param>
     /// <exception cref="CircuitAssertionException">An actor did not answer within 20 s of real time.</exception>
     public void Pass(TimeSpan span, Action? each = null)
@@ -132,8 +132,8 @@ public sealed class VirtualNetwork : IDisposable
     }
 
     /// <summary>Advances the time until a condition is true.</summary>
-    /// <param name="holds">The condition.</param>
-    /// <param name="atMost">The maximum virtual time.</param>
+    /// <param name="holds">Returns true when the condition to wait for is met.</param>
+    /// <param name="atMost">How much virtual time may pass before the test fails.</param>
     /// <param name="each">An optional action that is called before each step of 10 ms.</param>
     /// <exception cref="CircuitAssertionException">
     /// The condition was still false after <paramref name="atMost"/>, or an actor did not answer.
@@ -264,8 +264,8 @@ public sealed class VirtualNetwork : IDisposable
     }
 
     /// <summary>A log entry of the network.</summary>
-    /// <param name="At">The virtual time.</param>
-    /// <param name="Node">The node.</param>
+    /// <param name="At">When the entry was logged, in virtual time since the start.</param>
+    /// <param name="Node">The name of the node on which the entry was logged.</param>
     /// <param name="What">A message that was sent, an event, or a message that the target received.</param>
     /// <param name="To">
     /// The node that the message was sent to. Null if the entry is an event or a received message.

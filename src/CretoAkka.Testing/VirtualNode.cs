@@ -77,7 +77,8 @@ public sealed class VirtualNode : IDisposable
     public IActorRef Replica { get; }
 
     /// <summary>
-    /// Records the messages of peers. Stays empty if the node was started with your own replica actor.
+    /// Records the messages that this node receives from its peers. Stays empty if the node was started with your own
+    /// replica actor.
     /// </summary>
     public RecordingRef Received { get; }
 
@@ -154,7 +155,9 @@ public sealed class VirtualNode : IDisposable
         return recorder;
     }
 
-    /// <summary>Logged when the target receives a message.</summary>
+    /// <summary>
+    /// The entry in the network's log for a message that the node's default replica actor has received.
+    /// </summary>
     internal sealed record Taken(object Message);
 
     private sealed class Target : ReceiveActor

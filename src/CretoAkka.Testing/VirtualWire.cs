@@ -12,7 +12,7 @@ public sealed class VirtualWire
     /// <summary>How long a message takes to arrive. Default: 5 ms.</summary>
     public TimeSpan Latency { get; set; } = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>Whether all messages are lost.</summary>
+    /// <summary>Whether the wire is cut, so that all messages in this direction are lost.</summary>
     public bool IsCut { get; set; }
 
     /// <summary>Whether messages are held back. They arrive once this property is false again.</summary>

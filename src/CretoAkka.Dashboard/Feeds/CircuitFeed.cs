@@ -101,7 +101,7 @@ internal sealed class CircuitFeed : IDisposable
         return new FeedFrame(state, last, node.Circuits.Length);
     }
 
-    /// <summary>Returns the time between two frames if nothing happens.</summary>
+    /// <summary>Returns the time between two periodic frames. It is longer if the node has many peers.</summary>
     public static TimeSpan IntervalFor(int peers) => peers > FewPeers ? LongInterval : ShortInterval;
 
     public void Dispose()
@@ -166,7 +166,7 @@ internal sealed class CircuitFeed : IDisposable
 }
 
 /// <summary>A state of the node that is sent to clients. Immutable; all clients share it.</summary>
-/// <param name="State">The node, as JSON.</param>
+/// <param name="State">The state of the node and its circuits, as JSON text.</param>
 /// <param name="LastEntry">The number of the newest timeline entry when the state was read.</param>
 /// <param name="Peers">The number of circuits in the state.</param>
 internal sealed record FeedFrame(string State, long LastEntry, int Peers);
@@ -185,7 +185,7 @@ internal sealed class FeedClient
     private readonly Channel<FeedFrame> _frames = Channel.CreateBounded<FeedFrame>(
         new BoundedChannelOptions(Capacity) { FullMode = BoundedChannelFullMode.DropOldest, SingleReader = true });
 
-    /// <summary>The number of waiting frames.</summary>
+    /// <summary>The number of queued frames that the client has not read yet.</summary>
     public int Waiting => _frames.Reader.Count;
 
     /// <summary>Adds a frame. Never waits.</summary>
@@ -203,7 +203,7 @@ internal sealed class FeedClient
 /// Limits the number of clients that are connected to a node at once. All feeds of the node share one limit, because
 /// they use the same resources. Thread-safe.
 /// </summary>
-/// <param name="maxClients">The maximum.</param>
+/// <param name="maxClients">The maximum number of clients that may be connected at once.</param>
 internal sealed class ClientLimit(int maxClients)
 {
     /// <summary>The maximum number of clients of one node.</summary>
@@ -211,7 +211,7 @@ internal sealed class ClientLimit(int maxClients)
 
     private int _free = maxClients;
 
-    /// <summary>Acquires a slot. Returns false if no slot is free.</summary>
+    /// <summary>Acquires a slot for one more client. Returns false if the client limit is reached.</summary>
     public bool TryAcquire()
     {
         if (Interlocked.Decrement(ref _free) >= 0)
@@ -220,6 +220,6 @@ internal sealed class ClientLimit(int maxClients)
         return false;
     }
 
-    /// <summary>Releases a slot.</summary>
+    /// <summary>Releases the slot of a client that has disconnected.</summary>
     public void Release() => Interlocked.Increment(ref _free);
 }

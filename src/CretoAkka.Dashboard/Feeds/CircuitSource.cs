@@ -21,7 +21,7 @@ internal sealed class CircuitSource(
     /// <summary>The name of the node.</summary>
     public string Node => Find()?.Self.Value ?? options.Node ?? _last?.Self.Value ?? "";
 
-    /// <summary>The access rights, and the nodes that the page shows.</summary>
+    /// <summary>The settings of the page: those in the host's options, or else those of the circuits.</summary>
     public DashboardSettings Settings =>
         options.Settings ?? (Find() ?? _last)?.Settings.Dashboard ?? DashboardSettings.ReadOnly;
 

@@ -3,12 +3,12 @@ using System.Collections.Concurrent;
 namespace CretoAkka.Dashboard.Feeds;
 
 /// <summary>One instance of circuits that the page can show, with the feed of its state.</summary>
-/// <param name="Source">The circuits.</param>
-/// <param name="Feed">Sends their state to clients.</param>
+/// <param name="Source">Finds the circuits and reads their state.</param>
+/// <param name="Feed">Streams the state of the circuits to the connected clients.</param>
 internal sealed record CircuitView(CircuitSource Source, CircuitFeed Feed);
 
 /// <summary>
-/// Holds a view of the circuits that the host has chosen, and of each named instance in the same actor system.
+/// Holds a view of the circuits that the page shows by default, and of each named instance in the same actor system.
 /// Thread-safe.
 /// </summary>
 internal sealed class CircuitViews : IDisposable
@@ -33,7 +33,9 @@ internal sealed class CircuitViews : IDisposable
     public CircuitView Main { get; }
 
     /// <summary>Returns the view of an instance, or null if there is no such instance.</summary>
-    /// <param name="instance">The name of the instance. Null selects the circuits that the host has chosen.</param>
+    /// <param name="instance">
+    /// The name of the instance. Null selects the circuits that the page shows by default.
+    /// </param>
     public CircuitView? Of(string? instance)
     {
         if (instance is null)

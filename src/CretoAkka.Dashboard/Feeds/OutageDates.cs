@@ -51,8 +51,9 @@ internal sealed class OutageDates(TimeProvider time)
     }
 
     /// <summary>
-    /// Like <see cref="End"/>, but only if the peer was suspected rather than cut off. The caller has to poll for this,
-    /// because no event announces the end of a suspicion.
+    /// Marks a peer's last outage as over and returns it, if the peer was only suspected and not cut off. Otherwise, or
+    /// if the outage was already marked, returns null. The caller has to poll, because no event announces the end of a
+    /// suspicion.
     /// </summary>
     public DatedOutage? EndSuspicion(PeerId peer) =>
         _last.TryGetValue(peer, out var last) && last.IsSuspected ? End(peer) : null;
@@ -65,7 +66,7 @@ internal sealed class OutageDates(TimeProvider time)
             ? last.Begins[0]
             : null;
 
-    /// <summary>Removes all peers except the given ones.</summary>
+    /// <summary>Forgets the outages of all peers except the given ones.</summary>
     public void Retain(IEnumerable<PeerId> peers)
     {
         foreach (var gone in _last.Keys.Except(peers))
@@ -91,7 +92,7 @@ internal sealed class OutageDates(TimeProvider time)
 }
 
 /// <summary>An outage of a peer, with its wall-clock start time. Immutable.</summary>
-/// <param name="Number">The circuit's number for this outage.</param>
+/// <param name="Number">The sequence number of this outage among the outages of its circuit.</param>
 /// <param name="Since">When the outage began.</param>
 /// <param name="FailedProbes">How many probes have failed during the outage.</param>
 /// <param name="Begins">The start times of the peer's latest outages, oldest first and including this outage.</param>

@@ -7,7 +7,7 @@ namespace CretoAkka.Dashboard.Feeds;
 /// </summary>
 internal sealed class RecentActivity(TimeProvider time)
 {
-    /// <summary>The time between two readings.</summary>
+    /// <summary>How often the peers' counters are sampled.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan Window = TimeSpan.FromMinutes(1);
@@ -16,7 +16,7 @@ internal sealed class RecentActivity(TimeProvider time)
     private readonly long _origin = time.GetTimestamp();
     private readonly Dictionary<PeerId, Queue<Reading>> _readings = [];
 
-    /// <summary>Samples the counters of the given peers, and removes all other peers.</summary>
+    /// <summary>Samples the counters of the given peers, and discards the samples of all other peers.</summary>
     public void Sample(IReadOnlyCollection<PeerReport> peers)
     {
         var now = time.GetElapsedTime(_origin);
@@ -66,7 +66,8 @@ internal sealed class RecentActivity(TimeProvider time)
             peer.Messages.Ledger.Delivered,
             peer.Messages.Ledger.Overflowed);
 
-        // Counters restart at 0 when the node restarts, or when the peer is removed and added again.
+        // Returns false if the counters have restarted since the earlier reading. They restart at 0 when the node
+        // restarts, or when the peer is removed and added again.
         public bool Continues(in Reading before) =>
             Successes >= before.Successes && Failures >= before.Failures && Delivered >= before.Delivered;
 

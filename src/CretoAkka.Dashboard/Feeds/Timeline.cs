@@ -39,7 +39,8 @@ internal sealed class Timeline(TimeProvider time)
     public RecentActivity Recent { get; } = new(time);
 
     /// <summary>
-    /// Returns the latest evidence against a peer, or null if the timeline has recorded no evidence against the peer.
+    /// Returns the kind of the latest evidence against a peer, or null if the timeline has recorded no evidence against
+    /// the peer.
     /// </summary>
     public EvidenceKind? EvidenceAgainst(PeerId peer) =>
         _evidence.TryGetValue(peer, out var kind) ? kind : null;
@@ -128,13 +129,13 @@ internal sealed class Timelines(TimeProvider time)
     private readonly ConcurrentDictionary<string, Timeline> _others = new(StringComparer.Ordinal);
     private volatile string _main = "";
 
-    /// <summary>The timeline of the circuits that the host has chosen.</summary>
+    /// <summary>The timeline of the circuits that the page shows by default.</summary>
     public Timeline Main { get; } = new(time);
 
-    /// <summary>Sets the instance name of the main circuits.</summary>
+    /// <summary>Sets which instance of circuits records its events in the <c>Main</c> timeline.</summary>
     public void SetMainInstance(string instance) => _main = instance;
 
-    /// <summary>Returns whether the main circuits have this instance name.</summary>
+    /// <summary>Returns whether the given instance records its events in the <c>Main</c> timeline.</summary>
     public bool IsMain(string instance) => instance == _main;
 
     /// <summary>
@@ -158,7 +159,7 @@ internal sealed class Timelines(TimeProvider time)
 internal static class Entries
 {
     /// <summary>
-    /// Returns the entry for an event, or null if the event is not shown because it duplicates another event.
+    /// Returns the entry for an event, or null if the event is of a kind that the timeline does not show.
     /// </summary>
     public static EntryJson? Of(object message) => message switch
     {

@@ -7,11 +7,11 @@ namespace CretoAkka.Dashboard.Feeds;
 internal static class Troubles
 {
     /// <summary>Returns the peer's problem, or null if the peer is healthy.</summary>
-    /// <param name="peer">The report on the peer.</param>
+    /// <param name="peer">The current state and statistics of the peer's circuit.</param>
     /// <param name="evidence">The peer's proven fault, or null if there is no evidence against the peer.</param>
     /// <param name="recent">The peer's activity over the last minute, or null if it is not known.</param>
     /// <param name="dates">Provides the start times of the peer's outages.</param>
-    /// <param name="runbook">Where the runbook is.</param>
+    /// <param name="runbook">The URL or path of the runbook, used for the link to the alert's section.</param>
     public static TroubleJson? Of(
         PeerReport peer, string? evidence, RecentActivityJson? recent, OutageDates dates, string runbook)
     {

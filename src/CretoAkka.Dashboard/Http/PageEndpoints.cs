@@ -19,10 +19,11 @@ internal sealed class PageEndpoints
         (_fromPageToApi, _views) = (fromPageToApi, views);
 
     /// <summary>Maps the endpoints.</summary>
-    /// <param name="routes">Where to map them.</param>
+    /// <param name="routes">The route group to which the endpoints are added.</param>
     /// <param name="path">The path of the page, with a leading slash.</param>
     /// <param name="hasOwnApi">
-    /// Whether the page uses the API below its own path, instead of the host's shared API.
+    /// Whether the page uses the API below its own path, instead of <c>/api/circuits</c>, which serves the host's first
+    /// page.
     /// </param>
     /// <param name="views">The circuits to show.</param>
     public static void Map(IEndpointRouteBuilder routes, string path, bool hasOwnApi, CircuitViews views)
@@ -92,10 +93,10 @@ internal static class PageFiles
     private const string Prefix = "page/";
     private const string IndexName = "index.html";
 
-    /// <summary>The page itself. <c>{page}</c> and <c>{api}</c> are placeholders for links.</summary>
+    /// <summary>The HTML of the page, with the placeholders <c>{page}</c> and <c>{api}</c> for links.</summary>
     public static string Index { get; } = Encoding.UTF8.GetString(Read(Prefix + IndexName));
 
-    /// <summary>All other files.</summary>
+    /// <summary>All files of the page except its HTML, which is in <c>Index</c>.</summary>
     public static ImmutableArray<PageFile> All { get; } =
     [
         .. typeof(PageFiles).Assembly.GetManifestResourceNames()

@@ -34,7 +34,7 @@ internal static class Responses
 
 /// <summary>
 /// Finds the circuits that a request selects with <c>?instance=name</c>. A request without that parameter gets the
-/// circuits that the host has chosen.
+/// circuits that the page shows by default.
 /// </summary>
 internal static class RequestedInstance
 {
@@ -44,7 +44,7 @@ internal static class RequestedInstance
     public static CircuitView? Of(HttpContext context, CircuitViews views) =>
         views.Of(context.Request.Query.TryGetValue(Parameter, out var requested) ? requested.ToString() : null);
 
-    /// <summary>Responds that there is no such instance.</summary>
+    /// <summary>Responds that the instance named in <c>?instance=name</c> does not exist.</summary>
     public static Task RefuseAsync(HttpContext context) => Responses.WriteTextAsync(
         context,
         StatusCodes.Status404NotFound,

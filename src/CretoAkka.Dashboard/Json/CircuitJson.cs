@@ -72,7 +72,7 @@ internal sealed record CircuitJson
     public required double? RetryAfter { get; init; }
 
     /// <summary>
-    /// The time until the circuit changes without any event: it becomes half-open, or a forced mode ends.
+    /// The seconds until the circuit changes by itself, because it becomes half-open or a forced mode ends.
     /// </summary>
     public required double? ChangesIn { get; init; }
 

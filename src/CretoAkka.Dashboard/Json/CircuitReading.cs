@@ -5,7 +5,7 @@ namespace CretoAkka.Dashboard.Json;
 /// <summary>Converts the report of a peer to JSON.</summary>
 internal static class CircuitReading
 {
-    /// <param name="report">The report.</param>
+    /// <param name="report">The current state and statistics of the peer's circuit.</param>
     /// <param name="members">The membership, or null if no members are declared.</param>
     /// <param name="evidence">The peer's proven fault, or null if there is no evidence against the peer.</param>
     public static CircuitJson Read(PeerReport report, Membership? members, string? evidence)

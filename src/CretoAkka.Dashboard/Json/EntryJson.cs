@@ -34,16 +34,16 @@ internal static class EntryKind
 /// <summary>An entry of the timeline, as JSON.</summary>
 internal sealed record EntryJson
 {
-    /// <summary>The number of the entry, from 1.</summary>
+    /// <summary>The sequence number of the entry in its timeline, starting at 1.</summary>
     public long Number { get; init; }
 
-    /// <summary>The time, by the wall clock of the node.</summary>
+    /// <summary>When the entry was added, by the wall clock of the node.</summary>
     public DateTimeOffset Time { get; init; }
 
     /// <summary>The kind, one of <see cref="EntryKind"/>.</summary>
     public required string Kind { get; init; }
 
-    /// <summary>The peer, or null if the entry concerns the whole membership.</summary>
+    /// <summary>The peer that the entry concerns, or null if the entry concerns the whole membership.</summary>
     public string? Peer { get; init; }
 
     /// <summary>The event in one word: the new state, or the name of the command.</summary>
@@ -61,10 +61,10 @@ internal sealed record EntryJson
     /// </summary>
     public DateTimeOffset? Since { get; init; }
 
-    /// <summary>How many probes had failed in the entry's outage.</summary>
+    /// <summary>How many probes had failed so far in the outage that the entry belongs to.</summary>
     public long FailedProbes { get; init; }
 
-    /// <summary>The address that a command came from.</summary>
+    /// <summary>The address of the client that sent the command. Null if the entry is not a command.</summary>
     public string? From { get; init; }
 
     /// <summary>Whether an operator command caused the event.</summary>

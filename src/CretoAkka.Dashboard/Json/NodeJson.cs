@@ -26,17 +26,19 @@ internal sealed record NodeJson(
 }
 
 /// <summary>The membership and the isolation budget, as JSON. The values are weights.</summary>
-/// <param name="Epoch">The number of the membership.</param>
+/// <param name="Epoch">The version number of the membership. A later membership has a higher number.</param>
 /// <param name="Total">The weight of all members, n.</param>
 /// <param name="Faulty">The weight of faulty members that the protocol tolerates, f.</param>
 /// <param name="Quorum">The weight of a quorum, Q.</param>
 /// <param name="Reached">The total weight of this node and the members that it can reach.</param>
-/// <param name="Cut">The weight that is cut off now.</param>
-/// <param name="Limit">The weight that may be cut off.</param>
-/// <param name="Margin">The weight that may still be cut off. Negative if an operator overrode the limit.</param>
+/// <param name="Cut">The total weight of the members that this node has cut off.</param>
+/// <param name="Limit">The isolation budget: the total weight that may be cut off at once.</param>
+/// <param name="Margin">The unused part of the isolation budget. Negative if an operator overrode the limit.</param>
 /// <param name="LocalIsolation">Whether this node itself seems to be isolated.</param>
 /// <param name="Refusals">How often a circuit was not allowed to open.</param>
-/// <param name="Evictions">How often a circuit had to close to make room for a worse peer.</param>
+/// <param name="Evictions">
+/// How often a circuit had to close, to give its slot in the isolation budget to a peer that fails more.
+/// </param>
 internal sealed record QuorumJson(
     long Epoch,
     long Total,
@@ -50,7 +52,7 @@ internal sealed record QuorumJson(
     long Refusals,
     long Evictions)
 {
-    /// <summary>The alert that matches the state, or null if no alert applies.</summary>
+    /// <summary>The name of the alert <c>QuorumAtRisk</c> while the quorum is at risk; otherwise null.</summary>
     public required string? Alert { get; init; }
 
     /// <summary>The link to the alert's section of the runbook, or null if no alert applies.</summary>
@@ -61,7 +63,7 @@ internal sealed record QuorumJson(
     /// <param name="isAnySuspected">
     /// Whether any peer is failing while the isolation budget keeps its circuit closed.
     /// </param>
-    /// <param name="runbook">Where the runbook is.</param>
+    /// <param name="runbook">The URL or path of the runbook, used for the link to the alert's section.</param>
     public static QuorumJson? Of(QuorumStats stats, bool isAnySuspected, string runbook)
     {
         if (stats.Membership is not { } members)

@@ -15,7 +15,7 @@ internal sealed record TroubleJson
     /// <summary>How many times the circuit has been half-open and opened again since the problem began.</summary>
     public required long FailedProbes { get; init; }
 
-    /// <summary>The alert that matches this trouble.</summary>
+    /// <summary>The name of the alert that matches the peer's problem.</summary>
     public required string Alert { get; init; }
 
     /// <summary>The link to the alert's section of the runbook.</summary>
@@ -23,7 +23,9 @@ internal sealed record TroubleJson
 }
 
 /// <summary>A peer's activity over the last minute, as JSON.</summary>
-/// <param name="Seconds">The length of the period: less than a minute if the node or peer is new.</param>
+/// <param name="Seconds">
+/// The number of seconds that these values cover: less than a minute if the node or peer is new.
+/// </param>
 /// <param name="Successes">The number of successes.</param>
 /// <param name="Failures">The number of failures.</param>
 /// <param name="SuccessRate">
@@ -39,7 +41,7 @@ internal sealed record RecentActivityJson(
     double MessagesPerSecond,
     long Overflowed);
 
-/// <summary>The alerts, each with a section of the same name in the runbook.</summary>
+/// <summary>The names of the alerts, each with a section of the same name in the runbook.</summary>
 internal static class Alerts
 {
     public const string CircuitOpen = nameof(CircuitOpen);

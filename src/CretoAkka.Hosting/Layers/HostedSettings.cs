@@ -24,7 +24,7 @@ internal sealed class HostedSettings : Setup
     /// <summary>Whether the circuits start with the actor system.</summary>
     public bool StartsCircuits { get; set; }
 
-    /// <summary>Returns the builder's instance, and creates it on the first call.</summary>
+    /// <summary>Returns the <c>HostedSettings</c> stored in the builder, and creates them on the first call.</summary>
     public static HostedSettings Of(AkkaConfigurationBuilder builder)
     {
         if (builder.Setups.OfType<HostedSettings>().SingleOrDefault() is { } known)

@@ -16,7 +16,8 @@ internal static class OptionsLayer
     private const string Source = "the options";
 
     /// <summary>
-    /// Overlays the options that are set on a configuration. The root section is added even if no option is set.
+    /// Returns the configuration <paramref name="below"/>, overridden by every option that has a value. The root
+    /// section is added even if no option is set.
     /// </summary>
     public static CretoConfiguration Over(CretoConfiguration below, string root, CretoOptions options) =>
         Values(root, options).Prepend((root, null)).Aggregate(below, static (whole, v) => v.Value is { } value
@@ -72,7 +73,7 @@ internal static class Key
         return word.ToString();
     }
 
-    /// <summary>Quotes a name, which may contain any characters, as one segment.</summary>
+    /// <summary>Quotes a name, which may contain any characters, as one segment of a HOCON key.</summary>
     public static string Quote(string name) =>
         $"\"{JsonEncodedText.Encode(name, JavaScriptEncoder.UnsafeRelaxedJsonEscaping)}\"";
 }
@@ -87,7 +88,10 @@ internal static class SectionLayer
     // the root.
     private static readonly string[] NameSections = ["instances", "circuit-breaker.peers", "quorum.members"];
 
-    /// <summary>Overlays the values of a section on a configuration. An absent section adds nothing.</summary>
+    /// <summary>
+    /// Returns the configuration <paramref name="below"/>, overridden by the values of a .NET section. An absent
+    /// section adds nothing.
+    /// </summary>
     public static CretoConfiguration Over(CretoConfiguration below, string root, IConfiguration section) =>
         Values(root, inside: "", section).Aggregate(
             below, static (whole, v) => whole.WithValue(v.Key, v.Value, $"configuration {v.Path}"));
