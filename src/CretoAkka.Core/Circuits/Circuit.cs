@@ -37,7 +37,7 @@ public sealed record Circuit
     private Circuit() { }
 
     /// <summary>Creates a closed circuit without any history.</summary>
-    /// <param name="policy">Contains the mode to start in.</param>
+    /// <param name="policy">The settings. The circuit starts in their <c>Mode</c>.</param>
     /// <param name="seed">
     /// Determines the random part of the open periods. Give each circuit a different seed, so that circuits which open
     /// together do not all probe at the same moment.
@@ -102,9 +102,9 @@ public sealed record Circuit
     public TimeSpan? Deadline { get; private set; }
 
     /// <summary>
-    /// The number of earlier trips that lengthen the next open period. The exponent stops growing once the period has
-    /// reached its maximum. While the circuit is closed, the exponent decreases by one each time that
-    /// <c>OpenTimeout</c> passes without a failure. This property shows the decrease only after the next failure or
+    /// The number of earlier trips (openings of the circuit) that lengthen the next open period. This number stops
+    /// growing once the period has reached its maximum. While the circuit is closed, it decreases by one each time that
+    /// <c>OpenTimeout</c> passes without a failure, but the decrease is visible here only after the next failure or
     /// transition.
     /// </summary>
     public int BackoffExponent { get; private set; }
@@ -141,7 +141,8 @@ public sealed record Circuit
     private TimeSpan GenerationBegan { get; init; }
 
     /// <summary>
-    /// Whether every use is admitted without being counted as a probe. True while the circuit is closed.
+    /// Whether every call is admitted, without the limit on probes that a half-open circuit has. True while the circuit
+    /// is closed.
     /// </summary>
     public bool AdmitsFreely => State == CircuitState.Closed;
 
@@ -300,7 +301,8 @@ public sealed record Circuit
         QuietSince = now,
     };
 
-    // Simulates the open period of an observed trip, so that no further trip is announced before that period ends.
+    // In ObserveOnly mode, simulates the period for which the circuit would now be open, so that no further trip is
+    // announced before that period ends.
     private Circuit AfterObserved(TimeSpan now, CircuitPolicy policy) => this with
     {
         QuietSince = SaturatingAdd(
@@ -480,7 +482,10 @@ public sealed record Circuit
     /// Whether the isolation budget allows the circuit to open. If false, a circuit that was open stays closed and the
     /// peer is suspected.
     /// </param>
-    /// <returns>The same object if this circuit is not closed, or not in <see cref="CircuitMode.Automatic"/>.</returns>
+    /// <returns>
+    /// The circuit with the restored history. The same object if this circuit is not closed, or not in
+    /// <see cref="CircuitMode.Automatic"/>.
+    /// </returns>
     public Circuit Recall(Circuit before, TimeSpan now, CircuitPolicy policy, bool mayOpen)
     {
         if (this is not { State: CircuitState.Closed, Mode: CircuitMode.Automatic })
@@ -683,7 +688,9 @@ public readonly record struct FailureRuns(int Calls, int Session, int Bulk = 0)
         _ => Calls,
     };
 
-    /// <summary>Adds one failure to a source. The number stops at <see cref="int.MaxValue"/>.</summary>
+    /// <summary>
+    /// Returns a copy in which one source has one more consecutive failure, up to <see cref="int.MaxValue"/>.
+    /// </summary>
     /// <param name="source">The source that failed.</param>
     public FailureRuns Extend(OutcomeSource source) => source switch
     {
@@ -692,7 +699,7 @@ public readonly record struct FailureRuns(int Calls, int Session, int Bulk = 0)
         _ => this with { Calls = SaturatingIncrement(Calls) },
     };
 
-    /// <summary>Sets the number of one source back to 0.</summary>
+    /// <summary>Returns a copy in which one source has no consecutive failures.</summary>
     /// <param name="source">The source that succeeded.</param>
     public FailureRuns End(OutcomeSource source) => source switch
     {

@@ -39,7 +39,10 @@ public readonly record struct CircuitInput
     public static CircuitInput Admit(TimeSpan timeoutInForce) => Admit(timeoutInForce, OutcomeSource.Calls);
 
     /// <summary>A call or a ping asks for permission to use the peer.</summary>
-    /// <param name="timeoutInForce">As in <see cref="Admit(TimeSpan)"/>.</param>
+    /// <param name="timeoutInForce">
+    /// How long the call or ping may take. The timeout of the first probe determines how long the circuit may stay
+    /// half-open.
+    /// </param>
     /// <param name="source">The source that will report the outcome.</param>
     public static CircuitInput Admit(TimeSpan timeoutInForce, OutcomeSource source) =>
         new() { Kind = What.Admit, Time = timeoutInForce, Source = source };
@@ -102,7 +105,9 @@ public readonly record struct CircuitInput
     /// earlier generation.
     /// </summary>
     /// <param name="startedAt">When the work began, on the circuit's clock. Null means now.</param>
-    /// <param name="rateExceeded">As in <see cref="Fail"/>.</param>
+    /// <param name="rateExceeded">
+    /// Whether the failure rate, including this failure, has reached the threshold that opens the circuit.
+    /// </param>
     /// <param name="cause">The kind of failure.</param>
     public static CircuitInput ReportFailure(
         TimeSpan? startedAt = null,
@@ -237,12 +242,10 @@ public enum FailureCause
     /// <summary>The operation had no outcome when its deadline passed.</summary>
     Timeout,
 
-    /// <summary>The peer did not acknowledge a marker of the session in time.</summary>
+    /// <summary>The peer did not acknowledge the messages of its session in time.</summary>
     Unacknowledged,
 
-    /// <summary>
-    /// The peer acknowledged a marker of the session, but too many of the messages sent before it were missing.
-    /// </summary>
+    /// <summary>The peer's acknowledgement showed that too many messages of its session were lost.</summary>
     Loss,
 
     /// <summary>The application reported the failure.</summary>

@@ -6,19 +6,24 @@ public sealed record CircuitPolicy
     /// <summary>The default settings.</summary>
     public static readonly CircuitPolicy Default = new();
 
-    /// <summary>The number of consecutive failures of one source that opens a closed circuit. At least 1.</summary>
+    /// <summary>
+    /// The number of consecutive failures that opens a closed circuit. Failures of calls and failures of the session
+    /// are counted separately. At least 1.
+    /// </summary>
     public int FailureThreshold { get; init; } = 5;
 
     /// <summary>How long a circuit stays open before it becomes half-open. Longer than zero.</summary>
     public TimeSpan OpenTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>The number of probes that a half-open circuit admits at the same time. At least 1.</summary>
+    /// <summary>
+    /// The number of probes (trial calls or pings) that a half-open circuit admits at the same time. At least 1.
+    /// </summary>
     public int HalfOpenMaxCalls { get; init; } = 3;
 
     /// <summary>The number of successes that closes a half-open circuit. At least 1.</summary>
     public int SuccessThreshold { get; init; } = 2;
 
-    /// <summary>How the open period grows from trip to trip. By default it does not grow.</summary>
+    /// <summary>How the open period grows when the circuit opens repeatedly. By default it does not grow.</summary>
     public BackoffPolicy Backoff { get; init; } = BackoffPolicy.None;
 
     /// <summary>
@@ -27,20 +32,21 @@ public sealed record CircuitPolicy
     public CircuitMode Mode { get; init; } = CircuitMode.Automatic;
 }
 
-/// <summary>How the open period grows from trip to trip.</summary>
+/// <summary>How the open period grows when a circuit opens repeatedly.</summary>
 /// <param name="Factor">
-/// The factor by which each further trip multiplies the period. At least 1; with 1 the period does not grow.
+/// The factor by which the open period is multiplied each time that the circuit opens again. At least 1; with 1 the
+/// period does not grow.
 /// </param>
 /// <param name="Maximum">
-/// The upper limit of the period. A limit below the base period is raised to the base period.
+/// The upper limit of the open period. A limit below the circuit's <c>OpenTimeout</c> is raised to that timeout.
 /// </param>
 /// <param name="Jitter">The largest fraction of a period that is subtracted at random. From 0 to less than 1.</param>
 public sealed record BackoffPolicy(double Factor, TimeSpan Maximum, double Jitter)
 {
-    /// <summary>No back-off: every period is as long as the base period.</summary>
+    /// <summary>No back-off: every open period is as long as the first.</summary>
     public static readonly BackoffPolicy None = new(1, TimeSpan.MaxValue, 0);
 
-    /// <summary>Whether the period grows from trip to trip.</summary>
+    /// <summary>Whether the open period grows when the circuit opens repeatedly.</summary>
     public bool Grows => Factor > 1;
 
     /// <summary>
@@ -48,7 +54,7 @@ public sealed record BackoffPolicy(double Factor, TimeSpan Maximum, double Jitte
     /// minus the random part.
     /// </summary>
     /// <param name="basePeriod">The length of the first period.</param>
-    /// <param name="exponent">The number of earlier trips that still count.</param>
+    /// <param name="exponent">The number of earlier openings of the circuit that lengthen this period.</param>
     /// <param name="seed">Determines the random part: the same seed gives the same length.</param>
     public TimeSpan Period(TimeSpan basePeriod, int exponent, ulong seed)
     {

@@ -36,11 +36,12 @@ public readonly record struct CircuitStats
     public long Neutral { get; init; }
 
     /// <summary>
-    /// The number of outcomes that came too late to count, because they belong to an earlier generation.
+    /// The number of outcomes that came too late to count, for example because the circuit changed its state while the
+    /// call was running.
     /// </summary>
     public long Stale { get; init; }
 
-    /// <summary>The number of uses that the circuit rejected.</summary>
+    /// <summary>The number of times that the circuit refused permission to use the peer.</summary>
     public long Rejected { get; init; }
 
     /// <summary>The number of times that the circuit opened.</summary>
@@ -49,7 +50,7 @@ public readonly record struct CircuitStats
     /// <summary>The current number of consecutive failures, see <see cref="FailureRuns.Longest"/>.</summary>
     public int ConsecutiveFailures { get; init; }
 
-    /// <summary>The number of probes that have no outcome yet.</summary>
+    /// <summary>The number of probes (trial calls or pings) of a half-open circuit that have no outcome yet.</summary>
     public int ProbesInFlight { get; init; }
 
     /// <summary>The number of successes that count toward closing a half-open circuit.</summary>
@@ -129,7 +130,9 @@ public enum TransitionCause
     /// <summary>Open to half-open: the open period ended.</summary>
     OpenExpired,
 
-    /// <summary>Open to half-open: the peer answered a ping, or a hint says that it may be back.</summary>
+    /// <summary>
+    /// Open to half-open: the peer answered a ping, or there is another sign that the peer may be back.
+    /// </summary>
     PeerAnswered,
 
     /// <summary>Half-open to closed: enough probes succeeded.</summary>

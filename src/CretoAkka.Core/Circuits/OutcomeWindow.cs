@@ -25,7 +25,8 @@ public sealed record FailureRateRule(double FailureRate, int MinimumOutcomes, in
 /// </summary>
 /// <param name="Duration">The threshold at which a call counts as slow.</param>
 /// <param name="Rate">
-/// The share of slow calls that opens the circuit. This rule counts slow calls as its failures.
+/// The share of slow calls that opens the circuit, given as a failure-rate rule in which each slow call counts as a
+/// failure.
 /// </param>
 public sealed record SlowCallRule(TimeSpan Duration, FailureRateRule Rate);
 

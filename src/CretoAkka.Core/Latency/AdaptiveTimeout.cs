@@ -23,7 +23,8 @@ public static class AdaptiveTimeout
     /// <param name="window">The latest latencies of the peer.</param>
     /// <param name="policy">The settings.</param>
     /// <returns>
-    /// The base timeout if there are fewer samples than <see cref="AdaptiveTimeoutPolicy.MinSamples"/>.
+    /// The suggested timeout, or the base timeout if there are fewer samples than
+    /// <see cref="AdaptiveTimeoutPolicy.MinSamples"/>.
     /// </returns>
     public static TimeSpan Of(LatencyWindow window, AdaptiveTimeoutPolicy policy)
     {
@@ -95,7 +96,9 @@ public sealed record AdaptiveTimeoutPolicy
     /// </summary>
     public double Percentile { get; init; } = 99;
 
-    /// <summary>The factor by which that latency is multiplied. At least 1.</summary>
+    /// <summary>
+    /// The factor by which the latency at <c>Percentile</c> is multiplied to get the timeout. At least 1.
+    /// </summary>
     public double Multiplier { get; init; } = 2;
 
     /// <summary>The shortest timeout.</summary>
@@ -104,7 +107,7 @@ public sealed record AdaptiveTimeoutPolicy
     /// <summary>The longest timeout.</summary>
     public TimeSpan MaxTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>The number of latest samples that count. From 1 to 65,536.</summary>
+    /// <summary>The number of latest latency samples from which the timeout is calculated. From 1 to 65,536.</summary>
     public int MaxSamples { get; init; } = 100;
 
     /// <summary>The number of samples that are needed to calculate a timeout. At least 1.</summary>
@@ -152,8 +155,8 @@ public sealed class PeerTimeout
     }
 
     /// <summary>
-    /// The samples of the peer's current incarnation. Treat the window as read-only, and add samples with
-    /// <see cref="Record"/>.
+    /// The latency samples since the peer last restarted or recovered from an outage. Treat the window as read-only,
+    /// and add samples with <see cref="Record"/>.
     /// </summary>
     public LatencyWindow Window { get; private set; }
 
@@ -161,8 +164,8 @@ public sealed class PeerTimeout
     public TimeSpan InForce { get; private set; }
 
     /// <summary>
-    /// Whether the median timeout of all peers can affect this peer's timeout. False while the samples suggest at most
-    /// the base timeout, because the cap is never below the base timeout.
+    /// Whether the cap that is derived from the median timeout of all peers can shorten this peer's timeout. False
+    /// while the samples suggest at most the base timeout, because the cap is never below the base timeout.
     /// </summary>
     public bool DependsOnMedian => UncappedTimeout > _policy.BaseTimeout;
 

@@ -33,7 +33,7 @@ public static class HealthScore
     /// not-a-number counts as 0.
     /// </param>
     /// <param name="outcomes">
-    /// The number of outcomes from which that share was calculated. Negative numbers count as 0.
+    /// The number of outcomes from which <c>successRate</c> was calculated. Negative numbers count as 0.
     /// </param>
     /// <param name="latency">A typical latency of the peer. Null if no latency was measured.</param>
     /// <param name="reference">The latency to compare with: the median of all peers, or the base timeout.</param>

@@ -41,7 +41,9 @@ internal sealed class ClassQueue<TItem>(
 
     public long Bytes => _bytes;
 
-    /// <summary>The bytes that count toward the limits: the waiting messages plus their overhead.</summary>
+    /// <summary>
+    /// The size that counts toward the byte limits: the bytes of the waiting messages, plus a fixed overhead for each.
+    /// </summary>
     public long Footprint => _bytes + ((long)Waiting * outbound.MessageOverhead);
 
     /// <summary>Whether <see cref="QueuePolicy.MaxCount"/> applies.</summary>
@@ -173,7 +175,7 @@ internal sealed class ClassQueue<TItem>(
     /// no key, only the other unreserved messages without a key are dropped before it.
     /// </param>
     /// <returns>Null if the queue is empty or holds only reserved messages.</returns>
-    // FirstUnkeyed need not skip `spared`: a new message comes last, so it is first only if no other lacks a key.
+    // FirstUnkeyed need not skip `spared`: a new message is last, so it is first only if all other messages have keys.
     public Pending<TItem>? FirstToDrop(Pending<TItem>? spared = null) =>
         FirstUnkeyed ?? Oldest(_keyed, spared) ?? _keyed.First?.Value;
 

@@ -10,7 +10,9 @@ namespace CretoAkka.Core.Queues;
 /// The limit ends once as many messages have been sent as were waiting when the circuit closed, so it does not delay
 /// later traffic forever. Mutable and not thread-safe. The times passed in must never decrease.
 /// </remarks>
-/// <param name="perSecond">The number of messages per second. 0 means no limit after a short initial pause.</param>
+/// <param name="perSecond">
+/// The number of messages that may be sent per second. 0 means no limit after a short initial pause.
+/// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DrainPace(int perSecond)
 {

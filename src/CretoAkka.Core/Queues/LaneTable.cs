@@ -1,8 +1,8 @@
 namespace CretoAkka.Core.Queues;
 
 /// <summary>
-/// The lanes of a queue. A lane is a named group of messages that share a watermark. Lanes are added on first use, up
-/// to a limit.
+/// The lanes of a queue. A lane is a named group of messages that share a watermark: the instance number up to which
+/// the messages are obsolete. Lanes are added on first use, up to a limit.
 /// </summary>
 internal sealed class LaneTable<TItem>(int maxLanes, StepCount steps)
 {

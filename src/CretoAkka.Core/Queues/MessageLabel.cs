@@ -18,7 +18,9 @@ public readonly record struct MessageLabel
     /// </summary>
     public string? Key { get; init; }
 
-    /// <summary>The version of the <see cref="Key"/>. A higher number is newer.</summary>
+    /// <summary>
+    /// The message's version among the messages with the same <see cref="Key"/>. A higher number is newer.
+    /// </summary>
     public long Version { get; init; }
 
     /// <summary>

@@ -24,18 +24,20 @@ public sealed record OutboundPolicy
     public int MaxBulkBytes { get; init; } = 16 * 1024;
 
     /// <summary>
-    /// The number of lanes that a queue can store. At least 0. Lanes are added on first use and never removed.
+    /// The maximum number of lanes (named groups of messages that share a watermark) in a queue. At least 0. Lanes are
+    /// added on first use and never removed.
     /// </summary>
     public int MaxLanes { get; init; } = 16;
 
     /// <summary>
-    /// A class becomes busy when its waiting messages exceed this fraction of its count limit or byte limit. From 0 to
-    /// 1, and at least <see cref="CalmBelow"/>.
+    /// A message class becomes busy, which tells senders to slow down, when its waiting messages exceed this fraction
+    /// of its count limit or byte limit. From 0 to 1, and at least <see cref="CalmBelow"/>.
     /// </summary>
     public double BusyAbove { get; init; } = 0.75;
 
     /// <summary>
-    /// A class stops being busy when its waiting messages fall to this fraction of both limits. From 0 to 1.
+    /// A message class stops being busy when its waiting messages fall to this fraction of both its count limit and its
+    /// byte limit. From 0 to 1.
     /// </summary>
     public double CalmBelow { get; init; } = 0.5;
 

@@ -18,7 +18,6 @@ namespace CretoAkka.Core.Queues;
 /// older version that is already in flight is not recalled. A message that is enqueued or requeued ends at once as
 /// superseded if the same version is waiting, or if a newer version is waiting, is in flight or was delivered. To bound
 /// memory, the queue remembers a delivered version only while another message with that key is waiting or in flight.
-/// only while another message with its key is waiting or in flight, so memory is bounded. Each class has its own keys.
 /// </para>
 /// <para>
 /// A waiting message is also dropped when the watermark of its lane reaches it, or when it expires. A full class drops
@@ -152,7 +151,7 @@ public sealed class OutboundQueue<TItem>
     /// </summary>
     /// <param name="item">The message.</param>
     /// <param name="bytes">The size in bytes. At least 0.</param>
-    /// <param name="label">The description of the message.</param>
+    /// <param name="label">The message's class, and its optional key, lane and expiry time.</param>
     /// <param name="now">The current monotonic time.</param>
     /// <returns>
     /// The accepted message and the messages that ended. A message that is larger than
@@ -260,7 +259,7 @@ public sealed class OutboundQueue<TItem>
     /// <summary>
     /// The first message that <see cref="TakeTrickle"/> would dequeue, or null if there is no such message.
     /// </summary>
-    // No check for versions is needed, because only the newest version of a key is ever waiting.
+    // Versions need not be compared here, because only the newest version of a key is ever waiting.
     public Pending<TItem>? TrickleHead => _critical.Head ?? _lanes.Lowest(MessageClass.Normal) ?? _normal.Head;
 
     /// <summary>
@@ -297,7 +296,10 @@ public sealed class OutboundQueue<TItem>
     /// Returns all messages in flight to the queue, because the peer's process has restarted and does not know them.
     /// </summary>
     /// <param name="now">The current monotonic time.</param>
-    /// <returns>The messages that were dropped, as in <see cref="Requeue"/>.</returns>
+    /// <returns>
+    /// The messages that were dropped instead, because they are superseded, have expired, have no retries left or do
+    /// not fit in the queue.
+    /// </returns>
     public IReadOnlyList<Ended<TItem>> RequeueAll(TimeSpan now)
     {
         List<Ended<TItem>>? ended = null;

@@ -55,7 +55,7 @@ public sealed class Pending<TItem>
     /// </summary>
     public TimeSpan? ExpiresAt => _details?.Label.ExpiresAt;
 
-    /// <summary>The description with which the message was enqueued.</summary>
+    /// <summary>The class, key, lane and expiry time with which the message was enqueued.</summary>
     public MessageLabel Label => _details?.Label ?? new() { Class = Class };
 
     /// <summary>The number of times that the message was requeued.</summary>
@@ -77,7 +77,10 @@ public sealed class Pending<TItem>
     /// </summary>
     internal bool IsSimple => _details is null;
 
-    /// <summary>The time at which the message expires while it waits.</summary>
+    /// <summary>
+    /// The time at which the message expires: the earlier of its own expiry time and the end of the queue's maximum
+    /// age.
+    /// </summary>
     internal TimeSpan DueAt { get; set; }
 
     /// <summary>

@@ -20,7 +20,9 @@ public readonly record struct PendingLedger
     /// <summary>The number of messages that were delivered to their target.</summary>
     public long Delivered { get; init; }
 
-    /// <summary>The number of messages that ended because a newer version or a watermark replaced them.</summary>
+    /// <summary>
+    /// The number of messages that were dropped because a newer version or a watermark made them obsolete.
+    /// </summary>
     public long Superseded { get; init; }
 
     /// <summary>The number of messages that expired.</summary>

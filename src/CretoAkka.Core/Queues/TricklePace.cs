@@ -27,10 +27,14 @@ namespace CretoAkka.Core.Queues;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TricklePace
 {
-    /// <summary>The size limit of a frame that uses a token, in bytes.</summary>
+    /// <summary>
+    /// The size limit in bytes of a frame (a batch of messages) that is sent while the token bucket is not empty.
+    /// </summary>
     public const int FrameBytes = 32 * 1024;
 
-    /// <summary>The size limit of a frame without a token, in bytes.</summary>
+    /// <summary>
+    /// The size limit in bytes of a frame (a batch of messages) that is sent while the token bucket is empty.
+    /// </summary>
     public const int ProbeBytes = 8 * 1024;
 
     private const int MaxTokens = 4;

@@ -20,11 +20,11 @@ public sealed class Charges
     /// <summary>The names of all charged peers.</summary>
     public IReadOnlyCollection<string> Peers => _peers;
 
-    /// <summary>Returns whether a peer is charged.</summary>
+    /// <summary>Returns whether a peer is charged, that is, proven faulty.</summary>
     /// <param name="peer">The name of the peer.</param>
     public bool Contains(string peer) => _peers.Contains(peer);
 
-    /// <summary>Charges a peer.</summary>
+    /// <summary>Returns a copy in which a peer is charged, that is, recorded as proven faulty.</summary>
     /// <param name="peer">The name of the peer.</param>
     /// <returns>The same object if the peer is already charged.</returns>
     public Charges Add(string peer) => Contains(peer) ? this : new(_peers.Add(peer));

@@ -27,7 +27,10 @@ internal sealed class IsolatedPeers
     /// <summary>All isolated peers, in no particular order.</summary>
     public IEnumerable<IsolationHolder> All => _all.Values;
 
-    /// <summary>The members whose circuits opened automatically, in the order in which they were isolated.</summary>
+    /// <summary>
+    /// The members whose circuits may be closed to make room, because they opened automatically. The member that has
+    /// been isolated longest comes first.
+    /// </summary>
     public IEnumerable<IsolationHolder> Evictable => _evictable;
 
     /// <summary>Looks up a peer.</summary>

@@ -80,7 +80,7 @@ public sealed class IsolationBudget
 
     /// <summary>Looks up an isolated peer.</summary>
     /// <param name="peer">The name of the peer.</param>
-    /// <param name="holder">How the peer is isolated.</param>
+    /// <param name="holder">Why and since when the peer is isolated.</param>
     /// <returns>False if the peer is not isolated.</returns>
     public bool TryGet(string peer, out IsolationHolder holder) => _isolated.TryGet(peer, out holder);
 
@@ -138,7 +138,7 @@ public sealed class IsolationBudget
         return true;
     }
 
-    /// <summary>Changes the rank of an isolated peer.</summary>
+    /// <summary>Changes the rank of an isolated peer, that is, the reason why it is isolated.</summary>
     /// <param name="peer">The name of the peer.</param>
     /// <param name="rank">The new rank.</param>
     /// <param name="now">The current monotonic time.</param>
@@ -253,7 +253,7 @@ public sealed class IsolationBudget
 /// <summary>A request to isolate a peer, as the argument of <see cref="IsolationBudget.Plan"/>.</summary>
 /// <param name="Peer">The name of the peer.</param>
 /// <param name="Rank">
-/// The reason: <see cref="IsolationRank.Open"/>, <see cref="IsolationRank.ForcedOpen"/> or
+/// The reason for isolating the peer: <see cref="IsolationRank.Open"/>, <see cref="IsolationRank.ForcedOpen"/> or
 /// <see cref="IsolationRank.Quarantined"/>.
 /// </param>
 /// <param name="Badness">
@@ -291,7 +291,9 @@ public readonly record struct IsolationHolder(
 /// <param name="Refusal">
 /// Why the peer may not be isolated, or <see cref="IsolationRefusal.None"/> if the request is granted.
 /// </param>
-/// <param name="Evictions">The circuits that must close first.</param>
+/// <param name="Evictions">
+/// The isolated peers whose circuits must close first, to make room for the requested peer.
+/// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct IsolationPlan(IsolationRefusal Refusal, IReadOnlyList<IsolationHolder> Evictions)
 {
@@ -308,10 +310,12 @@ public enum IsolationRank
     /// <summary>The peer's circuit opened automatically.</summary>
     Open,
 
-    /// <summary>An operator command holds the peer's circuit open. The peer is never evicted.</summary>
+    /// <summary>
+    /// An operator command holds the peer's circuit open. The circuit is never closed to make room for another.
+    /// </summary>
     ForcedOpen,
 
-    /// <summary>The peer is proven faulty. It is never evicted.</summary>
+    /// <summary>The peer is proven faulty. Its circuit is never closed to make room for another.</summary>
     Quarantined,
 }
 
@@ -322,12 +326,12 @@ public enum IsolationRefusal
     None,
 
     /// <summary>
-    /// The budget is used up, and evicting other peers would not free enough of it. Also returned for a request to
-    /// isolate this node itself.
+    /// The isolation budget is used up, and closing other circuits would not free enough of it. Also returned for a
+    /// request to isolate this node itself.
     /// </summary>
     BudgetSpent,
 
-    /// <summary>So many peers are silent that this node itself seems to be isolated.</summary>
+    /// <summary>So many peers are silent that this node itself seems to be cut off from the network.</summary>
     LocalIsolation,
 }
 
@@ -336,10 +340,13 @@ public enum IsolationRefusal
 /// The total weight that may be isolated at the same time. At least 0. Null means f, the faulty weight that the
 /// protocol tolerates. A larger value is capped, so that the remaining members always form a quorum.
 /// </param>
-/// <param name="Hold">How long a peer must have been isolated before another peer's trip can evict it.</param>
+/// <param name="Hold">
+/// How long a peer must have been isolated before its circuit may be closed to make room for another circuit that opens
+/// automatically.
+/// </param>
 /// <param name="Margin">
-/// How much worse a peer's <see cref="OutcomeAverage"/> must be than an isolated peer's in order to evict that peer.
-/// From 0 to 1.
+/// How much worse a failing peer's <see cref="OutcomeAverage"/> must be than an isolated peer's for the failing peer to
+/// take the isolated peer's place in the budget. From 0 to 1.
 /// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record IsolationPolicy(long? MaxOpen, TimeSpan Hold, double Margin = 0.2)

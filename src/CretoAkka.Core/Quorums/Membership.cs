@@ -77,7 +77,7 @@ public sealed class Membership
     /// apart, or closer if the last turn would otherwise come after more than 1.5 s. The first member waits too,
     /// because an answer that is already in transit may make its ping unnecessary.
     /// </remarks>
-    /// <param name="peer">The name of the peer.</param>
+    /// <param name="peer">The name of the peer to ping.</param>
     /// <returns>Zero if the peer is not a member.</returns>
     public TimeSpan TurnOf(string peer)
     {

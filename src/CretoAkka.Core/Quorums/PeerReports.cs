@@ -42,7 +42,7 @@ public sealed class PeerReports
         ReferenceEquals(membership, Membership) ? this : new(membership, None._reports);
 
     /// <summary>Records a report, which replaces its author's previous report.</summary>
-    /// <param name="author">The authenticated sender.</param>
+    /// <param name="author">The name of the authenticated member that sent the report.</param>
     /// <param name="failing">
     /// All peers whose circuits have opened on the author's node. Peers that the author reported earlier and that are
     /// missing here count as recovered.
@@ -50,7 +50,8 @@ public sealed class PeerReports
     /// <param name="until">When the report expires, unless its author repeats it.</param>
     /// <param name="now">The current monotonic time.</param>
     /// <returns>
-    /// The updated reports, and the peers for which the author's report has changed and enough members now agree.
+    /// The updated reports, and the peers that this author newly reports as failing or as recovered, if enough members
+    /// now report the same.
     /// </returns>
     public ReportStep Take(string author, IEnumerable<string> failing, TimeSpan until, TimeSpan now)
     {

@@ -39,7 +39,8 @@ public sealed class PrimaryAdvice
             (before.Membership, before.Primary, before.View, before.IsSuspectedHere, before._reports);
 
     /// <summary>
-    /// The members whose reports count. Null if no members are declared, in which case the advice is never given.
+    /// The members whose reports count. Null if no members are declared, in which case the primary is never announced
+    /// as failed.
     /// </summary>
     public Membership? Membership { get; private init; }
 
@@ -82,7 +83,7 @@ public sealed class PrimaryAdvice
         isSuspected == IsSuspectedHere ? this : new(this) { IsSuspectedHere = isSuspected };
 
     /// <summary>Records a report, which replaces its author's previous report.</summary>
-    /// <param name="author">The authenticated sender.</param>
+    /// <param name="author">The name of the authenticated member that sent the report.</param>
     /// <param name="report">The report. Null withdraws the author's earlier report.</param>
     /// <returns>The same object if the author is this node or is not a member, or if nothing changed.</returns>
     public PrimaryAdvice Take(string author, PrimaryReport? report)

@@ -21,15 +21,15 @@ namespace CretoAkka.Core.Quorums;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct SelfSuspicion(TimeSpan? Since)
 {
-    /// <summary>Whether this node suspects that it is isolated.</summary>
+    /// <summary>Whether this node suspects that it is cut off from the network.</summary>
     public bool IsSuspected => Since is not null;
 
     /// <summary>Re-evaluates the suspicion from the current liveness of all members.</summary>
-    /// <param name="rule">The rule of the membership.</param>
+    /// <param name="rule">The total weight of the members, and the weight of a quorum.</param>
     /// <param name="ownWeight">The weight of this node.</param>
     /// <param name="others">The other members.</param>
     /// <param name="now">The current monotonic time.</param>
-    /// <param name="window">How long a member must be silent to count.</param>
+    /// <param name="window">How long a member must have left requests unanswered to count as silent.</param>
     /// <returns>The same value if nothing changed.</returns>
     public SelfSuspicion Look(
         QuorumRule rule, long ownWeight, IEnumerable<MemberSigns> others, TimeSpan now, TimeSpan window)

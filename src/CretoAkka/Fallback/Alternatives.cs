@@ -12,8 +12,8 @@ namespace CretoAkka.Fallback;
 internal sealed class Alternatives(
     IEnumerable<CircuitGate> gates, PeerId self, NodeClock clock, FallbackSettings bounds)
 {
-    // Messages for other peers may fill at most a quarter of a peer's queue. The rest is reserved for the peer's own
-    // messages.
+    // Messages that are redirected from other peers may fill at most a quarter of a peer's queue. The rest is reserved
+    // for messages that are addressed to that peer.
     private const int RedirectDivisor = 4;
 
     /// <summary>
@@ -22,7 +22,10 @@ internal sealed class Alternatives(
     /// </summary>
     public int Room { get; } = Math.Max(1, bounds.MaxQueueSize / RedirectDivisor);
 
-    /// <summary>The same limit as <see cref="Room"/>, but in bytes instead of messages.</summary>
+    /// <summary>
+    /// The limit in bytes for one batch of redirected messages. A peer whose queue already holds this many bytes gets
+    /// no redirected messages.
+    /// </summary>
     public long RoomInBytes { get; } = bounds.QueueBytes / RedirectDivisor;
 
     /// <summary>Returns a ranking of the healthy peers that accept messages and have room in their queue.</summary>

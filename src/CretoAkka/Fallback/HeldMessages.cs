@@ -53,7 +53,7 @@ internal sealed class HeldMessages
     /// <c>Ask</c> ends.
     /// </param>
     /// <returns>
-    /// The reply for the sender, or null if the message cannot be serialized or is larger than the queue.
+    /// The reply for the sender, or null if the message cannot be serialized or exceeds the queue's byte limit.
     /// </returns>
     public IReply? Hold(HeldMessage held, TimeSpan now, Action<IActorRef, Pending<HeldMessage>> onAsk)
     {
@@ -190,7 +190,10 @@ internal sealed class HeldMessages
 /// <summary>A message that any peer may answer or relay while the circuit of its addressee is open.</summary>
 /// <param name="Gate">The circuit of the addressee.</param>
 /// <param name="Message">The message, with its traits.</param>
-/// <param name="Relayed">The message wrapped for relaying, or null if another peer is to answer it instead.</param>
+/// <param name="Relayed">
+/// The message, wrapped so that another peer can relay it to the addressee. Null if another peer is to answer the
+/// message instead.
+/// </param>
 /// <param name="Sender">The sender, which gets the receipts if it asked for them.</param>
 internal sealed record HeldMessage(CircuitGate Gate, Send Message, RelayedMessage? Relayed, IActorRef Sender)
     : ILocalMessage;

@@ -14,7 +14,9 @@ namespace CretoAkka.Fallback;
 /// <param name="isEligible">Whether a peer may be chosen now.</param>
 internal sealed class Ranking(IEnumerable<CircuitGate> gates, NodeClock clock, Func<CircuitGate, bool> isEligible)
 {
-    /// <summary>The maximum time for which a sorted order is reused.</summary>
+    /// <summary>
+    /// The longest time for which the sorted order of the peers is reused before they are sorted again.
+    /// </summary>
     public static readonly TimeSpan MaxAge = TimeSpan.FromMilliseconds(100);
 
     // A sorted order is reused (number of peers / PeersPerUse) times. So a node with fewer peers than this sorts them
@@ -26,8 +28,8 @@ internal sealed class Ranking(IEnumerable<CircuitGate> gates, NodeClock clock, F
     private int _usesLeft;
 
     /// <summary>
-    /// Whether the last call of <see cref="Best"/> reused an earlier order. Such an order lacks peers that have become
-    /// eligible since.
+    /// Whether the last call of <see cref="Best"/> reused an earlier sorted order of the peers, and so may have missed
+    /// peers that have become eligible since.
     /// </summary>
     public bool WasReused { get; private set; }
 

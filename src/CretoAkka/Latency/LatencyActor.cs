@@ -29,7 +29,10 @@ internal sealed class LatencyActor : ReceiveActor
         Schedule(tick);
     }
 
-    /// <summary>Returns the tick interval for these settings: a fraction of their shortest timeout.</summary>
+    /// <summary>
+    /// Returns how often a peer with these settings needs its timeout recomputed: a fraction of the shortest timeout
+    /// that the settings allow.
+    /// </summary>
     public static TimeSpan TickOf(PeerSettings settings) =>
         (settings.AdaptiveTimeout?.MinTimeout ?? settings.RequestTimeout) / NodeClock.TicksPerTimeout;
 

@@ -18,7 +18,7 @@ namespace CretoAkka.Quorums;
 /// </summary>
 internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
 {
-    /// <summary>The interval at which a report is repeated while it is still true.</summary>
+    /// <summary>The interval at which this node repeats its report of failing peers to the other members.</summary>
     public static readonly TimeSpan RepeatInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>
@@ -33,7 +33,7 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
     private readonly NodeClock _clock;
     private readonly NodeContext _node;
 
-    // For each member, the time at which the last report that told the member of a failing peer expires.
+    // For each member, when this node's last report of a failing peer expires at that member.
     private readonly Dictionary<string, TimeSpan> _informedUntil = [];
     private PeerReports _reports = PeerReports.None;
     private ImmutableArray<string> _failing = [];

@@ -3,7 +3,9 @@ using CretoAkka.Gates;
 
 namespace CretoAkka.Quorums;
 
-/// <summary>Checks the circuits again when the budget or this node's own connectivity changes. Thread-safe.</summary>
+/// <summary>
+/// Checks the circuits again when the isolation budget or this node's own connectivity changes. Thread-safe.
+/// </summary>
 internal sealed class QuorumWatch(
     SharedBudget budget, LocalIsolation isolation, Func<PeerId, CircuitGate?> find, NodeClock clock)
 {
