@@ -14,7 +14,7 @@ namespace CretoAkka.AkkaInternals;
 [SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
 internal abstract class DirectActorRef(ActorPath path, IActorRefProvider? provider) : MinimalActorRef
 {
-    /// <summary>Creates a reference with the path of an actor.</summary>
+    /// <summary>Creates a reference that has the same path and provider as an existing actor.</summary>
     protected DirectActorRef(IActorRef actor)
         : this(actor.Path, (actor as IInternalActorRef)?.Provider)
     {

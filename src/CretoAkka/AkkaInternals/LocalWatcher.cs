@@ -5,7 +5,9 @@ using Akka.Dispatch.SysMsg;
 namespace CretoAkka.AkkaInternals;
 
 /// <summary>Watches actors and <c>Ask</c>s of this process, without being an actor. Thread-safe.</summary>
-/// <param name="path">A path that no other watcher has.</param>
+/// <param name="path">
+/// The actor path of this watcher. It must be unique, because Akka tells watchers apart by their paths.
+/// </param>
 /// <param name="onEnded">Called on any thread with an actor that has stopped, or an <c>Ask</c> that has ended.</param>
 [SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
 internal sealed class LocalWatcher(ActorPath path, Action<IActorRef> onEnded) : DirectActorRef(path, provider: null)

@@ -26,8 +26,8 @@ internal sealed class BackpressureSender(NodeContext node, NodeClock clock)
     /// <summary>Sends a message when its queue has room.</summary>
     /// <param name="message">The message.</param>
     /// <param name="gate">The gate of the message's peer. Null if the peer is unknown and cannot be added.</param>
-    /// <param name="supervisor">Refuses the message if there is no gate.</param>
-    /// <param name="token">Cancels the wait.</param>
+    /// <param name="supervisor">The actor that refuses the message if <paramref name="gate"/> is null.</param>
+    /// <param name="token">Cancels the wait for room in the queue.</param>
     public ValueTask SendAsync(Send message, CircuitGate? gate, IActorRef supervisor, CancellationToken token)
     {
         if (token.IsCancellationRequested)
@@ -51,7 +51,7 @@ internal sealed class BackpressureSender(NodeContext node, NodeClock clock)
             : new(AskForRoomAsync(message, credit, circuit, token));
     }
 
-    /// <summary>Refuses all open and later requests, because the node has stopped.</summary>
+    /// <summary>Refuses all waiting and future <c>SendAsync</c> calls, because the node has stopped.</summary>
     public void Close()
     {
         _isClosed = true;

@@ -60,7 +60,7 @@ internal sealed class PeerChannel
     /// <param name="gate">The gate of the circuit.</param>
     /// <param name="node">Everything that the channels of this node share.</param>
     /// <param name="latency">The actor that computes the peer's timeout.</param>
-    /// <param name="owner">The actor of the circuit.</param>
+    /// <param name="owner">The circuit's actor, which runs this channel.</param>
     public PeerChannel(CircuitGate gate, NodeContext node, IActorRef latency, IChannelOwner owner)
     {
         (_gate, _node, _latency, _owner) = (gate, node, latency, owner);
@@ -80,7 +80,7 @@ internal sealed class PeerChannel
 
     private OutboundSession? Session => Queue.Sender as OutboundSession;
 
-    /// <summary>Hands the channel to an actor that replaces a stopped one.</summary>
+    /// <summary>Hands the channel to a new circuit actor, after the previous actor has stopped.</summary>
     public void Attach(IChannelOwner owner) => (_owner, _isFlushScheduled) = (owner, false);
 
     /// <summary>
@@ -381,6 +381,8 @@ internal interface IChannelOwner
     /// <summary>The context of the actor.</summary>
     IActorContext Context { get; }
 
-    /// <summary>The state of the actor. The gate may already be in a later state.</summary>
+    /// <summary>
+    /// The circuit state that the actor is in. It can lag behind the gate, which makes each transition first.
+    /// </summary>
     CircuitState State { get; }
 }

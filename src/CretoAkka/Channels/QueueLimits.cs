@@ -34,8 +34,8 @@ internal sealed class QueueLimits(CircuitGate gate, NodeContext node, OutboundQu
         _openedAt = state == CircuitState.Closed ? null : _openedAt ?? now;
 
     /// <summary>
-    /// Limits the number of messages if the circuit has cut the peer off, or if <paramref name="isCutOffAnyway"/> is
-    /// set.
+    /// Turns the limit on the number of queued messages on or off. The limit is on if the circuit has opened and any
+    /// grace period has passed, or if <paramref name="isCutOffAnyway"/> is set.
     /// </summary>
     public void LimitCount(bool isCutOffAnyway, TimeSpan now) =>
         queue.LimitCount(isCutOffAnyway || (CutOffAt <= now && !gate.Circuit.AdmitsFreely), now);

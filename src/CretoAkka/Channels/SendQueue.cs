@@ -46,7 +46,9 @@ internal sealed class SendQueue
     /// <summary>Sends the queued messages. Null while the peer has no address.</summary>
     public IChannelSender? Sender { get; set; }
 
-    /// <summary>The local actors that the peer may reply to. Null until a message has had a sender.</summary>
+    /// <summary>
+    /// The local actors that the peer may reply to. Null until the first message that needs a reply route is queued.
+    /// </summary>
     public SenderTable? ReplyTargets { get; private set; }
 
     /// <summary>The number of messages and bytes that were queued since the last call of Advance or Trim.</summary>
@@ -66,8 +68,13 @@ internal sealed class SendQueue
     /// <summary>Queues a message, or refuses it.</summary>
     /// <param name="message">The message.</param>
     /// <param name="traits">The traits of the message.</param>
-    /// <param name="receiptTo">The actor that is told the outcome if the message has to wait, or null.</param>
-    /// <param name="localTarget">The actor of this node to which the peer sends its messages, if it is known.</param>
+    /// <param name="receiptTo">
+    /// The actor that gets a <c>MessageEnded</c> later if the receipt is <c>Queued</c>. Null if no actor wants one.
+    /// </param>
+    /// <param name="localTarget">
+    /// The local actor that receives the peer's messages, or null if unknown. A message from this actor needs no reply
+    /// route, because the peer's replies go to this actor by default.
+    /// </param>
     /// <returns>The receipt. Null if the message was queued and its sender wants no receipt.</returns>
     public IReply? Add(Send message, MessageTraits traits, IActorRef? receiptTo, IActorRef? localTarget)
     {
@@ -114,7 +121,8 @@ internal sealed class SendQueue
         _waiting!.Complete(admitted, receipt, grantsCredit: Session is { IsOrdered: true });
 
     /// <summary>
-    /// Removes the queued messages that other peers can answer. Call this method while the circuit is not closed.
+    /// Removes and returns queued messages that any other peer could answer, so that the caller can redirect them. Call
+    /// this method while the circuit is not closed.
     /// </summary>
     public IReadOnlyList<Send> RemoveSubstitutable() => _substitutable?.RemoveDue(_gate.Now) ?? [];
 

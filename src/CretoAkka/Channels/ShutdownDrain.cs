@@ -45,7 +45,9 @@ internal sealed class ShutdownDrain(CircuitGate gate, TimeSpan keepAlive)
     }
 
     /// <summary>Returns whether the pending messages are still worth waiting for.</summary>
-    /// <param name="ended">The number of messages of the channel that have ended so far.</param>
+    /// <param name="ended">
+    /// The number of messages that have been delivered or dropped so far. An increase counts as progress.
+    /// </param>
     /// <param name="session">The session with the peer, or null if there is none.</param>
     /// <param name="now">The current time.</param>
     public bool ShouldWait(long ended, OutboundSession? session, TimeSpan now)

@@ -72,7 +72,7 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
     }
 
     /// <summary>The node is stopping: send queued messages now, and end those that cannot be sent.</summary>
-    /// <param name="Timeout">The maximum duration.</param>
+    /// <param name="Timeout">How long the shutdown waits at most for the queued messages to be sent.</param>
     internal sealed record Begin(TimeSpan Timeout) : ChannelProtocol.IChannelMessage;
 
     /// <summary>The flush is complete.</summary>

@@ -106,7 +106,10 @@ internal sealed class ShutdownPhase
     /// <summary>How long Akka waits for the phase.</summary>
     public TimeSpan Timeout => _shutdown.Timeout(Name);
 
-    /// <summary>How long a task may take.</summary>
+    /// <summary>
+    /// How long a task in this phase may take: less than <c>Timeout</c>, so that the task ends before Akka times the
+    /// phase out.
+    /// </summary>
     public TimeSpan Room => Timeout > 2 * Margin ? Timeout - Margin : Timeout / 2;
 
     /// <summary>Adds a task that sends a message to an actor, and waits for its answer.</summary>

@@ -44,7 +44,8 @@ internal sealed class WaitingSenders(CircuitGate gate, NodeContext node, QueueLi
     }
 
     /// <summary>
-    /// Claims the request of the next message for which there is room. Call <see cref="Complete"/> next.
+    /// Gets the next waiting message for which the queue has room. Its <c>SendAsync</c> call can then no longer be
+    /// cancelled or time out. Call <see cref="Complete"/> next.
     /// </summary>
     public bool TryAdmit(TimeSpan now, [NotNullWhen(true)] out Send? message)
     {

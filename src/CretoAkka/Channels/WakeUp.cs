@@ -18,9 +18,9 @@ internal struct WakeUp
     private ICancelable? _scheduled;
     private TimeSpan _at;
 
-    /// <summary>Makes sure that the actor gets the message in time.</summary>
-    /// <param name="context">The context of the actor.</param>
-    /// <param name="message">The message.</param>
+    /// <summary>Schedules a message to the actor, unless the timer is already set to fire early enough.</summary>
+    /// <param name="context">The context of the actor to wake up.</param>
+    /// <param name="message">The message that wakes the actor.</param>
     /// <param name="at">
     /// When to send the message. A time in the past sends it at once, and null cancels the timer.
     /// </param>

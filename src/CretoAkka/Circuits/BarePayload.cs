@@ -26,9 +26,11 @@ internal sealed class BarePayload : DirectActorRef
     /// Sends a payload to a circuit's actor, unless the actor would mistake the payload for a command.
     /// </summary>
     /// <param name="circuit">The actor of the circuit.</param>
-    /// <param name="transport">The transport of its peer.</param>
+    /// <param name="transport">
+    /// The transport to the circuit's peer. It caches the sender reference between calls.
+    /// </param>
     /// <param name="payload">The message.</param>
-    /// <returns>Whether it was sent.</returns>
+    /// <returns>Whether the payload was sent. False if the payload is null or a control message.</returns>
     public static bool TryTell(IActorRef circuit, LocalTransport transport, object? payload)
     {
         if (payload is null || PayloadCodec.IsControlMessage(payload))

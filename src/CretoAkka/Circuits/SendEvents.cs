@@ -36,13 +36,17 @@ internal static class SendEvents
         /// <summary>Whether the message may travel to its peer through another peer.</summary>
         public bool MayBeRelayed { get; init; }
 
-        /// <summary>The original command, if a call of <c>SendAsync</c> waits for the result.</summary>
+        /// <summary>
+        /// The command of the <c>SendAsync</c> call that waits for this message to be queued. Null if no call waits.
+        /// </summary>
         public Send? Awaited { get; init; }
 
         /// <summary>Whether any peer can answer the message. A reply is always for one particular peer.</summary>
         public bool IsForAnyPeer => Traits.Substitutable && Command.Route is not { To: not 0 };
 
-        /// <summary>The <c>Ask</c> that sent the message, or null if the message was told.</summary>
+        /// <summary>
+        /// The temporary actor of the <c>Ask</c> that sent the message. Null if the message was sent with <c>Tell</c>.
+        /// </summary>
         public IActorRef? Ask => Command.Route?.Ask;
     }
 

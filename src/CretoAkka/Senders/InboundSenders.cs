@@ -7,7 +7,7 @@ namespace CretoAkka.Senders;
 /// <summary>
 /// Unwraps the messages received from one peer and creates the reference that appears as their sender. Not thread-safe.
 /// </summary>
-/// <param name="peer">The peer.</param>
+/// <param name="peer">The peer that the messages come from.</param>
 /// <param name="isProven">Whether the peer's session is authenticated with keys.</param>
 internal sealed class InboundSenders(Peer peer, bool isProven)
 {

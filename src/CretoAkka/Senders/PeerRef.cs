@@ -45,7 +45,7 @@ internal sealed class PeerRef : StandInRef
         peer.Reference ?? peer.KeepReference(new PeerRef(peer, peer.Actor.Path, token: 0));
 
     /// <summary>Returns the reference that appears as the sender of a message received from a peer.</summary>
-    /// <param name="peer">The peer.</param>
+    /// <param name="peer">The peer that the message came from.</param>
     /// <param name="token">
     /// The token that identifies the sender on the peer's node. 0 means the peer's target actor.
     /// </param>
@@ -88,7 +88,10 @@ internal sealed class PeerRef : StandInRef
 /// for example when it counts votes. Commands go to the circuit of the relaying peer.
 /// </summary>
 /// <param name="carrier">The peer that has relayed the message.</param>
-/// <param name="refuse">Reports a reply as undeliverable, because there is no route back to the author.</param>
+/// <param name="refuse">
+/// Called with each reply that is told to this reference. Such a reply cannot be delivered, because there is no route
+/// back to the author.
+/// </param>
 [SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
 internal sealed class RelayedSender(Peer carrier, Action<object> refuse)
     : StandInRef(PeerRef.Of(carrier).Path / "relayed", carrier.Actor)
@@ -110,9 +113,11 @@ internal sealed class RelayedSender(Peer carrier, Action<object> refuse)
 /// The sender reference that a peer sees when the peer is an actor of this node. Replies told to this reference go to
 /// the original sender, and commands go to the peer's circuit.
 /// </summary>
-/// <param name="peer">The peer.</param>
-/// <param name="target">The actor of the peer.</param>
-/// <param name="origin">The original sender, which this reference equals.</param>
+/// <param name="peer">The peer whose circuit gets the commands.</param>
+/// <param name="target">The local actor that represents the peer and receives the message.</param>
+/// <param name="origin">
+/// The original sender of the message. This reference takes its path, so the two compare as equal.
+/// </param>
 [SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
 internal sealed class LocalSender(Peer peer, IActorRef target, IActorRef origin) : StandInRef(origin.Path, peer.Actor)
 {

@@ -10,11 +10,15 @@ namespace CretoAkka.Senders;
 /// than to the payload, so all peers can share the serialized bytes of a broadcast. A peer can forge every field.
 /// </summary>
 /// <param name="Serializer">The ID of the serializer of the wrapped message.</param>
-/// <param name="From">The token of the sender. 0 if the message has no sender.</param>
+/// <param name="From">
+/// The token that identifies the sending actor on its own node. 0 if the message has no sender.
+/// </param>
 /// <param name="FromPath">
 /// The hash of the sender's path. The receiving node uses it to recognize that the sender is the peer's target actor.
 /// </param>
-/// <param name="To">The token of the recipient. 0 means the target actor.</param>
+/// <param name="To">
+/// For a reply, the <c>From</c> token of the request. 0 if the message is for the receiving node's target actor.
+/// </param>
 /// <param name="IsAsk">Whether the sender is an <c>Ask</c>, which accepts only one reply.</param>
 internal readonly record struct RouteEnvelope(int Serializer, ulong From, ulong FromPath, ulong To, bool IsAsk)
 {
@@ -92,7 +96,7 @@ internal sealed record RoutedMessage : Outgoing
 {
     /// <summary>Adds a route to a message.</summary>
     /// <param name="message">The message.</param>
-    /// <param name="route">The route.</param>
+    /// <param name="route">The sender and the recipient of the message.</param>
     /// <param name="enveloped">The manifest with the envelope prepended. Null if the message needs no envelope.</param>
     public RoutedMessage(Outgoing message, Route route, string? enveloped)
         : base(message)

@@ -40,7 +40,10 @@ internal sealed class SenderTable
     private readonly Func<ulong> _nextToken;
 
     /// <summary>Creates an empty table.</summary>
-    /// <param name="peer">The peer, whose actor gets a <see cref="SenderEnded"/> for each watched sender.</param>
+    /// <param name="peer">
+    /// The peer that the senders send to. Its circuit's actor gets a <see cref="SenderEnded"/> when a watched sender
+    /// ends.
+    /// </param>
     /// <param name="nextToken">Returns a number that no peer can guess.</param>
     public SenderTable(Peer peer, Func<ulong> nextToken)
     {

@@ -24,9 +24,11 @@ internal sealed class ChunkJoiner(NodeContext node)
     /// <param name="payload">The sequence number and the bytes of the chunk.</param>
     /// <param name="chunk">The position of the chunk in its message.</param>
     /// <param name="arrival">Provides the current time, and the dispatcher that reports a refused message.</param>
-    /// <param name="whole">The message if this chunk completes it; otherwise null.</param>
+    /// <param name="whole">The reassembled message if this chunk completes it; otherwise null.</param>
     /// <param name="status">Delivered if the chunk was accepted; otherwise the reason for the refusal.</param>
-    /// <returns>False if the chunk begins a message for which there is no room now.</returns>
+    /// <returns>
+    /// False if the chunk is the first of a message, and this node has no memory free to reassemble that message.
+    /// </returns>
     public bool TryAdd(
         in Payload payload, Chunk chunk, in Arrival arrival, out Payload? whole, out DeliveryStatus status)
     {

@@ -42,8 +42,8 @@ internal sealed class ConnectionWatch(CircuitGate gate, IPeerTransport transport
     /// Reports a lost connection, or asks to close a silent connection, once the deadline for that has passed.
     /// </summary>
     /// <param name="isEstablished">
-    /// Whether the peer has accepted the session. If not, the peer may still be starting, and a lost connection does
-    /// not count as a failure.
+    /// Whether the peer has accepted the session. Until then, a lost connection does not count as a failure, because
+    /// the peer may still be starting.
     /// </param>
     /// <param name="now">The current time.</param>
     public void Advance(bool isEstablished, TimeSpan now)

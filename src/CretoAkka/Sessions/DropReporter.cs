@@ -44,10 +44,10 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
         $"The queue of {peer} had no room within the message's Expiry, or creto.circuit-breaker.fallback"
         + ".max-queue-time. The message was not sent.";
 
-    /// <summary>The explanation for a peer that has no address.</summary>
+    /// <summary>The explanation for a message to a peer that has no address.</summary>
     public string NoAddress => _whyNoAddress ??= node.WhyNoAddress(Peer);
 
-    /// <summary>The explanation for a peer that was removed.</summary>
+    /// <summary>The explanation for a message to a peer that was removed.</summary>
     public string Removed => $"Peer '{Peer}' was removed.";
 
     /// <summary>The explanation for a sender that waits for room while the peer's target actor is stuck.</summary>
@@ -94,7 +94,8 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
     // The message leaves the queue without being delivered.
 
     /// <summary>
-    /// Reports a message that has left the queue as lost, unless it was delivered, superseded or forwarded.
+    /// Reports the loss of a message that has left the queue. A delivered, superseded or forwarded message is not lost,
+    /// and is not reported.
     /// </summary>
     public void Ended(Outgoing message, PendingOutcome outcome)
     {
@@ -148,7 +149,7 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
     // The peer receives the message, but cannot deliver it.
 
     /// <summary>Reports a message that the peer cannot deliver. Call this method before <see cref="Ended"/>.</summary>
-    /// <param name="message">The message.</param>
+    /// <param name="message">The message that the peer received but did not deliver.</param>
     /// <param name="status">The reason that the peer gave.</param>
     /// <param name="version">The wire version of the session.</param>
     /// <param name="target">The path of the peer's target actor.</param>

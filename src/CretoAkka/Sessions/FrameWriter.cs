@@ -81,7 +81,7 @@ internal sealed class FrameWriter(CircuitGate gate, NodeContext node, IPeerTrans
         (Handshake, Version) = (null, null);
     }
 
-    // These three callbacks are empty, because the SendQueue already counts and reports sent and ended messages.
+    // The callbacks Taken and Ended are empty, because the SendQueue already counts and reports these events.
     public void Taken(Pending<Outgoing> message)
     {
     }

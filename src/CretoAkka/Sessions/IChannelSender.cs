@@ -12,7 +12,7 @@ internal interface IChannelSender
     /// <summary>The transport to the peer.</summary>
     IPeerTransport Transport { get; }
 
-    /// <summary>Handles a new state of the circuit. Sends nothing.</summary>
+    /// <summary>Handles a change of the circuit's state, without sending any message.</summary>
     void Enter(CircuitState state, TimeSpan now);
 
     /// <summary>Handles the deadlines that have passed, and sends what the circuit's state allows.</summary>

@@ -89,8 +89,8 @@ internal sealed class InboundAuthenticator(CircuitGate gate, NodeContext node, I
     }
 
     /// <summary>
-    /// Verifies and deserializes a report. Returns null if the report is invalid or outdated. A rejected report is not
-    /// evidence against the peer, because an honest report is also rejected if the network has delayed it.
+    /// Verifies and deserializes the peer's report about failing members. Returns null if the report is invalid or
+    /// outdated. That is not evidence against the peer, because an honest report can be delayed by the network.
     /// </summary>
     public MemberReports.Reported? Read(AuthenticatedPrimaryReport message)
     {

@@ -24,7 +24,10 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
     public SessionKeys? Keys => _live?.Keys;
 
     /// <summary>Verifies a signed hello, and creates the signed answer.</summary>
-    /// <returns>The answer, or null if the signature is not the peer's or the hello cannot open a session.</returns>
+    /// <returns>
+    /// The answer. Null if the signature is invalid, or if the hello has an unusable version or key, or contradicts an
+    /// earlier hello of the same session.
+    /// </returns>
     public Welcome? Answer(Hello m)
     {
         var handshake = new HandshakeData(

@@ -16,7 +16,7 @@ internal sealed class InboundState(InboundHandshake? handshake)
 
     public Lock Lock { get; } = new();
 
-    /// <summary>Null if this node has no authenticator.</summary>
+    /// <summary>The handshake that authenticates the peer's sessions. Null if this node has no authenticator.</summary>
     public InboundHandshake? Handshake => handshake;
 
     /// <summary>The inbox of the active session. Null before the first frame.</summary>
@@ -59,7 +59,9 @@ internal sealed class InboundState(InboundHandshake? handshake)
 /// recognize those that it has already delivered. Thread-safe.
 /// </summary>
 /// <param name="retain">How long the state of a removed peer is kept.</param>
-/// <param name="maxRetired">The maximum number of retained states. The oldest are removed first.</param>
+/// <param name="maxRetired">
+/// The maximum number of removed peers whose state is kept. Beyond that, the oldest state is discarded.
+/// </param>
 internal sealed class InboundStates(TimeSpan retain, int maxRetired)
 {
     private readonly Lock _lock = new();

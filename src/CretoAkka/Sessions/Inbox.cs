@@ -21,7 +21,7 @@ internal abstract class Inbox(NodeContext node, SessionPolicy policy)
     /// </summary>
     public abstract long NextDelivery { get; }
 
-    /// <summary>Whether the target confirms each message.</summary>
+    /// <summary>Whether the target actor must confirm each message by answering with <c>Processed</c>.</summary>
     protected bool NeedsConfirmation { get; } = node.Settings.Session.AcknowledgeProcessed;
 
     protected abstract TimeSpan? ReceiverDueAt { get; }
@@ -29,10 +29,10 @@ internal abstract class Inbox(NodeContext node, SessionPolicy policy)
     /// <summary>Returns whether a frame has the form of this session's wire version.</summary>
     public abstract bool CanRead(Frame frame);
 
-    /// <summary>Handles a frame.</summary>
-    /// <param name="frame">The frame.</param>
+    /// <summary>Delivers the new messages of a frame, and schedules their acknowledgement.</summary>
+    /// <param name="frame">The frame that was received from the peer.</param>
     /// <param name="dispatcher">Gives messages to their target.</param>
-    /// <param name="timeout">How long messages wait for a target that does not exist.</param>
+    /// <param name="timeout">How long messages may wait for their target actor to be created.</param>
     /// <param name="now">The current time.</param>
     /// <returns>Whether the frame contained a new message.</returns>
     public bool Deliver(Frame frame, TargetDispatcher dispatcher, TimeSpan timeout, TimeSpan now)

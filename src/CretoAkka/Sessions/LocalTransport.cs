@@ -8,10 +8,10 @@ namespace CretoAkka.Sessions;
 /// Sends to a peer that is a plain actor reference: a local actor, or a reference that the application keeps up to
 /// date. Thread-safe.
 /// </summary>
-/// <param name="target">The actor.</param>
+/// <param name="target">The actor that represents the peer and receives its messages.</param>
 /// <param name="onlyReportsCount">
-/// Whether only the application can report a success. If false, a probe also succeeds when its timeout passes without a
-/// reported failure.
+/// Whether a probe succeeds only if the application reports a success. If false, a probe also succeeds when its timeout
+/// passes without a reported failure.
 /// </param>
 internal sealed class LocalTransport(IActorRef target, bool onlyReportsCount) : IPeerTransport
 {
@@ -27,7 +27,9 @@ internal sealed class LocalTransport(IActorRef target, bool onlyReportsCount) : 
     /// </summary>
     public IActorRef? LastSender { get; set; }
 
-    /// <summary>Whether only reports of the application show that the peer is healthy.</summary>
+    /// <summary>
+    /// Whether a probe succeeds only if the application reports a success, rather than when no failure is reported.
+    /// </summary>
     public bool OnlyReportsCount { get; private set; } = onlyReportsCount;
 
     /// <inheritdoc/>

@@ -10,8 +10,8 @@ internal static class MemberReports
 {
     /// <summary>Asks a circuit to tell its peer which other peers this node cannot reach.</summary>
     /// <param name="Primary">The primary of the view, or the name of this node if no primary was named.</param>
-    /// <param name="View">The view.</param>
-    /// <param name="IsWithdrawn">Whether this node does not suspect the primary.</param>
+    /// <param name="View">The number of the consensus protocol's view that the report refers to.</param>
+    /// <param name="IsWithdrawn">False if this node suspects the primary; otherwise true.</param>
     /// <param name="Failing">The peers whose circuits on this node have opened.</param>
     internal sealed record SendReport(
         string Primary, long View, bool IsWithdrawn, ImmutableArray<string> Failing) : ChannelProtocol.IChannelMessage

@@ -7,12 +7,13 @@ namespace CretoAkka.Sessions;
 
 /// <summary>
 /// Reports why a message does not arrive. For each combination of peer, message type and reason, the first occurrence
-/// is logged at once, and later occurrences are logged at most once a minute with a count. The event stream gets Akka's
-/// <see cref="Dropped"/> events, at most <see cref="DroppedPerSecond"/> per second. Thread-safe.
+/// is logged at once, and later occurrences are logged at most once a minute with a count. The <c>MessageRefused</c>
+/// event is throttled together with its log line. The event stream also gets Akka's <see cref="Dropped"/> events, at
+/// most <see cref="DroppedPerSecond"/> per second. Thread-safe.
 /// </summary>
 /// <param name="system">The actor system that logs and publishes.</param>
 /// <param name="clock">The clock of the node.</param>
-/// <param name="publish">Publishes an event of the circuits.</param>
+/// <param name="publish">Publishes the <c>MessageRefused</c> events.</param>
 internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<object> publish)
 {
     // The throttle tables need a size limit, because their keys are unbounded: a reason may contain a byte count, and a
@@ -47,9 +48,11 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
 
     /// <summary>Reports a message of this node that was refused here or not accepted by its peer.</summary>
     /// <param name="peer">The peer that the message was for.</param>
-    /// <param name="message">The message.</param>
+    /// <param name="message">The message that was refused.</param>
     /// <param name="reason">A sentence that gives the reason and what to do.</param>
-    /// <param name="circuit">The actor that received the message for sending.</param>
+    /// <param name="circuit">
+    /// The actor that was asked to send the message. The <c>Dropped</c> event names it as the recipient.
+    /// </param>
     public void Refuse(PeerId peer, object message, string reason, IActorRef circuit)
     {
         var type = message.GetType().Name;
@@ -156,7 +159,10 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
     /// <param name="peer">The peer that the messages were for.</param>
     /// <param name="count">The number of messages.</param>
     /// <param name="reason">The reason, as a sentence.</param>
-    /// <param name="isExpected">Whether this is normal: nodes that stop together all have pending messages.</param>
+    /// <param name="isExpected">
+    /// True logs the loss as information instead of a warning. Use it for a shutdown, where pending messages are
+    /// normal.
+    /// </param>
     public void Ended(PeerId peer, int count, string reason, bool isExpected)
     {
         if (isExpected)
@@ -187,7 +193,7 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
     }
 
     /// <summary>Reports that an unexpected node uses the name of a peer, or the name of this node.</summary>
-    /// <param name="peer">The name.</param>
+    /// <param name="peer">The node name that is used twice.</param>
     /// <param name="from">The address of the node that sends under this name.</param>
     /// <param name="known">The configured address of the peer. Null if the name is this node's own name.</param>
     public void DuplicateNodeName(PeerId peer, Address from, Address? known)
@@ -206,7 +212,7 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
                 address, peer, known.HostPort());
     }
 
-    /// <summary>Removes the entries of a removed peer.</summary>
+    /// <summary>Discards the log throttles of a peer that was removed.</summary>
     public void Forget(PeerId peer)
     {
         lock (_lock)

@@ -13,10 +13,12 @@ namespace CretoAkka.Sessions;
 /// <param name="Settings">The settings of the node.</param>
 /// <param name="Codec">Writes and reads messages.</param>
 /// <param name="Traits">The declared traits of message types.</param>
-/// <param name="Queues">The limit for all queues together.</param>
+/// <param name="Queues">The byte limit that the send queues of all peers share.</param>
 /// <param name="Connect">Creates the transport to an address.</param>
 /// <param name="NextNonce">Returns a number that no peer can guess.</param>
-/// <param name="Authentication">The authentication of this node.</param>
+/// <param name="Authentication">
+/// Holds this node's authenticator, if it has one, and reports failed authentications.
+/// </param>
 /// <param name="Publish">Publishes an event.</param>
 /// <param name="MessageLog">Reports why messages do not arrive.</param>
 internal sealed record NodeContext(

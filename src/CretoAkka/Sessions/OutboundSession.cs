@@ -65,7 +65,7 @@ internal sealed class OutboundSession : IChannelSender
     /// <summary>The number of messages that were sent but not acknowledged.</summary>
     public int Outstanding => _link.Outstanding;
 
-    /// <summary>The number of messages that were sent while the circuit was not closed.</summary>
+    /// <summary>The number of messages that were sent at a limited rate while the circuit was not closed.</summary>
     public long SentWhileOpen => _link.Trickled;
 
     /// <summary>Whether the send window has room for all queued messages.</summary>
@@ -80,7 +80,7 @@ internal sealed class OutboundSession : IChannelSender
     /// <summary>Whether the peer reports that its target actor has stopped processing messages.</summary>
     public bool IsTargetStuck => _link.IsTargetStuck;
 
-    /// <summary>Applies a new policy. The window keeps its size.</summary>
+    /// <summary>Applies a changed session policy, without resetting the current size of the send window.</summary>
     public void ApplyPolicy(SessionPolicy changed) => _link.Follow(Agreed(_policy = changed));
 
     /// <summary>Sends the waiting messages for which the window has room. Checks no deadline.</summary>

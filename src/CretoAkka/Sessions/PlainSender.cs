@@ -44,7 +44,7 @@ internal sealed class PlainSender(
     /// Sends a message at once, without serializing or queueing it. This is possible only if no other message is
     /// waiting, and the message has no supersede key, lane or expiry.
     /// </summary>
-    /// <returns>Whether it was sent.</returns>
+    /// <returns>Whether the message was sent. If false, the caller must queue it.</returns>
     public bool TrySendDirectly(object payload, MessageTraits traits, Route? route)
     {
         if (!IsIdle || pace.NextAt > TimeSpan.Zero || traits is not { SupersedeKey: null, Lane: null, Expiry: null }

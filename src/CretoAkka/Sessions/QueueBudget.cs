@@ -16,11 +16,17 @@ internal sealed class QueueBudget(long maxBytes)
     /// <summary>The number of queued bytes.</summary>
     public long Bytes => Interlocked.Read(ref _bytes);
 
-    /// <summary>Returns whether the limit is exceeded and a queue of this size must drop messages.</summary>
+    /// <summary>
+    /// Returns whether a queue of <paramref name="queue"/> bytes must drop messages: all queues together exceed the
+    /// limit, and this queue holds more than an equal share.
+    /// </summary>
     public bool IsExceededBy(long queue) =>
         Bytes > maxBytes && queue > maxBytes / Math.Max(1, Volatile.Read(ref _queues));
 
-    /// <summary>Returns by how many bytes a queue of this size may grow before it must drop messages.</summary>
+    /// <summary>
+    /// Returns by how many bytes a queue that holds <paramref name="queue"/> bytes may grow before it must drop
+    /// messages.
+    /// </summary>
     public long RoomFor(long queue) =>
         Math.Max(
             maxBytes - Bytes, (maxBytes / Math.Max(1, Volatile.Read(ref _queues) + (queue == 0 ? 1 : 0))) - queue);
@@ -41,7 +47,7 @@ internal sealed class QueueBudget(long maxBytes)
             Interlocked.Add(ref _bytes, isWaiting ? -message.Bytes : message.Bytes);
     }
 
-    /// <summary>Applies the change of one queue's size.</summary>
+    /// <summary>Updates the total after the size of one queue, in bytes, has changed.</summary>
     public void Change(long before, long after)
     {
         Interlocked.Add(ref _bytes, after - before);

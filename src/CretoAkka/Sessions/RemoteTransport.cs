@@ -22,7 +22,7 @@ internal sealed class RemoteTransport : IPeerTransport
     /// <summary>Creates a transport to an actor.</summary>
     /// <param name="system">The actor system of this node.</param>
     /// <param name="address">The absolute path of the actor, with the address of its node.</param>
-    /// <param name="entryPoint">The name of the actor that receives session messages on that node.</param>
+    /// <param name="entryPoint">The name of the actor that receives session messages on the peer's node.</param>
     /// <exception cref="ArgumentException">The address is not such a path.</exception>
     public RemoteTransport(ActorSystem system, string address, string entryPoint)
     {

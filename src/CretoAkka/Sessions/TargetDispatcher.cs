@@ -28,7 +28,7 @@ internal sealed class TargetDispatcher(
     /// Deserializes a message and delivers it to the target. A reply goes to the actor that sent the request instead.
     /// </summary>
     /// <param name="payload">The message.</param>
-    /// <param name="target">The target actor. May be null for a reply.</param>
+    /// <param name="target">The actor that receives the message. May be null if the message is a reply.</param>
     /// <param name="delivery">
     /// The delivery number that the target must confirm. If null, the target gets the message without a <c>Delivery</c>
     /// wrapper.

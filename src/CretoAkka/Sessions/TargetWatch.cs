@@ -23,7 +23,7 @@ internal sealed class TargetWatch(NodeContext node, SessionPolicy policy)
     /// <summary>Counts a message from the peer that was delivered to the target.</summary>
     public void Add(int bytes) => _added = (_added.Messages + 1, _added.Bytes + bytes);
 
-    /// <summary>Reads the mailbox of the last target again.</summary>
+    /// <summary>Takes another sample of the mailbox of the most recent target actor.</summary>
     /// <returns>Whether <see cref="State"/> has changed.</returns>
     public bool Update(TimeSpan now) => Update(_target, now);
 

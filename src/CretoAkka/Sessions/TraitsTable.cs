@@ -28,7 +28,7 @@ internal sealed class TraitsTable
     /// Gets the traits of a message: the given traits if there are any, otherwise the declared traits.
     /// </summary>
     /// <returns>
-    /// False if the application's traits function threw. <paramref name="flaw"/> then describes the exception.
+    /// False if the application's traits function threw an exception, which <paramref name="flaw"/> then describes.
     /// </returns>
     public bool TryGet(
         object payload, MessageTraits? given, out MessageTraits traits, [NotNullWhen(false)] out string? flaw)

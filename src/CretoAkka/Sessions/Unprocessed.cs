@@ -10,7 +10,7 @@ namespace CretoAkka.Sessions;
 /// This class limits the number of open messages and markers itself, because the sender may ignore its window.
 /// </remarks>
 /// <param name="first">The number of the first delivery.</param>
-/// <param name="maxOpen">The maximum number of open messages.</param>
+/// <param name="maxOpen">The maximum number of messages that are delivered but not yet confirmed.</param>
 internal sealed class Unprocessed(long first, int maxOpen)
 {
     // Markers come from the network, so their number needs a limit. Dropping the oldest marker is safe, because a later
@@ -27,8 +27,8 @@ internal sealed class Unprocessed(long first, int maxOpen)
 
     /// <summary>Adds a message that is about to be delivered to the target.</summary>
     /// <returns>
-    /// The delivery number that the target must confirm. Null if the message is already open, or if too many messages
-    /// are open.
+    /// The delivery number that the target must confirm. Null if this message already awaits confirmation, or if too
+    /// many messages do.
     /// </returns>
     public long? Add(long number, int bytes)
     {
@@ -46,7 +46,9 @@ internal sealed class Unprocessed(long first, int maxOpen)
     public bool IsOpen(long number) => _open.Contains(number);
 
     /// <summary>Removes a confirmed delivery.</summary>
-    /// <returns>The sequence number and size of the message, or null if the delivery is not open.</returns>
+    /// <returns>
+    /// The sequence number and size of the message, or null if no delivery with this number awaits confirmation.
+    /// </returns>
     public (long Number, int Bytes)? Remove(long delivery)
     {
         if (!_deliveries.Remove(delivery, out var message))
@@ -64,7 +66,8 @@ internal sealed class Unprocessed(long first, int maxOpen)
     }
 
     /// <summary>
-    /// Removes the markers that no longer wait for an open message. Returns the highest of them, or 0 if there is none.
+    /// Removes the markers whose earlier messages have all been confirmed. Returns the highest removed marker, or 0 if
+    /// none was removed.
     /// </summary>
     public long RemoveAnswerableMarker()
     {

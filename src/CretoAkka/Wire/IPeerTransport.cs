@@ -14,7 +14,10 @@ internal interface IPeerTransport
     /// </summary>
     bool IsUp => true;
 
-    /// <summary>Whether messages go to circuits at the other end, which acknowledge them.</summary>
+    /// <summary>
+    /// Whether this transport can carry a session, that is, whether the other end runs circuits that acknowledge
+    /// messages.
+    /// </summary>
     bool CarriesSessions => true;
 
     /// <summary>Whether large messages travel faster as <see cref="Fragments"/>.</summary>

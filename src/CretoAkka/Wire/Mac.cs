@@ -28,8 +28,10 @@ internal static class Mac
         key.Code(bytes[..^Trailer], bytes[^SessionKey.CodeLength..]);
     }
 
-    /// <summary>Reads the sender and the session number, which identify the key. Decodes nothing else.</summary>
-    /// <exception cref="SerializationException">The message has no code.</exception>
+    /// <summary>
+    /// Reads only the sender's name and the session's nonce, which together identify the key for the MAC.
+    /// </summary>
+    /// <exception cref="SerializationException">The message does not end with a MAC.</exception>
     /// <exception cref="InvalidProtocolBufferException">The message cannot be decoded.</exception>
     public static (string From, ulong Nonce) Header(byte[] bytes)
     {
@@ -39,7 +41,7 @@ internal static class Mac
         return (header.From, header.Nonce);
     }
 
-    /// <summary>Returns whether the code of a message is valid.</summary>
+    /// <summary>Returns whether the MAC at the end of a message is valid.</summary>
     public static bool Verify(SessionKey key, ReadOnlyMemory<byte> bytes) =>
         key.Matches(bytes.Span[..^Trailer], bytes.Span[^SessionKey.CodeLength..]);
 

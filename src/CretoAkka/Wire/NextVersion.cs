@@ -12,7 +12,7 @@ internal static class NextVersion
     /// <summary>The number of the next version.</summary>
     public const int Number = SessionProtocol.WireVersion + 1;
 
-    /// <summary>The manifest of the unknown kind of message.</summary>
+    /// <summary>The manifest of the made-up message that only the imitated next version knows.</summary>
     public const string Manifest = "next";
 
     /// <summary>A field that the current version does not know: number 100, with the bytes of "next".</summary>

@@ -10,7 +10,9 @@ internal static class ProtobufFields
 {
     /// <summary>Finds the next field, and moves past it.</summary>
     /// <param name="message">The bytes of a message.</param>
-    /// <param name="at">The position of the field.</param>
+    /// <param name="at">
+    /// The offset at which the field starts. On success, it is advanced to the end of the field.
+    /// </param>
     /// <param name="tag">The number of the field times 8, plus its wire type.</param>
     /// <param name="value">The position of the field's value in <paramref name="message"/>.</param>
     /// <returns>False if the field is truncated or invalid, or is a group (proto3 has no groups).</returns>

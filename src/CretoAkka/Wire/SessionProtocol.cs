@@ -64,7 +64,8 @@ internal static class SessionProtocol
     public sealed record Welcome(string From, ulong Nonce, long Incarnation, long Ping, int Version) : IAnswer
     {
         /// <summary>
-        /// The maximum total size in bytes of the messages in a frame to the answering node. 0 if not stated.
+        /// The maximum payload, in bytes, that the answering node accepts in one frame. 0 if the node announced no
+        /// limit.
         /// </summary>
         public int MaxBytes { get; init; }
 
@@ -82,7 +83,8 @@ internal static class SessionProtocol
         : IInbound
     {
         /// <summary>
-        /// The key for the authentication code. Null without authentication, and in a received frame.
+        /// The key with which the serializer computes the frame's MAC. Null if the session is not authenticated, and in
+        /// a received frame.
         /// </summary>
         public SessionKey? Key { get; init; }
 
@@ -125,12 +127,16 @@ internal static class SessionProtocol
     public sealed record Acknowledged(string From, Acknowledgement Acknowledgement) : IAnswer
     {
         /// <summary>
-        /// The key for the authentication code. Null without authentication, and in a received acknowledgement.
+        /// The key with which the serializer computes the acknowledgement's MAC. Null if the session is not
+        /// authenticated, and in a received acknowledgement.
         /// </summary>
         public SessionKey? Key { get; init; }
     }
 
-    /// <summary>An acknowledgement with an authentication code, like <see cref="AuthenticatedFrame"/>.</summary>
+    /// <summary>
+    /// A received acknowledgement with a MAC that is not verified yet. Only the fields that identify its key are
+    /// decoded.
+    /// </summary>
     public sealed record AuthenticatedAcknowledged(string From, ulong Nonce, ReadOnlyMemory<byte> Bytes) : IAnswer;
 
     /// <summary>
@@ -147,11 +153,14 @@ internal static class SessionProtocol
         /// <summary>The peers whose circuits are open at the sender.</summary>
         public ImmutableArray<string> Failing { get; init; } = [];
 
-        /// <summary>The key for the authentication code. Only the sender sets it.</summary>
+        /// <summary>The key with which the serializer computes the report's MAC. Null in a received report.</summary>
         public SessionKey? Key { get; init; }
     }
 
-    /// <summary>A report with an authentication code, like <see cref="AuthenticatedFrame"/>.</summary>
+    /// <summary>
+    /// A received <c>PrimaryReport</c> with a MAC that is not verified yet. Only the fields that identify its key are
+    /// decoded.
+    /// </summary>
     public sealed record AuthenticatedPrimaryReport(string From, ulong Nonce, ReadOnlyMemory<byte> Bytes) : IInbound;
 
     /// <summary>
