@@ -37,7 +37,9 @@ internal abstract class FrameBuilder<TItem>(Outbox<TItem> outbox, long incarnati
     /// </summary>
     public abstract bool CanSendNew { get; }
 
-    /// <summary>Whether <see cref="BuildBatch"/> has a message to send or to drop.</summary>
+    /// <summary>
+    /// Whether the next rate-limited batch (<see cref="BuildBatch"/>) has a message to send or to drop.
+    /// </summary>
     public abstract bool HasBatch { get; }
 
     /// <summary>
@@ -66,7 +68,7 @@ internal abstract class FrameBuilder<TItem>(Outbox<TItem> outbox, long incarnati
     {
     }
 
-    /// <summary>Records that messages in flight may be lost, for example with a connection.</summary>
+    /// <summary>Records that messages in flight may be lost, for example because the connection broke.</summary>
     public virtual void AwaitLossReport()
     {
     }
@@ -93,8 +95,8 @@ internal abstract class FrameBuilder<TItem>(Outbox<TItem> outbox, long incarnati
     public abstract List<LinkFrame<TItem>>? Build(int maxFrames, TimeSpan now);
 
     /// <summary>
-    /// Returns the frames of one rate-limited batch. If the first message exceeds <paramref name="maxBytes"/>, the
-    /// batch contains only that message.
+    /// Returns the frames of one batch for the rate-limited sending while the circuit is not closed. If the first
+    /// message exceeds <paramref name="maxBytes"/>, the batch contains only that message.
     /// </summary>
     public abstract List<LinkFrame<TItem>> BuildBatch(int maxBytes, TimeSpan now, out int bytes);
 
@@ -140,8 +142,9 @@ internal abstract class FrameBuilder<TItem>(Outbox<TItem> outbox, long incarnati
     /// <summary>Returns whether a normal message should wait for more room in the window.</summary>
     /// <remarks>
     /// A small frame costs about as much as a full frame. Its acknowledgement also frees only a little room, which
-    /// leads to another small frame (TCP's silly window syndrome, RFC 1122, 4.2.3.4). So a frame waits for the next
-    /// acknowledgement if less than a quarter of the window is free and the full frame does not fit.
+    /// leads to another small frame (TCP's silly window syndrome, RFC 1122, 4.2.3.4). So sending waits for the next
+    /// acknowledgement if less than a quarter of the window is free and the next frame would have to be cut short to
+    /// fit.
     /// </remarks>
     protected bool WouldBeCutShort(int frameBytes, (int Room, int Size) messages, (int Room, int Size) bytes)
     {

@@ -54,7 +54,10 @@ internal sealed class HealthChecks<TPermit>(LinkCircuit<TPermit> circuit)
 
     public void Add(long marker, TPermit permit) => _permits[marker] = permit;
 
-    /// <summary>Drops the permits of the previous generation. A late ack still gives a latency sample.</summary>
+    /// <summary>
+    /// Drops the permits of the markers in flight, because the circuit has changed its state. Acknowledgements of those
+    /// markers then give only latency samples.
+    /// </summary>
     public void StartGeneration()
     {
         _permits.Clear();

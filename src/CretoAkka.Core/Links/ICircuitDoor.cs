@@ -14,7 +14,7 @@ namespace CretoAkka.Core.Links;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface ICircuitDoor<TPermit>
 {
-    /// <summary>The current circuit.</summary>
+    /// <summary>The peer's circuit in its current state.</summary>
     Circuit Circuit { get; }
 
     /// <summary>The timeout in force for the peer. It may adapt to the peer's latency.</summary>
@@ -39,8 +39,8 @@ public interface ICircuitDoor<TPermit>
     void Succeed(TPermit permit, TimeSpan? latency, TimeSpan now);
 
     /// <summary>
-    /// Reports a timely answer that shows only that the peer is alive. The answer counts as neither success nor
-    /// failure.
+    /// Reports a timely answer to a ping that shows that the peer is alive, but not that it is healthy. The answer
+    /// counts as neither success nor failure.
     /// </summary>
     /// <param name="permit">The permit of the ping.</param>
     /// <param name="latency">The measured latency.</param>
@@ -84,8 +84,8 @@ public interface ICircuitDoor<TPermit>
     /// <param name="now">The current monotonic time.</param>
     void CountBulk(bool arrived, TimeSpan now);
 
-    /// <summary>Announces the current interval between markers.</summary>
-    /// <param name="interval">The interval.</param>
+    /// <summary>Tells the circuit how often the link currently sends markers.</summary>
+    /// <param name="interval">The time between two markers while messages are unacknowledged.</param>
     void MarkersEvery(TimeSpan interval);
 
     /// <summary>Reports that the peer's process has restarted.</summary>

@@ -26,8 +26,8 @@ public interface IPeerWay<TItem>
     bool IsUp => true;
 
     /// <summary>
-    /// The delay that this node adds before a ping, so that the members do not all ping a recovering peer at the same
-    /// moment. Zero by default. See <see cref="Quorums.Membership.TurnOf"/>.
+    /// The delay that this node adds before a ping, so that the members of a group do not all ping a recovering peer at
+    /// the same moment. Zero by default. See <see cref="Quorums.Membership.TurnOf"/>.
     /// </summary>
     TimeSpan Turn => TimeSpan.Zero;
 
@@ -36,7 +36,7 @@ public interface IPeerWay<TItem>
 
     /// <summary>Sends a ping. The first ping of a session also opens the session.</summary>
     /// <param name="nonce">The nonce of the session.</param>
-    /// <param name="ping">The number of the ping.</param>
+    /// <param name="ping">The number of the ping, which identifies it in the peer's answer.</param>
     /// <param name="resolve">Whether to look up the peer's current address before sending.</param>
     void SayHello(ulong nonce, long ping, bool resolve);
 
@@ -71,8 +71,11 @@ public interface IPeerWay<TItem>
     {
     }
 
-    /// <summary>Called with the messages that ended because of the queue's limits. The list may be empty.</summary>
-    /// <param name="messages">The messages.</param>
+    /// <summary>
+    /// Called with the messages that were dropped from the queue, for example because they expired. The list may be
+    /// empty.
+    /// </summary>
+    /// <param name="messages">The dropped messages, each with its outcome.</param>
     void Ended(IReadOnlyList<Ended<TItem>> messages);
 
     /// <summary>

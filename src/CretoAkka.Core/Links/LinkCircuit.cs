@@ -2,7 +2,7 @@ using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Core.Links;
 
-/// <summary>The view of a peer's circuit, and the settings, that all parts of the peer's link share.</summary>
+/// <summary>Gives all parts of an outbound link access to the peer's circuit and to the link's settings.</summary>
 internal abstract class LinkCircuit(LinkPolicy policy)
 {
     private readonly StallMemory _stalls = new();

@@ -9,9 +9,11 @@ namespace CretoAkka.Core.Links;
 /// and an optional marker.
 /// </summary>
 /// <param name="Nonce">The nonce of the session.</param>
-/// <param name="To">The incarnation of the process for which the frame is meant.</param>
+/// <param name="To">Identifies the peer's process (its incarnation) for which the frame is meant.</param>
 /// <param name="Lowest">The lowest unacknowledged sequence number.</param>
-/// <param name="Marker">The number of the marker, or 0 if the frame has no marker.</param>
+/// <param name="Marker">
+/// The number of the frame's marker (a request for an acknowledgement), or 0 if the frame has no marker.
+/// </param>
 /// <param name="IsBulk">Whether the frame contains a bulk message, which is then its only message.</param>
 /// <param name="Messages">The messages, in the order in which they are sent.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]

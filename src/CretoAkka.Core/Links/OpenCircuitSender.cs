@@ -32,7 +32,7 @@ internal sealed class OpenCircuitSender<TItem>(LinkCircuit circuit, IPeerWay<TIt
             _pace = _pace.Acknowledged(_pace.Frame, now);
     }
 
-    /// <summary>Adds the messages of frames to <see cref="Messages"/>.</summary>
+    /// <summary>Adds the number of messages in the given frames to the <see cref="Messages"/> counter.</summary>
     public void Count(List<LinkFrame<TItem>>? frames) => Messages += frames?.Sum(f => f.Messages.Length) ?? 0;
 
     /// <summary>

@@ -60,7 +60,8 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     public override TimeSpan MarkerDueAt(TimeSpan timeout) =>
         IsDrained ? TimeSpan.Zero : Markers.DueAt(Policy, timeout, HasUnacknowledged);
 
-    // The next marker will be the first probe. Messages lost during the outage must not make that probe fail.
+    // The next marker will probe whether the peer has recovered. Messages lost during the outage must not make that
+    // probe fail.
     public override void OnTrip(TimeSpan now)
     {
         Markers.ForgetSends();

@@ -37,16 +37,19 @@ public sealed class OutboundLink<TItem, TPermit>
     private readonly RestartGuard<TPermit> _restarts;
     private readonly OpenCircuitSender<TItem> _whileOpen;
 
-    // Null until the peer has answered.
+    // The open session. Null until the peer has answered a ping of this session.
     private FrameBuilder<TItem>? _session;
     private TimeSpan? _wakeAt;
 
     /// <summary>Creates a link that has not sent anything.</summary>
     /// <param name="door">The peer's circuit.</param>
     /// <param name="way">The transport to the peer.</param>
-    /// <param name="queue">The queue of waiting messages, which the owner fills.</param>
+    /// <param name="queue">
+    /// The queue of waiting messages. The link's owner adds messages, and the link sends them.
+    /// </param>
     /// <param name="pace">
-    /// Limits how fast messages leave after the circuit has closed. The owner calls its <see cref="DrainPace.Begin"/>.
+    /// Limits how fast messages leave after the circuit has closed. The link does not start this limit; the link's
+    /// owner must call <see cref="DrainPace.Begin"/>.
     /// </param>
     /// <param name="policy">The settings.</param>
     public OutboundLink(
@@ -64,7 +67,7 @@ public sealed class OutboundLink<TItem, TPermit>
     /// <summary>The nonce of the session that is open or being opened.</summary>
     public ulong Nonce { get; private set; }
 
-    /// <summary>Whether the session is open, because the peer has answered.</summary>
+    /// <summary>Whether the session is open. It opens when the peer answers a ping.</summary>
     public bool IsEstablished => _session is not null;
 
     /// <summary>Identifies the peer's process in this session. Null if the session is not open.</summary>
@@ -177,8 +180,8 @@ public sealed class OutboundLink<TItem, TPermit>
     }
 
     /// <summary>
-    /// Cancels the running deadlines if this process was paused, because a timely answer could not have been seen. Call
-    /// this method before you handle an answer.
+    /// Cancels the deadlines of all unanswered pings and markers if this process was paused, because it could not have
+    /// seen a timely answer. Call this method before you handle an answer.
     /// </summary>
     /// <param name="now">The current monotonic time.</param>
     public void VoidAfterPause(TimeSpan now)
@@ -274,7 +277,7 @@ public sealed class OutboundLink<TItem, TPermit>
 
     /// <summary>
     /// Records that the peer sent something. If the circuit is open, this brings the next ping forward, at most once
-    /// per generation.
+    /// per generation of the circuit.
     /// </summary>
     /// <param name="now">The current monotonic time.</param>
     public void Hear(TimeSpan now)
@@ -289,8 +292,9 @@ public sealed class OutboundLink<TItem, TPermit>
     /// next ping forward. A hint has no other effect.
     /// </summary>
     /// <remarks>
-    /// Each of the two kinds of hint brings a ping forward at most once per generation. The kinds are limited
-    /// separately, so hints that the peer is gone cannot use up the early ping that is needed when the peer is back.
+    /// Each kind of hint (the peer may be back, or may be gone) brings a ping forward at most once per generation of
+    /// the circuit. The kinds are limited separately, so hints that the peer is gone cannot use up the early ping that
+    /// is needed when the peer is back.
     /// </remarks>
     /// <param name="mayBeBack">True if the peer may be back, false if the peer may be gone.</param>
     /// <param name="now">The current monotonic time.</param>
@@ -347,7 +351,10 @@ public sealed class OutboundLink<TItem, TPermit>
     /// <summary>Handles the peer's answer to a ping. The first answer opens the session.</summary>
     /// <param name="number">The number of the ping.</param>
     /// <param name="incarnation">Identifies the peer's process.</param>
-    /// <param name="fits">Whether the answer uses the same keys as the answer that opened the session.</param>
+    /// <param name="fits">
+    /// Whether this answer uses the same authentication keys as the answer that opened the session. If it does not, a
+    /// new session begins. Ignored while no session is open.
+    /// </param>
     /// <param name="now">The current monotonic time.</param>
     /// <returns>False if the ping is unknown, in which case the answer is ignored.</returns>
     public bool Welcome(long number, long incarnation, bool fits, TimeSpan now)
@@ -513,11 +520,12 @@ public sealed class OutboundLink<TItem, TPermit>
 /// <summary>The settings of an <see cref="OutboundLink{TItem, TPermit}"/>.</summary>
 /// <param name="Session">The settings of the session.</param>
 /// <param name="Bounds">
-/// The queue limits, which include the maximum age and number of retries of a lost message.
+/// The limits of the queue. The link uses their maximum age and maximum number of retries to decide when to give up a
+/// message.
 /// </param>
 /// <param name="ProbeInterval">
-/// The first interval between pings to a peer whose circuit is open. It doubles with each failed probe, up to the open
-/// timeout.
+/// The initial interval between pings to a peer whose circuit is open. The interval doubles with each failed probe, up
+/// to the open timeout.
 /// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LinkPolicy(SessionPolicy Session, QueuePolicy Bounds, TimeSpan ProbeInterval);

@@ -35,7 +35,9 @@ internal sealed class Outbox<TItem>(
     /// Returns the outcome with which to drop a message in flight, or null if the message is still worth sending.
     /// </summary>
     /// <param name="message">The message.</param>
-    /// <param name="retries">The number of retransmissions before this loss. Null if the message was not lost.</param>
+    /// <param name="retries">
+    /// If the message was just lost, how often it has already been sent again. Otherwise null.
+    /// </param>
     /// <param name="now">The current monotonic time.</param>
     public PendingOutcome? WhyGiveUp(Pending<TItem> message, int? retries, TimeSpan now)
     {

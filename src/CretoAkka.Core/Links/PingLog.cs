@@ -86,7 +86,7 @@ internal sealed class PingLog<TPermit>
 /// <param name="Deadline">When the ping times out. Null once the ping has timed out or was cancelled.</param>
 /// <param name="Generation">The circuit's generation when the ping was sent.</param>
 /// <param name="IsProbe">
-/// Whether the ping has a permit. A ping without a permit is no failure if it goes unanswered.
+/// Whether the circuit granted a permit for the ping. Only such a ping counts as a failure if it goes unanswered.
 /// </param>
 /// <param name="Permit">The permit, which is passed back to the circuit with the ping's outcome.</param>
 internal readonly record struct Ping<TPermit>(

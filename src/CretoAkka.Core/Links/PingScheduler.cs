@@ -35,7 +35,8 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
     public TimeSpan? NextDeadline => _log.NextDeadline;
 
     /// <summary>
-    /// Whether a probe has been answered since the last trip. Always true while the circuit is closed.
+    /// Whether markers may be sent, because a probe was answered since the circuit last changed its state or the wait
+    /// for that answer was skipped. Always true while the circuit is closed.
     /// </summary>
     public bool IsProbeAnswered { get; private set; } = true;
 

@@ -31,17 +31,18 @@ internal sealed class RecentSilence(LinkCircuit circuit)
     private TimeSpan _closedAt;
     private TimeSpan? _silentSince;
 
-    // The shortest latency since the last trip. Null unless the peer counts as unstable.
+    // The shortest latency since the last trip. Null unless the peer counts as unstable, which means that the trip gave
+    // it a penalty of at least one probe interval.
     private TimeSpan? _minLatency;
     private bool _isUnstable;
 
-    /// <summary>The time after each trip of the current outage during which the peer is not pinged.</summary>
+    /// <summary>How long the peer is not pinged each time its circuit opens during the current outage.</summary>
     public TimeSpan Penalty { get; private set; }
 
     /// <summary>
-    /// The upper limit of an unstable peer's timeout, or null if no limit applies. Without the limit, the late answers
-    /// of a flapping peer would raise its timeout until its outages went unnoticed. The limit is based on the shortest
-    /// latency, so a peer that is always slow keeps a long timeout.
+    /// The upper limit of the timeout of a peer that was often silent recently, or null if no limit applies. Without
+    /// the limit, the late answers of a flapping peer would raise its timeout until its outages went unnoticed. The
+    /// limit is based on the shortest latency, so a peer that is always slow keeps a long timeout.
     /// </summary>
     public TimeSpan? MaxTimeout => circuit.IsClosed ? _minLatency * TimeoutPerLatency : null;
 

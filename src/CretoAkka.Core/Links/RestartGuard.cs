@@ -29,8 +29,8 @@ internal sealed class RestartGuard<TPermit>(LinkCircuit<TPermit> circuit, Health
     }
 
     /// <summary>
-    /// Counts a failure if the same process forgets a second session within the open timeout, and has acknowledged no
-    /// marker in between.
+    /// Counts a failure if the same process of the peer forgets a second session within the open timeout, and has
+    /// acknowledged no marker in between.
     /// </summary>
     public void OnSessionForgotten(long incarnation, TimeSpan now)
     {

@@ -40,7 +40,7 @@ internal sealed class StallMemory
 
     /// <summary>Records the latency of a marker.</summary>
     /// <param name="latency">The latency.</param>
-    /// <param name="timeout">The session's timeout before <see cref="Steady"/> is applied.</param>
+    /// <param name="timeout">The current adaptive timeout, not yet clamped by <see cref="Steady"/>.</param>
     /// <param name="now">The current monotonic time.</param>
     public void Record(TimeSpan latency, TimeSpan timeout, TimeSpan now)
     {

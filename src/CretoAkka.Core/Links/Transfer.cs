@@ -19,8 +19,8 @@ internal sealed class Transfer<TItem>
     public bool IsWaiting { get; private set; }
 
     /// <summary>
-    /// The sequence number of the first part of the last message that was given up, or 0. It tells the peer to discard
-    /// that message's parts.
+    /// Identifies the last message that was given up, by the sequence number of its first part; 0 if there is none.
+    /// Frames carry this value, so that the peer discards that message's parts.
     /// </summary>
     public long Abandoned { get; private set; }
 

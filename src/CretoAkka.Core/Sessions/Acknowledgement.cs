@@ -16,8 +16,11 @@ namespace CretoAkka.Core.Sessions;
 /// <param name="Highest">
 /// The highest sequence number that this acknowledgement covers, or 0 if it covers no message.
 /// </param>
-/// <param name="Missing">The covered numbers that did not arrive, in ascending order.</param>
-/// <param name="Undeliverable">The covered numbers that arrived but had no target, in ascending order.</param>
+/// <param name="Missing">The sequence numbers up to <c>Highest</c> that did not arrive, in ascending order.</param>
+/// <param name="Undeliverable">
+/// The sequence numbers up to <c>Highest</c> whose messages arrived but had no target or could not be read, in
+/// ascending order.
+/// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Acknowledgement(
     ulong Nonce,
@@ -27,10 +30,13 @@ public readonly record struct Acknowledgement(
     ImmutableArray<NumberRange> Missing,
     ImmutableArray<NumberRange> Undeliverable)
 {
-    /// <summary>The covered numbers that did not arrive, in ascending order.</summary>
+    /// <summary>The sequence numbers up to <c>Highest</c> that did not arrive, in ascending order.</summary>
     public ImmutableArray<NumberRange> Missing { get => field.IsDefault ? [] : field; init; } = Missing;
 
-    /// <summary>The covered numbers that arrived but had no target, in ascending order.</summary>
+    /// <summary>
+    /// The sequence numbers up to <c>Highest</c> whose messages arrived but had no target or could not be read, in
+    /// ascending order.
+    /// </summary>
     public ImmutableArray<NumberRange> Undeliverable { get => field.IsDefault ? [] : field; init; } = Undeliverable;
 
     /// <summary>

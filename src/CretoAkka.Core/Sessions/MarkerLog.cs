@@ -22,7 +22,7 @@ internal sealed class MarkerLog
     /// <summary>The highest sequence number that was sent before the last acknowledged marker.</summary>
     public long AnsweredThrough { get; private set; }
 
-    /// <summary>The number of markers whose deadline has not passed.</summary>
+    /// <summary>How many unacknowledged markers have not yet passed their deadline.</summary>
     public int Waiting { get; private set; }
 
     /// <summary>The earliest deadline that has not expired yet, or null if no marker is waiting.</summary>
@@ -110,7 +110,8 @@ internal sealed class MarkerLog
     }
 
     /// <summary>
-    /// Returns the highest sequence number that a marker covers, or <see cref="AnsweredThrough"/> if that is higher.
+    /// Returns the highest sequence number that was sent before the given marker, or <see cref="AnsweredThrough"/> if
+    /// that is higher.
     /// </summary>
     public long Through(long marker)
     {
@@ -125,7 +126,7 @@ internal sealed class MarkerLog
     /// <summary>Removes the acknowledged marker and all earlier markers, and returns their outcomes.</summary>
     /// <param name="marker">The acknowledged marker.</param>
     /// <param name="now">When the acknowledgement arrived.</param>
-    /// <param name="policy">Contains the share of the messages that may be missing.</param>
+    /// <param name="policy">The session's settings, which give the tolerated loss rate.</param>
     /// <param name="judged">
     /// Overrides the check for loss: true fails all these markers because of loss, and false fails none of them. If
     /// null, each marker is judged by its own count of missing messages.

@@ -33,7 +33,7 @@ internal sealed class MarkerSchedule
     /// Returns when the next marker must be sent. Returns zero for the first marker, which is due at once.
     /// </summary>
     /// <param name="policy">The settings of the session.</param>
-    /// <param name="timeout">The timeout in force.</param>
+    /// <param name="timeout">How long the peer may currently take to acknowledge a marker.</param>
     /// <param name="hasOutstanding">Whether any message is unacknowledged.</param>
     public TimeSpan DueAt(SessionPolicy policy, TimeSpan timeout, bool hasOutstanding)
     {

@@ -31,7 +31,7 @@ public sealed class PartJoiner(int maxBytes)
 
     /// <summary>Adds a part.</summary>
     /// <param name="number">The sequence number of the part.</param>
-    /// <param name="part">The position of the part.</param>
+    /// <param name="part">Which message the part belongs to, and its position in that message.</param>
     /// <param name="data">The bytes of the part.</param>
     /// <param name="message">The whole message if this part completes it; otherwise null.</param>
     /// <returns>
@@ -67,7 +67,7 @@ public sealed class PartJoiner(int maxBytes)
     /// Discards the parts of a message that its sender has given up. Further parts of that message or of older messages
     /// are ignored.
     /// </summary>
-    /// <param name="first">The number of the first part of the message.</param>
+    /// <param name="first">The sequence number of the first part of the message.</param>
     public void Abandon(long first)
     {
         if (first >= _first)
@@ -87,7 +87,7 @@ public sealed class PartJoiner(int maxBytes)
 }
 
 /// <summary>Identifies one part of a large message. All parts of a message have nearly the same size.</summary>
-/// <param name="First">The number of the message's first part, which identifies the message.</param>
+/// <param name="First">The sequence number of the message's first part, which identifies the message.</param>
 /// <param name="Index">The position of this part, from 0.</param>
 /// <param name="Count">The number of parts of the message. At least 2.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -11,7 +11,10 @@ public sealed record SessionPolicy
 
     private const double MarkedShare = 0.8;
 
-    /// <summary>The number of messages that may be unacknowledged. At least 1. See also <see cref="Span"/>.</summary>
+    /// <summary>
+    /// The number of messages that may be unacknowledged. At least 1. A session can track twice as many sequence
+    /// numbers (<see cref="Span"/>).
+    /// </summary>
     public int WindowMessages { get; init; } = 2048;
 
     /// <summary>
@@ -21,9 +24,9 @@ public sealed record SessionPolicy
     public int WindowBytes { get; init; } = 128 * 1024;
 
     /// <summary>
-    /// The upper limit of the window in bytes. Starting at <see cref="WindowBytes"/>, the window grows to the amount
-    /// that the peer acknowledged in the last 100 ms, or in the last two round trips if that is longer. The default, 0,
-    /// keeps the window fixed.
+    /// The upper limit of the send window, which is the number of bytes that may be unacknowledged. Starting at
+    /// <see cref="WindowBytes"/>, the window grows to the amount that the peer acknowledged in the last 100 ms, or in
+    /// the last two round trips if that is longer. The default, 0, keeps the window fixed.
     /// </summary>
     public int WindowMaxBytes { get; init; }
 
@@ -66,13 +69,15 @@ public sealed record SessionPolicy
     public int AckEvery { get; init; } = 32;
 
     /// <summary>
-    /// The longest time for which a receiver delays an acknowledgement. <see cref="AckWithin"/> may be shorter.
+    /// The longest time for which a receiver delays an acknowledgement. The delay in effect, <see cref="AckWithin"/>,
+    /// is also capped at a quarter of <see cref="MinTimeout"/>.
     /// </summary>
     public TimeSpan AckDelay { get; init; } = TimeSpan.FromMilliseconds(50);
 
     /// <summary>
-    /// The maximum number of ranges in each list of an acknowledgement. At least 1. The value must be the same on every
-    /// node, because a list of this length is treated as truncated.
+    /// The maximum number of ranges in each of an acknowledgement's lists of missing, undeliverable and unreadable
+    /// messages. At least 1. The value must be the same on every node, because a list of this length is treated as
+    /// truncated.
     /// </summary>
     public int MaxMissingRanges { get; init; } = 16;
 
@@ -86,9 +91,9 @@ public sealed record SessionPolicy
     public int FrameBytes { get; init; } = 32 * 1024;
 
     /// <summary>
-    /// The maximum size limit of a frame in bytes. The limit grows from <see cref="FrameBytes"/> in proportion to the
-    /// window, so a fast link needs fewer frames and acknowledgements. Frames do not grow unless this value exceeds
-    /// <see cref="FrameBytes"/>.
+    /// The size in bytes up to which frames may grow. The frame size limit grows from <see cref="FrameBytes"/> in
+    /// proportion to the window, so a fast link needs fewer frames and acknowledgements. Frames do not grow unless this
+    /// value exceeds <see cref="FrameBytes"/>.
     /// </summary>
     public int FrameMaxBytes { get; init; }
 
@@ -102,7 +107,10 @@ public sealed record SessionPolicy
     /// <summary>Whether the peer speaks wire version 4, in which each class is an ordered stream.</summary>
     internal bool IsOrdered { get; init; }
 
-    /// <summary>Whether a stream's message limit grows in proportion to its window in bytes.</summary>
+    /// <summary>
+    /// Whether the number of messages that a stream may leave unacknowledged grows in proportion to its window in
+    /// bytes.
+    /// </summary>
     internal bool WindowMessagesGrow { get; init; }
 
     /// <summary>The maximum size of a chunk of a large message. Chunks grow with the window up to this size.</summary>
@@ -141,7 +149,7 @@ public sealed record SessionPolicy
     /// <see cref="KeepAlive"/>. Longer intervals would give few latency samples, so the timeout would stay high long
     /// after the peer has become fast again.
     /// </remarks>
-    /// <param name="timeout">The timeout in force.</param>
+    /// <param name="timeout">How long the peer may currently take to acknowledge a marker.</param>
     public TimeSpan MarkerInterval(TimeSpan timeout)
     {
         var interval = timeout * MarkedShare / MarkersPerTimeout;

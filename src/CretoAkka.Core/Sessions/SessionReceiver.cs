@@ -147,13 +147,13 @@ public sealed class SessionReceiver
     }
 
     /// <summary>Makes the next acknowledgement due no later than a given time.</summary>
-    /// <param name="at">The latest time.</param>
+    /// <param name="at">The time by which the acknowledgement must be sent.</param>
     public void DueBy(TimeSpan at) => AckDueAt = AckDueAt < at ? AckDueAt : at;
 
     /// <summary>Creates an acknowledgement of everything that has arrived, and clears <see cref="AckDueAt"/>.</summary>
     /// <remarks>
-    /// If there are more ranges than fit into its lists, the acknowledgement covers fewer sequence numbers. It
-    /// therefore never acknowledges a message that did not arrive.
+    /// If the missing or undeliverable numbers form more ranges than an acknowledgement can hold, the acknowledgement
+    /// ends before the first range that does not fit. It therefore never acknowledges a message that did not arrive.
     /// </remarks>
     public Acknowledgement TakeAck()
     {

@@ -91,7 +91,7 @@ public sealed class SessionSender<TItem>
     /// <summary>The number of bytes that may be unacknowledged now.</summary>
     internal int WindowBytes => _size.Bytes(_policy);
 
-    /// <summary>The number of bytes that a frame may have now.</summary>
+    /// <summary>The current size limit of a frame in bytes. It grows with the window.</summary>
     internal int FrameBytes => _policy.FrameBytesFor(WindowBytes);
 
     /// <summary>
@@ -141,7 +141,9 @@ public sealed class SessionSender<TItem>
     /// <summary>
     /// Returns when the next marker must be sent. Returns zero for the first marker, which is due at once.
     /// </summary>
-    /// <param name="timeout">The timeout in force, see <see cref="SessionPolicy.TimeoutFor"/>.</param>
+    /// <param name="timeout">
+    /// How long the peer may currently take to acknowledge a marker, see <see cref="SessionPolicy.TimeoutFor"/>.
+    /// </param>
     public TimeSpan MarkerDueAt(TimeSpan timeout) => Schedule.DueAt(_policy, timeout, _window.Count > 0);
 
     /// <summary>Records that a marker is sent. It covers all messages that were sent since the last marker.</summary>
@@ -328,7 +330,7 @@ public readonly record struct LostMessage<TItem>(long Number, TItem Item, int Re
 /// Whether the acknowledgement was accepted. If it was not, all lists except <paramref name="Expired"/> are empty.
 /// </param>
 /// <param name="Delivered">The messages that were delivered to their target.</param>
-/// <param name="Undeliverable">The messages that arrived but had no target.</param>
+/// <param name="Undeliverable">The messages that arrived but had no target or could not be read.</param>
 /// <param name="Lost">
 /// The messages that did not arrive, although a marker that was sent after them did. They stay outstanding until you
 /// send them again or give them up.

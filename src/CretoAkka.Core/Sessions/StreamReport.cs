@@ -16,7 +16,9 @@ namespace CretoAkka.Core.Sessions;
 /// <paramref name="Exceptions"/>.
 /// </param>
 /// <param name="Deferral">Why the receiver cannot accept the next sequence number yet.</param>
-/// <param name="Exceptions">The numbers that were not delivered, in ascending order.</param>
+/// <param name="Exceptions">
+/// The sequence numbers up to <c>Through</c> that do not count as delivered, each with its status, in ascending order.
+/// </param>
 internal readonly record struct StreamReport(
     MessageClass Class, long Received, long Through, Deferral Deferral, ImmutableArray<StatusRange> Exceptions)
 {

@@ -18,7 +18,7 @@ internal sealed class InboundStream(MessageClass of)
     private SortedDictionary<long, DeliveryStatus>? _exceptions;
     private Deferral _deferral;
 
-    /// <summary>The highest number that was accepted, or that the sender has given up.</summary>
+    /// <summary>The highest sequence number that this stream has accepted or the sender has given up.</summary>
     public long Received { get; private set; }
 
     /// <summary>The lowest sequence number for which the sender still expects an acknowledgement.</summary>
@@ -30,7 +30,7 @@ internal sealed class InboundStream(MessageClass of)
     /// </summary>
     public Queue<OpenDelivery> Open { get; } = [];
 
-    /// <summary>The number of sequence numbers for which this stream stores an entry.</summary>
+    /// <summary>How many unconfirmed or undelivered messages this stream keeps track of.</summary>
     public int Stored => Open.Count + (_exceptions?.Count ?? 0);
 
     public bool HasReport => Received > 0 || _deferral != Deferral.None;
@@ -72,7 +72,8 @@ internal sealed class InboundStream(MessageClass of)
     }
 
     /// <summary>
-    /// Creates the stream's report. If there are more ranges than fit, the report covers fewer sequence numbers.
+    /// Creates this stream's part of an acknowledgement. If the undelivered numbers form more ranges than a report can
+    /// hold, the report ends before the first range that does not fit.
     /// </summary>
     public StreamReport Report()
     {

@@ -11,7 +11,9 @@ namespace CretoAkka.Core.Streams;
 /// the peer's data that the target dequeued in the last second if that is more. A fast target thus gets a higher limit,
 /// and does not run out of work before the paused peer learns that it may resume.
 /// </remarks>
-/// <param name="policy">Contains the size of a window.</param>
+/// <param name="policy">
+/// The session's settings. Their window size is the lowest limit at which the mailbox counts as full.
+/// </param>
 /// <param name="stuckTimeout">
 /// How long the target may leave waiting messages in its mailbox without dequeuing any, before it counts as stuck.
 /// </param>
@@ -51,8 +53,8 @@ internal sealed class MailboxMonitor(SessionPolicy policy, TimeSpan stuckTimeout
         _ => null,
     };
 
-    /// <summary>Applies a reading.</summary>
-    /// <param name="reading">The reading.</param>
+    /// <summary>Updates <c>State</c> from a new reading of the target actor's mailbox.</summary>
+    /// <param name="reading">The mailbox's current counters.</param>
     /// <param name="added">The messages that the peer has added to the mailbox since the previous reading.</param>
     /// <param name="now">The current monotonic time.</param>
     public void Update(MailboxReading reading, (int Messages, long Bytes) added, TimeSpan now)

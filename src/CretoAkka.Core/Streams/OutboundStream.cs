@@ -50,8 +50,8 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     public Pending<TItem>? Partial { get; private set; }
 
     /// <summary>
-    /// Why the receiver is deferring this stream's messages, if it is. During a deferral, the stream sends only a
-    /// single segment after each acknowledged marker, as a retry.
+    /// Why the receiver cannot accept this stream's next message yet, or <c>None</c> if it can. During a deferral, the
+    /// stream sends only a single segment after each acknowledged marker, as a retry.
     /// </summary>
     public Deferral Deferral { get; private set; }
 
@@ -148,9 +148,11 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     /// <summary>Skips the <see cref="Next"/> segment, because its message has ended.</summary>
     public void Skip() => _next++;
 
-    /// <summary>Applies a valid report.</summary>
-    /// <param name="report">The report.</param>
-    /// <param name="settle">Called once for each segment with its final status, in order.</param>
+    /// <summary>Removes from the window the segments whose final status the receiver has reported.</summary>
+    /// <param name="report">This stream's part of an acknowledgement. It must already be validated.</param>
+    /// <param name="settle">
+    /// Called in order with each removed segment and its final status, unless the segment's message has already ended.
+    /// </param>
     /// <returns>The number and size of the segments that have left the window.</returns>
     public (int Segments, long Bytes) OnReport(in StreamReport report, Action<Segment<TItem>, DeliveryStatus> settle)
     {

@@ -15,8 +15,10 @@ namespace CretoAkka.Core.Streams;
 /// messages can therefore delay the large messages of other peers, but cannot block them.
 /// </para>
 /// </remarks>
-/// <param name="maxBytes">The limit for all reservations together.</param>
-/// <param name="timeout">How long a message may keep its reservation while other messages wait for room.</param>
+/// <param name="maxBytes">The most bytes that all incomplete messages together may reserve.</param>
+/// <param name="timeout">
+/// How long an incomplete message may keep its reserved memory before a waiting message can take it away.
+/// </param>
 internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
 {
     /// <summary>
@@ -43,7 +45,7 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
     /// <param name="stream">
     /// Identifies the requesting stream, so that it keeps its position in the waiting list between attempts.
     /// </param>
-    /// <param name="total">The size of the message. At most the limit of this budget.</param>
+    /// <param name="total">The size of the whole message in bytes. It must not exceed the size of the budget.</param>
     /// <param name="now">The current monotonic time.</param>
     public Reassembly? TryBegin(object stream, int total, TimeSpan now)
     {
@@ -76,11 +78,13 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
             _waiting.RemoveAll(other => other.Stream == stream);
     }
 
-    /// <summary>Adds the next chunk.</summary>
+    /// <summary>Appends the next chunk to a partly received message.</summary>
     /// <param name="message">The unfinished message.</param>
-    /// <param name="chunk">The bytes, which must not exceed the rest of the message.</param>
+    /// <param name="chunk">The chunk's data. It must not be longer than the missing part of the message.</param>
     /// <param name="whole">The message if this chunk completes it; otherwise null.</param>
-    /// <returns>False if the reservation was revoked.</returns>
+    /// <returns>
+    /// False if the message was discarded, for example because its reserved memory went to a waiting message.
+    /// </returns>
     public bool TryAppend(Reassembly message, ReadOnlySpan<byte> chunk, out byte[]? whole)
     {
         whole = null;

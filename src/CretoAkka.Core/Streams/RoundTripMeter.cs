@@ -30,8 +30,8 @@ internal sealed class RoundTripMeter
     public TimeSpan? DrainDeadline { get; private set; }
 
     /// <summary>
-    /// Begins to drain the link if the last measurement is old, and returns whether draining began. Call this method
-    /// when a window is full.
+    /// Begins a pause in sending (a drain) if the last round-trip measurement is old, and returns whether the pause
+    /// began. Call this method when a window is full.
     /// </summary>
     public bool TryBeginDrain(TimeSpan now)
     {

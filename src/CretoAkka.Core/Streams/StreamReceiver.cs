@@ -60,7 +60,7 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     public bool HasRoom(MessageClass of) => this[of].Stored < Math.Max(MinStored, policy.Span);
 
     /// <summary>
-    /// Schedules the acknowledgement of a segment that needs no further confirmation from the target.
+    /// Schedules an acknowledgement for a message or chunk that does not have to wait for the target's confirmation.
     /// </summary>
     public void Acknowledge(int bytes, TimeSpan now)
     {
@@ -93,13 +93,13 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
 
     /// <summary>
     /// Records a delivery that the target does not have to confirm. If the target confirms it anyway, the unconfirmed
-    /// deliveries before it count as overtaken, as after any other confirmation.
+    /// deliveries before it stop delaying markers, as after any other confirmation.
     /// </summary>
     public void Skip(long delivery) => _lastDelivery = delivery;
 
     /// <summary>
     /// Records that the target has confirmed a delivery. Earlier deliveries that are still unconfirmed count as
-    /// overtaken.
+    /// overtaken: they no longer delay the acknowledgement of markers.
     /// </summary>
     public void Confirm(long delivery, TimeSpan now)
     {
