@@ -22,7 +22,7 @@ internal sealed record HandshakeData(
     int HighestVersion,
     ReadOnlyMemory<byte> Key)
 {
-    /// <summary>Returns the bytes that the opener signs.</summary>
+    /// <summary>Returns the bytes that a node signs when it opens the session.</summary>
     public byte[] Hello(long ping) => About("hello").Add(ping).ToArray();
 
     /// <summary>Returns the bytes that the receiver signs when it accepts the session.</summary>
@@ -33,7 +33,9 @@ internal sealed record HandshakeData(
     public static byte[] UnknownSession(string from, string to, ulong nonce, long incarnation) =>
         new Transcript("stranger").Add(from).Add(to).Add((long)nonce).Add(incarnation).ToArray();
 
-    /// <summary>Derives the session's keys. All inputs except <paramref name="secret"/> are public.</summary>
+    /// <summary>
+    /// Derives the session's keys from the shared <paramref name="secret"/> and the data of the handshake.
+    /// </summary>
     public SessionKeys Keys(byte[] secret, long incarnation, int version, ReadOnlySpan<byte> key)
     {
         var info = Answered("keys", incarnation, version, key).ToArray();

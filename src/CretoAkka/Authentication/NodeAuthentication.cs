@@ -8,7 +8,9 @@ namespace CretoAkka.Authentication;
 /// </summary>
 /// <param name="by">The authenticator, or null if peers are not authenticated.</param>
 /// <param name="log">Receives one warning for each peer and kind of failure.</param>
-/// <param name="charge">Called with a peer and the proof of its misbehaviour.</param>
+/// <param name="charge">
+/// Called when a peer has provably contradicted itself, with the peer and a description of the contradiction.
+/// </param>
 internal sealed class NodeAuthentication(IPeerAuthenticator? by, ILoggingAdapter log, Action<PeerId, string> charge)
 {
     // Peer names come from the network, so the number of logged names needs a limit.

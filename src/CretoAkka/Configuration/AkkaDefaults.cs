@@ -31,7 +31,8 @@ internal static class AkkaDefaults
     /// </remarks>
     /// <param name="system">The actor system.</param>
     /// <param name="flushTimeout">
-    /// The flush timeout. The timeout of the flush phase is raised if it is too short for that.
+    /// How long a stopping node waits for its queued messages to be sent. The timeout of the shutdown phase that sends
+    /// them is raised if it is too short for this wait.
     /// </param>
     public static void Inject(ExtendedActorSystem system, TimeSpan flushTimeout)
     {

@@ -18,10 +18,10 @@ public sealed record ConfigurationProblem
     /// <summary>Where the wrong value was set.</summary>
     public ConfigurationOrigin Origin { get; }
 
-    /// <summary>The full key. Null if the text could not be parsed.</summary>
+    /// <summary>The full key of the wrong value. Null if the configuration text could not be parsed.</summary>
     public string? Key { get; }
 
-    /// <summary>The wrong value, shortened if it is long. Null if the text could not be parsed.</summary>
+    /// <summary>The wrong value, shortened if it is long. Null if the configuration text could not be parsed.</summary>
     public string? Value { get; }
 
     /// <summary>A description of the values that are allowed.</summary>
@@ -63,8 +63,8 @@ public sealed record ConfigurationProblem
 
 /// <summary>The place where a value was set. Immutable.</summary>
 /// <param name="Source">
-/// The path of the file as it was given, <c>reference.conf</c>, <c>command line</c>, or another name that was passed to
-/// <see cref="CretoConfiguration"/>.
+/// The name of the source: a file path as it was given, <c>reference.conf</c>, <c>command line</c>, or another name
+/// that was passed to <see cref="CretoConfiguration"/>.
 /// </param>
 /// <param name="Line">The line, starting at 1. 0 if the source has no lines.</param>
 /// <param name="Column">The column in UTF-16 units, starting at 1. 0 if the source has no lines.</param>
@@ -77,7 +77,9 @@ public sealed record ConfigurationOrigin(string Source, int Line = 0, int Column
     /// <summary>The origin of settings that were built in code.</summary>
     public static readonly ConfigurationOrigin Code = new("the settings");
 
-    /// <summary>Returns <c>node.conf:3:7</c>, or <c>environment variable X (node.conf:3:7)</c>.</summary>
+    /// <summary>
+    /// Formats the origin, for example as <c>node.conf:3:7</c> or <c>environment variable X (node.conf:3:7)</c>.
+    /// </summary>
     public override string ToString()
     {
         var place = Line > 0 ? string.Create(CultureInfo.InvariantCulture, $"{Source}:{Line}:{Column}") : Source;
@@ -111,7 +113,7 @@ public static class ConfigurationReport
     /// Returns one line for each problem, followed by a line with their count. Without problems, returns a single line
     /// that says so.
     /// </summary>
-    /// <param name="file">The path of the file, for the last line.</param>
+    /// <param name="file">The path of the checked file. The last line of the report names it.</param>
     /// <param name="problems">The problems, from <see cref="CretoConfiguration.Check(string)"/>.</param>
     public static string Check(string file, ImmutableArray<ConfigurationProblem> problems)
     {

@@ -55,23 +55,29 @@ public sealed class CretoConfiguration
     /// <exception cref="CretoConfigurationException">There is no such profile.</exception>
     public CretoConfiguration WithProfile(string name) => With(Profiles.Read(name));
 
-    /// <summary>Adds a file, and the files that it includes, on top.</summary>
+    /// <summary>
+    /// Returns a copy with a file, and the files that it includes, as the top layer. The top layer overrides all
+    /// earlier layers.
+    /// </summary>
     /// <exception cref="CretoConfigurationException">The file cannot be read or is not valid HOCON.</exception>
     public CretoConfiguration WithFile(string path) => With(HoconFile.Read(path));
 
-    /// <summary>Adds a text on top.</summary>
+    /// <summary>Returns a copy with a HOCON text as the top layer, which overrides all earlier layers.</summary>
     /// <param name="hocon">The text. It can include profiles, but no files.</param>
     /// <param name="name">The name of the text in error messages.</param>
     /// <exception cref="CretoConfigurationException">The text is not valid HOCON.</exception>
     public CretoConfiguration WithText(string hocon, string name) => With(HoconFile.ReadText(hocon, name));
 
-    /// <summary>Adds a configuration that Akka has parsed, with its fallbacks, on top.</summary>
+    /// <summary>
+    /// Returns a copy with an Akka <c>Config</c>, including its fallbacks, as the top layer, which overrides all
+    /// earlier layers.
+    /// </summary>
     public CretoConfiguration WithConfig(Config config) => With(AkkaHocon.Import(config, ConfigurationOrigin.Unknown));
 
-    /// <summary>Adds one value on top.</summary>
+    /// <summary>Returns a copy in which one key is set to a value, overriding all earlier layers.</summary>
     /// <param name="key">The full key, as in HOCON: <c>creto.circuit-breaker.peers."a.b".timeout</c>.</param>
     /// <param name="value">The value, without quotes.</param>
-    /// <param name="source">The name of its origin in error messages.</param>
+    /// <param name="source">The name that error messages give as the origin of the value.</param>
     /// <exception cref="CretoConfigurationException">The key is not a valid HOCON path.</exception>
     public CretoConfiguration WithValue(string key, string value, string source = "command line")
     {
@@ -81,11 +87,16 @@ public sealed class CretoConfiguration
         return With(layer);
     }
 
-    /// <summary>Replaces the environment variables of the process, for example in a test.</summary>
+    /// <summary>
+    /// Returns a copy that looks up environment variables with the given function instead of in the process, for
+    /// example in a test.
+    /// </summary>
     /// <param name="environment">Returns the value of a variable, or null if the variable is not set.</param>
     public CretoConfiguration WithEnvironment(Func<string, string?> environment) => new(_layers, environment);
 
-    /// <summary>Returns the whole configuration, with the sections of Akka, for an actor system.</summary>
+    /// <summary>
+    /// Returns the whole configuration, including the section akka, as a <c>Config</c> for an actor system.
+    /// </summary>
     /// <exception cref="CretoConfigurationException">A substitution cannot be resolved.</exception>
     public Config ToConfig() => AkkaHocon.Export((ObjectNode)Resolver().Resolve()!);
 

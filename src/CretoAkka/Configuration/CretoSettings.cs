@@ -49,7 +49,10 @@ public sealed record CretoSettings
     /// <summary>Settings of sessions. Section <c>creto.session</c>.</summary>
     public required SessionSettings Session { get; init; }
 
-    /// <summary>The members, and how many of them may be cut off. Section <c>creto.quorum</c>.</summary>
+    /// <summary>
+    /// The members of the quorum, and how many of them this node may cut off by opening their circuits. Section
+    /// <c>creto.quorum</c>.
+    /// </summary>
     public required QuorumSettings Quorum { get; init; }
 
     /// <summary>Settings of exported metrics. Section <c>creto.metrics</c>.</summary>
@@ -225,9 +228,9 @@ public sealed record SessionSettings
     public TimeSpan FlushTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// If a target actor of this node takes no message from its non-empty mailbox for this long, it counts as stuck,
-    /// and the circuits of its senders open. Zero turns this check off, and also lets the mailbox grow without slowing
-    /// the senders down. Key <c>stuck-timeout</c>.
+    /// How long a target actor of this node may leave its non-empty mailbox untouched before the actor counts as stuck.
+    /// The nodes that send to a stuck actor open their circuits to this node. Zero turns this check off, and also lets
+    /// the mailbox grow without slowing the senders down. Key <c>stuck-timeout</c>.
     /// </summary>
     public TimeSpan StuckTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
@@ -281,8 +284,8 @@ public sealed record FallbackSettings
     public required int MaxQueueSize { get; init; }
 
     /// <summary>
-    /// After a session has opened its circuit, <see cref="MaxQueueSize"/> is not enforced for this long. Key
-    /// <c>grace-period</c>.
+    /// How long a peer's queue may exceed <see cref="MaxQueueSize"/> after a failure of the session has opened the
+    /// peer's circuit. Key <c>grace-period</c>.
     /// </summary>
     public TimeSpan GracePeriod { get; init; } = TimeSpan.FromSeconds(5);
 
@@ -341,16 +344,16 @@ public sealed record QuorumSettings
     public required long? MaxOpen { get; init; }
 
     /// <summary>
-    /// If the isolation budget is full, a failing peer takes the slot of a peer with an open circuit only if its own
-    /// average outcome is worse by this margin. In that average, a failure counts as 1 and a success as 0. From 0 to 1.
-    /// Key <c>margin</c>.
+    /// How much worse a failing peer's average outcome must be than that of a peer with an open circuit, for the
+    /// failing peer to take over that peer's slot when the isolation budget is full. In the average, a failure counts
+    /// as 1 and a success as 0. From 0 to 1. Key <c>margin</c>.
     /// </summary>
     public required double Margin { get; init; }
 
     /// <summary>
-    /// If more members are silent than can be faulty, and stay silent for this long, this node suspects that it is
-    /// isolated itself. From 1 ms to 1 day, and at least <see cref="SessionSettings.KeepAlive"/> if members are
-    /// declared. Key <c>local-isolation-window</c>.
+    /// How long members must be silent before this node suspects that it is the one that is isolated. The suspicion
+    /// arises only if more members are silent than can be faulty. From 1 ms to 1 day, and at least
+    /// <see cref="SessionSettings.KeepAlive"/> if members are declared. Key <c>local-isolation-window</c>.
     /// </summary>
     public required TimeSpan LocalIsolationWindow { get; init; }
 
@@ -367,7 +370,8 @@ public sealed record QuorumSettings
     public required int MaxUnknownPeers { get; init; }
 
     /// <summary>
-    /// The number of this membership, at least 0. A later membership has a higher number. Key <c>epoch</c>.
+    /// The version number of the membership in <c>Members</c>, at least 0. A later membership has a higher number. Key
+    /// <c>epoch</c>.
     /// </summary>
     public required long Epoch { get; init; }
 
@@ -403,15 +407,16 @@ public sealed record MetricsSettings
     public required bool Enabled { get; init; }
 
     /// <summary>
-    /// The maximum number of peers with series of their own. The others share the series <c>other</c>. Key
-    /// <c>max-peers</c>.
+    /// The maximum number of peers that get metric series of their own. Any further peers are merged into series with
+    /// the peer label <c>other</c>. Key <c>max-peers</c>.
     /// </summary>
     public required int MaxPeers { get; init; }
 
     /// <summary>
-    /// How many of the <see cref="MaxPeers"/> peers get all their series. The remaining peers get only the few series
-    /// that alerts need, and share the rest. In settings built in code, the default is the highest allowed value. Key
-    /// <c>detailed-peers</c>.
+    /// The maximum number of peers that get their own series for every metric. Further peers, up to
+    /// <see cref="MaxPeers"/> in total, get their own series only for the few metrics that alerts need. Their detail
+    /// metrics are merged into series with the peer label <c>other</c>. In settings built in code, the default is the
+    /// highest allowed value. Key <c>detailed-peers</c>.
     /// </summary>
     public int DetailedPeers { get; init; } = 100_000;
 }
@@ -478,8 +483,8 @@ public sealed record MemorySettings
     public static readonly MemorySettings Off = new();
 
     /// <summary>
-    /// The directory for the snapshots. If both this and <see cref="SnapshotStore"/> are empty, nothing is stored. Key
-    /// <c>directory</c>.
+    /// The directory in which snapshots of the circuits' state are stored. If both this setting and
+    /// <see cref="SnapshotStore"/> are empty, nothing is stored. Key <c>directory</c>.
     /// </summary>
     public string Directory { get; init; } = "";
 

@@ -29,8 +29,8 @@ internal sealed class FileWatch : IDisposable
     /// <summary>Creates a watch without files.</summary>
     /// <param name="log">Receives the reasons why changes are refused.</param>
     /// <param name="onChange">
-    /// Called on any thread, sometimes without a change, and perhaps once more after <see cref="Dispose"/>. It must not
-    /// throw an exception.
+    /// Called when the files may have changed. The callback may run on any thread, without an actual change, and once
+    /// more after <see cref="Dispose"/>. It must not throw an exception.
     /// </param>
     public FileWatch(ILoggingAdapter log, Action onChange) =>
         (_log, _onChange, _timer) = (log, onChange, new Timer(_ => Check()));

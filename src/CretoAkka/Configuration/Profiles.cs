@@ -9,7 +9,7 @@ internal static class Profiles
 {
     private const string Prefix = "CretoAkka.profiles.";
 
-    /// <summary>The names, sorted.</summary>
+    /// <summary>The names of all profiles, sorted.</summary>
     public static ImmutableArray<string> Names { get; } =
     [
         .. Assembly.GetExecutingAssembly().GetManifestResourceNames()
@@ -27,8 +27,8 @@ internal static class Profiles
             found: null));
 
     /// <summary>Reads a profile that another file includes. Returns null if there is no such profile.</summary>
-    /// <param name="name">The name.</param>
-    /// <param name="under">The path of the section that includes it.</param>
+    /// <param name="name">The name of the profile.</param>
+    /// <param name="under">The path of the section that contains the include.</param>
     public static ObjectExpression? Find(string name, ImmutableArray<string> under) => Names.Contains(name)
         ? HoconFile.ReadText(Text(name), $"profile {name}", under)
         : null;

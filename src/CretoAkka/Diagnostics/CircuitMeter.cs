@@ -22,7 +22,8 @@ internal sealed class CircuitMeter : IDisposable
     /// <param name="node">The name of this node.</param>
     /// <param name="instance">The name of the instance of circuits. If empty, the meter has no instance tag.</param>
     /// <param name="settings">
-    /// Limits the number of peers with their own tag value. All other peers share one value.
+    /// The metrics settings. They limit how many peers get a tag value of their own; all other peers share one tag
+    /// value.
     /// </param>
     /// <param name="facts">Returns the metrics of the node as a whole.</param>
     public CircuitMeter(string node, string instance, MetricsSettings settings, Func<NodeFacts> facts)
@@ -149,7 +150,10 @@ internal sealed class MeteredPeers(MetricsSettings settings)
         }
     }
 
-    /// <summary>Returns every peer's measurements for the catalogue entries with these indexes.</summary>
+    /// <summary>
+    /// Returns the measurements of all peers for the metrics whose indexes in <c>PeerCatalogue.All</c> are given in
+    /// <paramref name="lines"/>.
+    /// </summary>
     public IEnumerable<Measurement<double>> Measure(int[] lines)
     {
         MeteredPeer[] peers;
@@ -198,7 +202,7 @@ internal sealed class MeteredPeers(MetricsSettings settings)
 
 /// <summary>Records the latencies of one peer in the meter. Thread-safe; allocates nothing.</summary>
 /// <param name="latency">The histogram of the meter.</param>
-/// <param name="label">The tag of the peer.</param>
+/// <param name="label">The value of the peer tag on each measurement.</param>
 internal sealed class PeerMeter(Histogram<double> latency, string label)
 {
     private static readonly KeyValuePair<string, object?>[] Statuses =

@@ -7,7 +7,8 @@ namespace CretoAkka.Gates;
 /// of the running calls. Used under the gate's lock.
 /// </summary>
 /// <param name="interval">
-/// The minimum time between two last-resort calls, which are admitted because this node would otherwise have no quorum.
+/// The minimum time between two last-resort calls. A last-resort call is admitted only because this node has no quorum
+/// without the peer.
 /// </param>
 internal sealed class CallProbes(TimeSpan interval)
 {

@@ -26,7 +26,7 @@ internal sealed class CircuitGate
     private readonly IsolationLease _lease;
     private readonly TimeSpan _probeInterval;
 
-    // Null until a call arrives in this half-open generation.
+    // The calls that probe the half-open circuit. Null until the first call of this half-open generation arrives.
     private CallProbes? _probes;
 
     private CircuitPolicy _policy;
@@ -90,10 +90,12 @@ internal sealed class CircuitGate
         _ => PeerReach.Reached,
     };
 
-    /// <summary>The circuit as last published.</summary>
+    /// <summary>
+    /// The latest published state of the circuit. Reading it takes no lock and does not apply elapsed time.
+    /// </summary>
     public Circuit Circuit => _published.Circuit;
 
-    /// <summary>The node's time.</summary>
+    /// <summary>The current time on the node's clock.</summary>
     public TimeSpan Now => _clock.Now;
 
     /// <summary>Returns the state and the counters of the circuit.</summary>
@@ -167,7 +169,9 @@ internal sealed class CircuitGate
         }
     }
 
-    /// <summary>Makes all earlier permits stale, because the epoch or the peer's incarnation changed.</summary>
+    /// <summary>
+    /// Makes all earlier permits stale. Called when a new epoch starts or the peer's process has restarted.
+    /// </summary>
     public void Renew()
     {
         lock (_lock)
@@ -217,14 +221,18 @@ internal sealed class CircuitGate
     // Admission and rejection. No lock is taken while the circuit is closed, or open and before its deadline.
 
     /// <summary>Asks for a permit to use the peer.</summary>
-    /// <param name="now">The time.</param>
+    /// <param name="now">The current time.</param>
     /// <param name="timeout">How long the call may take.</param>
-    /// <param name="admission">The generation that the outcome belongs to.</param>
+    /// <param name="admission">
+    /// If the call is admitted, the value to pass to <c>Complete</c> when the call ends.
+    /// </param>
     public bool TryAdmit(TimeSpan now, TimeSpan timeout, out Admission admission) =>
         Admit(now, timeout, out admission) is null;
 
     /// <summary>Asks for a permit without reading the clock. Succeeds only while the circuit is closed.</summary>
-    /// <param name="admission">The generation that the outcome belongs to.</param>
+    /// <param name="admission">
+    /// If the call is admitted, the value to pass to <c>Complete</c> when the call ends.
+    /// </param>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryAdmitFreely(out Admission admission)
     {
@@ -252,9 +260,9 @@ internal sealed class CircuitGate
         return Probe(now, timeout, out admission);
     }
 
-    /// <summary>Returns the details of a refusal.</summary>
-    /// <param name="refusing">The circuit that refused.</param>
-    /// <param name="now">The time.</param>
+    /// <summary>Returns the details of why a call was refused.</summary>
+    /// <param name="refusing">The circuit that refused the call, as returned by <c>Admit</c>.</param>
+    /// <param name="now">The current time.</param>
     public CircuitRejection Rejection(Circuit refusing, TimeSpan now) => new(
         Peer.Id, refusing.State, refusing.Mode, refusing.TripCause,
         EarliestProbeDeadline(refusing) is { } deadline ? NodeClock.Until(deadline, now) : refusing.RetryAfter(now));
@@ -296,11 +304,11 @@ internal sealed class CircuitGate
 
     // Outcomes.
 
-    /// <summary>Records the outcome of a permit.</summary>
-    /// <param name="admission">The generation that the permit belongs to.</param>
-    /// <param name="outcome">The outcome.</param>
+    /// <summary>Records the outcome of an admitted call.</summary>
+    /// <param name="admission">The value that the gate returned when it admitted the call.</param>
+    /// <param name="outcome">How the call ended.</param>
     /// <param name="cause">The kind of failure, if the outcome is a failure.</param>
-    /// <param name="deadline">The deadline of the permit.</param>
+    /// <param name="deadline">The time by which the call had to end.</param>
     /// <param name="stripe">
     /// The counter stripe in which a success is counted. Null selects the stripe of the current processor.
     /// </param>
@@ -340,7 +348,7 @@ internal sealed class CircuitGate
     public bool IsSlow(TimeSpan took) => Peer.Settings.SlowCalls is { } rule && took >= rule.Duration;
 
     /// <summary>Records a call that succeeded but was slow.</summary>
-    /// <param name="admission">The generation that the permit belongs to.</param>
+    /// <param name="admission">The value that the gate returned when it admitted the call.</param>
     public CompletionReply CompleteSlow(in Admission admission)
     {
         lock (_lock)
@@ -516,7 +524,9 @@ internal sealed class CircuitGate
         }
     }
 
-    /// <summary>Records that a bulk message arrived or was lost. A lost bulk message never opens the circuit.</summary>
+    /// <summary>
+    /// Records that a bulk message arrived at the peer or was lost. A lost bulk message never opens the circuit.
+    /// </summary>
     public void CountBulk(bool arrived)
     {
         lock (_lock)
@@ -680,7 +690,7 @@ internal sealed class CircuitGate
     /// Applies new settings. Running deadlines and the counters are kept. A failure window is emptied only if its rule
     /// changes.
     /// </summary>
-    /// <param name="settings">The settings.</param>
+    /// <param name="settings">The peer's new settings.</param>
     /// <param name="isOneOfMany">
     /// Whether this change is part of a change to the settings of the whole node. Such a change is not logged for each
     /// peer.
@@ -707,7 +717,7 @@ internal sealed class CircuitGate
     /// <summary>Whether the peer was removed.</summary>
     public bool IsRetired => _lease.IsRetired;
 
-    /// <summary>Removes the peer. Outcomes that arrive later change nothing outside this gate.</summary>
+    /// <summary>Marks the peer as removed. Outcomes that arrive later change nothing outside this gate.</summary>
     /// <returns>The record to restore if the peer comes back.</returns>
     public CircuitRecord Retire()
     {
@@ -857,7 +867,10 @@ internal sealed class CircuitGate
     }
 }
 
-/// <summary>Ties the outcome of a permit to the generation that admitted it.</summary>
+/// <summary>
+/// Identifies the circuit generation that admitted a call. The caller passes it back with the call's outcome, so that
+/// the gate can recognize a stale outcome.
+/// </summary>
 /// <param name="Generation">The circuit's generation at admission.</param>
 /// <param name="Counter">The counter that takes a success without a lock. Null for a probe.</param>
 /// <param name="HasPermit">
@@ -866,7 +879,7 @@ internal sealed class CircuitGate
 internal readonly record struct Admission(long Generation, GenerationCounter? Counter, bool HasPermit = true);
 
 /// <summary>The state of a removed peer, kept in case the peer is added again.</summary>
-/// <param name="Circuit">Its circuit at the time of removal.</param>
-/// <param name="Average">The moving average of its outcomes.</param>
-/// <param name="Outage">Its outage at the time of removal.</param>
+/// <param name="Circuit">The peer's circuit at the time of removal.</param>
+/// <param name="Average">The moving average of the peer's outcomes.</param>
+/// <param name="Outage">The peer's outage record at the time of removal.</param>
 internal sealed record CircuitRecord(Circuit Circuit, OutcomeAverage Average, OutageRecord Outage);

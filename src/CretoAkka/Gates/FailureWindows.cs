@@ -16,13 +16,19 @@ internal sealed class FailureWindows(PeerSettings settings, FailureRateRule? ses
     private long _slowUnflushed;
     private long _markerInterval;
 
-    /// <summary>The outcomes of calls.</summary>
+    /// <summary>The window of call outcomes, for the failure rate of calls. Null while that rule is off.</summary>
     public OutcomeWindow? Calls { get; private set; } = Create(settings.CallFailureRate);
 
-    /// <summary>The successful calls. In this window, a slow call counts as a failure.</summary>
+    /// <summary>
+    /// The window of successful calls, for the slow-call rule. A slow call counts as a failure in this window. Null
+    /// while the rule is off.
+    /// </summary>
     public OutcomeWindow? Slow { get; private set; } = Create(settings.SlowCalls?.Rate);
 
-    /// <summary>The outcomes of the session's markers.</summary>
+    /// <summary>
+    /// The window of marker outcomes, for the failure rate of the session. A marker is a session message that the peer
+    /// must acknowledge in time.
+    /// </summary>
     public OutcomeWindow? Session
     {
         get
@@ -54,8 +60,8 @@ internal sealed class FailureWindows(PeerSettings settings, FailureRateRule? ses
     public void ExpectSlowSuccess() => _slowUnflushed++;
 
     /// <summary>
-    /// Checks whether one more slow call opens the circuit. If not, the call is added to <see cref="Slow"/> here. If
-    /// so, the gate adds the call when it records the failure.
+    /// Checks whether one more slow call opens the circuit. A call that does not open the circuit is added to
+    /// <see cref="Slow"/> here. A call that does is added later, when the gate records it as a failure.
     /// </summary>
     /// <returns>Whether the slow call opens the circuit.</returns>
     public bool TripsBySlowCall(CircuitMode mode, TimeSpan now)
@@ -68,7 +74,7 @@ internal sealed class FailureWindows(PeerSettings settings, FailureRateRule? ses
         return false;
     }
 
-    /// <summary>Starts a new generation.</summary>
+    /// <summary>Prepares the windows for a new generation of the circuit.</summary>
     /// <param name="keepOutcomes">
     /// Whether the windows keep their outcomes. True if only the peer's process or the epoch changed.
     /// </param>

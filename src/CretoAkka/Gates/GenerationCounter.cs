@@ -37,7 +37,7 @@ internal sealed class GenerationCounter
     /// <summary>Counts one success. Returns false if the counter is sealed.</summary>
     /// <remarks>A seal may be temporary, so a caller that gets false must retry under the gate's lock.</remarks>
     /// <param name="isBusy">
-    /// True if the count has just reached <see cref="StripeThreshold"/>. The caller should then call
+    /// Set to true if this success has brought the count to <see cref="StripeThreshold"/>. The caller should then call
     /// <see cref="Stripe"/>.
     /// </param>
     /// <param name="stripe">

@@ -8,11 +8,11 @@ namespace CretoAkka.Gates;
 /// <summary>A change that a gate reports to its actor. Notices arrive in the order of the changes.</summary>
 internal interface IGateNotice : ILocalMessage
 {
-    /// <summary>The peer of the gate.</summary>
+    /// <summary>The peer whose gate sent this notice.</summary>
     PeerId Peer { get; }
 }
 
-/// <summary>A change of state or mode.</summary>
+/// <summary>The circuit has changed its state or its mode.</summary>
 internal sealed record CircuitTransition(
     PeerId Peer,
     CircuitState From,
@@ -25,7 +25,7 @@ internal sealed record CircuitTransition(
 internal sealed record TripNotTaken(PeerId Peer, TransitionCause Cause, CircuitStats Stats) : IGateNotice;
 
 /// <summary>The isolation budget refused a trip, so the circuit stays closed.</summary>
-/// <param name="Peer">The peer of the gate.</param>
+/// <param name="Peer">The peer whose circuit stays closed.</param>
 /// <param name="Cause">Why the circuit would have opened. None if an operator command or evidence asked for it.</param>
 /// <param name="Refusal">Why the budget refused.</param>
 /// <param name="Stats">The counters of the circuit.</param>
@@ -33,7 +33,8 @@ internal sealed record TripRefused(PeerId Peer, TransitionCause Cause, Isolation
     : IGateNotice
 {
     /// <summary>
-    /// Whether the previous trip was refused for the same reason, and the peer has been suspected ever since.
+    /// Whether the previous trip was refused for the same reason, and the peer has stayed under suspicion since that
+    /// refusal.
     /// </summary>
     public bool IsRepeated { get; init; }
 

@@ -8,7 +8,7 @@ namespace CretoAkka.Gates;
 /// releases the slot when it closes again. Used under the gate's lock.
 /// </summary>
 /// <param name="peer">The name of the peer.</param>
-/// <param name="budget">The budget. Null if there is no limit.</param>
+/// <param name="budget">The node's isolation budget. Null if any number of circuits may open.</param>
 internal sealed class IsolationLease(PeerId peer, SharedBudget? budget)
 {
     /// <summary>
@@ -28,7 +28,7 @@ internal sealed class IsolationLease(PeerId peer, SharedBudget? budget)
         && members.WeightOf(peer.Value) > 0
         && budget.Reached(members) < members.Rule.Quorum;
 
-    /// <summary>Acquires the slot.</summary>
+    /// <summary>Tries to acquire a slot in the isolation budget, so that the circuit may open.</summary>
     /// <returns>The reason why the circuit may not open, or None if it may open.</returns>
     public IsolationRefusal TryAcquire(
         IsolationRank rank, OutcomeAverage average, TimeSpan now, bool isOverride = false)
@@ -45,7 +45,10 @@ internal sealed class IsolationLease(PeerId peer, SharedBudget? budget)
             budget?.Release(peer.Value);
     }
 
-    /// <summary>Whether the circuit still holds exactly the slot that the budget has chosen to evict.</summary>
+    /// <summary>
+    /// Whether the circuit still holds the slot that the budget has chosen to evict, rather than a newer slot or no
+    /// slot.
+    /// </summary>
     public bool Holds(in IsolationHolder holder) =>
         budget is not null && budget.Now.TryGet(peer.Value, out var held) && held == holder;
 

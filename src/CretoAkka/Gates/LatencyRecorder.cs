@@ -32,7 +32,7 @@ internal sealed class LatencyRecorder
     private long _lastAnswer = Never;
     private volatile LatencyStats _stats = Nothing;
 
-    /// <summary>Starts without samples, at the base timeout.</summary>
+    /// <summary>Creates a recorder without samples. Its timeout starts at the base timeout.</summary>
     public LatencyRecorder(PeerSettings settings, string kind = "")
     {
         Kind = kind;
@@ -96,8 +96,9 @@ internal sealed class LatencyRecorder
 
     /// <summary>Decides whether to sample the latency of a call that starts now.</summary>
     /// <param name="turn">
-    /// The call is sampled if this number does not exceed the sampling rate, which is scaled to the range of
-    /// <see cref="uint"/>. The numbers of successive calls must be evenly distributed over that range.
+    /// A number that the caller assigns to the call. The numbers of successive calls must be evenly distributed over
+    /// the range of <see cref="uint"/>. The call is sampled if its number does not exceed the sampling rate, scaled to
+    /// that range.
     /// </param>
     public bool Chooses(uint turn)
     {
@@ -111,7 +112,7 @@ internal sealed class LatencyRecorder
     /// <summary>Records the end of a call.</summary>
     /// <param name="latency">How long the call took.</param>
     /// <param name="status">How the call ended.</param>
-    /// <param name="now">The time.</param>
+    /// <param name="now">The current time.</param>
     public void Record(TimeSpan latency, LatencyStatus status, TimeSpan now)
     {
         if (status != LatencyStatus.Timeout)
@@ -130,7 +131,7 @@ internal sealed class LatencyRecorder
         Keep(latency);
     }
 
-    /// <summary>Keeps a sample.</summary>
+    /// <summary>Stores a latency sample for the adaptive timeout and the statistics.</summary>
     public void Keep(TimeSpan latency)
     {
         _ring.Keep(latency);
@@ -170,7 +171,7 @@ internal sealed class LatencyRecorder
             Volatile.Write(ref _lastAnswer, now.Ticks);
     }
 
-    /// <summary>The latest latencies, as of the last tick.</summary>
+    /// <summary>The latency statistics as of the last tick, with the current timeout.</summary>
     public LatencyStats Stats => _stats with { Timeout = Timeout };
 
     /// <summary>
@@ -224,9 +225,9 @@ internal sealed class SampleRing(int atLeast)
         Volatile.Write(ref At(index), Units(latency));
     }
 
-    /// <summary>Moves the samples since the last call to <paramref name="into"/>, oldest first.</summary>
+    /// <summary>Moves the unread samples to <paramref name="into"/>, oldest first.</summary>
     /// <returns>
-    /// The number of samples moved. If it equals <see cref="Size"/>, older samples may have been overwritten.
+    /// The number of samples moved. If this number equals <see cref="Size"/>, older samples may have been overwritten.
     /// </returns>
     public int Drain(PeerTimeout into)
     {

@@ -15,9 +15,9 @@ internal sealed class LocalIsolation(Func<IEnumerable<CircuitGate>> gates, TimeS
     private readonly Lock _lock = new();
     private SelfSuspicion _suspicion;
 
-    // When the last suspicion began, kept from the end of that suspicion until Reconsider runs. Null otherwise. If
-    // several suspicions end before Reconsider runs, this is the start of the first, so that Reconsider covers the
-    // circuits that opened during any of them.
+    // The start time of a suspicion that has ended but that Reconsider has not handled yet. Null if there is no such
+    // suspicion. If there are several, this is the start of the earliest, so that Reconsider covers the circuits that
+    // opened during any of them.
     private TimeSpan? _pending;
 
     /// <summary>Checks the liveness of all members again.</summary>

@@ -38,7 +38,9 @@ internal sealed record OutageRecord
     /// <summary>Returns the record after a change of the circuit.</summary>
     /// <param name="before">The circuit before the change.</param>
     /// <param name="after">The circuit after the change.</param>
-    /// <param name="observed">The cause of a trip that was not carried out, if any.</param>
+    /// <param name="observed">
+    /// Why the circuit would have opened, if this change is a trip that was only observed and not carried out.
+    /// </param>
     /// <param name="now">The time of the change.</param>
     public OutageRecord After(Circuit before, Circuit after, TransitionCause observed, TimeSpan now)
     {

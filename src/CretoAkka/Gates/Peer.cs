@@ -52,8 +52,8 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     public HealthCheck? HealthCheck { get => IsPinged ? null : _healthCheck; set => _healthCheck = value; }
 
     /// <summary>
-    /// Whether Akka.Remote has quarantined the connection to the peer. The circuit then cannot close until this process
-    /// or the peer's process restarts.
+    /// Whether Akka.Remote has quarantined the connection to the peer. If true, the circuit cannot close until this
+    /// process or the peer's process restarts.
     /// </summary>
     public bool NeedsRestart { get => _needsRestart; set => _needsRestart = value; }
 

@@ -25,7 +25,7 @@ internal sealed class PeerCounters
     private Counts<IsolationRefusal> _refusals;
     private volatile MessageStats _link = MessageStats.Nothing;
 
-    // Both are created on first use: few peers need them.
+    // The next two arrays are created on first use, because few peers need them.
     private long[]? _passed;
     private long[]? _fallbacks;
 
@@ -98,12 +98,12 @@ internal sealed class PeerCounters
     }
 
     /// <summary>Returns these counters together with the state of a circuit.</summary>
-    /// <param name="circuit">The circuit.</param>
+    /// <param name="circuit">The circuit whose state is reported.</param>
     /// <param name="unflushed">
     /// The successes that were counted without the lock and are not in these counters yet.
     /// </param>
     /// <param name="outage">The peer's current outage, if any.</param>
-    /// <param name="now">The time.</param>
+    /// <param name="now">The current time.</param>
     public CircuitStats Stats(Circuit circuit, long unflushed, CircuitOutage? outage, TimeSpan now) => new()
     {
         State = circuit.State,

@@ -18,7 +18,9 @@ internal sealed class SendCredit
     private readonly (int Messages, long Bytes, int Requests)[] _classes = new (int, long, int)[MessageStats.Classes];
     private volatile bool _isGranted;
 
-    /// <summary>Whether <see cref="TryTell"/> may succeed.</summary>
+    /// <summary>
+    /// Whether any credit may be left. If false, <see cref="TryTell"/> would fail and need not be called.
+    /// </summary>
     public bool IsGranted => _isGranted;
 
     /// <summary>Sends a message to the circuit's actor if enough credit is left. Returns false otherwise.</summary>
@@ -35,7 +37,10 @@ internal sealed class SendCredit
         }
     }
 
-    /// <summary>Records that a sender asks the actor for room.</summary>
+    /// <summary>
+    /// Records that a sender has started to ask the circuit's actor for room in the queue. The message class loses its
+    /// credit until the request ends.
+    /// </summary>
     public void BeginRequest(MessageClass of)
     {
         lock (_lock)

@@ -32,13 +32,13 @@ internal sealed class SharedBudget(
     private long _evictions;
     private long _trips;
 
-    /// <summary>The budget as it is now.</summary>
+    /// <summary>An immutable snapshot of the current budget.</summary>
     public IsolationBudget Now => Volatile.Read(ref _budget);
 
     /// <summary>The peers that are proven faulty. Removing a peer does not clear its entry.</summary>
     public Charges Charges => Volatile.Read(ref _charges);
 
-    /// <summary>The number of refused requests.</summary>
+    /// <summary>The number of requests for a slot that the budget has refused.</summary>
     public long Refusals => Volatile.Read(ref _refusals);
 
     /// <summary>
@@ -76,7 +76,7 @@ internal sealed class SharedBudget(
     private bool IsCheckDue() =>
         Interlocked.Increment(ref _trips) % (1 + ((Now.Membership?.Weights.Count ?? 0) / MembersPerTrip)) == 0;
 
-    /// <summary>Returns the weight of the members that this node reaches, itself included.</summary>
+    /// <summary>Returns the total weight of the members that this node can reach, including its own weight.</summary>
     public Int128 Reached(Membership members) => Reached(members, Now, without: null);
 
     // Whether an operator's command would cut off a reachable peer and leave less than a quorum. A peer counts as cut
@@ -114,7 +114,8 @@ internal sealed class SharedBudget(
     }
 
     /// <summary>
-    /// Releases exactly this slot. Does nothing if the peer has since been added again and acquired a new slot.
+    /// Releases the slot that <paramref name="holder"/> describes. Does nothing if the peer has since been added again
+    /// and acquired a new slot.
     /// </summary>
     public void Release(in IsolationHolder holder)
     {

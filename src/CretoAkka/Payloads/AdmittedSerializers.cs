@@ -42,7 +42,10 @@ internal sealed class AdmittedSerializers(ExtendedActorSystem system)
     private readonly ConcurrentDictionary<(int Number, string Manifest), Type> _named = [];
     private volatile Bindings? _bindings;
 
-    /// <summary>Returns the admitted serializer for a type and its identifier, or null if there is none.</summary>
+    /// <summary>
+    /// Returns the admitted serializer for a type, together with the serializer's identifier. Returns null if the type
+    /// has no admitted serializer.
+    /// </summary>
     public (Serializer Serializer, int Number)? WriterOf(Type type) => AkkaSerializerOf(type) switch
     {
         { } found when found is PrimitiveSerializers || IsOfApplication(found) => (found, found.Identifier),
@@ -70,9 +73,9 @@ internal sealed class AdmittedSerializers(ExtendedActorSystem system)
         || Refresh().ByNumber.Values.Any(bound => bound.Types.Any(type.IsAssignableTo));
 
     /// <summary>Finds the serializer for a message of a peer, and checks the type that the manifest names.</summary>
-    /// <param name="number">The number of the serializer, as the peer gives it.</param>
-    /// <param name="manifest">The manifest, as the peer gives it.</param>
-    /// <param name="reader">Reads the message.</param>
+    /// <param name="number">The serializer identifier that the peer sent.</param>
+    /// <param name="manifest">The manifest that the peer sent.</param>
+    /// <param name="reader">If the message is admitted, the reader that deserializes it.</param>
     /// <param name="refusal">Why the message may not be read, as a clause for the log. Null if it may be read.</param>
     public bool TryAdmit(int number, string manifest, out Reader reader, [NotNullWhen(false)] out string? refusal)
     {

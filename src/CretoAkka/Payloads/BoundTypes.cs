@@ -16,7 +16,10 @@ internal static class BoundTypes
         .Select(path => Path.GetFileNameWithoutExtension(path))
         .ToFrozenSet(StringComparer.Ordinal);
 
-    /// <summary>Returns the named type, or null unless it is a bound type or derives from one.</summary>
+    /// <summary>
+    /// Returns the type that the manifest names, if that type is in <paramref name="bound"/> or derives from a type in
+    /// it. Otherwise returns null.
+    /// </summary>
     public static Type? Find(string manifest, Type[] bound)
     {
         if (bound.Length == 0 || !TypeName.TryParse(manifest, out var name))

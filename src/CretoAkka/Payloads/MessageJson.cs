@@ -26,7 +26,7 @@ internal sealed class MessageJson(MessageTable table)
 
     private readonly ConcurrentDictionary<Type, MessageShape?> _shapes = [];
 
-    /// <summary>The types of messages and of their members.</summary>
+    /// <summary>The types that may be serialized, as messages or as members of messages.</summary>
     public MessageTable Table => table;
 
     // Created on first use, because many nodes have serializers for all their messages.

@@ -24,13 +24,14 @@ internal sealed class MessageTable
     public IEnumerable<Type> Types => _types.Values;
 
     /// <summary>
-    /// Returns a table that also has the concrete records of an assembly, except those that never leave a node.
+    /// Returns a copy of this table with the concrete record types of an assembly added. Types that are marked as local
+    /// to a node are left out.
     /// </summary>
     public MessageTable With(Assembly assembly) =>
         With(Records.GetValue(assembly, static all => [.. TypesOf(all).Where(IsRecord).Where(Travels)]));
 
     /// <summary>
-    /// Returns a table that also has these types. If two types have the same name, the first is kept.
+    /// Returns a copy of this table with the given types added. If two types have the same name, the first is kept.
     /// </summary>
     public MessageTable With(params IEnumerable<Type> types)
     {

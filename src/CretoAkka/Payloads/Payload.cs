@@ -18,13 +18,16 @@ internal readonly record struct Payload(long Number, int Serializer, string Mani
 }
 
 /// <summary>A message to a peer, serialized once.</summary>
-/// <param name="Serializer">The number of its serializer.</param>
-/// <param name="Manifest">The manifest, which names its type.</param>
+/// <param name="Serializer">The identifier of the serializer that wrote the message.</param>
+/// <param name="Manifest">The serializer's manifest, which names the message's type.</param>
 /// <param name="Data">The serialized message.</param>
-/// <param name="Message">The original message, for peers without a session and for reports of its outcome.</param>
+/// <param name="Message">
+/// The original message object. It is sent as it is to peers without a session, and appears in reports of the message's
+/// outcome.
+/// </param>
 internal record Outgoing(int Serializer, string Manifest, ReadOnlyMemory<byte> Data, object Message)
 {
-    /// <summary>The size that counts for queues, windows and frames.</summary>
+    /// <summary>The size of the message in bytes, as counted toward the limits of queues, windows and frames.</summary>
     public int Bytes { get; protected init; } = Data.Length + Manifest.Length;
 
     /// <summary>
@@ -33,7 +36,8 @@ internal record Outgoing(int Serializer, string Manifest, ReadOnlyMemory<byte> D
     public StrongBox<int>? Holders { get; init; }
 
     /// <summary>
-    /// Wraps a message that is not serialized, because it need not wait or stays on this node.
+    /// Wraps a message without serializing it. Used for a message that need not wait in a queue, or that stays on this
+    /// node.
     /// </summary>
     public static Outgoing Unserialized(object payload, int size) => new(0, "", default, payload) { Bytes = size };
 }

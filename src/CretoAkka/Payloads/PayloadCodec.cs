@@ -18,7 +18,8 @@ namespace CretoAkka.Payloads;
 /// </param>
 /// <param name="messages">The types that may be sent as JSON. Null means no types.</param>
 /// <param name="trustsPeers">
-/// Whether all other types may be sent too, with the serializers that Akka.Remote uses.
+/// Whether types that have no bound serializer and cannot be sent as JSON may be sent too, with the serializers that
+/// Akka.Remote uses.
 /// </param>
 internal sealed class PayloadCodec(
     ExtendedActorSystem system, int maxBytes, MessageTable? messages = null, bool trustsPeers = false)
@@ -30,7 +31,8 @@ internal sealed class PayloadCodec(
     public const string MessageSizeKey = "creto.session.max-message-size";
 
     /// <summary>
-    /// The number that marks a JSON message, where other messages have the number of their serializer.
+    /// The serializer identifier that marks a message as JSON. Every other message carries the identifier of its Akka
+    /// serializer.
     /// </summary>
     public const int JsonMessage = 38_272;
 
@@ -49,7 +51,9 @@ internal sealed class PayloadCodec(
     /// <summary>The maximum size in bytes of a message in a session, where a message may span many frames.</summary>
     public int MaxMessageBytes { get; init; } = maxBytes;
 
-    /// <summary>Adds types that need no serializer of their own.</summary>
+    /// <summary>
+    /// Registers more message types to be sent as JSON, so that they need no serializer of their own.
+    /// </summary>
     public void Register(Func<MessageTable, MessageTable> more)
     {
         lock (_registering)
@@ -67,7 +71,7 @@ internal sealed class PayloadCodec(
     /// <summary>Writes a message, or returns the reason why it cannot be sent.</summary>
     /// <param name="payload">The message.</param>
     /// <param name="isPlain">
-    /// Whether the message is sent without a session. Then its type needs no registration.
+    /// Whether the message is sent without a session. The type of such a message need not be registered.
     /// </param>
     /// <param name="written">The serialized message, or null if it cannot be sent.</param>
     /// <param name="refusal">A sentence that says why the message cannot be sent, or null if it can be sent.</param>

@@ -19,7 +19,7 @@ internal sealed class RegistrationCheck(PayloadCodec codec, IScheduler scheduler
     private readonly HashSet<Type> _registered = [];
     private readonly List<Type> _unchecked = [];
 
-    /// <summary>Checks types at once.</summary>
+    /// <summary>Checks the given types immediately, and warns about those that cannot be sent.</summary>
     public void CheckNow(IEnumerable<Type> types)
     {
         Add(types);

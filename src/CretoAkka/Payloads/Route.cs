@@ -15,10 +15,14 @@ internal sealed record Route(IActorRef? Origin, ulong To = 0)
     /// </summary>
     public static readonly Route None = new(Origin: null);
 
-    /// <summary>Whether <see cref="To"/> is an <c>Ask</c>.</summary>
+    /// <summary>
+    /// Whether the message is the reply to an Ask on the peer's node. <see cref="To"/> then identifies that Ask.
+    /// </summary>
     public bool AnswersAsk { get; init; }
 
-    /// <summary>The sender if it is an <c>Ask</c>, of this node or of another; otherwise null.</summary>
+    /// <summary>
+    /// The message's sender if that sender is the temporary actor of an Ask, on any node. Otherwise null.
+    /// </summary>
     public IActorRef? Ask => Origin is { Path.Parent.Name: "temp" } ? Origin : null;
 
     /// <summary>
@@ -33,8 +37,8 @@ internal sealed record Route(IActorRef? Origin, ulong To = 0)
     /// <summary>Returns the route of a command that sends a message.</summary>
     /// <param name="sender">The sender of the command.</param>
     /// <param name="wantsReceipt">
-    /// Whether the sender wants a receipt. A receipt completes an <c>Ask</c>, so such an <c>Ask</c> cannot get the
-    /// peer's reply too.
+    /// Whether the sender wants a receipt for the message. If the sender is an Ask, the receipt completes the Ask,
+    /// which then cannot get the peer's reply too.
     /// </param>
     public static Route OfCommand(IActorRef sender, bool wantsReceipt) =>
         Of(sender) is { } route && !(wantsReceipt && route.Ask is not null) ? route : None;

@@ -14,7 +14,7 @@ internal sealed class AddressBook
 
     /// <summary>Sets the address of a peer.</summary>
     /// <param name="peer">The peer.</param>
-    /// <param name="path">The path of its target actor.</param>
+    /// <param name="path">The full path of the actor that receives the peer's messages.</param>
     public void Put(PeerId peer, string path)
     {
         Remove(peer);
@@ -33,6 +33,8 @@ internal sealed class AddressBook
             _peers.TryRemove(address, out _);
     }
 
-    /// <summary>Returns the peers at an address, in the order in which they were given that address.</summary>
+    /// <summary>
+    /// Returns the peers that have this address, in the order in which the address was assigned to them.
+    /// </summary>
     public ImmutableList<PeerId> At(Address address) => _peers.GetValueOrDefault(address, []);
 }

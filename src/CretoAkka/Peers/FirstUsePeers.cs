@@ -38,7 +38,7 @@ internal sealed class FirstUsePeers
     /// finds none. A peer with a running call is never evicted, because the outcome of that call would be lost.
     /// </summary>
     /// <param name="isMember">Whether a peer is a member of the quorum. Members are never evicted.</param>
-    /// <param name="called">The gates of all running calls.</param>
+    /// <param name="called">The gates of the peers that have a running call.</param>
     public CircuitGate? FindIdle(Func<PeerId, bool> isMember, HashSet<CircuitGate> called)
     {
         CircuitGate? idle = null;

@@ -29,8 +29,8 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     // grow without bound.
     private const int MaxLoggedUnknownPeers = 1000;
 
-    // The minimum time between two replacements of one circuit's actor. If a replacement stops within this time, the
-    // supervisor waits this long before it starts the next.
+    // The minimum time between two replacements of one circuit's actor. If the new actor also stops within this time,
+    // the supervisor waits for this time before it starts another actor.
     private static readonly TimeSpan ReplacementPause = TimeSpan.FromSeconds(1);
 
     private readonly HashSet<PeerId> _loggedUnknownPeers = [];
@@ -44,7 +44,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     internal static Props Props(IPeerCommands commands, PeerTable peers, QuorumWatch quorum, NodeContext node) =>
         Akka.Actor.Props.Create(() => new PeerSupervisor(commands, peers, quorum, node));
 
-    /// <summary>For <see cref="Props"/> only.</summary>
+    /// <summary>Creates the supervisor. Only <see cref="Props"/> should call this constructor.</summary>
     public PeerSupervisor(IPeerCommands commands, PeerTable peers, QuorumWatch quorum, NodeContext node)
     {
         (_commands, _peers, _quorum, _node) = (commands, peers, quorum, node);
@@ -74,7 +74,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
 
     /// <summary>Creates the actor of a circuit as a child of the supervisor. Thread-safe.</summary>
     /// <param name="gate">The gate of the circuit.</param>
-    /// <param name="handover">The data that the previous actor of the circuit has left.</param>
+    /// <param name="handover">The state that the new actor takes over from the circuit's previous actor.</param>
     /// <param name="context">The supervisor and the other actors that all circuits share.</param>
     /// <param name="number">Makes the actor's name unique.</param>
     /// <remarks>

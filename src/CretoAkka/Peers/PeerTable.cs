@@ -64,7 +64,7 @@ internal sealed class PeerTable
         _records = new PeerRecords(settings.Quorum.RetainRecord, settings.MaxPeers);
     }
 
-    /// <summary>The settings of this node. A peer may have its own.</summary>
+    /// <summary>The settings of the whole node. An individual peer may override some of them.</summary>
     public CretoSettings Settings => _settings;
 
     /// <summary>The peers at each address.</summary>
@@ -82,7 +82,7 @@ internal sealed class PeerTable
     public void Open(CircuitContext context) => _context = context;
 
     /// <summary>
-    /// The actor that redirects messages to other peers while the circuit of their addressee is open.
+    /// The actor that redirects a message to another peer while the circuit of the intended peer is open.
     /// </summary>
     public IActorRef Router => _context.Fallback;
 
@@ -97,8 +97,8 @@ internal sealed class PeerTable
     /// <summary>Returns the gate of a peer, and adds the peer if it is unknown.</summary>
     /// <param name="peer">The peer.</param>
     /// <param name="named">
-    /// Not null if the application adds the peer explicitly. The function adjusts the settings that a new peer starts
-    /// with. Null if the peer is added implicitly, on first use.
+    /// A function that adjusts the initial settings of a new peer. Passing a function also marks the peer as added
+    /// explicitly by the application. Null means that the peer is added implicitly, on first use.
     /// </param>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers can be added.</exception>
     public CircuitGate GetOrAdd(PeerId peer, Func<PeerSettings, PeerSettings>? named = null) =>
@@ -152,7 +152,7 @@ internal sealed class PeerTable
         }
     }
 
-    /// <summary>Returns the reason why a peer cannot be added.</summary>
+    /// <summary>Creates the exception that says which limit keeps a peer from being added.</summary>
     public PeerLimitException Full(PeerId peer) => _count >= _settings.MaxPeers
         ? new(peer, _settings.MaxPeers)
         : new(peer, _settings.Quorum.MaxUnknownPeers, "creto.quorum.max-unknown-peers");
@@ -278,7 +278,10 @@ internal sealed class PeerTable
         }
     }
 
-    /// <summary>Returns the gate that an actor belongs to; null if the peer was removed or has another actor.</summary>
+    /// <summary>
+    /// Returns the gate whose circuit actor is <paramref name="actor"/>. Returns null if the peer was removed or the
+    /// actor was replaced.
+    /// </summary>
     public CircuitGate? FindBy(IActorRef actor)
     {
         lock (_changing)
@@ -297,7 +300,10 @@ internal sealed class PeerTable
         }
     }
 
-    /// <summary>Ends the messages that are still queued. Call it only after all circuits have stopped.</summary>
+    /// <summary>
+    /// Gives the messages that are still queued their final outcome at shutdown. Call this method only after all
+    /// circuit actors have stopped.
+    /// </summary>
     public void EndMessages()
     {
         Handover[] handovers;
@@ -384,7 +390,8 @@ internal sealed class PeerTable
     /// no longer listed. A peer that the application added before the settings listed it is not removed.
     /// </summary>
     /// <param name="settings">
-    /// Valid settings. They may differ from the current settings only in values that can change at run time.
+    /// The new settings, already validated. They may differ from the current settings only in values that can change at
+    /// run time.
     /// </param>
     public void Replace(CretoSettings settings)
     {

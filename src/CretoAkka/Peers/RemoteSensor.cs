@@ -39,7 +39,7 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
     public static Props Props(AddressBook book, Func<PeerId, CircuitGate?> find, Action<object> publish) =>
         Akka.Actor.Props.Create(() => new RemoteSensor(book, find, publish));
 
-    /// <summary>For <see cref="Props"/> only.</summary>
+    /// <summary>Creates the sensor. Only <see cref="Props"/> should call this constructor.</summary>
     public RemoteSensor(AddressBook book, Func<PeerId, CircuitGate?> find, Action<object> publish)
     {
         (_book, _find, _publish) = (book, find, publish);

@@ -312,8 +312,8 @@ internal sealed class HoconReader(
         };
     }
 
-    // Returns whether the value that starts with the character on the right can be concatenated to the value on the
-    // left. A substitution can be concatenated with anything, because its type is not known yet.
+    // Returns whether the next value, whose first character is "right", can be concatenated to the value "left". A
+    // substitution can be concatenated with anything, because its type is not known yet.
     private static bool Joins(HoconExpression left, char right) => left switch
     {
         ObjectExpression => right is '{' or '$',

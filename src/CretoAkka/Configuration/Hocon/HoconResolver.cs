@@ -248,6 +248,6 @@ internal sealed class HoconResolver(ObjectExpression root, Func<string, string?>
 
     /// <summary>A value that was assigned to a path, or to a section that encloses the path.</summary>
     /// <param name="Value">The value.</param>
-    /// <param name="Path">The rest of the path, inside the value.</param>
+    /// <param name="Path">The part of the path that remains to be looked up inside the value.</param>
     private readonly record struct Assignment(HoconExpression Value, ImmutableArray<string> Path);
 }

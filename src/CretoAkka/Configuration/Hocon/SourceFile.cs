@@ -25,7 +25,7 @@ internal sealed record SourceFile(string Path, string Text)
     /// Refuses a configuration in which a file has become empty. A file is briefly empty while an editor rewrites it in
     /// place, and applying that state would remove peers together with their queues.
     /// </summary>
-    /// <param name="before">The files as they were read last.</param>
+    /// <param name="before">The files as they were at the previous read.</param>
     /// <param name="after">The files as they are read now.</param>
     /// <exception cref="CretoConfigurationException">There is such a file.</exception>
     public static void RefuseEmptied(IEnumerable<SourceFile> before, IEnumerable<SourceFile> after)

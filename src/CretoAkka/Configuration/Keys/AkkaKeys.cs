@@ -176,11 +176,12 @@ internal static class AkkaValue
             || Uri.CheckHostName(value.GetString()) != UriHostNameType.Unknown);
 
     /// <summary>
-    /// Returns a description of the values that a key accepts, or null if Akka can use the given value.
+    /// Checks a value. Returns null if Akka can use the value, and otherwise a description of the values that the key
+    /// accepts.
     /// </summary>
     /// <param name="key">The full key.</param>
     /// <param name="value">The value.</param>
-    /// <param name="known">The value in Akka's reference configuration.</param>
+    /// <param name="known">The key's default value in Akka's reference configuration.</param>
     public static string? Expected(string key, ConfigurationNode value, ConfigurationNode known)
     {
         if (known is ObjectNode)

@@ -243,7 +243,7 @@ internal static class PeerKeys
 }
 
 /// <summary>
-/// The keys of <c>creto.quorum</c>, relative to <c>creto</c>. The names in its section <c>members</c> are read
+/// The keys of <c>creto.quorum</c>, relative to <c>creto</c>. The entries of <c>creto.quorum.members</c> are read
 /// separately.
 /// </summary>
 internal static class QuorumKeys

@@ -100,7 +100,8 @@ internal sealed class SettingsCheck
 
 /// <summary>Checks that pairs of keys are in order, such as a minimum and its maximum.</summary>
 /// <param name="location">
-/// Returns the full name of a key and the origin of its value, for one peer or (with null) for all peers.
+/// Returns the full name of a key and the origin of its value for a given peer. A null peer stands for the common
+/// settings.
 /// </param>
 /// <param name="problems">Receives the errors.</param>
 internal sealed class OrderCheck(
@@ -176,7 +177,8 @@ internal sealed record SettingOrder(SettingKey Low, SettingKey High, Func<CretoD
     public bool IsBroken(CretoDraft all, PeerDraft peer) => Applies(all, peer) && Compare(all, peer) > 0;
 
     /// <summary>
-    /// Returns whether the rule sees the same values for two peers, and applies to both or to neither.
+    /// Returns whether the rule treats two peers alike: they have the same values for the rule's two keys, and the rule
+    /// applies to both peers or to neither.
     /// </summary>
     public bool IsAlike(CretoDraft all, PeerDraft peer, PeerDraft other) =>
         Equals(ValueOf(Low, all, peer), ValueOf(Low, all, other))

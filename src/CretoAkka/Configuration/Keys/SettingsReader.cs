@@ -212,7 +212,7 @@ internal sealed class SectionReader<TDraft>(SettingKeyTable<TDraft> table, strin
 /// <summary>Reads <c>creto.quorum.members</c>: names with weights.</summary>
 internal static class MembersReader
 {
-    /// <summary>The section, relative to <c>creto</c>.</summary>
+    /// <summary>The path of the members section, relative to <c>creto</c>.</summary>
     public const string Path = $"{QuorumKeys.Section}.{QuorumKeys.Members}";
 
     /// <summary>Returns the key of a member, relative to <c>creto</c>.</summary>
@@ -220,7 +220,7 @@ internal static class MembersReader
 
     /// <summary>Reads the members.</summary>
     /// <param name="section">The section <c>creto</c>, or that of an instance.</param>
-    /// <param name="root">The full key of that section, for error messages.</param>
+    /// <param name="root">The full key of <paramref name="section"/>, for error messages.</param>
     /// <param name="problems">Receives the errors.</param>
     public static ImmutableDictionary<PeerId, long> Read(ObjectNode section, string root, ProblemList problems)
     {

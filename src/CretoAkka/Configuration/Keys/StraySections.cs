@@ -10,7 +10,10 @@ internal static class StraySections
 {
     private const string Expected = $"this key inside the section {CretoKeys.Root}, because it has no effect elsewhere";
 
-    /// <summary>Returns one problem for each such section, located at the section's first value.</summary>
+    /// <summary>
+    /// Returns one problem for each section that was written outside <c>creto</c> but belongs inside it. The problem is
+    /// located at the section's first value.
+    /// </summary>
     public static IEnumerable<ConfigurationProblem> Find(ObjectNode root) =>
         from section in Candidates(root)
         let first = Leaves("", section.Value)

@@ -9,7 +9,8 @@ namespace CretoAkka.Configuration.Keys;
 internal static class WrittenTwice
 {
     /// <summary>
-    /// Returns one problem for each such key, located at the later value. The problem does not quote the values.
+    /// Returns one problem for each key that a file sets twice, located at the later value. The problem does not quote
+    /// the values.
     /// </summary>
     public static IEnumerable<ConfigurationProblem> Find(ObjectExpression whole)
     {

@@ -20,9 +20,9 @@ internal abstract class ValueKind<T>
     /// </summary>
     public virtual bool IsList => false;
 
-    /// <summary>Reads a value, which may still be out of range.</summary>
-    /// <param name="text">The text.</param>
-    /// <param name="value">The value.</param>
+    /// <summary>Parses a value. Does not check the range.</summary>
+    /// <param name="text">The text to parse.</param>
+    /// <param name="value">The parsed value, if the text is valid.</param>
     /// <param name="meant">
     /// If the text is invalid, a suggestion for the error message. Null if there is no suggestion.
     /// </param>
@@ -361,7 +361,7 @@ internal sealed class ShortText(int max) : ValueKind<string>
     public override string Write(string value) => value ?? "";
 }
 
-/// <summary>The full path of an actor, or nothing.</summary>
+/// <summary>The full path of an actor. The value may be absent.</summary>
 internal sealed class ActorAddress : ValueKind<string?>
 {
     private const int MaxLength = 1024;
