@@ -18,11 +18,11 @@ public static class ClusterSensor
     /// gets a hint (<see cref="Peers.PeerHint"/>), which never counts as a success or failure.
     /// </summary>
     /// <remarks>
-    /// A node that the cluster has downed may only be hanging, so it stays a peer and member, and the protocol must
-    /// count it as failed. The downed node is removed only when it restarts and then leaves gracefully, when another
-    /// node comes up under its name, or when this sensor is stopped and started again. A node that joins later never
-    /// learns of the downed node, so it declares a different membership than the older nodes do. The sensor therefore
-    /// logs a warning at startup if a downing provider is active.
+    /// A node that the cluster has downed may only be hanging, so it stays a peer and member, and your consensus
+    /// protocol must count it as failed. The downed node is removed only when it restarts and then leaves gracefully,
+    /// when another node comes up under its name, or when this sensor is stopped and started again. A node that joins
+    /// later never learns of the downed node, so its list of members differs from that of the older nodes. Because of
+    /// this disagreement, the sensor logs a warning at startup if a downing provider is active.
     /// </remarks>
     /// <param name="system">
     /// An actor system whose actor provider is <c>cluster</c>. Start one sensor for each instance of circuits.

@@ -110,8 +110,9 @@ public sealed record Circuit
     public int BackoffExponent { get; private set; }
 
     /// <summary>
-    /// The source whose failures opened the circuit. Null while the circuit is closed. Also null if the circuit was
-    /// opened by an operator, by evidence, or by a failure reported without a permit.
+    /// The source whose failures opened the circuit. Null while the circuit is closed. Also null if an operator
+    /// opened the circuit, if the peer was quarantined for a proven fault, or if the failure was reported without a
+    /// permit.
     /// </summary>
     public OutcomeSource? OpenedBy { get; private set; }
 

@@ -55,7 +55,7 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     }
 
     /// <summary>
-    /// Returns whether a stream has room to store another unconfirmed or undelivered sequence number.
+    /// Returns whether a stream has room to keep track of one more unconfirmed or undelivered message.
     /// </summary>
     public bool HasRoom(MessageClass of) => this[of].Stored < Math.Max(MinStored, policy.Span);
 

@@ -115,8 +115,8 @@ internal sealed class Timeline(TimeProvider time)
         _ => null,
     };
 
-    // Returns whether the entry is a refusal that repeats the peer's latest entry. While the isolation budget keeps a
-    // failing peer's circuit closed, the circuit keeps asking to open. Recording every refusal would fill the timeline.
+    // Returns whether the isolation budget has again refused to open the peer's circuit, for the same cause as in the
+    // peer's latest entry. A failing peer's circuit keeps asking to open, so these entries would fill the timeline.
     private bool IsRefusedAgain(EntryJson entry) =>
         entry.Kind == EntryKind.Refused
         && _entries.LastOrDefault(before => before.Peer == entry.Peer) is { Kind: EntryKind.Refused } last

@@ -204,10 +204,10 @@ internal sealed class OutboundSession : IChannelSender
             _anomalies.Increment(SessionAnomaly.WrongNonce);
     }
 
-    // Returns the policy with frame and chunk sizes that both nodes support. Over Akka.Remote, all frames may grow to
-    // the agreed size. Over a connection that the application provides, only frames with a chunk may grow. The chunk
-    // size also has a lower bound, because the limit that the peer announces is not signed: an attacker could forge a
-    // tiny limit.
+    // Returns the policy with frame and chunk sizes that both nodes support. Over Akka.Remote, any frame may exceed the
+    // usual size (FrameBytes), up to the agreed maximum. Over a connection that the application provides, only frames
+    // that carry a chunk may do so. The limit that the peer announces is not signed, so an attacker could forge a tiny
+    // one. The chunk size therefore has a minimum.
     private SessionPolicy Agreed(SessionPolicy own)
     {
         var largest = Math.Min(Math.Min(MaxFrameBytes, _node.Codec.MaxFrameBytes), _peerFrameBytes);
