@@ -36,8 +36,8 @@ internal sealed class CallCases(MeasuredNode node)
             BytesBound = Operations.TokenBytes,
             Check = Honest,
         };
-        yield return new Comparison("call/akka", What, ours, akka, 2.3) { BytesBound = Operations.TokenBytes };
-        yield return new Comparison("call/lock", What, ours, naive, 5.4) { SharesRounds = true };
+        yield return new Comparison("call/akka", What, ours, akka, 1.67) { BytesBound = Operations.TokenBytes };
+        yield return new Comparison("call/lock", What, ours, naive, 3.56) { SharesRounds = true };
 
         // A rule for slow calls needs the duration of each, as metrics do.
         var settings = _circuits.GetSettings(_timed);
