@@ -10,11 +10,17 @@ namespace CretoAkka.Node.Tests.Http;
 [Collection("process")]
 public sealed class HealthTests(RunningNodes nodes) : IClassFixture<RunningNodes>, IAsyncLifetime
 {
-    /// <summary>What the test before did has healed.</summary>
-    public Task InitializeAsync() => Await.ThatAsync(
-        () => nodes.Cluster.Nodes.SelectMany(node => node.System!.Circuits.GetStats().Values)
-            .All(stats => stats is { State: CircuitState.Closed, IsSuspected: false }),
-        "every circuit is closed and nobody suspected");
+    /// <summary>Waits until the nodes have recovered from the previous test, or have found each other.</summary>
+    /// <remarks>A new circuit is closed before its peer has answered, so closed circuits alone do not show that.</remarks>
+    public async Task InitializeAsync()
+    {
+        await Await.ThatAsync(
+            () => nodes.Cluster.Nodes.SelectMany(node => node.System!.Circuits.GetStats().Values)
+                .All(stats => stats is { State: CircuitState.Closed, IsSuspected: false }),
+            "every circuit is closed and nobody suspected");
+        foreach (var node in nodes.Cluster.Nodes)
+            await ReadyAsync(node.Name, ready: true);
+    }
 
     public Task DisposeAsync() => Task.CompletedTask;
 
