@@ -150,18 +150,15 @@ internal sealed class SendQueue
     }
 
     /// <summary>
-    /// Does the same as <see cref="Trim"/>. Also ends the messages of abandoned <c>Ask</c> calls, and refuses the
-    /// waiting <c>SendAsync</c> calls if the peer's target is stuck.
+    /// Does the same as <see cref="Trim"/>, and refuses the waiting <c>SendAsync</c> calls if the peer's target is
+    /// stuck.
     /// </summary>
     public void Advance(TimeSpan now)
     {
-        Burst = default;
         if (Session is { IsTargetStuck: true } && _waiting is { IsEmpty: false })
             _waiting.RefuseAll(_drops.TargetStuck);
-        _limits.Apply(IsStoppedActor, now);
-        ReplyTargets?.EndAbandoned(Messages, _gate.Circuit.State == CircuitState.Closed);
+        Trim(now);
         _substitutable?.Prune();
-        _stats.Publish(Session);
     }
 
     /// <summary>Returns when <see cref="Advance"/> must be called next, or null if nothing is scheduled.</summary>
@@ -237,10 +234,8 @@ internal sealed class SendQueue
         null or { Origin: null, To: 0 } => message,
         _ when Session is null || (route.To == 0 && route.Origin!.Equals(localTarget)) =>
             new RoutedMessage(message, route, enveloped: null),
-        _ => EnsureReplyTargets().Wrap(message, route),
+        _ => (ReplyTargets ??= new(_gate.Peer, _node.NextNonce)).Wrap(message, route),
     };
-
-    private SenderTable EnsureReplyTargets() => ReplyTargets ??= new(_gate.Peer, _node.NextNonce);
 
     private EnqueueResult<Outgoing> Enqueue(Outgoing message, MessageTraits traits, Route? route)
     {
@@ -258,8 +253,6 @@ internal sealed class SendQueue
         var result = Messages.Enqueue(message, message.Bytes, traits.ToLabel(now), now);
         if (traits.Substitutable && result.Message is { } accepted)
             (_substitutable ??= new(_gate, _node, Messages)).Add(accepted, traits);
-        if (route?.Ask is { } ask && result.Message is { } question)
-            EnsureReplyTargets().Track(ask, question);
         return result;
     }
 

@@ -1,7 +1,5 @@
 using Akka.Actor;
-using CretoAkka.AkkaInternals;
 using CretoAkka.Channels;
-using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Metrics;
 using CretoAkka.Payloads;
@@ -39,7 +37,6 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         (_peers, _held, _clock) = (peers, held, clock);
         (_forAnswers, _forRelays) = (peers.ForAnswers(), peers.ForRelays());
         Receive<HeldMessage>(Route);
-        Receive<AskEnded>(m => _held.Withdraw(m.Question, clock.Now));
         Receive<Retry>(_ => DispatchHeld());
         Receive<AdvanceWatermark>(mark => _held.AdvanceWatermark(mark, clock.Now));
         Receive<ShutdownFlush.Begin>(_ =>
@@ -71,7 +68,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         // instead. First, it was to be relayed, but that circuit is closed (the addressee may be only suspected) and
         // can send it directly. Second, it cannot be held; the circuit then tells the sender why.
         if ((message.Relayed is not null && message.Gate.Circuit.AdmitsFreely)
-            || _held.Hold(message, _clock.Now, Watch) is not { } reply)
+            || _held.Hold(message, _clock.Now) is not { } reply)
         {
             ReturnToCircuit(message, message.Message.Receipt);
             return;
@@ -81,12 +78,6 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
             message.Sender.Tell(reply, message.Gate.Peer.Actor);
         if (!Timers.IsTimerActive(Retry.Instance))
             ScheduleRetry();
-    }
-
-    private void Watch(IActorRef ask, Pending<HeldMessage> question)
-    {
-        var self = Self;
-        new LocalWatcher(self.Path / "asks", _ => self.Tell(new AskEnded(question), ActorRefs.NoSender)).TryWatch(ask);
     }
 
     private void DispatchHeld()
@@ -148,8 +139,6 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         if (sendsReceipt)
             held.Sender.Tell(new Forwarded(addressee, best), held.Gate.Peer.Actor);
     }
-
-    private sealed record AskEnded(Pending<HeldMessage> Question) : ILocalMessage, Akka.Event.IDeadLetterSuppression;
 
     /// <summary>Tells the router to retry the held messages, because a peer may be healthy again.</summary>
     internal sealed class Retry : ILocalMessage

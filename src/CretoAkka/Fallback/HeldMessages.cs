@@ -48,14 +48,10 @@ internal sealed class HeldMessages
     /// <summary>Adds a message.</summary>
     /// <param name="held">The message.</param>
     /// <param name="now">The current time.</param>
-    /// <param name="onAsk">
-    /// Called if the sender is an <c>Ask</c>, so that the caller can <see cref="Withdraw"/> the message when the
-    /// <c>Ask</c> ends.
-    /// </param>
     /// <returns>
     /// The reply for the sender, or null if the message cannot be serialized or exceeds the queue's byte limit.
     /// </returns>
-    public IReply? Hold(HeldMessage held, TimeSpan now, Action<IActorRef, Pending<HeldMessage>> onAsk)
+    public IReply? Hold(HeldMessage held, TimeSpan now)
     {
         var (message, traits) = (held.Message, held.Message.Traits!);
         var queue = held.Relayed is null ? _forAnswers : _forRelays;
@@ -70,8 +66,6 @@ internal sealed class HeldMessages
         _entering = null;
         if (result.Message is null)
             return null;
-        if (message.Route?.Ask is { } ask)
-            onAsk(ask, result.Message);
         return _enteringEnded switch
         {
             null => new Queued(message.Peer, result.Position, traits.MaxWait(_node.Settings.Fallback.MaxQueueTime)),
@@ -103,13 +97,6 @@ internal sealed class HeldMessages
             },
         };
         return true;
-    }
-
-    /// <summary>Drops the message of a finished <c>Ask</c>, if the message is still waiting.</summary>
-    public void Withdraw(Pending<HeldMessage> question, TimeSpan now)
-    {
-        _forAnswers.End(question, PendingOutcome.Expired);
-        PublishStats(now);
     }
 
     /// <summary>Drops the messages that have expired.</summary>

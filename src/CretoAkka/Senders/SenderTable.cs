@@ -1,6 +1,5 @@
 using Akka.Actor;
 using CretoAkka.AkkaInternals;
-using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
 
@@ -35,7 +34,6 @@ internal sealed class SenderTable
     private readonly Dictionary<IActorRef, Entry> _byActor = [];
     private readonly Dictionary<ulong, Entry> _byToken = [];
     private readonly LinkedList<Entry> _unwatched = [];
-    private readonly List<Pending<Outgoing>> _abandoned = [];
     private readonly LocalWatcher _watcher;
     private readonly Func<ulong> _nextToken;
 
@@ -64,24 +62,17 @@ internal sealed class SenderTable
         return new(message, route, entry?.Write(envelope, message.Manifest) ?? envelope.Write(message.Manifest));
     }
 
-    /// <summary>
-    /// Tracks a queued message of an <c>Ask</c>, so that the message can be dropped when the <c>Ask</c> ends.
-    /// </summary>
-    public void Track(IActorRef ask, Pending<Outgoing> message) =>
-        (Add(ask, isAsk: true).Questions ??= []).Add(message);
-
     /// <summary>Returns the recipient of a reply. Null if the recipient has ended or the token is unknown.</summary>
     public IActorRef? ResolveRecipient(ulong token)
     {
         if (!_byToken.TryGetValue(token, out var entry))
             return null;
-        entry.Questions?.RemoveAll(static question => question.State != PendingState.Queued);
         if (entry is { IsAsk: true, Unwatched: not null })
             Remove(entry.Actor);
         return entry.Actor;
     }
 
-    /// <summary>Removes a sender that has ended. Call <see cref="EndAbandoned"/> afterwards.</summary>
+    /// <summary>Removes a sender that has ended.</summary>
     public void Remove(IActorRef sender)
     {
         if (!_byActor.Remove(sender, out var entry))
@@ -89,24 +80,6 @@ internal sealed class SenderTable
         _byToken.Remove(entry.Token);
         if (entry.Unwatched is { } node)
             _unwatched.Remove(node);
-        else if (entry.Questions is { } questions)
-            _abandoned.AddRange(questions);
-    }
-
-    /// <summary>Expires the pending messages whose <c>Ask</c> has ended.</summary>
-    /// <param name="queue">The queue of the peer.</param>
-    /// <param name="isClosed">
-    /// Whether the circuit is closed. If so, messages already in flight are not expired, because they will probably
-    /// arrive.
-    /// </param>
-    public void EndAbandoned(OutboundQueue<Outgoing> queue, bool isClosed)
-    {
-        foreach (var question in _abandoned)
-        {
-            if (!isClosed || question.State == PendingState.Queued)
-                queue.End(question, PendingOutcome.Expired);
-        }
-        _abandoned.RemoveAll(static question => question.State == PendingState.Ended);
     }
 
     /// <summary>
@@ -161,8 +134,6 @@ internal sealed class SenderTable
             isAsk || actor.Path.Address.HasGlobalScope ? 0 : RouteEnvelope.HashOf(actor.Path);
 
         public LinkedListNode<Entry>? Unwatched { get; set; }
-
-        public List<Pending<Outgoing>>? Questions { get; set; }
 
         // The last envelope is cached: an actor often sends many messages of one type.
         public string Write(RouteEnvelope envelope, string manifest)

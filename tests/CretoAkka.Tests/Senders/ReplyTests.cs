@@ -193,51 +193,6 @@ public sealed class ReplyTests : VirtualNetworkTest
         Assert.Contains("does not know UriBuilder", refused.Message, StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task The_message_of_an_ask_that_has_ended_leaves_its_queue(bool isSubstitutable)
-    {
-        var (a, b) = Two();
-        a.Circuits.DeclareTraits<string>(_ => new() { Class = MessageClass.Critical, Substitutable = isSubstitutable });
-        Quarantine(a, B);
-        using var cancel = new CancellationTokenSource();
-        var ask = a.Circuits.GetActor(B).Ask("question", cancel.Token);
-        Pass();
-        Assert.Equal(1, Waiting());
-
-        await cancel.CancelAsync();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => ask);
-        Assert.True(SpinWait.SpinUntil(() => Waiting() == 0, Wait));
-        a.Circuits.ReleaseQuarantine(B);
-        Network.Pass(Ms(5000));
-
-        Assert.Empty(b.Received.Messages);
-
-        int Waiting() => a.Circuits.GetMessages(B).Queued + a.Circuits.GetHeldMessages().Queued;
-    }
-
-    [Fact]
-    public async Task The_message_of_an_ask_that_has_ended_is_not_sent_again_after_an_outage()
-    {
-        var (a, b) = Two();
-        Cut(true);
-        using var cancel = new CancellationTokenSource();
-        var ask = a.Circuits.GetActor(B).Ask("question", cancel.Token);
-        Network.Pass(Ms(100));
-        Assert.Equal(1, a.Circuits.GetMessages(B).Outstanding);
-
-        await cancel.CancelAsync();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => ask);
-        CutUntilOpen(a);
-        Assert.True(SpinWait.SpinUntil(() => a.Circuits.GetMessages(B).Ledger.Pending == 0, Wait));
-        Cut(false);
-        a.Circuits.Send(B, "later");
-        Network.PassUntil(() => b.Received.Messages.Count > 0, Wait);
-
-        Assert.Equal(["later"], b.Received.Messages);
-    }
-
     [Fact]
     public async Task A_message_whose_receipt_was_asked_for_stays_after_the_receipt()
     {
