@@ -181,8 +181,9 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
     /// <remarks>
     /// <para>
     /// The reference is local, and stays the same until the peer is removed. It equals the <c>Sender</c> of messages
-    /// from the peer's target actor. An <c>Ask</c> through an open circuit fails with a
-    /// <see cref="CircuitOpenException"/>, unless its message is critical or substitutable.
+    /// from the peer's target actor. An <c>Ask</c> that you call on this reference while the circuit is open fails with
+    /// a <see cref="CircuitOpenException"/>, unless its message is critical or substitutable. An <c>Ask</c> that an
+    /// actor forwards, or that a router calls, is an ordinary message.
     /// </para>
     /// <para>
     /// The commands of <see cref="CircuitProtocol"/> and Akka's control messages go to the actor of the circuit
@@ -192,7 +193,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
     /// </remarks>
     /// <param name="peer">The name of the peer.</param>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
-    public IActorRef GetActor(PeerId peer) => PeerRef.Of(_peers.GetOrAdd(peer).Peer);
+    public IActorRef GetActor(PeerId peer) => PeerRef.Of(_peers.GetOrAdd(peer), _node.Codec);
 
     /// <summary>Returns the peer that a message came from, whichever actor of that peer sent it.</summary>
     /// <remarks>Without an authenticator, the peer's name may be forged: see <see cref="ProvenSender"/>.</remarks>

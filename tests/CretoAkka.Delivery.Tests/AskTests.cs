@@ -1,5 +1,8 @@
+using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
+using Akka.Routing;
+using CretoAkka.Circuits;
 
 namespace CretoAkka.Delivery.Tests;
 
@@ -58,6 +61,79 @@ public sealed class AskTests : TwoNodes
         Assert.False(ask.IsCompleted);
     }
 
+    [Fact]
+    public async Task An_open_circuit_refuses_only_the_Asks_that_were_called_on_its_reference()
+    {
+        Start();
+        CutUntilOpen();
+        var forwarder = A.System.ActorOf(Forwarder.To(Peer));
+        var router = A.System.ActorOf(new RoundRobinGroup([]).Props());
+        await router.Ask<Routees>(GetRoutees.Instance, Patience);
+        router.Tell(new AddRoutee(Routee.FromActorRef(Peer)));
+        await router.Ask<Routees>(GetRoutees.Instance, Patience);
+
+        await Assert.ThrowsAsync<CircuitOpenException>(() => Peer.Ask(0, Patience));
+        await Assert.ThrowsAsync<CircuitOpenException>(() => Peer.Ask<string>(0, Patience));
+        Task<string>[] asks =
+        [
+            forwarder.Ask<string>(1, Patience),
+            router.Ask<string>(2, Patience),
+            A.Circuits.Supervisor.Ask<string>(new CircuitProtocol.Send("b", 3), Patience),
+            A.Circuits.Supervisor.Ask<string>(new CircuitProtocol.Broadcast(4), Patience),
+        ];
+        Pass(1);
+        Cut(false);
+        Network.PassUntil(() => Numbers.Count() == asks.Length, Patience);
+        foreach (var sender in B.Received.Senders)
+            sender.Tell("answer", B.Replica);
+        Pass(1);
+
+        Assert.All(await Task.WhenAll(asks), answer => Assert.Equal("answer", answer));
+    }
+
+    [Fact]
+    public void An_actor_whose_parent_is_named_temp_is_no_Ask()
+    {
+        Start();
+        CutUntilOpen();
+        var receipts = new RecordingRef(A.System);
+        var child = Act.On((message, _) =>
+        {
+            if (message is not string)
+                receipts.Tell(message, ActorRefs.NoSender);
+            else
+                A.Circuits.Supervisor.Tell(new CircuitProtocol.Send("b", 7, Receipt: true));
+        });
+
+        A.System.ActorOf(Act.On((message, context) => context.ActorOf(child).Tell(message)), "temp").Tell("begin");
+        Network.PassUntil(() => receipts.Messages.Count == 1, Patience);
+        Cut(false);
+
+        Network.PassUntil(() => receipts.Messages is [CircuitProtocol.Queued, CircuitProtocol.MessageEnded], Patience);
+    }
+
+    [Theory]
+    [InlineData("open")]
+    [InlineData("removed")]
+    [InlineData("without an address")]
+    [InlineData("refusing the message")]
+    public void The_Asks_of_scatter_gather_and_tail_chopping_never_fail_by_a_refusal(string peer)
+    {
+        Start();
+        var routee = new WatchedRoutee(peer == "without an address" ? A.Circuits.GetActor("x") : Peer);
+        if (peer == "open")
+            CutUntilOpen();
+        else if (peer == "removed")
+            A.Circuits.RemovePeer("b");
+        object message = peer == "refusing the message" ? new UriBuilder() : 7;
+
+        new Router(new ScatterGatherFirstCompletedRoutingLogic(Patience), routee).Route(message, A.Replica);
+        new Router(new TailChopping(A.System.Scheduler, Patience, Seconds(1)), routee).Route(message, A.Replica);
+        Pass(3);
+
+        Assert.Equal([false, false], routee.Asks.Select(ask => ask.IsCompleted));
+    }
+
     private static Props ForwardAndAnswer(IActorRef follower) => Act.On((message, context) =>
     {
         follower.Forward(message);
@@ -69,5 +145,17 @@ public sealed class AskTests : TwoNodes
     {
         var message = new string('w', 100);
         return (new(message), Peer.Ask(message, Patience));
+    }
+
+    // Keeps the result of each Ask from its router, so that a failure cannot end the process of the tests.
+    private sealed class WatchedRoutee(IActorRef actor) : ActorRefRoutee(actor)
+    {
+        public ConcurrentQueue<Task> Asks { get; } = [];
+
+        public override Task<object> Ask(object message, TimeSpan? timeout)
+        {
+            Asks.Enqueue(base.Ask(message, timeout));
+            return Task.FromResult<object>("answer");
+        }
     }
 }

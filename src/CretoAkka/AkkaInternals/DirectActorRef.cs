@@ -24,6 +24,6 @@ internal abstract class DirectActorRef(ActorPath path, IActorRefProvider? provid
     public sealed override ActorPath Path => path;
 
     /// <inheritdoc/>
-    public sealed override IActorRefProvider Provider =>
+    public override IActorRefProvider Provider =>
         provider ?? throw new NotSupportedException("It belongs to no actor system.");
 }

@@ -113,7 +113,7 @@ internal sealed class PeerChannel
         ScheduleFlush();
         var receipt = Queue.Add(message, traits, receiptTo, _targets?.Last);
         SendLargeBurst();
-        if (receipt is Rejected { Reason: var reason } && message.Route?.Ask is { } ask)
+        if (receipt is Rejected { Reason: var reason } && message.Route is { IsDirectAsk: true, Origin: { } ask })
             ask.Tell(new Status.Failure(new MessageRefusedException(message.Peer, reason)), ActorRefs.NoSender);
         return receipt;
     }
@@ -328,7 +328,7 @@ internal sealed class PeerChannel
         _pace = new(rate > 0 || hasSession ? rate : DefaultPlainDrainRate);
         Queue.Sender = hasSession
             ? new OutboundSession(_gate, _node, policy, transport, Queue.Messages, _pace, OnRestart, Drops, _anomalies)
-            : new PlainSender(_gate, transport, Queue.Messages, _pace, () => _owner.State);
+            : new PlainSender(_gate, _node.Codec, transport, Queue.Messages, _pace, () => _owner.State);
         if (_owner.State != CircuitState.Closed)
             Enter(_owner.State);
         ScheduleFlush();

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using CretoAkka.Payloads;
 
 namespace CretoAkka.Channels;
 
@@ -6,9 +7,8 @@ namespace CretoAkka.Channels;
 internal static class Receipts
 {
     /// <summary>
-    /// Returns whether a sender can receive several replies. The sender of an <c>Ask</c> is a temporary reference under
-    /// <c>/temp</c> that accepts only one reply. A second reply would become a dead letter.
+    /// Returns whether a sender can receive several replies. An <c>Ask</c> accepts only one reply, and a second reply
+    /// would become a dead letter.
     /// </summary>
-    public static bool AcceptsSeveralReplies(this IActorRef sender) =>
-        !sender.IsNobody() && sender.Path.Parent.Name != "temp";
+    public static bool AcceptsSeveralReplies(this IActorRef sender) => !sender.IsNobody() && !Route.IsAsk(sender);
 }

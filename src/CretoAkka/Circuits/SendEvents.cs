@@ -44,10 +44,8 @@ internal static class SendEvents
         /// <summary>Whether any peer can answer the message. A reply is always for one particular peer.</summary>
         public bool IsForAnyPeer => Traits.Substitutable && Command.Route is not { To: not 0 };
 
-        /// <summary>
-        /// The temporary actor of the <c>Ask</c> that sent the message. Null if the message was sent with <c>Tell</c>.
-        /// </summary>
-        public IActorRef? Ask => Command.Route?.Ask;
+        /// <summary>The <c>Ask</c> that a refusal fails. Null unless <see cref="Route.IsDirectAsk"/> is set.</summary>
+        public IActorRef? DirectAsk => Command.Route is { IsDirectAsk: true } route ? route.Origin : null;
     }
 
     /// <summary>A message of <c>SendAsync</c>. It becomes a <see cref="Sendable"/> when the queue has room.</summary>

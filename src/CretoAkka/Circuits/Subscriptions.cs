@@ -3,6 +3,7 @@ using Akka.Event;
 using Akka.Routing;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
+using CretoAkka.Payloads;
 using CretoAkka.Senders;
 using static Akka.Actor.FSMBase;
 
@@ -14,7 +15,7 @@ namespace CretoAkka.Circuits;
 /// the actor stops. This type names the peer's reference instead, and stores the subscribers in the <see cref="Peer"/>.
 /// Subscriptions therefore survive the replacement of the actor.
 /// </remarks>
-internal readonly struct Subscriptions(Peer peer, IActorContext context)
+internal readonly struct Subscriptions(CircuitGate gate, PayloadCodec codec, IActorContext context)
 {
     /// <summary>
     /// Handles Akka's four messages that subscribe to an FSM or unsubscribe from it. Returns false for any other
@@ -32,20 +33,21 @@ internal readonly struct Subscriptions(Peer peer, IActorContext context)
     }
 
     /// <summary>Removes a subscriber.</summary>
-    public void Remove(IActorRef subscriber) => peer.Subscribers = peer.Subscribers.Remove(context.Unwatch(subscriber));
+    public void Remove(IActorRef subscriber) =>
+        gate.Peer.Subscribers = gate.Peer.Subscribers.Remove(context.Unwatch(subscriber));
 
     /// <summary>Watches the subscribers that a previous actor of the circuit accepted.</summary>
     public void WatchAll()
     {
-        foreach (var subscriber in peer.Subscribers)
+        foreach (var subscriber in gate.Peer.Subscribers)
             context.Watch(subscriber);
     }
 
     /// <summary>Notifies every subscriber of a transition.</summary>
     public void Publish(CircuitState from, CircuitState to)
     {
-        foreach (var subscriber in peer.Subscribers)
-            subscriber.Tell(new Transition<CircuitState>(PeerRef.Of(peer), from, to));
+        foreach (var subscriber in gate.Peer.Subscribers)
+            subscriber.Tell(new Transition<CircuitState>(PeerRef.Of(gate, codec), from, to));
     }
 
     // Only actors of this node may subscribe: watching an actor on a hung node can put that node in quarantine.
@@ -54,10 +56,10 @@ internal readonly struct Subscriptions(Peer peer, IActorContext context)
         if (subscriber.Path.Address.HasGlobalScope)
         {
             var log = context.GetLogger();
-            log.Warning("Circuit {Peer}: {Subscriber} cannot subscribe from another node", peer.Id, subscriber);
+            log.Warning("Circuit {Peer}: {Subscriber} cannot subscribe from another node", gate.Peer.Id, subscriber);
             return;
         }
-        peer.Subscribers = peer.Subscribers.Add(context.Watch(subscriber));
-        subscriber.Tell(new CurrentState<CircuitState>(PeerRef.Of(peer), state));
+        gate.Peer.Subscribers = gate.Peer.Subscribers.Add(context.Watch(subscriber));
+        subscriber.Tell(new CurrentState<CircuitState>(PeerRef.Of(gate, codec), state));
     }
 }

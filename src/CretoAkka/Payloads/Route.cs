@@ -21,9 +21,13 @@ internal sealed record Route(IActorRef? Origin, ulong To = 0)
     public bool AnswersAsk { get; init; }
 
     /// <summary>
-    /// The message's sender if that sender is the temporary actor of an Ask, on any node. Otherwise null.
+    /// Whether a refusal of the message fails its <see cref="Origin"/>. This holds only for an Ask that the application
+    /// called on the peer's reference. Any other Ask may still get its answer from another actor.
     /// </summary>
-    public IActorRef? Ask => Origin is { Path.Parent.Name: "temp" } ? Origin : null;
+    public bool IsDirectAsk { get; init; }
+
+    /// <summary>Returns whether a sender is the temporary actor of an Ask, on any node.</summary>
+    public static bool IsAsk(IActorRef? sender) => sender is { Path: { Depth: 2, Parent.Name: "temp" } };
 
     /// <summary>
     /// Returns the route of a message, or null if the message has no sender and is for the target actor.
@@ -41,5 +45,5 @@ internal sealed record Route(IActorRef? Origin, ulong To = 0)
     /// which then cannot get the peer's reply too.
     /// </param>
     public static Route OfCommand(IActorRef sender, bool wantsReceipt) =>
-        Of(sender) is { } route && !(wantsReceipt && route.Ask is not null) ? route : None;
+        Of(sender) is { } route && !(wantsReceipt && IsAsk(sender)) ? route : None;
 }

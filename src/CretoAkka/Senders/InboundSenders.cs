@@ -7,12 +7,13 @@ namespace CretoAkka.Senders;
 /// <summary>
 /// Unwraps the messages received from one peer and creates the reference that appears as their sender. Not thread-safe.
 /// </summary>
-/// <param name="peer">The peer that the messages come from.</param>
+/// <param name="gate">The gate of the peer that the messages come from.</param>
+/// <param name="codec">Serializes the replies.</param>
 /// <param name="isProven">Whether the peer's session is authenticated with keys.</param>
-internal sealed class InboundSenders(Peer peer, bool isProven)
+internal sealed class InboundSenders(CircuitGate gate, PayloadCodec codec, bool isProven)
 {
     private readonly IActorRef _target =
-        isProven ? PeerRef.SenderOf(peer, 0, isAsk: false, isProven) : PeerRef.Of(peer);
+        isProven ? PeerRef.SenderOf(gate, codec, 0, isAsk: false, isProven) : PeerRef.Of(gate, codec);
 
     private (string? Address, ulong Hash) _targetPath;
 
@@ -36,13 +37,13 @@ internal sealed class InboundSenders(Peer peer, bool isProven)
         var envelope = _last.Envelope;
         var sender = envelope.From == 0 || envelope.FromPath == TargetHash()
             ? _target
-            : _last.Sender ??= PeerRef.SenderOf(peer, envelope.From, envelope.IsAsk, isProven);
+            : _last.Sender ??= PeerRef.SenderOf(gate, codec, envelope.From, envelope.IsAsk, isProven);
         return (payload with { Serializer = envelope.Serializer, Manifest = _last.Manifest }, sender, envelope.To);
     }
 
     private ulong? TargetHash()
     {
-        if ((peer.OwnTransport?.Target ?? peer.Address) is not { } address)
+        if ((gate.Peer.OwnTransport?.Target ?? gate.Peer.Address) is not { } address)
             return null;
         if (address != _targetPath.Address)
         {

@@ -3,6 +3,7 @@ using System.Globalization;
 using Akka.Actor;
 using Akka.Routing;
 using CretoAkka.AkkaInternals;
+using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
 using static CretoAkka.Circuits.CircuitProtocol;
@@ -21,16 +22,17 @@ namespace CretoAkka.Senders;
 /// with this node's keys.
 /// </remarks>
 [SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
-internal sealed class PeerRef : StandInRef
+internal sealed class PeerRef : AskAwareRef
 {
-    private readonly Peer _peer;
+    private readonly CircuitGate _gate;
+    private readonly PayloadCodec _codec;
     private readonly ulong _token;
 
-    private PeerRef(Peer peer, ActorPath path, ulong token)
-        : base(path, peer.Actor) => (_peer, _token) = (peer, token);
+    private PeerRef(CircuitGate gate, PayloadCodec codec, ActorPath path, ulong token)
+        : base(path, gate.Peer.Actor) => (_gate, _codec, _token) = (gate, codec, token);
 
     /// <summary>The name of the peer.</summary>
-    public PeerId Peer => _peer.Id;
+    public PeerId Peer => _gate.Peer.Id;
 
     /// <summary>Whether this reference is the sender of a message that arrived in an authenticated session.</summary>
     public bool IsProven { get; private init; }
@@ -38,14 +40,15 @@ internal sealed class PeerRef : StandInRef
     private bool IsAsk { get; init; }
 
     /// <inheritdoc/>
-    protected override IActorRef Actor => _peer.Actor;
+    protected override IActorRef Actor => _gate.Peer.Actor;
 
     /// <summary>Returns the reference for the target actor of a peer.</summary>
-    public static IActorRef Of(Peer peer) =>
-        peer.Reference ?? peer.KeepReference(new PeerRef(peer, peer.Actor.Path, token: 0));
+    public static IActorRef Of(CircuitGate gate, PayloadCodec codec) =>
+        gate.Peer.Reference ?? gate.Peer.KeepReference(new PeerRef(gate, codec, gate.Peer.Actor.Path, token: 0));
 
     /// <summary>Returns the reference that appears as the sender of a message received from a peer.</summary>
-    /// <param name="peer">The peer that the message came from.</param>
+    /// <param name="gate">The gate of the peer that the message came from.</param>
+    /// <param name="codec">Serializes the messages of this node.</param>
     /// <param name="token">
     /// The token that identifies the sender on the peer's node. 0 means the peer's target actor.
     /// </param>
@@ -54,11 +57,11 @@ internal sealed class PeerRef : StandInRef
     /// <c>Ask</c> references.
     /// </param>
     /// <param name="isProven">Whether the message arrived in an authenticated session.</param>
-    public static PeerRef SenderOf(Peer peer, ulong token, bool isAsk, bool isProven)
+    public static PeerRef SenderOf(CircuitGate gate, PayloadCodec codec, ulong token, bool isAsk, bool isProven)
     {
-        var (circuit, name) = (Of(peer).Path, token.ToString("x16", CultureInfo.InvariantCulture));
+        var (circuit, name) = (Of(gate, codec).Path, token.ToString("x16", CultureInfo.InvariantCulture));
         var path = token == 0 ? circuit : isAsk ? circuit.Root / "temp" / $"{circuit.Name}-{name}" : circuit / name;
-        return new(peer, path, token) { IsProven = isProven, IsAsk = isAsk && token != 0 };
+        return new(gate, codec, path, token) { IsProven = isProven, IsAsk = isAsk && token != 0 };
     }
 
     /// <summary>
@@ -72,13 +75,32 @@ internal sealed class PeerRef : StandInRef
     /// <inheritdoc/>
     protected override void TellInternal(object message, IActorRef sender)
     {
+        var isAsked = WasJustAsked() && Route.IsAsk(sender);
         if (IsForCircuit(message))
         {
             Actor.Tell(message, sender);
             return;
         }
-        _peer.Credit?.Revoke();
-        Actor.Tell(new Send(Peer, message) { Route = Route.Of(sender, _token, IsAsk) }, ActorRefs.NoSender);
+        var send = new Send(Peer, message) { Route = Route.Of(sender, _token, IsAsk) };
+        _gate.Peer.Credit?.Revoke();
+        Actor.Tell(isAsked ? AsAsk(send, sender) : send, ActorRefs.NoSender);
+    }
+
+    // Akka's routers ask too, and cannot handle a refusal: scatter-gather prefers it to a healthy peer's answer, and
+    // tail-chopping ends the process. Looking for a router is slow, so it is done only if a refusal is in sight. To see
+    // one, the message is serialized here instead of in the circuit's actor.
+    private Send AsAsk(Send send, IActorRef ask)
+    {
+        if (MayBeOfRouter(ask))
+        {
+            send = send with { SerializeOnce = _gate.Peer.IsPinged ? new(_codec, send.Payload) : null };
+            var mayBeRefused = _gate.Circuit.State == CircuitState.Open
+                || !_gate.Peer.TakesMessages
+                || send.SerializeOnce?.TryWrite(isPlain: false, out _, out _) == false;
+            if (!mayBeRefused || IsRouterOnStack())
+                return send;
+        }
+        return send with { Route = send.Route! with { IsDirectAsk = true } };
     }
 }
 
@@ -94,7 +116,7 @@ internal sealed class PeerRef : StandInRef
 /// </param>
 [SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
 internal sealed class RelayedSender(Peer carrier, Action<object> refuse)
-    : StandInRef(PeerRef.Of(carrier).Path / "relayed", carrier.Actor)
+    : StandInRef(carrier.Actor.Path / "relayed", carrier.Actor)
 {
     /// <inheritdoc/>
     protected override IActorRef Actor => carrier.Actor;
@@ -114,12 +136,14 @@ internal sealed class RelayedSender(Peer carrier, Action<object> refuse)
 /// the original sender, and commands go to the peer's circuit.
 /// </summary>
 /// <param name="peer">The peer whose circuit gets the commands.</param>
+/// <param name="reference">The reference that stands in for the peer.</param>
 /// <param name="target">The local actor that represents the peer and receives the message.</param>
 /// <param name="origin">
 /// The original sender of the message. This reference takes its path, so the two compare as equal.
 /// </param>
 [SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
-internal sealed class LocalSender(Peer peer, IActorRef target, IActorRef origin) : StandInRef(origin.Path, peer.Actor)
+internal sealed class LocalSender(Peer peer, IActorRef reference, IActorRef target, IActorRef origin)
+    : StandInRef(origin.Path, peer.Actor)
 {
     /// <inheritdoc/>
     protected override IActorRef Actor => origin;
@@ -136,6 +160,6 @@ internal sealed class LocalSender(Peer peer, IActorRef target, IActorRef origin)
         if (message is ICommand)
             peer.Actor.Tell(message, sender);
         else
-            origin.Tell(message, target.Equals(sender) ? PeerRef.Of(peer) : sender);
+            origin.Tell(message, target.Equals(sender) ? reference : sender);
     }
 }

@@ -47,7 +47,7 @@ internal sealed class SenderTable
     {
         _nextToken = nextToken;
         _watcher = new(
-            PeerRef.Of(peer).Path / "senders", sender => peer.Actor.Tell(new SenderEnded(sender), ActorRefs.NoSender));
+            peer.Actor.Path / "senders", sender => peer.Actor.Tell(new SenderEnded(sender), ActorRefs.NoSender));
     }
 
     /// <summary>The number of senders.</summary>
@@ -56,7 +56,7 @@ internal sealed class SenderTable
     /// <summary>Wraps a message in an envelope for its route, and assigns a token to its sender if necessary.</summary>
     public RoutedMessage Wrap(Outgoing message, Route route)
     {
-        var entry = route.Origin is { } origin ? Add(origin, route.Ask is not null) : null;
+        var entry = route.Origin is { } origin ? Add(origin, Route.IsAsk(origin)) : null;
         var envelope = new RouteEnvelope(
             message.Serializer, entry?.Token ?? 0, entry?.PathHash ?? 0, route.To, entry?.IsAsk ?? false);
         return new(message, route, entry?.Write(envelope, message.Manifest) ?? envelope.Write(message.Manifest));

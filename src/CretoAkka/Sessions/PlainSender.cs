@@ -20,6 +20,7 @@ namespace CretoAkka.Sessions;
 /// </remarks>
 internal sealed class PlainSender(
     CircuitGate gate,
+    PayloadCodec codec,
     IPeerTransport transport,
     OutboundQueue<Outgoing> queue,
     DrainPace pace,
@@ -133,6 +134,8 @@ internal sealed class PlainSender(
             return gate.Peer.Actor;
         if (transport is not LocalTransport { Actor: { Path.Address.HasGlobalScope: false } target })
             return origin;
-        return _sender?.IsFor(target, origin) == true ? _sender : _sender = new(gate.Peer, target, origin);
+        return _sender?.IsFor(target, origin) == true
+            ? _sender
+            : _sender = new(gate.Peer, PeerRef.Of(gate, codec), target, origin);
     }
 }

@@ -18,7 +18,8 @@ internal sealed class TargetDispatcher(
     private static readonly object Done = new();
 
     private readonly RelayLog _relayLog = new();
-    private readonly InboundSenders _inbound = new(gate.Peer, isProven: node.Authentication.Authenticator is not null);
+    private readonly InboundSenders _inbound =
+        new(gate, node.Codec, isProven: node.Authentication.Authenticator is not null);
     private RelayedSender? _relayed;
 
     /// <inheritdoc cref="TargetFinder.Find"/>

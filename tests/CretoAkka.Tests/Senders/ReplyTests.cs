@@ -218,9 +218,9 @@ public sealed class ReplyTests : VirtualNetworkTest
         Pass();
         var token = Convert.ToUInt64(b.Received.Senders[0].Path.Name, 16);
 
-        PeerRef.SenderOf(c.Circuits.Find(A)!.Peer, token, isAsk: false, isProven: false).Tell("of c", c.Replica);
-        PeerRef.SenderOf(b.Circuits.Find(A)!.Peer, token + 1, isAsk: false, isProven: false).Tell("guessed", b.Replica);
-        PeerRef.SenderOf(b.Circuits.Find(A)!.Peer, token, isAsk: false, isProven: false).Tell("of b", b.Replica);
+        SenderAt(c, token).Tell("of c", c.Replica);
+        SenderAt(b, token + 1).Tell("guessed", b.Replica);
+        SenderAt(b, token).Tell("of b", b.Replica);
         Pass();
 
         Assert.Equal(["of b"], asker.Messages);
@@ -313,6 +313,9 @@ public sealed class ReplyTests : VirtualNetworkTest
     }
 
     private IEnumerable<Payload> Payloads(string node) => Network.LogOf<SessionProtocol.Frame>(node).SelectMany(frame => frame.What.Payloads);
+
+    private static PeerRef SenderAt(VirtualNode node, ulong token) => PeerRef.SenderOf(
+        node.Circuits.Find(A)!, new((ExtendedActorSystem)node.System, maxBytes: 1000), token, isAsk: false, isProven: false);
 
     private void Pass() => Network.Pass(Ms(500));
 

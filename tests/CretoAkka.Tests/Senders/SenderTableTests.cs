@@ -12,14 +12,16 @@ namespace CretoAkka.Tests.Senders;
 [Trait("Decision", "D18")]
 public sealed class SenderTableTests : TestKit
 {
-    private readonly Peer _peer;
+    private readonly CircuitGate _gate = new("b", TestSettings.Peer, new(TimeProvider.System), null, null);
     private readonly SenderTable _table;
+    private readonly PayloadCodec _codec;
     private ulong _tokens;
 
     public SenderTableTests()
     {
-        _peer = new("b", TestSettings.Peer) { Actor = TestActor };
-        _table = new(_peer, () => ++_tokens);
+        _gate.Peer.Actor = TestActor;
+        _codec = new((ExtendedActorSystem)Sys, maxBytes: 1000);
+        _table = new(_gate.Peer, () => ++_tokens);
     }
 
     [Fact]
@@ -51,7 +53,7 @@ public sealed class SenderTableTests : TestKit
     [Fact]
     public void A_forwarded_ask_is_forgotten_with_its_reply()
     {
-        var token = TokenOf(PeerRef.SenderOf(_peer, 7, isAsk: true, isProven: false));
+        var token = TokenOf(Forwarded(7, isAsk: true));
 
         Assert.NotNull(_table.ResolveRecipient(token));
         Assert.Equal(0, _table.Count);
@@ -63,7 +65,7 @@ public sealed class SenderTableTests : TestKit
         var own = TokenOf(TestActor);
 
         for (var token = 1UL; token <= 2 * SenderTable.MaxUnwatched; token++)
-            TokenOf(PeerRef.SenderOf(_peer, token, isAsk: false, isProven: false));
+            TokenOf(Forwarded(token, isAsk: false));
 
         Assert.Equal(SenderTable.MaxUnwatched + 1, _table.Count);
         Assert.Equal(TestActor, _table.ResolveRecipient(own));
@@ -78,6 +80,9 @@ public sealed class SenderTableTests : TestKit
     public void Any_manifest_is_an_envelope_or_none() =>
         Gen.OneOf(Gen.String[0, 60], Gen.String[Gen.Char["AZaz09-_= \n"], 38, 44]).Sample(
             manifest => RouteEnvelope.Read(manifest) is not { } read || read.Manifest == manifest[40..], seed: "0000envelope", iter: 2_000);
+
+    private PeerRef Forwarded(ulong token, bool isAsk) =>
+        PeerRef.SenderOf(_gate, _codec, token, isAsk, isProven: false);
 
     private ulong TokenOf(IActorRef sender)
     {
