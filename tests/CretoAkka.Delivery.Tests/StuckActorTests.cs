@@ -4,6 +4,7 @@ using Akka.Configuration;
 using Akka.Dispatch;
 using CretoAkka.Authentication;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Core.Queues;
 using CretoAkka.Quorums;
 using static CretoAkka.Circuits.CircuitProtocol;
 
@@ -91,18 +92,25 @@ public sealed class StuckActorTests : TwoNodes
         Assert.Equal((before + 1, 1), (Stats.Ledger.Delivered, Stats.Queued));
     }
 
-    [Fact]
-    public async Task The_reply_to_an_Ask_waits_neither_for_a_full_mailbox_nor_behind_messages_that_do()
+    [Theory]
+    [InlineData(MessageClass.Normal)]
+    [InlineData(MessageClass.Bulk)]
+    public void Replies_to_other_actors_pass_while_the_target_is_stuck(MessageClass of)
     {
         StartWithSlowTarget();
-        A.System.ActorOf(Props.Create(() => new Echo()), "echo");
-        B.Circuits.AddPeer("a", "akka.tcp://a@a:1/user/echo");
-        Fill();
-        Send(0, 10);
-        var reply = B.Circuits.GetActor("a").Ask<string>("question", Seconds(60));
-        Network.PassUntil(() => reply.IsCompleted, Seconds(3));
+        A.Circuits.DeclareTraits<string>(_ => new() { Class = of });
+        B.Circuits.AddPeer("a", VirtualNode.AddressOf("a"));
+        B.Circuits.GetActor("a").Tell("question", B.Received);
+        Send(0, 2);
+        Network.PassUntil(() => State == CircuitState.Open, Seconds(15));
 
-        Assert.Equal(("question", 10), (await reply, Stats.Queued));
+        Send(2, 10);
+        A.Received.Senders[0].Tell("first", A.Replica);
+        A.Received.Senders[0].Tell("second", A.Replica);
+        Pass(2);
+
+        Assert.Equal(["first", "second"], B.Received.Messages);
+        Assert.Equal(10, Stats.Queued);
     }
 
     [Fact]
@@ -258,11 +266,6 @@ public sealed class StuckActorTests : TwoNodes
     private sealed class Slow : ReceiveActor
     {
         public Slow(Handler handler) => ReceiveAnyAsync(handler.Handle);
-    }
-
-    private sealed class Echo : ReceiveActor
-    {
-        public Echo() => ReceiveAny(message => Sender.Tell(message));
     }
 
     private sealed class Flooder : ReceiveActor

@@ -26,7 +26,7 @@ internal abstract class FrameBuilder<TItem>(Outbox<TItem> outbox, long incarnati
     public long AcknowledgedBytes { get; protected set; }
 
     /// <summary>The state of the target actor's mailbox, as the peer last reported it.</summary>
-    public MailboxState Mailbox { get; protected set; }
+    public virtual MailboxState Mailbox => MailboxState.Normal;
 
     /// <summary>Whether the window has room for all waiting messages.</summary>
     public abstract bool HasRoomForAll { get; }

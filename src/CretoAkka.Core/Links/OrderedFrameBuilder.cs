@@ -19,6 +19,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     private readonly OutboundStream<TItem>[] _streams =
         [new(MessageClass.Critical), new(MessageClass.Normal), new(MessageClass.Bulk)];
 
+    private readonly MessagePicker<TItem> _picker;
     private readonly RoundTripMeter _roundTrip = new();
     private readonly Action<Segment<TItem>, DeliveryStatus> _settle;
     private readonly List<Numbered<TItem>> _messages = [];
@@ -32,9 +33,11 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     public OrderedFrameBuilder(Outbox<TItem> outbox, ulong nonce, long incarnation)
         : base(outbox, incarnation) =>
-        (_nonce, _settle) = (nonce, Settle);
+        (_nonce, _settle, _picker) = (nonce, Settle, new(outbox, _streams, IsWindowFull));
 
     public override MarkerSchedule Markers { get; } = new();
+
+    public override MailboxState Mailbox => _picker.Mailbox;
 
     public override int Outstanding => Queue.InFlight;
 
@@ -131,7 +134,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
             return new(verdict, [], false);
         var hasNewMarker = acknowledgement.Marker > Markers.Log.LastAnswered;
         if (acknowledgement.Marker >= Markers.Log.LastAnswered)
-            Mailbox = acknowledgement.Mailbox;
+            _picker.Mailbox = acknowledgement.Mailbox;
         var markers = hasNewMarker ? SettleMarkers(acknowledgement, now) : [];
         var hasProgress = false;
         foreach (var report in acknowledgement.Streams)
@@ -143,6 +146,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
             if (_streams[i].RewindIfMissing(acknowledgement.Marker))
                 OnLoss(_streams[i], now);
         }
+        _picker.WithdrawBlockedReplies(now);
         return new(AckVerdict.Accepted, markers, hasProgress);
     }
 
@@ -164,33 +168,30 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     // Sending.
 
-    // While the circuit is not closed, bulk messages wait and the most important normal messages are sent first.
-    // Critical messages are sent even if the target's mailbox is full, because the target may be waiting for one.
-    private bool MaySend(OutboundStream<TItem> stream) => stream.Class == MessageClass.Critical
-        || (Mailbox == MailboxState.Normal && (IsClosed || stream.Class == MessageClass.Normal));
+    // While the circuit is not closed, bulk messages wait.
+    private bool MaySend(OutboundStream<TItem> stream) => IsClosed || stream.Class != MessageClass.Bulk;
 
-    private Pending<TItem>? NextMessage(OutboundStream<TItem> stream) => stream.Partial
-        ?? (IsClosed || stream.Class != MessageClass.Normal
-            ? Queue.HeadOf(stream.Class)
-            : Queue.OrderedRateLimitedHead);
-
-    private bool IsBacklogged(OutboundStream<TItem> stream) => MaySend(stream)
-        && (stream.IsRewound || stream.Partial is not null || Queue.HeadOf(stream.Class) is not null);
+    private bool IsBacklogged(OutboundStream<TItem> stream) =>
+        MaySend(stream) && (stream.IsRewound || _picker.Next(stream) is not null);
 
     // A backlogged stream blocks the lower classes, unless it is waiting for memory on the receiver. A partly received
     // message of a lower class may hold that memory. Blocking the rest of that message would keep the memory from being
-    // freed.
+    // freed. The bypass for replies is never blocked either.
     private bool BlocksLowerClasses(OutboundStream<TItem> stream) =>
-        stream.Deferral != Deferral.NoRoom && IsBacklogged(stream);
+        stream.Deferral != Deferral.NoRoom && IsBacklogged(stream) && !(stream.Class < _picker.Bypass?.Class);
 
     private bool IsNext(OutboundStream<TItem> stream) =>
         BlocksLowerClasses(stream) || (IsBacklogged(stream) && HasRoomForNext(stream));
 
     private bool HasRoomForNext(OutboundStream<TItem> stream) => stream.HasRoom(
-        stream.IsRewound ? stream.Next.Bytes : stream.NextBytes(NextMessage(stream)!, ChunkBytes(stream)), Policy);
+        stream.IsRewound ? stream.Next.Bytes : stream.NextBytes(_picker.Next(stream)!, ChunkBytes(stream)), Policy);
+
+    private bool IsWindowFull(OutboundStream<TItem> stream) =>
+        (stream.Partial ?? Queue.HeadOf(stream.Class)) is { } next
+        && (!stream.HasRoom(stream.NextBytes(next, ChunkBytes(stream)), Policy) || IsHeldBack(stream));
 
     private bool HasRoomForWaiting(OutboundStream<TItem> stream) => Queue.Stats(stream.Class) is var waiting
-        && (waiting.Waiting == 0 || MaySend(stream))
+        && (waiting.Waiting == 0 || _picker.Next(stream) is not null)
         && stream is { IsRewound: false, Partial: null, IsPaused: false, Deferral: Deferral.None }
         && stream.SegmentsInFlight + waiting.Waiting <= stream.Window.Messages(Policy)
         && (stream.BytesInFlight + waiting.WaitingBytes <= stream.Window.Bytes(Policy)
@@ -261,7 +262,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
             stream.AbandonPartial();
             stream.Skip();
         }
-        return NextMessage(stream) is { } message && TryAdd(stream, message, room, mayBeChunk, now);
+        return _picker.Next(stream) is { } message && TryAdd(stream, message, room, mayBeChunk, now);
     }
 
     private bool TryAdd(OutboundStream<TItem> stream, Pending<TItem> message, int room, bool mayBeChunk, TimeSpan now)

@@ -20,6 +20,7 @@ internal sealed class ClassQueue<TItem>(
     private readonly DueOrder<TItem> _due = new(steps);
     private readonly PendingList<TItem> _inFlight = new();
     private readonly KeyVersionTable<TItem> _keys = new(steps);
+    private ReplyIndex<TItem>? _replies;
     private PendingLedger _ledger;
     private long _bytes;
     private bool _isBusy;
@@ -60,6 +61,10 @@ internal sealed class ClassQueue<TItem>(
 
     private Pending<TItem>? FirstDue => DueOrder<TItem>.FirstToExpire(_simple.First, _due.First);
 
+    /// <summary>Returns the first waiting reply to an Ask or, if wanted, to any sender.</summary>
+    public Pending<TItem>? FirstReply(bool includesActors) =>
+        Earlier(_replies?.FirstToAsk, includesActors ? _replies?.FirstToActor : null);
+
     public bool Fits(int bytes) => bytes <= policy.MaxBytes;
 
     /// <summary>Accepts a new message. If the queue is full, the oldest messages are dropped to make room.</summary>
@@ -99,7 +104,11 @@ internal sealed class ClassQueue<TItem>(
     /// Puts a message in flight back at its position in the queue. Drops the message instead if it is superseded, has
     /// expired or has no retries left.
     /// </summary>
-    public void Return(Pending<TItem> message, TimeSpan now, ref List<Ended<TItem>>? ended)
+    /// <param name="message">The message.</param>
+    /// <param name="now">The current monotonic time.</param>
+    /// <param name="ended">Receives the dropped messages.</param>
+    /// <param name="retries">The number of retries that this uses up.</param>
+    public void Return(Pending<TItem> message, TimeSpan now, ref List<Ended<TItem>>? ended, int retries = 1)
     {
         RemoveInFlight(message);
         message.State = PendingState.Queued;
@@ -107,11 +116,11 @@ internal sealed class ClassQueue<TItem>(
             Finish(message, PendingOutcome.Superseded, ref ended);
         else if (IsExpired(message, now))
             Finish(message, PendingOutcome.Expired, ref ended);
-        else if (message.Retries >= policy.MaxRetries)
+        else if (message.Retries + retries > policy.MaxRetries)
             Finish(message, PendingOutcome.Exhausted, ref ended);
         else
         {
-            message.Retries++;
+            message.Retries += retries;
             InsertWaiting(message, ref ended);
         }
     }
@@ -224,6 +233,12 @@ internal sealed class ClassQueue<TItem>(
     {
         _bytes += isWaiting ? message.Bytes : -message.Bytes;
         WaitingChanged?.Invoke(message.Item, isWaiting);
+        if (message.Reply == ReplyKind.None)
+            return;
+        if (isWaiting)
+            (_replies ??= new(steps)).Add(message);
+        else
+            _replies!.Remove(message);
     }
 
     private void Append(Pending<TItem> message)

@@ -45,6 +45,22 @@ public readonly record struct MessageLabel
     /// message.
     /// </summary>
     internal bool IsReserved { get; init; }
+
+    /// <summary>Whom the message answers, if it is a reply.</summary>
+    internal ReplyKind Reply { get; init; }
+}
+
+/// <summary>Whom a message answers. The receiving node delivers a reply without its target actor.</summary>
+internal enum ReplyKind
+{
+    /// <summary>The message is for the target actor.</summary>
+    None,
+
+    /// <summary>The message answers an actor other than the target actor.</summary>
+    ToActor,
+
+    /// <summary>The message answers an Ask, which accepts only one reply.</summary>
+    ToAsk,
 }
 
 /// <summary>The class of a message. A class with a lower value is sent first.</summary>

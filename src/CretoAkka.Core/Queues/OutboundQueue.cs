@@ -135,6 +135,10 @@ public sealed class OutboundQueue<TItem>
     /// <summary>Returns the first waiting message of a class, or null if the class has no waiting message.</summary>
     internal Pending<TItem>? HeadOf(MessageClass of) => _classes[of.Index].Head;
 
+    /// <inheritdoc cref="ClassQueue{TItem}.FirstReply"/>
+    internal Pending<TItem>? FirstReply(MessageClass of, bool includesActors) =>
+        _classes[of.Index].FirstReply(includesActors);
+
     /// <summary>Returns whether the watermark of the message's lane has reached the message's instance.</summary>
     internal static bool IsBelowWatermark(Pending<TItem> message) =>
         message.Lane?.IsSuperseded(message.Label.Instance) == true;
@@ -290,6 +294,14 @@ public sealed class OutboundQueue<TItem>
                 _classes[message.Class.Index].Return(message, now, ref ended);
         }
         return Shrink(now, ended);
+    }
+
+    /// <summary>Returns a message in flight to the queue without using up a retry, because it was not lost.</summary>
+    internal IReadOnlyList<Ended<TItem>> Withdraw(Pending<TItem> message, TimeSpan now)
+    {
+        List<Ended<TItem>>? ended = null;
+        _classes[message.Class.Index].Return(message, now, ref ended, retries: 0);
+        return Settle(ended);
     }
 
     /// <summary>

@@ -32,7 +32,8 @@ public sealed class Pending<TItem>
     internal Pending(TItem item, int bytes, long sequence, TimeSpan enqueuedAt, in MessageLabel label)
     {
         (Item, Bytes, Sequence, EnqueuedAt, Class) = (item, bytes, sequence, enqueuedAt, label.Class);
-        if (label is not { Key: null, Version: 0, Lane: null, Instance: 0, ExpiresAt: null, IsReserved: false })
+        if (label is not { Key: null, Version: 0, Lane: null, Instance: 0, ExpiresAt: null, IsReserved: false }
+            || label.Reply != ReplyKind.None)
             _details = new(label) { Position = sequence };
     }
 
@@ -72,6 +73,8 @@ public sealed class Pending<TItem>
 
     internal MessageClass Class { get; }
 
+    internal ReplyKind Reply => _details?.Label.Reply ?? ReplyKind.None;
+
     /// <summary>
     /// Whether the message needs no indexing: its label sets only the class, and it has never been in a sorted chain.
     /// </summary>
@@ -95,6 +98,12 @@ public sealed class Pending<TItem>
 
     internal SortedChain<Pending<TItem>>.Link? InLane { get => _details?.InLane; set => Detailed.InLane = value; }
 
+    internal SortedChain<Pending<TItem>>.Link? InReplies
+    {
+        get => _details?.InReplies;
+        set => Detailed.InReplies = value;
+    }
+
     internal Lane<TItem>? Lane { get => _details?.Lane; set => Detailed.Lane = value; }
 
     /// <summary>The known versions of the message's key. Null if the message has no key or has ended.</summary>
@@ -113,6 +122,7 @@ public sealed class Pending<TItem>
         public SortedChain<Pending<TItem>>.Link? InOrder;
         public SortedChain<Pending<TItem>>.Link? InDue;
         public SortedChain<Pending<TItem>>.Link? InLane;
+        public SortedChain<Pending<TItem>>.Link? InReplies;
         public Lane<TItem>? Lane;
         public KeyVersions<TItem>? Key;
         public Pending<TItem>? Older;

@@ -60,6 +60,9 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
 
     public bool HasUnacknowledged => _first <= Last || _open?.Count > 0;
 
+    /// <summary>Whether the receiver has a message of this stream that its target has not confirmed yet.</summary>
+    public bool HasUnconfirmed => _first <= _received || _open?.Count > 0;
+
     /// <summary>Whether segments wait to be sent again.</summary>
     public bool IsRewound => _next <= Last;
 
@@ -134,6 +137,33 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     {
         Add(Partial!, 0);
         Partial = null;
+    }
+
+    /// <summary>
+    /// Gives up the replies that the receiver does not have, so that another stream can send them, and returns them.
+    /// </summary>
+    /// <param name="includesActors">
+    /// Whether to give up a partly sent reply to an actor too. Such a reply is never given up once all of it was sent,
+    /// because a delayed frame could still deliver it. An Ask ignores a second reply, but an actor would get both.
+    /// </param>
+    public IReadOnlyList<Pending<TItem>> WithdrawReplies(bool includesActors)
+    {
+        List<Pending<TItem>>? replies = null;
+        if (Partial is { State: PendingState.InFlight } partial
+            && (partial.Reply == ReplyKind.ToAsk || (includesActors && partial.Reply == ReplyKind.ToActor)))
+        {
+            replies = [partial];
+            AbandonPartial();
+        }
+        var firstMissing = Deferral == Deferral.NoTarget ? _received + 1 : _next;
+        for (var number = Last; number >= _first && (number >= firstMissing || replies is not null); number--)
+        {
+            ref var segment = ref this[number];
+            if (segment is { IsWanted: true, IsLast: true, Message.Reply: ReplyKind.ToAsk } && number >= firstMissing)
+                (replies ??= []).Add(segment.Message);
+            segment.IsWithdrawn |= segment.Message == replies?[^1];
+        }
+        return replies ?? (IReadOnlyList<Pending<TItem>>)[];
     }
 
     /// <summary>Records that the <see cref="Next"/> segment is sent, and returns its number.</summary>
@@ -284,7 +314,10 @@ internal struct Segment<TItem>
     public long JudgedBy;
     public int Retries;
 
-    public readonly bool IsWanted => Message.State == PendingState.InFlight;
+    // Whether the message has moved to another stream.
+    public bool IsWithdrawn;
+
+    public readonly bool IsWanted => Message.State == PendingState.InFlight && !IsWithdrawn;
 
     public readonly bool IsChunk => Bytes != Message.Bytes;
 

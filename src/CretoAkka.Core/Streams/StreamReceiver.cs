@@ -85,10 +85,15 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     }
 
     /// <summary>Records that the target got a message which it must confirm.</summary>
+    /// <remarks>
+    /// An acknowledgement follows even if the target confirms nothing. It tells the sender that its window is waiting
+    /// for confirmations, so that its replies can pass.
+    /// </remarks>
     public void Open(in OpenDelivery delivery)
     {
         this[delivery.Class].Open.Enqueue(delivery);
         _lastDelivery = delivery.Delivery;
+        DueBy(delivery.At + policy.AckWithin);
     }
 
     /// <summary>

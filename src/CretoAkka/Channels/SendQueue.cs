@@ -240,17 +240,15 @@ internal sealed class SendQueue
     private EnqueueResult<Outgoing> Enqueue(Outgoing message, MessageTraits traits, Route? route)
     {
         var now = _gate.Now;
-        if (route is { To: not 0 })
-            traits = traits.ForReplyTo(route.To);
-        // A normal reply to an Ask is promoted to critical. The peer's target actor may be blocked waiting for this
-        // reply while its mailbox fills up. Only critical messages are sent while that mailbox is full, so a normal
-        // reply would never unblock the target.
-        if (route is { AnswersAsk: true } && traits.Class == MessageClass.Normal)
-            traits = traits with { Class = MessageClass.Critical };
+        var reply = route is not { To: not 0 } ? ReplyKind.None
+            : route.AnswersAsk ? ReplyKind.ToAsk
+            : ReplyKind.ToActor;
+        if (reply != ReplyKind.None)
+            traits = traits.ForReplyTo(route!.To);
         if (!traits.IsReserved)
             _gate.Peer.Credit?.Revoke();
         _limits.LimitCount(IsStoppedActor, now);
-        var result = Messages.Enqueue(message, message.Bytes, traits.ToLabel(now), now);
+        var result = Messages.Enqueue(message, message.Bytes, traits.ToLabel(now) with { Reply = reply }, now);
         if (traits.Substitutable && result.Message is { } accepted)
             (_substitutable ??= new(_gate, _node, Messages)).Add(accepted, traits);
         return result;

@@ -1,0 +1,92 @@
+using CretoAkka.Core.Queues;
+using CretoAkka.Core.Sessions;
+using CretoAkka.Core.Streams;
+
+namespace CretoAkka.Core.Links;
+
+/// <summary>Picks the message that each stream of a session sends next. Not thread-safe.</summary>
+/// <remarks>
+/// <para>
+/// A stream sends the messages of its class in order, replies included. But the peer may be unable to go on without a
+/// reply: its target may await the reply in a handler, or may be created only after the reply has arrived. So a reply
+/// to an Ask passes the messages before it while they are blocked. A reply to another actor does so while the target is
+/// stuck.
+/// </para>
+/// <para>
+/// Such a reply travels in the <em>bypass</em>, which is the critical stream unless that one is blocked too. The reply
+/// keeps its class in the queue, and so is back in order if the block ends before the reply has left.
+/// </para>
+/// </remarks>
+/// <param name="outbox">The queue and the circuit.</param>
+/// <param name="streams">The streams, from the highest class to the lowest.</param>
+/// <param name="isWindowFull">Returns whether a stream lacks room for the next message of its class.</param>
+internal sealed class MessagePicker<TItem>(
+    Outbox<TItem> outbox, OutboundStream<TItem>[] streams, Func<OutboundStream<TItem>, bool> isWindowFull)
+{
+    /// <summary>The state of the target actor's mailbox, as the peer last reported it.</summary>
+    public MailboxState Mailbox { get; set; }
+
+    /// <summary>The stream for replies that pass blocked messages. Null if all streams are blocked.</summary>
+    public OutboundStream<TItem>? Bypass =>
+        !IsBlocked(streams[0]) ? streams[0] : !IsBlocked(streams[1]) ? streams[1]
+        : !IsBlocked(streams[2]) ? streams[2] : null;
+
+    private OutboundQueue<TItem> Queue => outbox.Queue;
+
+    private bool IsClosed => outbox.Circuit.IsClosed;
+
+    // Once a stuck target has opened the circuit, more messages would only fill its mailbox.
+    private bool IsStoppedByTarget => Mailbox == MailboxState.Stuck && !IsClosed;
+
+    /// <summary>Returns the message whose bytes a stream sends next, or null if it may send none.</summary>
+    public Pending<TItem>? Next(OutboundStream<TItem> stream) => stream.Partial
+        ?? (IsOutranked(stream) ? null : NextOf(stream.Class))
+        ?? (stream == Bypass ? NextPassingReply() : null);
+
+    /// <summary>Takes the replies out of the streams that cannot go on, and returns them to the queue.</summary>
+    public void WithdrawBlockedReplies(TimeSpan now)
+    {
+        var isBlocked = false;
+        foreach (var stream in streams)
+        {
+            isBlocked |= IsBlocked(stream) || (stream.Class == MessageClass.Bulk && !IsClosed);
+            if (!isBlocked || stream == Bypass)
+                continue;
+            foreach (var reply in stream.WithdrawReplies(includesActors: IsStoppedByTarget))
+                outbox.Transport.Ended(Queue.Withdraw(reply, now));
+        }
+    }
+
+    // While the circuit is not closed, the most important normal messages are sent first.
+    private Pending<TItem>? NextOf(MessageClass of) =>
+        of != MessageClass.Critical && Mailbox != MailboxState.Normal ? null
+        : IsClosed || of != MessageClass.Normal ? Queue.HeadOf(of)
+        : Queue.OrderedRateLimitedHead;
+
+    // A blocked stream blocks the lower classes too.
+    private Pending<TItem>? NextPassingReply()
+    {
+        var isBlocked = !IsClosed;
+        foreach (var stream in streams)
+        {
+            isBlocked |= IsBlocked(stream);
+            if (isBlocked && Queue.FirstReply(stream.Class, includesActors: IsStoppedByTarget) is { } reply)
+                return reply;
+        }
+        return null;
+    }
+
+    private bool IsBlocked(OutboundStream<TItem> stream) =>
+        stream.Deferral == Deferral.NoTarget || (stream.HasUnconfirmed && isWindowFull(stream));
+
+    // Returns whether the messages of a higher class are blocked. A stream below them may then send only replies.
+    private bool IsOutranked(OutboundStream<TItem> stream)
+    {
+        for (var i = 0; i < stream.Class.Index; i++)
+        {
+            if (IsBlocked(streams[i]) && (streams[i].IsRewound || Queue.HeadOf(streams[i].Class) is not null))
+                return true;
+        }
+        return false;
+    }
+}

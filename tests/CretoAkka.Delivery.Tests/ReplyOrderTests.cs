@@ -1,0 +1,135 @@
+using Akka.Actor;
+using CretoAkka.Circuits;
+using CretoAkka.Core.Circuits;
+using CretoAkka.Core.Queues;
+
+namespace CretoAkka.Delivery.Tests;
+
+/// <summary>The node b asks, and the node a replies among its other messages for b.</summary>
+[Trait("Decision", "D18")]
+public sealed class ReplyOrderTests : TwoNodes
+{
+    private const int Window = 2048;
+
+    private static readonly TimeSpan Patience = Seconds(60);
+
+    [Fact]
+    public async Task The_messages_before_a_reply_have_arrived_when_its_Ask_ends()
+    {
+        Start();
+        var (answer, asker) = Ask();
+
+        Send(0, 3 * Window);
+        asker.Tell("done", A.Replica);
+        Network.PassUntil(() => answer.IsCompleted, Patience);
+
+        Assert.Equal(("done", 3 * Window), (await answer, Numbers.Count()));
+    }
+
+    [Theory]
+    [InlineData(MessageClass.Normal, MessageClass.Normal, 1, 10)]
+    [InlineData(MessageClass.Normal, MessageClass.Normal, 1, 1_000_000)]
+    [InlineData(MessageClass.Normal, MessageClass.Normal, 3 * Window, 10)]
+    [InlineData(MessageClass.Normal, MessageClass.Bulk, 1, 1_000_000)]
+    [InlineData(MessageClass.Bulk, MessageClass.Bulk, 1, 1_000_000)]
+    [InlineData(MessageClass.Critical, MessageClass.Normal, 1, 1_000_000)]
+    [InlineData(MessageClass.Critical, MessageClass.Critical, 1, 10)]
+    public async Task A_node_gets_the_snapshot_that_it_asks_for_before_it_creates_its_replica(
+        MessageClass ofOthers, MessageClass ofSnapshot, int others, int bytes)
+    {
+        Start();
+        A.Circuits.UpdatePeer("b", "akka.tcp://b@b:1/user/late");
+        A.Circuits.DeclareTraits<int>(_ => new() { Class = ofOthers });
+        A.Circuits.DeclareTraits<byte[]>(_ => new() { Class = ofSnapshot });
+        var (snapshot, asker) = Ask();
+
+        Send(0, others);
+        asker.Tell(Block(bytes), A.Replica);
+        Network.PassUntil(() => snapshot.IsCompleted, Seconds(2));
+        B.System.ActorOf(Forwarder.To(B.Received), "late");
+        Drain();
+
+        Assert.Equal(Block(bytes), await snapshot);
+        Assert.Equal(Enumerable.Range(0, others), Numbers);
+        Assert.Equal(others + 1, Stats.Ledger.Delivered);
+        Assert.Empty(B.DeadLetters.Messages);
+    }
+
+    [Fact]
+    public async Task A_reply_passes_messages_that_wait_for_confirmations()
+    {
+        Start("creto.session.ack = processed\ncreto.session.min-timeout = 10s");
+        var (answer, asker) = Ask();
+
+        Send(0, 2 * Window);
+        asker.Tell("answer", A.Replica);
+        Network.PassUntil(() => answer.IsCompleted, Seconds(1));
+
+        Assert.Equal(("answer", CircuitState.Closed), (await answer, State));
+    }
+
+    [Theory]
+    [InlineData(MessageClass.Normal)]
+    [InlineData(MessageClass.Bulk)]
+    public async Task A_waiting_reply_passes_when_the_circuit_opens(MessageClass of)
+    {
+        Start();
+        A.Circuits.DeclareTraits<string>(_ => new() { Class = of });
+        var (answer, asker) = Ask();
+        Network.Freeze("b");
+        Send(0, 3 * Window);
+        asker.Tell("answer", A.Replica);
+
+        A.Circuits.Supervisor.Tell(new CircuitProtocol.ForceOpen("b"));
+        Pass(0.1);
+        Network.Freeze("b", frozen: false);
+        Network.PassUntil(() => answer.IsCompleted, Seconds(3));
+
+        Assert.Equal("answer", await answer);
+        Assert.InRange(Numbers.Count(), 0, 2 * Window);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_large_bulk_reply_that_is_half_sent_arrives_while_the_circuit_is_open(bool closesAgain)
+    {
+        Start(roundTrip: 0.1);
+        A.Circuits.DeclareTraits<byte[]>(_ => Bulk);
+        var (answer, asker) = Ask();
+        asker.Tell(Block(300_000), A.Replica);
+        Pass(0.12);
+
+        A.Circuits.Supervisor.Tell(new CircuitProtocol.ForceOpen("b"));
+        Pass(0.2);
+        if (closesAgain)
+            A.Circuits.Supervisor.Tell(new CircuitProtocol.Reset("b"));
+        Drain();
+
+        Assert.Equal(Block(300_000), await answer);
+        Assert.Equal((1, 1), (Stats.Ledger.Accepted, Stats.Ledger.Delivered));
+    }
+
+    [Fact]
+    public void Replies_to_an_actor_keep_their_order_in_an_open_circuit_unless_the_target_is_stuck()
+    {
+        Start();
+        B.Circuits.GetActor("a").Tell("question", B.Received);
+        Pass(0.1);
+        A.Circuits.Supervisor.Tell(new CircuitProtocol.ForceOpen("b"));
+        Pass(0.1);
+
+        Send(0, 1000);
+        A.Received.Senders[0].Tell("reply", A.Replica);
+        Network.PassUntil(() => B.Received.Messages.Contains("reply"), Patience);
+
+        Assert.Equal(1000, Numbers.Count());
+    }
+
+    private (Task<object> Answer, IActorRef Asker) Ask()
+    {
+        var answer = B.Circuits.GetActor("a").Ask("question", Patience);
+        Network.PassUntil(() => A.Received.Senders.Count == 1, Patience);
+        return (answer, A.Received.Senders[0]);
+    }
+}
