@@ -16,6 +16,8 @@ public sealed class StuckActorTests : TwoNodes
 {
     private const int Window = 2048;
 
+    private static readonly MessageTraits Vote = new() { SupersedeKey = "vote" };
+
     private readonly Handler _handler = new();
 
     [Fact]
@@ -60,7 +62,7 @@ public sealed class StuckActorTests : TwoNodes
         }
 
         Assert.Empty(A.EventsOf<CircuitOpened>());
-        Assert.InRange(Stats.Ledger.Delivered, Window, 2 * Window);
+        Assert.Equal(12_000, Stats.Ledger.Delivered);
     }
 
     [Fact]
@@ -85,11 +87,77 @@ public sealed class StuckActorTests : TwoNodes
         StartWithSlowTarget();
         Fill();
         var before = Stats.Ledger.Delivered;
-        Send(0, 1);
-        Send(0, 1, Critical);
+        Send(0, 1, Vote);
+        Send(0, 1, Vote with { Class = MessageClass.Critical });
         Pass(0.5);
 
         Assert.Equal((before + 1, 1), (Stats.Ledger.Delivered, Stats.Queued));
+    }
+
+    [Fact]
+    public void An_ordinary_message_leaves_for_a_full_mailbox_and_takes_the_earlier_ones_along()
+    {
+        StartWithSlowTarget();
+        Fill();
+        A.Circuits.Send("b", "vote", Vote);
+        Pass(0.5);
+        Assert.Equal(1, Stats.Queued);
+
+        A.Circuits.Send("b", "heartbeat");
+        A.Circuits.Send("b", "later vote", new() { SupersedeKey = "later" });
+        Pass(0.1);
+        Assert.Equal(1, Stats.Ledger.Pending);
+        _handler.Free();
+
+        Network.PassUntil(() => _handler.Taken.Contains("later vote"), Seconds(2));
+        Assert.Equal(["vote", "heartbeat", "later vote"], _handler.Taken.OfType<string>());
+    }
+
+    [Theory]
+    [InlineData(MessageClass.Normal)]
+    [InlineData(MessageClass.Bulk)]
+    public void A_reply_is_never_held_back_for_a_full_mailbox(MessageClass of)
+    {
+        StartWithSlowTarget();
+        A.Circuits.DeclareTraits<string>(_ => Vote with { Class = of });
+        B.Circuits.AddPeer("a", VirtualNode.AddressOf("a"));
+        B.Circuits.GetActor("a").Tell("question", B.Received);
+        Fill();
+
+        A.Received.Senders[0].Tell("reply", A.Replica);
+        Pass(0.1);
+
+        Assert.Equal(["reply"], B.Received.Messages);
+    }
+
+    [Fact]
+    public void Messages_that_heartbeats_take_along_count_against_SendAsync_until_the_mailbox_has_room()
+    {
+        StartWithSlowTarget("creto.circuit-breaker.fallback.max-queue-size = 10");
+        Fill();
+        var calls = Enumerable.Range(0, 30).Select(_ => A.Circuits.SendAsync("b", "block").AsTask()).ToList();
+
+        Pass(1, () => A.Circuits.Send("b", "heartbeat"));
+        Assert.Equal((10, 0), (Stats.Ledger.Accepted - Window - 300, Stats.Queued));
+        _handler.Free();
+
+        Network.PassUntil(() => _handler.Taken.Count(message => message is "block") == calls.Count, Seconds(2));
+    }
+
+    [Theory]
+    [InlineData("off")]
+    [InlineData("observe-only")]
+    public void Nothing_is_held_back_or_refused_if_the_mode_lets_everything_pass(string mode)
+    {
+        StartWithSlowTarget($"creto.circuit-breaker {{ mode = {mode}, fallback.max-queue-size = 10 }}");
+        Fill();
+        Pass(12);
+
+        Send(0, 1, Vote);
+        var calls = Enumerable.Range(0, 30).Select(_ => A.Circuits.SendAsync("b", "block").AsTask()).ToList();
+        Pass(1);
+
+        Assert.Equal((Window + 201 + calls.Count, 0), (Stats.Ledger.Delivered, Stats.Ledger.Pending));
     }
 
     [Theory]
@@ -159,13 +227,14 @@ public sealed class StuckActorTests : TwoNodes
     }
 
     [Fact]
-    public void Messages_that_wait_too_long_for_a_slow_actor_expire_at_their_sender_and_are_reported()
+    public void Votes_that_wait_too_long_for_a_slow_actor_expire_at_their_sender_and_are_reported()
     {
         StartWithSlowTarget("creto.circuit-breaker.fallback.max-queue-time = 3s");
         var dropped = new RecordingRef(A.System);
         A.System.EventStream.Subscribe(dropped, typeof(Akka.Event.Dropped));
         Fill();
-        Send(0, 5);
+        for (var i = 0; i < 5; i++)
+            Send(i, 1, new() { SupersedeKey = $"vote {i}" });
         Pass(4);
 
         Assert.Equal((CircuitState.Closed, 5, 5), (State, Stats.Ledger.Expired, dropped.Messages.Count));
@@ -176,7 +245,7 @@ public sealed class StuckActorTests : TwoNodes
     {
         StartWithSlowTarget("creto.session.stuck-timeout = 0s");
         Fill();
-        Send(0, 3000);
+        Send(0, 1, Vote);
         Pass(15);
 
         Assert.Equal((CircuitState.Closed, 0), (State, Stats.Ledger.Pending));

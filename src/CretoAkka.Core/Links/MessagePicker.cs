@@ -58,10 +58,14 @@ internal sealed class MessagePicker<TItem>(
     }
 
     // While the circuit is not closed, the most important normal messages are sent first.
-    private Pending<TItem>? NextOf(MessageClass of) =>
-        of != MessageClass.Critical && Mailbox != MailboxState.Normal ? null
-        : IsClosed || of != MessageClass.Normal ? Queue.HeadOf(of)
-        : Queue.OrderedRateLimitedHead;
+    private Pending<TItem>? NextOf(MessageClass of)
+    {
+        if (of != MessageClass.Critical && IsStoppedByTarget)
+            return null;
+        if (of == MessageClass.Normal && !IsClosed && !Queue.IsHolding)
+            return Queue.OrderedRateLimitedHead;
+        return Queue.HeadOf(of) is { } head && !Queue.HoldOf(of).Holds(head) ? head : null;
+    }
 
     // A blocked stream blocks the lower classes too.
     private Pending<TItem>? NextPassingReply()

@@ -191,7 +191,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         && (!stream.HasRoom(stream.NextBytes(next, ChunkBytes(stream)), Policy) || IsHeldBack(stream));
 
     private bool HasRoomForWaiting(OutboundStream<TItem> stream) => Queue.Stats(stream.Class) is var waiting
-        && (waiting.Waiting == 0 || _picker.Next(stream) is not null)
+        && (waiting.Waiting == 0 || !Queue.HoldOf(stream.Class).HoldsLast)
         && stream is { IsRewound: false, Partial: null, IsPaused: false, Deferral: Deferral.None }
         && stream.SegmentsInFlight + waiting.Waiting <= stream.Window.Messages(Policy)
         && (stream.BytesInFlight + waiting.WaitingBytes <= stream.Window.Bytes(Policy)

@@ -92,6 +92,9 @@ public sealed class OutboundLink<TItem, TPermit>
     /// <summary>Whether the peer reports that its target actor has stopped processing its mailbox.</summary>
     internal bool IsTargetStuck => _session?.Mailbox == MailboxState.Stuck;
 
+    /// <summary>Whether this node is stopping, so that no message may wait for room in the target's mailbox.</summary>
+    internal bool IsStopping { get; set; }
+
     // The session if markers may be sent, otherwise null. Markers may be sent while the circuit is closed, and while it
     // is half-open once the first ping has been answered.
     private FrameBuilder<TItem>? Active =>
@@ -123,6 +126,9 @@ public sealed class OutboundLink<TItem, TPermit>
     /// <param name="now">The current monotonic time.</param>
     public void Advance(TimeSpan now)
     {
+        _outbox.Queue.IsHolding = _session is { Mailbox: not MailboxState.Normal }
+            && _circuit.Mode is not (CircuitMode.Off or CircuitMode.ObserveOnly)
+            && !IsStopping;
         if (!_circuit.IsCurrent)
             return;
         _session?.DropObsoletePartial(now);

@@ -21,6 +21,7 @@ internal sealed class ClassQueue<TItem>(
     private readonly PendingList<TItem> _inFlight = new();
     private readonly KeyVersionTable<TItem> _keys = new(steps);
     private ReplyIndex<TItem>? _replies;
+    private MailboxHold _hold;
     private PendingLedger _ledger;
     private long _bytes;
     private bool _isBusy;
@@ -57,6 +58,8 @@ internal sealed class ClassQueue<TItem>(
 
     public bool IsBusy => _isBusy;
 
+    public ref MailboxHold Hold => ref _hold;
+
     private Pending<TItem>? FirstUnkeyed => Earlier(_simple.First, _unkeyed.First?.Value);
 
     private Pending<TItem>? FirstDue => DueOrder<TItem>.FirstToExpire(_simple.First, _due.First);
@@ -72,6 +75,7 @@ internal sealed class ClassQueue<TItem>(
     {
         _ledger = _ledger with { Accepted = _ledger.Accepted + 1 };
         message.DueAt = DueAt(message);
+        _hold.OnAccepted(message);
         if (message.IsSimple && (_simple.Last is null || _simple.Last.DueAt <= message.DueAt))
         {
             Append(message);
@@ -95,6 +99,7 @@ internal sealed class ClassQueue<TItem>(
     public void Send(Pending<TItem> message)
     {
         RemoveWaiting(message);
+        _hold.OnSent(message);
         message.Key?.AddInFlight(message);
         message.State = PendingState.InFlight;
         _inFlight.AddAfter(_inFlight.Last, message);

@@ -123,6 +123,14 @@ public sealed class OutboundQueue<TItem>
         init => _critical.WaitingChanged = _normal.WaitingChanged = _bulk.WaitingChanged = value;
     }
 
+    /// <summary>
+    /// Whether the normal and bulk messages that gain by waiting are held back, because the target's mailbox is full.
+    /// </summary>
+    internal bool IsHolding { get => _normal.Hold.IsOn; set => _normal.Hold.IsOn = _bulk.Hold.IsOn = value; }
+
+    /// <summary>Returns which messages of a class are held back for a full mailbox.</summary>
+    internal ref readonly MailboxHold HoldOf(MessageClass of) => ref _classes[of.Index].Hold;
+
     /// <summary>Turns the limit on the number of waiting messages on or off. The limit is on in a new queue.</summary>
     internal void LimitCount(bool isOn, TimeSpan now)
     {

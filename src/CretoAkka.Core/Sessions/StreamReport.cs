@@ -90,13 +90,13 @@ internal enum MailboxState
     Normal = 0,
 
     /// <summary>
-    /// The mailbox holds too many of the sender's messages. The sender may send only critical messages.
+    /// The mailbox holds too many of the sender's messages. The sender holds back the messages that gain by waiting.
     /// </summary>
     Full = 1,
 
     /// <summary>
-    /// The target has processed no message for a long time. The sender may send only critical messages, and its circuit
-    /// opens.
+    /// The target has processed no message for a long time. The sender's circuit opens, and then sends only critical
+    /// messages and replies.
     /// </summary>
     Stuck = 2,
 }

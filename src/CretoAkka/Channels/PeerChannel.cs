@@ -183,6 +183,7 @@ internal sealed class PeerChannel
                 Session?.Report(report);
                 break;
             case ShutdownFlush.Begin:
+                Session?.BeginShutdown();
                 (_shutdown ??= new(_gate, _node.Settings.Session.KeepAlive)).Begin(sender, _owner.Context);
                 break;
             default:

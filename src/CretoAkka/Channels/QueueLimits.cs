@@ -60,17 +60,23 @@ internal sealed class QueueLimits(CircuitGate gate, NodeContext node, OutboundQu
     }
 
     /// <summary>Returns how many messages and bytes <c>SendAsync</c> may still add to a message class.</summary>
+    /// <remarks>
+    /// Messages that were taken along into a full mailbox count as if they still waited. Otherwise each heartbeat would
+    /// empty the queue, and <c>SendAsync</c> would fill the mailbox without bound.
+    /// </remarks>
     public (int Messages, long Bytes) RoomFor(MessageClass of)
     {
         Count();
-        var (limits, waiting) = (node.Settings.Fallback, queue.Stats(of));
-        var bytes = limits.QueueBytes - waiting.WaitingBytes - (waiting.Waiting * Overhead);
-        return (limits.MaxQueueSize - waiting.Waiting, Math.Min(bytes, node.Queues.RoomFor(_counted)));
+        var (limits, stats, takenAlong) = (node.Settings.Fallback, queue.Stats(of), queue.HoldOf(of).TakenAlong);
+        var messages = stats.Waiting + takenAlong.Messages;
+        var bytes = limits.QueueBytes - stats.WaitingBytes - takenAlong.Bytes - (messages * Overhead);
+        return (limits.MaxQueueSize - messages, Math.Min(bytes, node.Queues.RoomFor(_counted)));
     }
 
     /// <summary>
     /// Returns whether <c>SendAsync</c> may add a message. An empty class always has room for one message.
     /// </summary>
-    public bool HasRoomFor(MessageClass of, int bytes) => queue.HeadOf(of) is null
+    public bool HasRoomFor(MessageClass of, int bytes) =>
+        (queue.HeadOf(of) is null && queue.HoldOf(of).TakenAlong.Messages == 0)
         || (RoomFor(of) is { Messages: > 0 } room && bytes + Overhead <= room.Bytes);
 }

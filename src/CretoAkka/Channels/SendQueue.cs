@@ -155,7 +155,7 @@ internal sealed class SendQueue
     /// </summary>
     public void Advance(TimeSpan now)
     {
-        if (Session is { IsTargetStuck: true } && _waiting is { IsEmpty: false })
+        if (Session is { IsTargetStuck: true } && Messages.IsHolding && _waiting is { IsEmpty: false })
             _waiting.RefuseAll(_drops.TargetStuck);
         Trim(now);
         _substitutable?.Prune();

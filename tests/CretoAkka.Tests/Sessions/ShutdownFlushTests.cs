@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Event;
 using CretoAkka.Channels;
 using CretoAkka.Core.Circuits;
@@ -30,6 +31,25 @@ public sealed class ShutdownFlushTests : VirtualNetworkTest
         Network.PassUntil(() => IsOver(answer), Ms(5000));
         Assert.Equal(Enumerable.Range(0, 200).Cast<object>(), b.Received.Messages);
         Assert.Equal(200, a.Circuits.GetMessages(B).Ledger.Delivered);
+    }
+
+    [Fact]
+    public void Messages_that_are_held_back_for_a_full_mailbox_leave_when_the_node_stops()
+    {
+        var (a, b) = Joined();
+        b.System.ActorOf(Props.Create(() => new Busy()), "busy");
+        a.Circuits.UpdatePeer(B, "akka.tcp://b@b:1/user/busy");
+        for (var i = 0; i < 3000; i++)
+            a.Circuits.Send(B, i);
+        Network.Pass(Ms(1500));
+        a.Circuits.Send(B, "vote", new() { SupersedeKey = "vote" });
+        Network.Pass(Ms(100));
+        Assert.Equal(1, a.Circuits.GetMessages(B).Queued);
+
+        var answer = Stop(a);
+
+        Network.PassUntil(() => IsOver(answer), Ms(500));
+        Assert.Equal(3001, a.Circuits.GetMessages(B).Ledger.Delivered);
     }
 
     [Theory]
@@ -116,4 +136,9 @@ public sealed class ShutdownFlushTests : VirtualNetworkTest
         Assert.True(SpinWait.SpinUntil(() => IsOver(answer), TimeSpan.FromSeconds(20)));
 
     private static bool IsOver(RecordingRef answer) => answer.Messages is [ShutdownFlush.Done];
+
+    private sealed class Busy : ReceiveActor
+    {
+        public Busy() => ReceiveAnyAsync(_ => new TaskCompletionSource().Task);
+    }
 }
