@@ -13,7 +13,8 @@ namespace CretoAkka.Payloads;
 
 /// <summary>
 /// The serializers that may deserialize data from a peer: Akka's serializers for bytes, strings, numbers and Protobuf,
-/// and every serializer that the application has bound to its own types. Thread-safe.
+/// every serializer that the application has bound to its own types, and its serializers with string manifests that it
+/// only lists. Thread-safe.
 /// </summary>
 /// <remarks>
 /// Akka's other serializers are excluded because they create messages that control actors. Akka's default serializer,
@@ -40,6 +41,7 @@ internal sealed class AdmittedSerializers(ExtendedActorSystem system)
     private readonly ProtobufSerializer _protobuf = new(system);
 
     private readonly ConcurrentDictionary<(int Number, string Manifest), Type> _named = [];
+    private readonly ConcurrentDictionary<Type, bool> _isApplicationCode = [];
     private volatile Bindings? _bindings;
 
     /// <summary>
@@ -80,7 +82,8 @@ internal sealed class AdmittedSerializers(ExtendedActorSystem system)
     public bool TryAdmit(int number, string manifest, out Reader reader, [NotNullWhen(false)] out string? refusal)
     {
         (reader, refusal) = (default, null);
-        if ((ApplicationReaderOf(number) ?? BuiltInReaderOf(number)) is not var (serializer, _))
+        var found = ListedReaderOf(number) ?? ApplicationReaderOf(number) ?? BuiltInReaderOf(number);
+        if (found is not var (serializer, _))
             refusal = FormattableString.Invariant($"serializer {number} is not bound to a type of this application");
         else if (serializer is SerializerWithStringManifest || (manifest.Length == 0 && serializer != _protobuf))
             reader = new(serializer, null);
@@ -106,6 +109,22 @@ internal sealed class AdmittedSerializers(ExtendedActorSystem system)
         Protobuf => (_protobuf, ProtobufTypes),
         _ => null,
     };
+
+    // A group changes a serializer in two steps: all nodes list the new one, and then bind it one after the other. A
+    // serializer with string manifests chooses the type itself, so it needs no binding to check a manifest against.
+    private (Serializer Serializer, Type[] Types)? ListedReaderOf(int number) =>
+        number is not (Bytes or Primitives or Protobuf)
+        && SerializerTables.ReaderOf(system.Serialization, number) is SerializerWithStringManifest listed
+        && _isApplicationCode.GetOrAdd(listed.GetType(), IsApplicationCode)
+        && !IsBoundToObject(listed)
+            ? (listed, [])
+            : null;
+
+    // Stricter than IsOfAkka, because no binding shows that the application wants this serializer to read messages.
+    private static bool IsApplicationCode(Type serializer) => serializer == typeof(SerializerWithStringManifest)
+        || (serializer.Assembly != typeof(AdmittedSerializers).Assembly
+            && serializer.Assembly.GetName().Name?.Split('.') is not ["Akka", ..]
+            && IsApplicationCode(serializer.BaseType!));
 
     // The application may bind a serializer at any time, so an unknown number is looked up again.
     private (Serializer Serializer, Type[] Types)? ApplicationReaderOf(int number)
@@ -146,9 +165,12 @@ internal sealed class AdmittedSerializers(ExtendedActorSystem system)
         return _bindings = new(serialization, byNumber.ToDictionary());
     }
 
-    private bool IsOfApplication(Serializer serializer) => !IsOfAkka(serializer.GetType().Assembly)
-        && SerializerTables.BindingsOf(system.Serialization).GetValueOrDefault(typeof(object))?.Identifier
-            != serializer.Identifier;
+    private bool IsOfApplication(Serializer serializer) =>
+        !IsOfAkka(serializer.GetType().Assembly) && !IsBoundToObject(serializer);
+
+    private bool IsBoundToObject(Serializer serializer) =>
+        SerializerTables.BindingsOf(system.Serialization).GetValueOrDefault(typeof(object))?.Identifier
+        == serializer.Identifier;
 
     // Whether an assembly is one of Akka's modules, which bind their serializers themselves. The Akka.Serialization.*
     // packages do not count: their serializers are bound by the application, and so are treated as the application's.
