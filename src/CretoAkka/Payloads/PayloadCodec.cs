@@ -110,6 +110,8 @@ internal sealed class PayloadCodec(
         refusal = null;
         if (payload is Status.Failure { Cause: var cause })
             return new(JsonMessage, FailureName, JsonSerializer.SerializeToUtf8Bytes(TextOf(cause)), payload);
+        if (payload is RefusedReply refused)
+            return Write(refused);
         var format = FormatOf(payload.GetType());
         if (format.Writer is var (serializer, number))
             return WriteBy(serializer, number, payload);
@@ -125,6 +127,17 @@ internal sealed class PayloadCodec(
         }
         return WriteForTrusted(payload, ref refusal);
     }
+
+    // Shortens the reason so that it fits, even if JSON escapes every character.
+    private Outgoing Write(RefusedReply reply)
+    {
+        const int MaxEscapeLength = 6;
+        var room = (MaxMessageBytes - RefusedReply.Manifest.Length - "\"\"".Length) / MaxEscapeLength;
+        var text = JsonSerializer.SerializeToUtf8Bytes(Shorten(reply.Reason, Math.Min(room, RefusedReply.MaxLength)));
+        return new(JsonMessage, RefusedReply.Manifest, text, reply);
+    }
+
+    private static string Shorten(string text, int length) => text[..Math.Clamp(length, 0, text.Length)];
 
     // Falls back to Akka's own serializer if trusted-peers is on and the message cannot be sent as JSON. JSON is tried
     // first because a node with trusted-peers off can read it too. The setting can thus be turned on one node at a
@@ -210,10 +223,9 @@ internal sealed class PayloadCodec(
     {
         refusal = null;
         if (payload.Manifest == FailureName)
-        {
-            var text = JsonSerializer.Deserialize<string>(payload.Data.Span);
-            return new Status.Failure(new PeerFailureException(text ?? ""));
-        }
+            return new Status.Failure(new PeerFailureException(ReadText(payload)));
+        if (payload.Manifest == RefusedReply.Manifest)
+            return new RefusedReply(Shorten(ReadText(payload), RefusedReply.MaxLength));
         if (_known.Json.Table.Find(payload.Manifest) is not { } type)
         {
             refusal = "this node does not know the type. Add it with RegisterMessage or creto.session.messages";
@@ -223,6 +235,8 @@ internal sealed class PayloadCodec(
         refusal = format.Writer is null ? format.Refusal : "only this node has a serializer for this type";
         return format.Shape is { } shape ? MessageJson.Read(payload.Data.Span, shape) : null;
     }
+
+    private static string ReadText(in Payload payload) => JsonSerializer.Deserialize<string>(payload.Data.Span) ?? "";
 
     // Determines once for each type how its messages are written and read.
     private Format FormatOf(Type type)
