@@ -15,4 +15,8 @@ internal sealed record RefusedReply(string Reason) : INoSerializationVerificatio
 
     /// <summary>The maximum number of characters of the reason that travel.</summary>
     public const int MaxLength = 2000;
+
+    /// <summary>Returns this reply with a reason of at most the given length, and of at most MaxLength.</summary>
+    public RefusedReply Shortened(int length = MaxLength) =>
+        new(Reason[..Math.Clamp(length, 0, Math.Min(Reason.Length, MaxLength))]);
 }

@@ -1,0 +1,66 @@
+using System.Collections.Concurrent;
+using Akka.Serialization;
+
+namespace CretoAkka.Payloads;
+
+/// <summary>Determines once for each type how its messages are written and read. Thread-safe.</summary>
+internal sealed class MessageFormats(AdmittedSerializers serializers, MessageTable table)
+{
+    private readonly Lock _registering = new();
+    private volatile KnownTypes _known = new(new(table), []);
+
+    /// <summary>The serializers that may read data from a peer.</summary>
+    public AdmittedSerializers Serializers => serializers;
+
+    /// <summary>The JSON of the types that are known now.</summary>
+    public MessageJson Json => _known.Json;
+
+    /// <summary>Adds types to the table.</summary>
+    public void Register(Func<MessageTable, MessageTable> more)
+    {
+        lock (_registering)
+            _known = new(new(more(_known.Json.Table)), []);
+    }
+
+    /// <summary>Returns the format of a type.</summary>
+    public Format Of(Type type)
+    {
+        var known = _known;
+        return known.Formats.TryGetValue(type, out var format)
+            ? format
+            : known.Formats.GetOrAdd(type, Find(type, known.Json));
+    }
+
+    private Format Find(Type type, MessageJson json)
+    {
+        if (serializers.WriterOf(type) is { } writer)
+            return new() { Writer = writer };
+        return json.ShapeOf(type) switch
+        {
+            null => new()
+            {
+                Refusal = $"This node does not know {type.Name} as a message, and has no serializer for it. Add it"
+                    + " on both nodes, with RegisterMessage or in creto.session.messages, or name a serializer in"
+                    + " akka.actor.serialization-bindings.",
+            },
+            { Flaw: { } flaw } => new()
+            {
+                Refusal = $"A {type.Name} needs its own serializer, because {flaw}. Name one in"
+                    + " akka.actor.serialization-bindings.",
+            },
+            var shape => new() { Shape = shape },
+        };
+    }
+
+    private sealed record KnownTypes(MessageJson Json, ConcurrentDictionary<Type, Format> Formats);
+}
+
+/// <summary>How the messages of one type are written and read. Exactly one of the three properties is set.</summary>
+internal sealed record Format
+{
+    public (Serializer Serializer, int Number)? Writer { get; init; }
+
+    public MessageShape? Shape { get; init; }
+
+    public string? Refusal { get; init; }
+}

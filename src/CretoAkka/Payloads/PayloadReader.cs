@@ -1,0 +1,76 @@
+using System.Runtime.InteropServices;
+using System.Text.Json;
+using Akka.Actor;
+
+namespace CretoAkka.Payloads;
+
+/// <summary>Reads the messages of peers, which may lie. Thread-safe.</summary>
+internal sealed class PayloadReader(ExtendedActorSystem system, MessageFormats formats, bool trustsPeers)
+{
+    /// <summary>
+    /// Reads a message, or returns null and gives the reason as a clause for the log. The reason may quote text from a
+    /// malicious peer.
+    /// </summary>
+    public object? Read(in Payload payload, out string? refusal)
+    {
+        refusal = null;
+        try
+        {
+            var message = payload.Serializer == PayloadCodec.JsonMessage
+                ? ReadJson(payload, out refusal)
+                : ReadBySerializer(payload, out refusal);
+            if (message is not null && !PayloadCodec.IsControlMessage(message))
+                return message;
+            refusal ??= "it controls actors, or is empty";
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            // The data comes from the network: a newer node may use an unknown manifest, or the bytes may be invalid.
+            // Neither may cause an exception here.
+            refusal = e.Message;
+        }
+        return null;
+    }
+
+    private object? ReadBySerializer(in Payload payload, out string? refusal)
+    {
+        if (formats.Serializers.TryAdmit(payload.Serializer, payload.Manifest, out var reader, out refusal))
+            return reader.Read(system, ArrayOf(payload), payload.Manifest);
+        if (!trustsPeers)
+        {
+            refusal += $", and {PayloadCodec.TrustKey} is off";
+            return null;
+        }
+        refusal = null;
+        var message = system.Serialization.Deserialize(ArrayOf(payload), payload.Serializer, payload.Manifest);
+        return message is INoSerializationVerificationNeeded ? null : message;
+    }
+
+    private object? ReadJson(in Payload payload, out string? refusal)
+    {
+        refusal = null;
+        if (payload.Manifest == PayloadCodec.FailureName)
+            return new Status.Failure(new PeerFailureException(ReadText(payload)));
+        if (payload.Manifest == RefusedReply.Manifest)
+            return new RefusedReply(ReadText(payload)).Shortened();
+        if (formats.Json.Table.Find(payload.Manifest) is not { } type)
+        {
+            refusal = "this node does not know the type. Add it with RegisterMessage or creto.session.messages";
+            return null;
+        }
+        var format = formats.Of(type);
+        refusal = format.Writer is null ? format.Refusal : "only this node has a serializer for this type";
+        return format.Shape is { } shape ? MessageJson.Read(payload.Data.Span, shape) : null;
+    }
+
+    private static string ReadText(in Payload payload) => JsonSerializer.Deserialize<string>(payload.Data.Span) ?? "";
+
+    // Copies the bytes if others share them, because a serializer may keep the array that it reads.
+    private static byte[] ArrayOf(in Payload payload) =>
+        payload.IsUnshared
+        && MemoryMarshal.TryGetArray(payload.Data, out var bytes)
+        && bytes.Array is { } whole
+        && whole.Length == bytes.Count
+            ? whole
+            : payload.Data.ToArray();
+}
