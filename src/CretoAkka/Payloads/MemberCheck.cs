@@ -38,6 +38,9 @@ internal static class MemberCheck
         };
     }
 
+    /// <summary>Returns the check for a collection that is a message itself. Its elements may be null.</summary>
+    public static Action<object>? OfValue(Type type) => Of(type, declared: null);
+
     private static NullabilityInfo? Nullability(NullabilityInfoContext context, JsonPropertyInfo member) =>
         member.AttributeProvider switch
         {

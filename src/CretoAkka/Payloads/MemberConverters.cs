@@ -41,6 +41,30 @@ internal sealed class BigIntegerConverter : JsonConverter<BigInteger>
         writer.WritePropertyName(Convert.ToBase64String(value.ToByteArray()));
 }
 
+/// <summary>Writes a type that has only one instance as an empty object.</summary>
+internal sealed class SingletonConverter<T>(T instance) : JsonConverter<T>
+{
+    public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        reader.TokenType == JsonTokenType.StartObject && reader.TrySkip() ? instance : throw new JsonException();
+
+    public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options)
+    {
+        writer.WriteStartObject();
+        writer.WriteEndObject();
+    }
+}
+
+/// <summary>Writes a native integer as a number. A node with smaller integers refuses one that does not fit.</summary>
+internal sealed class NativeIntegerConverter<T> : JsonConverter<T>
+    where T : IBinaryInteger<T>
+{
+    public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        reader.TryGetInt64(out var signed) ? T.CreateChecked(signed) : T.CreateChecked(reader.GetUInt64());
+
+    public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) =>
+        writer.WriteNumberValue(decimal.CreateChecked(value));
+}
+
 /// <summary>
 /// Writes a member of an abstract type as <c>{"Name.Of.Subtype": {...}}</c>. The reader looks the name up only in the
 /// <see cref="MessageTable"/>, so a peer cannot name any other type.
@@ -81,7 +105,10 @@ internal sealed class SubtypeConverters(MessageJson json) : JsonConverterFactory
 
         private MessageShape ShapeOf(Type? type, string name)
         {
-            if (type is null || !type.IsAssignableTo(typeof(T)) || json.ShapeOf(type) is not { } shape)
+            if (type is null
+                || !type.IsAssignableTo(typeof(T))
+                || !MessageTable.IsSubtype(type)
+                || json.ShapeOf(type) is not { } shape)
                 throw new JsonException(
                     $"It has a {name}, which this node does not know as a {typeof(T).Name}. Add it with"
                     + " RegisterMessage or creto.session.messages.");

@@ -37,6 +37,31 @@ internal static class MemberTypes
         typeof(IImmutableDictionary<,>),
     ]).ToFrozenSet();
 
+    // Nodes of 1.0.0 cannot read a record with such a member as JSON, so these types are not simple.
+    private static readonly FrozenSet<Type> Standalone = ((Type[])
+        [typeof(Akka.Done), typeof(Akka.NotUsed), typeof(nint), typeof(nuint)]).ToFrozenSet();
+
+    /// <summary>The types that every node knows as messages and as elements of lists.</summary>
+    public static IEnumerable<Type> BuiltIn => Simple.Concat(Standalone);
+
+    /// <summary>The generic definitions of the list types, and of their interfaces.</summary>
+    public static IEnumerable<Type> ListDefinitions => Lists;
+
+    /// <summary>Returns whether a type may be a message or an element of one, but no member.</summary>
+    public static bool IsStandalone(Type type) => Standalone.Contains(type);
+
+    /// <summary>Returns whether a type is a single value or a collection, and not an object with members.</summary>
+    public static bool IsValue(Type type) =>
+        IsSimple(type) || IsStandalone(type) || ElementOf(type) is not null || EntryOf(type) is not null;
+
+    /// <summary>
+    /// Returns the type of the innermost elements of nested lists, without <see cref="Nullable{T}"/>. Returns any other
+    /// type unchanged.
+    /// </summary>
+    public static Type InnermostOf(Type type) => !IsSet(type) && ElementOf(type) is { } element
+        ? InnermostOf(Nullable.GetUnderlyingType(element) ?? element)
+        : type;
+
     /// <summary>Returns whether a type is a simple value, without members of its own.</summary>
     public static bool IsSimple(Type type) => Simple.Contains(type) || type.IsEnum;
 

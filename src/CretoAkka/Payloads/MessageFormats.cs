@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Akka.Actor;
 using Akka.Serialization;
 
 namespace CretoAkka.Payloads;
@@ -19,7 +20,7 @@ internal sealed class MessageFormats(AdmittedSerializers serializers, MessageTab
     public void Register(Func<MessageTable, MessageTable> more)
     {
         lock (_registering)
-            _known = new(new(more(_known.Json.Table)), []);
+            _known = new(new(more(_known.Json.Table), _known.Json.Types), []);
     }
 
     /// <summary>Returns the format of a type.</summary>
@@ -35,6 +36,8 @@ internal sealed class MessageFormats(AdmittedSerializers serializers, MessageTab
     {
         if (serializers.WriterOf(type) is { } writer)
             return new() { Writer = writer };
+        if (type == typeof(Status.Success) || CompilerLists.Contains(type))
+            return new() { IsValue = true };
         return json.ShapeOf(type) switch
         {
             null => new()
@@ -48,19 +51,28 @@ internal sealed class MessageFormats(AdmittedSerializers serializers, MessageTab
                 Refusal = $"A {type.Name} needs its own serializer, because {flaw}. Name one in"
                     + " akka.actor.serialization-bindings.",
             },
-            var shape => new() { Shape = shape },
+            var shape => new() { Shape = shape, IsValue = MemberTypes.IsValue(type) },
         };
     }
 
     private sealed record KnownTypes(MessageJson Json, ConcurrentDictionary<Type, Format> Formats);
 }
 
-/// <summary>How the messages of one type are written and read. Exactly one of the three properties is set.</summary>
+/// <summary>How the messages of one type are written and read.</summary>
 internal sealed record Format
 {
+    /// <summary>The serializer of the type, if it has an admitted one.</summary>
     public (Serializer Serializer, int Number)? Writer { get; init; }
 
+    /// <summary>The JSON of the type, if it has no serializer and JSON can carry it.</summary>
     public MessageShape? Shape { get; init; }
 
+    /// <summary>Why messages of the type cannot be sent.</summary>
     public string? Refusal { get; init; }
+
+    /// <summary>
+    /// Whether the type is a value, a collection or a <see cref="Status.Success"/> without a serializer. Nodes of 1.0.0
+    /// read these only from Akka's serializers.
+    /// </summary>
+    public bool IsValue { get; init; }
 }

@@ -7,10 +7,12 @@ using System.Text.Json.Serialization.Metadata;
 namespace CretoAkka.Payloads;
 
 /// <summary>
-/// Writes and reads the types of a <see cref="MessageTable"/> as JSON objects. The input may come from a malicious
-/// peer, so it can never select a type outside the table. Thread-safe.
+/// Writes and reads the types of a <see cref="MessageTable"/>, simple values, and lists of both as JSON. The input may
+/// come from a malicious peer, so it can never select any other type. Thread-safe.
 /// </summary>
-internal sealed class MessageJson(MessageTable table)
+/// <param name="table">The types of the application.</param>
+/// <param name="previous">The types of the instance that this one replaces, if any.</param>
+internal sealed class MessageJson(MessageTable table, MessageTypes? previous = null)
 {
     /// <summary>The maximum nesting depth of a message.</summary>
     public const int MaxDepth = 32;
@@ -29,12 +31,15 @@ internal sealed class MessageJson(MessageTable table)
     /// <summary>The types that may be serialized, as messages or as members of messages.</summary>
     public MessageTable Table => table;
 
+    /// <summary>The types that a message may have.</summary>
+    public MessageTypes Types { get; } = new(table, previous);
+
     // Created on first use, because many nodes have serializers for all their messages.
     private JsonSerializerOptions Options => LazyInitializer.EnsureInitialized(ref field, MakeOptions);
 
-    /// <summary>Returns how messages of a type are serialized, or null if the type is not in the table.</summary>
+    /// <summary>Returns how messages of a type are serialized, or null if no message may have the type.</summary>
     public MessageShape? ShapeOf(Type type) => _shapes.GetOrAdd(
-        type, static (one, json) => json.Table.Contains(one) ? MessageRules.ShapeOf(one, json) : null, this);
+        type, static (one, json) => json.Types.CanName(one) ? MessageRules.ShapeOf(one, json) : null, this);
 
     /// <summary>Returns how the members of a type are written and read.</summary>
     /// <exception cref="InvalidOperationException">System.Text.Json does not support the type.</exception>
@@ -47,6 +52,7 @@ internal sealed class MessageJson(MessageTable table)
     /// </exception>
     public static byte[] Write(object message, MessageShape shape)
     {
+        shape.Check?.Invoke(message);
         var written = JsonSerializer.SerializeToUtf8Bytes(message, shape.Json!);
         CheckEntries(written);
         // The JSON writer replaces an unpaired surrogate with this escape, so the text may have been changed.
@@ -58,14 +64,16 @@ internal sealed class MessageJson(MessageTable table)
 
     private static void ReadBack(object message, object copy, bool mayHaveBrokenText)
     {
-        if (StateComparer.FirstDifference(message, copy) is not { } field)
+        if (StateComparer.AreEqual(message, copy, out var field))
             return;
-        throw new JsonException(
-            $"The member '{StateFields.NameOf(field)}' of {field.DeclaringType!.Name} would arrive changed. "
-            + (mayHaveBrokenText
-                ? "A text must not hold half of a surrogate pair: send such data as bytes."
-                : "To send it, make it a constructor parameter that is stored unchanged, or mark it with [JsonInclude]."
-                    + " If it is a cache, mark it with [JsonIgnore]."));
+        var what = field is null ? "It" : $"The member '{StateFields.NameOf(field)}' of {field.DeclaringType!.Name}";
+        throw new JsonException($"{what} would arrive changed." + (mayHaveBrokenText, field) switch
+        {
+            (true, _) => " A text must not hold half of a surrogate pair: send such data as bytes.",
+            (_, null) => "",
+            _ => " To send it, make it a constructor parameter that is stored unchanged, or mark it with [JsonInclude]."
+                + " If it is a cache, mark it with [JsonIgnore].",
+        });
     }
 
     /// <summary>Reads a message. Exceptions from the constructor of the message are passed on.</summary>
@@ -81,7 +89,16 @@ internal sealed class MessageJson(MessageTable table)
         var options = new JsonSerializerOptions
         {
             TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { MemberContract.Apply } },
-            Converters = { new PeerIdConverter(), new BigIntegerConverter(), new SubtypeConverters(this) },
+            Converters =
+            {
+                new PeerIdConverter(),
+                new BigIntegerConverter(),
+                new NativeIntegerConverter<nint>(),
+                new NativeIntegerConverter<nuint>(),
+                new SingletonConverter<Akka.Done>(Akka.Done.Instance),
+                new SingletonConverter<Akka.NotUsed>(Akka.NotUsed.Instance),
+                new SubtypeConverters(this),
+            },
             Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, // This JSON is never embedded in HTML.
             NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
             IncludeFields = true,
@@ -119,4 +136,8 @@ internal sealed class MessageJson(MessageTable table)
 /// <param name="NeedsReadBack">
 /// Whether the sender must deserialize each message again to check that it would arrive unchanged.
 /// </param>
-internal sealed record MessageShape(string Name, JsonTypeInfo? Json, string? Flaw, bool NeedsReadBack);
+internal sealed record MessageShape(string Name, JsonTypeInfo? Json, string? Flaw, bool NeedsReadBack)
+{
+    /// <summary>Checks the elements of a collection before it is written. Null if there is nothing to check.</summary>
+    public Action<object>? Check { get; init; }
+}

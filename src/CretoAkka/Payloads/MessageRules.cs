@@ -20,12 +20,23 @@ internal sealed class MessageRules
     public static MessageShape ShapeOf(Type type, MessageJson json)
     {
         var rules = new MessageRules(json);
-        var flaw = rules.FlawOf(type);
+        var isValue = MemberTypes.IsValue(type) && !type.IsAbstract;
+        var flaw = isValue ? rules.ValueFlaw(type) : rules.FlawOf(type);
         // Subtypes are inspected only to set _needsReadBack. A flaw in a subtype is ignored here, because it affects
         // only the messages that contain that subtype.
         while (flaw is null && rules._subtypes.TryDequeue(out var subtype))
             rules.FlawOf(subtype);
-        return new(MessageTable.NameOf(type), flaw is null ? json.TypeOf(type) : null, flaw, rules._needsReadBack);
+        return new(MessageTable.NameOf(type), flaw is null ? json.TypeOf(type) : null, flaw, rules._needsReadBack)
+        {
+            Check = isValue && flaw is null ? MemberCheck.OfValue(type) : null,
+        };
+    }
+
+    private string? ValueFlaw(Type type)
+    {
+        // An enum may have a converter of its own, and a local time may not exist in this time zone.
+        _needsReadBack = type.IsEnum || type == typeof(DateTime);
+        return MemberTypes.IsStandalone(MemberTypes.InnermostOf(type)) ? null : MemberFlaw(type, "its content");
     }
 
     private string? FlawOf(Type type)
@@ -93,7 +104,7 @@ internal sealed class MessageRules
 
     private bool AddSubtypes(Type type)
     {
-        var subtypes = _json.Table.Types.Where(known => !known.IsAbstract && known.IsAssignableTo(type)).ToList();
+        var subtypes = _json.Table.Types.Where(type.IsAssignableFrom).Where(MessageTable.IsSubtype).ToList();
         subtypes.ForEach(_subtypes.Enqueue);
         return subtypes.Count > 0;
     }

@@ -14,7 +14,7 @@ internal sealed class MessageTable
     public static readonly MessageTable Empty = new(ImmutableDictionary<string, Type>.Empty);
 
     // Shared, because all actor systems of a process have the same assemblies.
-    private static readonly ConditionalWeakTable<Assembly, Type[]> Records = [];
+    private static readonly ConditionalWeakTable<Assembly, Type[]> Declared = [];
 
     private readonly ImmutableDictionary<string, Type> _types;
 
@@ -24,11 +24,11 @@ internal sealed class MessageTable
     public IEnumerable<Type> Types => _types.Values;
 
     /// <summary>
-    /// Returns a copy of this table with the concrete record types of an assembly added. Types that are marked as local
-    /// to a node are left out.
+    /// Returns a copy of this table with the concrete record types and the enums of an assembly added. Types that are
+    /// marked as local to a node are left out.
     /// </summary>
     public MessageTable With(Assembly assembly) =>
-        With(Records.GetValue(assembly, static all => [.. TypesOf(all).Where(IsRecord).Where(Travels)]));
+        With(Declared.GetValue(assembly, static all => [.. TypesOf(all).Where(IsRecordOrEnum).Where(Travels)]));
 
     /// <summary>
     /// Returns a copy of this table with the given types added. If two types have the same name, the first is kept.
@@ -60,6 +60,9 @@ internal sealed class MessageTable
         !type.IsAssignableTo(typeof(INoSerializationVerificationNeeded))
         && !type.IsAssignableTo(typeof(IPossiblyHarmful));
 
+    /// <summary>Returns whether a type may be the value of an abstract member or element.</summary>
+    public static bool IsSubtype(Type type) => !type.IsAbstract && !MemberTypes.IsValue(type);
+
     private static IEnumerable<Type> TypesOf(Assembly assembly)
     {
         try
@@ -73,9 +76,9 @@ internal sealed class MessageTable
     }
 
     // A record is recognized by its == operator, which the compiler generates and marks as generated.
-    private static bool IsRecord(Type type) =>
+    private static bool IsRecordOrEnum(Type type) =>
         type is { IsAbstract: false, ContainsGenericParameters: false }
-        && type.GetMethod(
+        && (type.IsEnum || type.GetMethod(
             "op_Equality", BindingFlags.Public | BindingFlags.Static | BindingFlags.DeclaredOnly, [type, type])
-            ?.IsDefined(typeof(CompilerGeneratedAttribute)) == true;
+            ?.IsDefined(typeof(CompilerGeneratedAttribute)) == true);
 }

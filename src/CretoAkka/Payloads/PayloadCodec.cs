@@ -8,7 +8,7 @@ namespace CretoAkka.Payloads;
 
 /// <summary>
 /// Serializes and deserializes the application's messages. Uses the serializer that is bound to a message's type.
-/// Without such a binding, uses JSON if the type is in the table of known messages. Thread-safe.
+/// Without such a binding, uses JSON if the type is a known message, a simple value or a list of these. Thread-safe.
 /// </summary>
 /// <param name="system">The actor system with the serializers.</param>
 /// <param name="maxBytes">
@@ -39,6 +39,9 @@ internal sealed class PayloadCodec(
 
     /// <summary>The name of a <see cref="Status.Failure"/> on the wire.</summary>
     public const string FailureName = "Akka.Actor.Status+Failure";
+
+    /// <summary>The name of a <see cref="Status.Success"/> on the wire.</summary>
+    public const string SuccessName = "Akka.Actor.Status+Success";
 
     private const string OrTrust = $" If no peer lies, you can set {TrustKey} = on, on all nodes.";
 
@@ -105,24 +108,75 @@ internal sealed class PayloadCodec(
     private Outgoing? WriteForSession(object payload, out string? refusal)
     {
         refusal = null;
-        if (payload is Status.Failure { Cause: var cause })
-            return new(JsonMessage, FailureName, JsonSerializer.SerializeToUtf8Bytes(TextOf(cause)), payload);
         if (payload is RefusedReply refused)
             return Write(refused);
+        if (NestedMessage.HasForbiddenContent(payload))
+        {
+            refusal = $"A Success must not hold a control message, nor nest more than {NestedMessage.MaxDepth} deep.";
+            return null;
+        }
+        var written = WriteChecked(payload, out refusal);
+        if (written is null)
+            return WriteForTrusted(payload, ref refusal);
+        return trustsPeers && payload is not Status.Failure && _formats.Of(payload.GetType()).IsValue
+            ? AddAkkasForm(written, payload)
+            : written;
+    }
+
+    // Writes a message in a form that a node reads without trusting its peers.
+    private Outgoing? WriteChecked(object payload, out string? refusal)
+    {
+        refusal = null;
+        if (payload is Status.Failure { Cause: var cause })
+            return new(JsonMessage, FailureName, JsonSerializer.SerializeToUtf8Bytes(TextOf(cause)), payload);
         var format = _formats.Of(payload.GetType());
         if (format.Writer is var (serializer, number))
             return WriteBy(serializer, number, payload);
+        if (format is { IsValue: true, Shape: null })
+            return WriteContent(payload, out refusal);
         try
         {
             if (format.Shape is { } shape)
                 return new(JsonMessage, shape.Name, MessageJson.Write(payload, shape), payload);
             refusal = format.Refusal;
         }
-        catch (JsonException e)
+        catch (Exception e) when (e is JsonException || (format.IsValue && e is not OutOfMemoryException))
         {
             refusal = $"A {payload.GetType().Name} cannot be serialized: {e.Message}";
         }
-        return WriteForTrusted(payload, ref refusal);
+        return null;
+    }
+
+    // Writes the value in a Status.Success, or the elements of a list that the compiler has generated.
+    private Outgoing? WriteContent(object payload, out string? refusal)
+    {
+        refusal = null;
+        if (payload is not Status.Success success)
+            return WriteChecked(CompilerLists.ToArray(payload), out refusal) is { } array
+                ? array with { Message = payload }
+                : null;
+        if (success.Status is null)
+            return new(JsonMessage, SuccessName, default, payload);
+        return WriteChecked(success.Status, out refusal) is { } content
+            ? new(JsonMessage, SuccessName, NestedMessage.Write(content), payload)
+            : null;
+    }
+
+    // If both forms together are too large, Akka's is preferred, because every trusting node reads it.
+    private Outgoing AddAkkasForm(Outgoing written, object payload)
+    {
+        Outgoing? byAkka;
+        try
+        {
+            byAkka = WriteByAkka(payload);
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            return written; // Akka cannot write this value, so no older node has ever received it.
+        }
+        if (byAkka is null || byAkka.Bytes > MaxMessageBytes)
+            return written;
+        return DualPayload.Join(byAkka, written) is { } both && both.Bytes <= MaxMessageBytes ? both : byAkka;
     }
 
     // Shortens the reason so that it fits, even if JSON escapes every character.
@@ -139,17 +193,23 @@ internal sealed class PayloadCodec(
     // time.
     private Outgoing? WriteForTrusted(object payload, ref string? refusal)
     {
-        if (!MessageTable.Travels(payload.GetType()))
-            refusal = $"A {payload.GetType().Name} stays on its node: it is an INoSerializationVerificationNeeded.";
+        var type = NestedMessage.ContentOf(payload)!.GetType();
+        if (!MessageTable.Travels(type))
+            refusal = $"A {type.Name} stays on its node: it is an INoSerializationVerificationNeeded.";
         else if (!trustsPeers)
             refusal += OrTrust;
-        else if (_formats.Serializers.AkkaSerializerOf(payload.GetType()) is { } serializer)
+        else if (WriteByAkka(payload) is { } written)
         {
             refusal = null;
-            return WriteBy(serializer, serializer.Identifier, payload);
+            return written;
         }
         return null;
     }
+
+    private Outgoing? WriteByAkka(object payload) =>
+        _formats.Serializers.AkkaSerializerOf(payload.GetType()) is { } serializer
+            ? WriteBy(serializer, serializer.Identifier, payload)
+            : null;
 
     private static string TextOf(Exception? cause) => cause switch
     {

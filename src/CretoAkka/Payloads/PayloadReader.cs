@@ -13,13 +13,26 @@ internal sealed class PayloadReader(ExtendedActorSystem system, MessageFormats f
     /// </summary>
     public object? Read(in Payload payload, out string? refusal)
     {
-        refusal = null;
+        // A trusting node can still read Akka's form if it does not know the type of the checked form.
+        if (DualPayload.CheckedFormOf(payload) is { } checkedForm)
+        {
+            var value = ReadForm(checkedForm, depth: 0, isNested: true, out refusal);
+            if (value is not null || !trustsPeers)
+                return value;
+        }
+        return ReadForm(payload, depth: 0, isNested: false, out refusal);
+    }
+
+    private object? ReadForm(in Payload payload, int depth, bool isNested, out string? refusal)
+    {
         try
         {
             var message = payload.Serializer == PayloadCodec.JsonMessage
-                ? ReadJson(payload, out refusal)
-                : ReadBySerializer(payload, out refusal);
-            if (message is not null && !PayloadCodec.IsControlMessage(message))
+                ? ReadJson(payload, depth, out refusal)
+                : ReadBySerializer(payload, isNested, out refusal);
+            if (message is not null
+                && (isNested ? NestedMessage.MayBeNested(message) : !PayloadCodec.IsControlMessage(message))
+                && !NestedMessage.HasForbiddenContent(message))
                 return message;
             refusal ??= "it controls actors, or is empty";
         }
@@ -32,10 +45,12 @@ internal sealed class PayloadReader(ExtendedActorSystem system, MessageFormats f
         return null;
     }
 
-    private object? ReadBySerializer(in Payload payload, out string? refusal)
+    private object? ReadBySerializer(in Payload payload, bool isNested, out string? refusal)
     {
         if (formats.Serializers.TryAdmit(payload.Serializer, payload.Manifest, out var reader, out refusal))
             return reader.Read(system, ArrayOf(payload), payload.Manifest);
+        if (isNested)
+            return null; // An honest sender nests only messages that need no trust.
         if (!trustsPeers)
         {
             refusal += $", and {PayloadCodec.TrustKey} is off";
@@ -46,21 +61,34 @@ internal sealed class PayloadReader(ExtendedActorSystem system, MessageFormats f
         return message is INoSerializationVerificationNeeded ? null : message;
     }
 
-    private object? ReadJson(in Payload payload, out string? refusal)
+    private object? ReadJson(in Payload payload, int depth, out string? refusal)
     {
         refusal = null;
         if (payload.Manifest == PayloadCodec.FailureName)
             return new Status.Failure(new PeerFailureException(ReadText(payload)));
+        if (payload.Manifest == PayloadCodec.SuccessName)
+            return ReadSuccess(payload.Data, depth + 1, out refusal);
         if (payload.Manifest == RefusedReply.Manifest)
             return new RefusedReply(ReadText(payload)).Shortened();
-        if (formats.Json.Table.Find(payload.Manifest) is not { } type)
-        {
-            refusal = "this node does not know the type. Add it with RegisterMessage or creto.session.messages";
+        if (formats.Json.Types.Find(payload.Manifest, out refusal) is not { } type)
             return null;
-        }
         var format = formats.Of(type);
         refusal = format.Writer is null ? format.Refusal : "only this node has a serializer for this type";
         return format.Shape is { } shape ? MessageJson.Read(payload.Data.Span, shape) : null;
+    }
+
+    private Status.Success? ReadSuccess(ReadOnlyMemory<byte> data, int depth, out string? refusal)
+    {
+        refusal = null;
+        if (depth > NestedMessage.MaxDepth)
+            refusal = "it nests too deeply";
+        else if (data.IsEmpty)
+            return new(null);
+        else if (NestedMessage.Read(data) is not { } nested)
+            refusal = "its content is cut off";
+        else if (ReadForm(nested, depth, isNested: true, out refusal) is { } content)
+            return new(content);
+        return null;
     }
 
     private static string ReadText(in Payload payload) => JsonSerializer.Deserialize<string>(payload.Data.Span) ?? "";

@@ -17,13 +17,18 @@ internal sealed class StateComparer
 
     private FieldInfo? _different;
 
-    /// <summary>
-    /// Returns the innermost field of an application type in which the two messages differ, or null if they are equal.
-    /// </summary>
-    public static FieldInfo? FirstDifference(object sent, object read)
+    /// <summary>Returns whether two messages have the same state.</summary>
+    /// <param name="sent">The original message.</param>
+    /// <param name="read">The copy.</param>
+    /// <param name="different">
+    /// The innermost field of an application type in which the messages differ. Null if no such field differs.
+    /// </param>
+    public static bool AreEqual(object sent, object read, out FieldInfo? different)
     {
         var comparer = new StateComparer();
-        return comparer.HaveEqualFields(sent, read) ? null : comparer._different;
+        var areEqual = comparer.AreEqual(sent, read);
+        different = comparer._different;
+        return areEqual;
     }
 
     private bool AreEqual(object? sent, object? read) => (sent, read) switch
