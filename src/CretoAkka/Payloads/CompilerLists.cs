@@ -1,4 +1,5 @@
 using System.Collections;
+using Akka.Actor;
 
 namespace CretoAkka.Payloads;
 
@@ -15,8 +16,17 @@ internal static class CompilerLists
         && type.GenericTypeArguments is [_]
         && type.IsAssignableTo(typeof(IEnumerable));
 
-    /// <summary>Copies such a list into an array.</summary>
-    public static Array ToArray(object list)
+    /// <summary>
+    /// Returns a message with an array in place of such a list, also inside a <see cref="Status.Success"/>.
+    /// </summary>
+    public static object Replace(object message) => message switch
+    {
+        Status.Success { Status: { } content } when Replace(content) is var array && !ReferenceEquals(array, content) =>
+            new Status.Success(array),
+        _ => Contains(message.GetType()) ? ToArray(message) : message,
+    };
+
+    private static Array ToArray(object list)
     {
         var elements = ((IEnumerable)list).Cast<object?>().ToArray();
         var array = Array.CreateInstance(list.GetType().GenericTypeArguments[0], elements.Length);

@@ -111,13 +111,14 @@ internal static class MemberCheck
         if (one is not null)
             check?.Invoke(one);
         else if (!mayBeNull)
-            throw new JsonException("It has a null where the type does not allow null.");
+            throw new ObstacleException(new Flaw("it has a null where the type does not allow null"));
     }
 
     private static void MustBe(Type declared, object found)
     {
         if (found.GetType() != declared)
-            throw new JsonException($"It has a {found.GetType().Name} where the type declares a {declared.Name}.");
+            throw new ObstacleException(new Flaw(
+                $"it has a {TypeNames.Of(found.GetType())} where the type declares a {TypeNames.Of(declared)}"));
     }
 
     private static MethodInfo MethodOf(string name) =>

@@ -15,9 +15,14 @@ namespace CretoAkka.Payloads;
 /// </remarks>
 internal static class MemberContract
 {
+    // A generic type can have a member of an ever larger type. Following those members would overflow the stack.
+    private const int MaxNameLength = 4096;
+
     /// <summary>Changes the default contract of a type.</summary>
     public static void Apply(JsonTypeInfo type)
     {
+        if (MessageTable.NameOf(type.Type).Length > MaxNameLength)
+            throw new NotSupportedException("Its type arguments nest too deeply.");
         type.PolymorphismOptions = null;
         if (type.Kind != JsonTypeInfoKind.Object)
             return;

@@ -78,41 +78,40 @@ internal sealed class SubtypeConverters(MessageJson json) : JsonConverterFactory
 
     private sealed class Of<T>(MessageJson json) : JsonConverter<T>
     {
+        private static string Name => TypeNames.Of(typeof(T));
+
         public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
         {
             if (reader.TokenType != JsonTokenType.StartObject
                 || !reader.Read()
                 || reader.TokenType != JsonTokenType.PropertyName)
-                throw new JsonException($"It does not say which {typeof(T).Name} it has.");
+                throw new JsonException($"It does not say which {Name} it has.");
             var name = reader.GetString()!;
-            var shape = ShapeOf(json.Table.Find(name), name);
+            var shape = ShapeOf(json.Table.Find(name) ?? throw new JsonException(
+                $"It has a {name}, which this node does not know. Add it with RegisterMessage."));
             reader.Read();
             return JsonSerializer.Deserialize(ref reader, shape.Json!) is T value
                 && reader.Read()
                 && reader.TokenType == JsonTokenType.EndObject
                     ? value
-                    : throw new JsonException($"It does not have exactly one {typeof(T).Name} there.");
+                    : throw new JsonException($"It does not have exactly one {Name} there.");
         }
 
         public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options)
         {
-            var shape = ShapeOf(value!.GetType(), value.GetType().Name);
+            var shape = ShapeOf(value!.GetType());
             writer.WriteStartObject();
             writer.WritePropertyName(shape.Name);
             JsonSerializer.Serialize(writer, value, shape.Json!);
             writer.WriteEndObject();
         }
 
-        private MessageShape ShapeOf(Type? type, string name)
+        private MessageShape ShapeOf(Type type)
         {
-            if (type is null
-                || !type.IsAssignableTo(typeof(T))
-                || !MessageTable.IsSubtype(type)
-                || json.ShapeOf(type) is not { } shape)
-                throw new JsonException(
-                    $"It has a {name}, which this node does not know as a {typeof(T).Name}. Add it with"
-                    + " RegisterMessage or creto.session.messages.");
-            return shape.Flaw is null ? shape : throw new JsonException($"It has a {name}, and {shape.Flaw}.");
+            if (!type.IsAssignableTo(typeof(T)) || !MessageTable.IsSubtype(type))
+                throw new ObstacleException(new Flaw($"it has a {TypeNames.Of(type)} in place of a {Name}"));
+            var shape = json.Inspect(type);
+            return shape.Obstacles.IsEmpty ? shape : throw new ObstacleException(shape.Obstacles);
         }
     }
 }

@@ -74,6 +74,19 @@ internal static class MemberTypes
         _ => null,
     };
 
+    /// <summary>Returns the element type of any generic sequence, or null if the type is none.</summary>
+    public static Type? ItemOf(Type type) => type.GetInterfaces()
+        .FirstOrDefault(one => one.IsGenericType && one.GetGenericTypeDefinition() == typeof(IEnumerable<>))
+        ?.GenericTypeArguments[0];
+
+    /// <summary>Returns whether a type belongs to .NET.</summary>
+    public static bool IsOfRuntime(Type type) =>
+        type.Assembly.FullName!.StartsWith("System.", StringComparison.Ordinal);
+
+    /// <summary>Returns whether a type belongs to .NET or Akka, so that the application cannot change it.</summary>
+    public static bool IsOfFramework(Type type) =>
+        IsOfRuntime(type) || type.Assembly.GetName().Name?.Split('.') is ["Akka", ..];
+
     /// <summary>Returns whether a type is a set, which finds its elements by hash code.</summary>
     public static bool IsSet(Type type) => Is(type, Sets);
 

@@ -37,22 +37,10 @@ internal sealed class MessageFormats(AdmittedSerializers serializers, MessageTab
         if (serializers.WriterOf(type) is { } writer)
             return new() { Writer = writer };
         if (type == typeof(Status.Success) || CompilerLists.Contains(type))
-            return new() { IsValue = true };
-        return json.ShapeOf(type) switch
-        {
-            null => new()
-            {
-                Refusal = $"This node does not know {type.Name} as a message, and has no serializer for it. Add it"
-                    + " on both nodes, with RegisterMessage or in creto.session.messages, or name a serializer in"
-                    + " akka.actor.serialization-bindings.",
-            },
-            { Flaw: { } flaw } => new()
-            {
-                Refusal = $"A {type.Name} needs its own serializer, because {flaw}. Name one in"
-                    + " akka.actor.serialization-bindings.",
-            },
-            var shape => new() { Shape = shape, IsValue = MemberTypes.IsValue(type) },
-        };
+            return new() { IsValue = true, IsWrapper = true };
+        return json.ShapeOf(type) is { Obstacles.IsEmpty: true } shape
+            ? new() { Shape = shape, IsValue = MemberTypes.IsValue(type) }
+            : new();
     }
 
     private sealed record KnownTypes(MessageJson Json, ConcurrentDictionary<Type, Format> Formats);
@@ -67,8 +55,8 @@ internal sealed record Format
     /// <summary>The JSON of the type, if it has no serializer and JSON can carry it.</summary>
     public MessageShape? Shape { get; init; }
 
-    /// <summary>Why messages of the type cannot be sent.</summary>
-    public string? Refusal { get; init; }
+    /// <summary>Whether the type only wraps content, which has a format of its own.</summary>
+    public bool IsWrapper { get; init; }
 
     /// <summary>
     /// Whether the type is a value, a collection or a <see cref="Status.Success"/> without a serializer. Nodes of 1.0.0

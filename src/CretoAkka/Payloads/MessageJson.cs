@@ -26,7 +26,7 @@ internal sealed class MessageJson(MessageTable table, MessageTypes? previous = n
     // The shortest entry has six characters: "1":1 and a comma.
     private const int MinEntryLength = 6;
 
-    private readonly ConcurrentDictionary<Type, MessageShape?> _shapes = [];
+    private readonly ConcurrentDictionary<Type, MessageShape> _shapes = [];
 
     /// <summary>The types that may be serialized, as messages or as members of messages.</summary>
     public MessageTable Table => table;
@@ -38,8 +38,10 @@ internal sealed class MessageJson(MessageTable table, MessageTypes? previous = n
     private JsonSerializerOptions Options => LazyInitializer.EnsureInitialized(ref field, MakeOptions);
 
     /// <summary>Returns how messages of a type are serialized, or null if no message may have the type.</summary>
-    public MessageShape? ShapeOf(Type type) => _shapes.GetOrAdd(
-        type, static (one, json) => json.Types.CanName(one) ? MessageRules.ShapeOf(one, json) : null, this);
+    public MessageShape? ShapeOf(Type type) => Types.CanName(type) ? Inspect(type) : null;
+
+    /// <summary>Returns how messages of any type are serialized, or what keeps them from it.</summary>
+    public MessageShape Inspect(Type type) => _shapes.GetOrAdd(type, MessageRules.ShapeOf, this);
 
     /// <summary>Returns how the members of a type are written and read.</summary>
     /// <exception cref="InvalidOperationException">System.Text.Json does not support the type.</exception>
@@ -66,14 +68,17 @@ internal sealed class MessageJson(MessageTable table, MessageTypes? previous = n
     {
         if (StateComparer.AreEqual(message, copy, out var field))
             return;
-        var what = field is null ? "It" : $"The member '{StateFields.NameOf(field)}' of {field.DeclaringType!.Name}";
-        throw new JsonException($"{what} would arrive changed." + (mayHaveBrokenText, field) switch
+        var what = field is null
+            ? "it"
+            : $"the member '{StateFields.NameOf(field)}' of {TypeNames.Of(field.DeclaringType!)}";
+        var fix = field switch
         {
-            (true, _) => " A text must not hold half of a surrogate pair: send such data as bytes.",
-            (_, null) => "",
-            _ => " To send it, make it a constructor parameter that is stored unchanged, or mark it with [JsonInclude]."
-                + " If it is a cache, mark it with [JsonIgnore].",
-        });
+            _ when mayHaveBrokenText => "use bytes for a text that holds half of a surrogate pair",
+            _ when field is null || MemberTypes.IsOfFramework(field.DeclaringType!) => null,
+            _ => "make that member a constructor parameter that is stored unchanged, or mark it with [JsonInclude]"
+                + " (with [JsonIgnore], if it is a cache)",
+        };
+        throw new ObstacleException(new Flaw($"{what} would arrive changed", fix) { DefeatsAkka = true });
     }
 
     /// <summary>Reads a message. Exceptions from the constructor of the message are passed on.</summary>
@@ -122,21 +127,19 @@ internal sealed class MessageJson(MessageTable table, MessageTypes? previous = n
             if (reader.TokenType == JsonTokenType.StartObject)
                 entries[reader.CurrentDepth + 1] = 0;
             else if (reader.TokenType == JsonTokenType.PropertyName && ++entries[reader.CurrentDepth] > MaxEntries)
-                throw new JsonException($"It has a dictionary of more than {MaxEntries} entries.");
+                throw new ObstacleException(new Flaw($"it has a dictionary of more than {MaxEntries} entries"));
         }
     }
 }
 
 /// <summary>Describes how the messages of one type are serialized as JSON.</summary>
 /// <param name="Name">The name of the type on the wire.</param>
-/// <param name="Json">The JSON contract of the type. Null if <paramref name="Flaw"/> is set.</param>
-/// <param name="Flaw">
-/// Why the type needs its own serializer, as a clause for an error message. Null if JSON works.
-/// </param>
+/// <param name="Json">The JSON contract of the type. Null if there are obstacles.</param>
+/// <param name="Obstacles">What keeps the type from traveling as JSON.</param>
 /// <param name="NeedsReadBack">
 /// Whether the sender must deserialize each message again to check that it would arrive unchanged.
 /// </param>
-internal sealed record MessageShape(string Name, JsonTypeInfo? Json, string? Flaw, bool NeedsReadBack)
+internal sealed record MessageShape(string Name, JsonTypeInfo? Json, Obstacles Obstacles, bool NeedsReadBack)
 {
     /// <summary>Checks the elements of a collection before it is written. Null if there is nothing to check.</summary>
     public Action<object>? Check { get; init; }

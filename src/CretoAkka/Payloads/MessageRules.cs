@@ -4,117 +4,185 @@ using System.Text.Json.Serialization.Metadata;
 namespace CretoAkka.Payloads;
 
 /// <summary>
-/// Inspects a message type and the types of all its members. Determines whether the type needs its own serializer, and
-/// whether JSON might lose some of its fields.
+/// Inspects a message type and the types of all its members. Finds every flaw that keeps JSON from carrying the type,
+/// every type that is yet to be registered, and whether JSON might lose some fields.
 /// </summary>
 internal sealed class MessageRules
 {
+    private const string UseList = "use an array or a List<T> instead";
+
+    private readonly Type _message;
     private readonly MessageJson _json;
-    private readonly HashSet<Type> _seen = [];
     private readonly Queue<Type> _subtypes = [];
+    private HashSet<Type> _seen = [];
+    private Obstacles _found = Obstacles.None;
     private bool _needsReadBack;
 
-    private MessageRules(MessageJson json) => _json = json;
+    private MessageRules(Type message, MessageJson json) => (_message, _json) = (message, json);
 
-    /// <summary>Returns how messages of a type are serialized.</summary>
+    /// <summary>Returns how messages of a type are serialized, or what keeps them from it.</summary>
     public static MessageShape ShapeOf(Type type, MessageJson json)
     {
-        var rules = new MessageRules(json);
-        var isValue = MemberTypes.IsValue(type) && !type.IsAbstract;
-        var flaw = isValue ? rules.ValueFlaw(type) : rules.FlawOf(type);
+        var rules = new MessageRules(type, json);
+        rules.InspectMessage();
+        if (rules._found is { IsEmpty: false } obstacles)
+            return new(MessageTable.NameOf(type), null, obstacles, NeedsReadBack: false);
         // Subtypes are inspected only to set _needsReadBack. A flaw in a subtype is ignored here, because it affects
         // only the messages that contain that subtype.
-        while (flaw is null && rules._subtypes.TryDequeue(out var subtype))
-            rules.FlawOf(subtype);
-        return new(MessageTable.NameOf(type), flaw is null ? json.TypeOf(type) : null, flaw, rules._needsReadBack)
+        while (rules._subtypes.TryDequeue(out var subtype))
+            rules.InspectObject(subtype);
+        return new(MessageTable.NameOf(type), json.TypeOf(type), Obstacles.None, rules._needsReadBack)
         {
-            Check = isValue && flaw is null ? MemberCheck.OfValue(type) : null,
+            Check = MemberTypes.IsValue(type) ? MemberCheck.OfValue(type) : null,
         };
     }
 
-    private string? ValueFlaw(Type type)
+    private void InspectMessage()
     {
         // An enum may have a converter of its own, and a local time may not exist in this time zone.
-        _needsReadBack = type.IsEnum || type == typeof(DateTime);
-        return MemberTypes.IsStandalone(MemberTypes.InnermostOf(type)) ? null : MemberFlaw(type, "its content");
+        _needsReadBack = _message.IsEnum || _message == typeof(DateTime);
+        var innermost = MemberTypes.InnermostOf(_message);
+        if (_message.IsAbstract)
+            InspectObject(_message);
+        else if (!MemberTypes.IsStandalone(innermost))
+            InspectMember(_message, innermost == _message ? "it" : "its content");
+        if (_found.Unregistered.IsEmpty && !_json.Types.CanName(_message))
+        {
+            var isElementUnknown = !MemberTypes.HasSubtypes(innermost) && !_json.Types.CanName(innermost);
+            _found = _found.With(isElementUnknown ? innermost : _message);
+        }
     }
 
-    private string? FlawOf(Type type)
+    private void InspectObject(Type type)
     {
         if (!_seen.Add(type))
-            return null; // The type is being checked, or has passed.
+            return;
+        var name = TypeNames.Of(type);
         if (type.IsAbstract || type.ContainsGenericParameters)
-            return $"{type.Name} is abstract, an interface or an open generic type";
+        {
+            Add($"{name} is abstract, an interface or an open generic type");
+            return;
+        }
         try
         {
-            return FlawOf(type, _json.TypeOf(type));
+            InspectObject(name, _json.TypeOf(type));
         }
-        catch (Exception e) when (e is InvalidOperationException or NotSupportedException)
+        catch (Exception e) when (e is not OutOfMemoryException)
         {
-            return $"System.Text.Json refuses {type.Name}: {e.Message}";
+            Add($"System.Text.Json refuses {name}: {e.Message.TrimEnd('.')}");
         }
     }
 
-    private string? FlawOf(Type type, JsonTypeInfo json)
+    private void InspectObject(string name, JsonTypeInfo json)
     {
         if (json.Kind != JsonTypeInfoKind.Object)
-            return $"{type.Name} is a collection, or has a JSON converter of its own";
+        {
+            Add($"{name} is a collection, or has a JSON converter of its own");
+            return;
+        }
         _needsReadBack |= !MemberContract.CarriesAllFields(json);
-        return ConstructorFlaw(type, json)
-            ?? json.Properties.Select(member => FlawOf(type, member)).FirstOrDefault(flaw => flaw is not null);
+        InspectConstructor(name, json);
+        foreach (var member in json.Properties)
+        {
+            if (member.CustomConverter is not null)
+                Add($"the member '{member.Name}' of {name} has a JSON converter of its own");
+            else
+                InspectMember(member.PropertyType, $"the member '{member.Name}' of {name}");
+        }
     }
 
-    private static string? ConstructorFlaw(Type type, JsonTypeInfo json)
+    private void InspectConstructor(string name, JsonTypeInfo json)
     {
         if (json.CreateObject is not null)
-            return null;
+            return;
         if (json.ConstructorAttributeProvider is not ConstructorInfo constructor)
-            return $"{type.Name} does not have exactly one public constructor: mark one with [JsonConstructor]";
+        {
+            Add($"{name} does not have exactly one public constructor", "mark one constructor with [JsonConstructor]");
+            return;
+        }
         var bound = json.Properties.Select(member => member.AssociatedParameter?.Name).ToHashSet();
-        return constructor.GetParameters().FirstOrDefault(parameter => !bound.Contains(parameter.Name)) is { } lost
-            ? $"the constructor of {type.Name} takes '{lost.Name}', which is not a public member"
-            : null;
+        foreach (var lost in constructor.GetParameters().Where(parameter => !bound.Contains(parameter.Name)))
+            Add($"the constructor of {name} takes '{lost.Name}', which is not a public member");
     }
 
-    private string? FlawOf(Type type, JsonPropertyInfo member) => member.CustomConverter is not null
-        ? $"the member '{member.Name}' of {type.Name} has a JSON converter of its own"
-        : MemberFlaw(member.PropertyType, $"the member '{member.Name}' of {type.Name}");
-
-    private string? MemberFlaw(Type type, string member)
+    private void InspectMember(Type type, string member)
     {
         type = Nullable.GetUnderlyingType(type) ?? type;
         if (MemberTypes.IsSimple(type))
-            return null;
+            return;
         if (MemberTypes.ElementOf(type) is { } element)
         {
-            return MemberTypes.IsSet(type) && !HasSafeHash(element)
-                ? $"{member} is a set of {element.Name}, whose hash codes a peer can make collide: use a list"
-                : MemberFlaw(element, member);
+            if (MemberTypes.IsSet(type) && !HasSafeHash(element))
+                Add($"{member} is a set of {TypeNames.Of(element)}, whose hash codes a peer can make collide", UseList);
+            InspectMember(element, member);
         }
-        if (MemberTypes.EntryOf(type) is var (key, value))
+        else if (MemberTypes.EntryOf(type) is var (key, value))
         {
-            return MemberTypes.IsSimple(key)
-                ? MemberFlaw(value, member)
-                : $"{member} is a dictionary whose keys are of type {key.Name}";
+            if (!MemberTypes.IsSimple(key))
+                Add($"{member} is a dictionary whose keys are of type {TypeNames.Of(key)}");
+            InspectMember(value, member);
         }
-        if (MemberTypes.HasSubtypes(type))
-            return AddSubtypes(type) ? null : $"{member} {Unknown(type)}";
-        return MemberTypes.IsTuple(type) || _json.Table.Contains(type) ? FlawOf(type) : $"{member} {Unknown(type)}";
+        else if (MemberTypes.HasSubtypes(type))
+            InspectSubtypes(type, member);
+        else if (MemberTypes.IsTuple(type) || _json.Table.Contains(type))
+            InspectObject(type);
+        else
+            InspectUnknown(type, member);
     }
 
-    private bool AddSubtypes(Type type)
+    private void InspectUnknown(Type type, string member)
     {
-        var subtypes = _json.Table.Types.Where(type.IsAssignableFrom).Where(MessageTable.IsSubtype).ToList();
-        subtypes.ForEach(_subtypes.Enqueue);
-        return subtypes.Count > 0;
+        if (type == typeof(object))
+            Add($"{member} is of type object, which allows anything");
+        else if (!MessageTable.Travels(type))
+            Add($"{member} is of type {TypeNames.Of(type)}, which stays on its node");
+        else if (MemberTypes.ItemOf(type) is { } item)
+        {
+            Add($"{member} is a kind of collection that JSON does not carry", UseList);
+            if (_seen.Add(type))
+                InspectMember(item, member);
+        }
+        else if (!MemberTypes.IsOfFramework(type))
+            AssumeRegistered(type);
+        else if (!TryAssumeRegistered(type)) // The details would not help, because the user cannot change the type.
+            Add($"{member} is of type {TypeNames.Of(type)}, which JSON does not carry");
     }
 
-    private static string Unknown(Type type) => type switch
+    private void InspectSubtypes(Type type, string member)
     {
-        _ when type == typeof(object) => "is of type object, which allows anything",
-        { IsAbstract: true } => $"is of type {type.Name}, of which no subtype is a known message",
-        _ => $"is of type {type.Name}, which is neither a simple value nor a known message",
-    };
+        if (!_seen.Add(type))
+            return;
+        var known = _json.Table.Types.Where(type.IsAssignableFrom).Where(MessageTable.IsSubtype).ToList();
+        known.ForEach(_subtypes.Enqueue);
+        if (known.Count == 0 && DeclaredSubtypesOf(type).Where(TryAssumeRegistered).ToList() is [])
+            Add($"{member} is of type {TypeNames.Of(type)}, of which no subtype is a known message");
+    }
+
+    private IEnumerable<Type> DeclaredSubtypesOf(Type type) =>
+        from assembly in new[] { type.Assembly, _message.Assembly }.Distinct()
+        where !MemberTypes.IsOfFramework(type)
+        from subtype in MessageTable.TypesOf(assembly)
+        where subtype.IsAssignableTo(type) && MessageTable.IsSubtype(subtype) && MessageTable.Travels(subtype)
+        select subtype;
+
+    private void AssumeRegistered(Type type)
+    {
+        _found = _found.With(type);
+        InspectObject(type);
+    }
+
+    // Forgets the type again if registering it would not be enough.
+    private bool TryAssumeRegistered(Type type)
+    {
+        var before = (Found: _found, Seen: _seen);
+        (_found, _seen) = (Obstacles.None, [.. _seen]);
+        AssumeRegistered(type);
+        var isEnough = _found.Flaws.IsEmpty;
+        (_found, _seen) = isEnough ? (before.Found.With(_found), _seen) : before;
+        return isEnough;
+    }
+
+    private void Add(string clause, string? fix = null) => _found = _found.With(new Flaw(clause, fix));
 
     // String hash codes are randomized for each process, so a peer cannot make them collide.
     private static bool HasSafeHash(Type type) => type == typeof(string) || type == typeof(PeerId);

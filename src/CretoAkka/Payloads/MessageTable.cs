@@ -63,7 +63,8 @@ internal sealed class MessageTable
     /// <summary>Returns whether a type may be the value of an abstract member or element.</summary>
     public static bool IsSubtype(Type type) => !type.IsAbstract && !MemberTypes.IsValue(type);
 
-    private static IEnumerable<Type> TypesOf(Assembly assembly)
+    /// <summary>Returns the types of an assembly that can be loaded.</summary>
+    public static IEnumerable<Type> TypesOf(Assembly assembly)
     {
         try
         {

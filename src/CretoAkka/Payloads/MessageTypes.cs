@@ -50,13 +50,22 @@ internal sealed class MessageTypes(MessageTable table, MessageTypes? previous = 
         if ((Known(name) ?? _lists.GetValueOrDefault(name)) is { } type)
             return type;
         if (ParseList(name, levels: 1) is not { } list)
-            refusal = "this node does not know the type. Add it with RegisterMessage or creto.session.messages";
+            refusal = WhyUnknown(name);
         else if (list.Levels > 1 && !TryCountNested(name))
             refusal = "peers have named too many types of nested lists. Add this type with RegisterMessage";
         else
             return _lists.GetOrAdd(name, list.Construct());
         return null;
     }
+
+    // The setting cannot name a generic type.
+    private static string WhyUnknown(string name) => name.IndexOf('[', StringComparison.Ordinal) switch
+    {
+        < 0 => "this node does not know the type. Add it with RegisterMessage or creto.session.messages",
+        var open when name.EndsWith("[]", StringComparison.Ordinal) || Lists.ContainsKey(name[..open]) =>
+            "this node does not know the type of its elements. Register the same types as on the sender",
+        _ => "this node does not know the type. Add it with RegisterMessage",
+    };
 
     private Type? Known(string name) => table.Find(name) ?? BuiltIn.GetValueOrDefault(name);
 

@@ -43,8 +43,6 @@ internal sealed class PayloadCodec(
     /// <summary>The name of a <see cref="Status.Success"/> on the wire.</summary>
     public const string SuccessName = "Akka.Actor.Status+Success";
 
-    private const string OrTrust = $" If no peer lies, you can set {TrustKey} = on, on all nodes.";
-
     private readonly MessageFormats _formats = new(new(system), messages ?? MessageTable.Empty);
 
     /// <summary>The maximum size in bytes of a message with its manifest that fits into one frame.</summary>
@@ -52,6 +50,8 @@ internal sealed class PayloadCodec(
 
     /// <summary>The maximum size in bytes of a message in a session, where a message may span many frames.</summary>
     public int MaxMessageBytes { get; init; } = maxBytes;
+
+    private RefusalAdvice Advice => field ??= new(_formats, trustsPeers);
 
     private PayloadReader Reader => field ??= new(system, _formats, trustsPeers);
 
@@ -61,12 +61,18 @@ internal sealed class PayloadCodec(
     public void Register(Func<MessageTable, MessageTable> more) => _formats.Register(more);
 
     /// <summary>
-    /// Returns why a registered type cannot be sent, as a clause for the log, or null if it can be sent.
+    /// Returns the sentences that say why a registered type cannot be sent, and what to do. Returns null if it can be
+    /// sent, or is not meant to be.
     /// </summary>
     public string? FlawOf(Type type) =>
-        trustsPeers || type.IsAbstract || MemberTypes.IsSimple(type) || _formats.Serializers.CanWrite(type)
+        trustsPeers
+        || type.IsAbstract
+        || MemberTypes.IsSimple(type)
+        || type.IsAssignableTo(typeof(Status))
+        || !MessageTable.Travels(type)
+        || _formats.Serializers.CanWrite(type)
             ? null
-            : _formats.Json.ShapeOf(type)?.Flaw;
+            : Advice.ExplainType(type);
 
     /// <summary>Writes a message, or returns the reason why it cannot be sent.</summary>
     /// <param name="payload">The message.</param>
@@ -80,7 +86,7 @@ internal sealed class PayloadCodec(
         (written, refusal) = (null, null);
         if (IsControlMessage(payload))
         {
-            refusal = $"A {payload.GetType().Name} controls an actor, and is not sent to other nodes.";
+            refusal = $"{NameOf(payload)} controls an actor, and is not sent to other nodes.";
             return false;
         }
         try
@@ -95,13 +101,15 @@ internal sealed class PayloadCodec(
         {
             // An exception from the application's serializer is reported to the sender. It must not disturb the
             // circuit.
-            refusal = $"A {payload.GetType().Name} cannot be serialized: {e.Message}";
+            refusal = $"{NameOf(payload)} cannot be serialized: {e.Message}";
         }
         return written is not null;
     }
 
+    private static string NameOf(object payload) => TypeNames.Of(payload.GetType());
+
     private string TooLarge(object payload, int bytes, bool isPlain) => string.Create(CultureInfo.InvariantCulture,
-        $"A {payload.GetType().Name} of {bytes} bytes is too large: a message has at most"
+        $"A {NameOf(payload)} of {bytes} bytes is too large: a message has at most"
         + $" {(isPlain ? MaxFrameBytes : MaxMessageBytes)}. Send it in smaller messages, or raise"
         + $" {(isPlain ? FrameSizeKey : MessageSizeKey)} on all nodes.");
 
@@ -112,55 +120,49 @@ internal sealed class PayloadCodec(
             return Write(refused);
         if (NestedMessage.HasForbiddenContent(payload))
         {
-            refusal = $"A Success must not hold a control message, nor nest more than {NestedMessage.MaxDepth} deep.";
+            refusal = NestedMessage.ContentOf(payload) is { } content and not Status.Success
+                ? $"{NameOf(content)} controls an actor, and is not sent to other nodes, nor in a Status.Success."
+                : $"{NameOf(payload)} is nested more than {NestedMessage.MaxDepth} levels deep.";
             return null;
         }
-        var written = WriteChecked(payload, out refusal);
-        if (written is null)
-            return WriteForTrusted(payload, ref refusal);
-        return trustsPeers && payload is not Status.Failure && _formats.Of(payload.GetType()).IsValue
-            ? AddAkkasForm(written, payload)
-            : written;
+        var written = WriteChecked(payload);
+        if (trustsPeers && written is null)
+            written = WriteForTrusted(payload);
+        else if (trustsPeers && payload is not Status.Failure && _formats.Of(payload.GetType()).IsValue)
+            written = AddAkkasForm(written!, payload);
+        refusal = written is null ? Advice.Explain(payload) : null;
+        return written;
     }
 
-    // Writes a message in a form that a node reads without trusting its peers.
-    private Outgoing? WriteChecked(object payload, out string? refusal)
+    // Writes a message in a form that a node reads without trusting its peers. Returns null if there is none.
+    private Outgoing? WriteChecked(object payload)
     {
-        refusal = null;
         if (payload is Status.Failure { Cause: var cause })
             return new(JsonMessage, FailureName, JsonSerializer.SerializeToUtf8Bytes(TextOf(cause)), payload);
         var format = _formats.Of(payload.GetType());
         if (format.Writer is var (serializer, number))
             return WriteBy(serializer, number, payload);
-        if (format is { IsValue: true, Shape: null })
-            return WriteContent(payload, out refusal);
+        if (format.Shape is not { } shape)
+            return format.IsWrapper ? WriteContent(payload) : null;
         try
         {
-            if (format.Shape is { } shape)
-                return new(JsonMessage, shape.Name, MessageJson.Write(payload, shape), payload);
-            refusal = format.Refusal;
+            return new(JsonMessage, shape.Name, MessageJson.Write(payload, shape), payload);
         }
         catch (Exception e) when (e is JsonException || (format.IsValue && e is not OutOfMemoryException))
         {
-            refusal = $"A {payload.GetType().Name} cannot be serialized: {e.Message}";
+            return null; // Akka's serializer may still write it. If not, the advice finds the reason.
         }
-        return null;
     }
 
     // Writes the value in a Status.Success, or the elements of a list that the compiler has generated.
-    private Outgoing? WriteContent(object payload, out string? refusal)
+    private Outgoing? WriteContent(object payload) => payload switch
     {
-        refusal = null;
-        if (payload is not Status.Success success)
-            return WriteChecked(CompilerLists.ToArray(payload), out refusal) is { } array
-                ? array with { Message = payload }
-                : null;
-        if (success.Status is null)
-            return new(JsonMessage, SuccessName, default, payload);
-        return WriteChecked(success.Status, out refusal) is { } content
+        Status.Success { Status: null } => new(JsonMessage, SuccessName, default, payload),
+        Status.Success success => WriteChecked(success.Status) is { } content
             ? new(JsonMessage, SuccessName, NestedMessage.Write(content), payload)
-            : null;
-    }
+            : null,
+        _ => WriteChecked(CompilerLists.Replace(payload)) is { } array ? array with { Message = payload } : null,
+    };
 
     // If both forms together are too large, Akka's is preferred, because every trusting node reads it.
     private Outgoing AddAkkasForm(Outgoing written, object payload)
@@ -191,25 +193,17 @@ internal sealed class PayloadCodec(
     // Falls back to Akka's own serializer if trusted-peers is on and the message cannot be sent as JSON. JSON is tried
     // first because a node with trusted-peers off can read it too. The setting can thus be turned on one node at a
     // time.
-    private Outgoing? WriteForTrusted(object payload, ref string? refusal)
-    {
-        var type = NestedMessage.ContentOf(payload)!.GetType();
-        if (!MessageTable.Travels(type))
-            refusal = $"A {type.Name} stays on its node: it is an INoSerializationVerificationNeeded.";
-        else if (!trustsPeers)
-            refusal += OrTrust;
-        else if (WriteByAkka(payload) is { } written)
-        {
-            refusal = null;
-            return written;
-        }
-        return null;
-    }
+    private Outgoing? WriteForTrusted(object payload) =>
+        MessageTable.Travels(NestedMessage.ContentOf(payload)!.GetType()) ? WriteByAkka(payload) : null;
 
-    private Outgoing? WriteByAkka(object payload) =>
-        _formats.Serializers.AkkaSerializerOf(payload.GetType()) is { } serializer
-            ? WriteBy(serializer, serializer.Identifier, payload)
+    // Akka's default serializer writes a list that the compiler has generated, but cannot read it.
+    private Outgoing? WriteByAkka(object payload)
+    {
+        var message = CompilerLists.Replace(payload);
+        return _formats.Serializers.AkkaSerializerOf(message.GetType()) is { } serializer
+            ? WriteBy(serializer, serializer.Identifier, message) with { Message = payload }
             : null;
+    }
 
     private static string TextOf(Exception? cause) => cause switch
     {

@@ -49,6 +49,12 @@ internal sealed class PayloadReader(ExtendedActorSystem system, MessageFormats f
     {
         if (formats.Serializers.TryAdmit(payload.Serializer, payload.Manifest, out var reader, out refusal))
             return reader.Read(system, ArrayOf(payload), payload.Manifest);
+        if (!formats.Serializers.Has(payload.Serializer) && payload.Serializer != AdmittedSerializers.Protobuf)
+        {
+            refusal = FormattableString.Invariant($"this node has no serializer {payload.Serializer}.")
+                + " List and bind it as the sender does";
+            return null;
+        }
         if (isNested)
             return null; // An honest sender nests only messages that need no trust.
         if (!trustsPeers)
@@ -73,8 +79,12 @@ internal sealed class PayloadReader(ExtendedActorSystem system, MessageFormats f
         if (formats.Json.Types.Find(payload.Manifest, out refusal) is not { } type)
             return null;
         var format = formats.Of(type);
-        refusal = format.Writer is null ? format.Refusal : "only this node has a serializer for this type";
-        return format.Shape is { } shape ? MessageJson.Read(payload.Data.Span, shape) : null;
+        if (format.Shape is { } shape)
+            return MessageJson.Read(payload.Data.Span, shape);
+        refusal = format.Writer is null
+            ? formats.Json.Inspect(type).Obstacles.ToString()
+            : "only this node has a serializer for this type. Bind it on the sender too";
+        return null;
     }
 
     private Status.Success? ReadSuccess(ReadOnlyMemory<byte> data, int depth, out string? refusal)

@@ -63,17 +63,12 @@ internal sealed class RegistrationCheck(PayloadCodec codec, IScheduler scheduler
             types = [.. _unchecked.OrderBy(MessageTable.NameOf, StringComparer.Ordinal)];
             _unchecked.Clear();
         }
-        var flaws = (
-            from type in types
-            let flaw = codec.FlawOf(type)
-            where flaw is not null
-            select $"{type.Name}, because {flaw}").ToList();
+        var flaws = types.Select(codec.FlawOf).OfType<string>().ToList();
         if (flaws.Count > 0)
             log.Warning(
-                "{Count} registered types cannot be sent: {Reasons}. Change them, name a serializer in "
-                + "akka.actor.serialization-bindings, or mark those that stay on this node with "
+                "{Count} registered types cannot be sent. {Reasons} Mark types that stay on this node with "
                 + "INoSerializationVerificationNeeded",
                 flaws.Count,
-                string.Join("; ", flaws.Take(MaxListed)) + (flaws.Count > MaxListed ? "; and others" : ""));
+                string.Join(' ', flaws.Take(MaxListed)) + (flaws.Count > MaxListed ? " There are more." : ""));
     }
 }

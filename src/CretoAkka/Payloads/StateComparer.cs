@@ -43,7 +43,7 @@ internal sealed class StateComparer
         (IDictionary a, IDictionary b) => HaveEqualEntries(a, b),
         (IEnumerable a, IEnumerable b) => HaveEqualElements(a, b),
         _ when sent.GetType() != read.GetType() => false,
-        _ => (IsOfRuntime(sent.GetType()) && sent.Equals(read)) || HaveEqualFields(sent, read),
+        _ => (MemberTypes.IsOfRuntime(sent.GetType()) && sent.Equals(read)) || HaveEqualFields(sent, read),
     };
 
     private static bool IsSimple(Type type) => type.IsPrimitive || MemberTypes.IsSimple(type);
@@ -68,14 +68,11 @@ internal sealed class StateComparer
             return true;
         // Private fields of a runtime type, such as StringBuilder, hold state and must not be skipped as caches.
         var type = sent.GetType();
-        var different = (IsOfRuntime(type) ? StateFields.AllOf(type) : StateFields.Of(type))
+        var different = (MemberTypes.IsOfRuntime(type) ? StateFields.AllOf(type) : StateFields.Of(type))
             .FirstOrDefault(field => !AreEqual(field.GetValue(sent), field.GetValue(read)));
         _visiting.Remove(sent);
-        if (!IsOfRuntime(type) || _visiting.Count == 0)
+        if (!MemberTypes.IsOfRuntime(type) || _visiting.Count == 0)
             _different ??= different;
         return different is null;
     }
-
-    private static bool IsOfRuntime(Type type) =>
-        type.Assembly.FullName!.StartsWith("System.", StringComparison.Ordinal);
 }

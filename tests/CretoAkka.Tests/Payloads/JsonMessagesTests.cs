@@ -13,7 +13,7 @@ namespace CretoAkka.Tests.Payloads;
 [Trait("Decision", "D18")]
 public sealed class JsonMessagesTests : IDisposable
 {
-    private const string OrTrust = " If no peer lies, you can set creto.session.trusted-peers = on, on all nodes.";
+    private const string Here = "CretoAkka.Tests.Payloads.JsonMessagesTests.";
 
     private readonly ExtendedActorSystem _system = (ExtendedActorSystem)ActorSystem.Create(
         "json",
@@ -76,7 +76,7 @@ public sealed class JsonMessagesTests : IDisposable
 
         Assert.Equal(4711, written!.Serializer);
         Assert.Null(Read(codec, typeof(Bound), """{"Value":1}""", out var refusal));
-        Assert.Equal("only this node has a serializer for this type", refusal);
+        Assert.Equal("only this node has a serializer for this type. Bind it on the sender too", refusal);
     }
 
     [Fact]
@@ -154,37 +154,36 @@ public sealed class JsonMessagesTests : IDisposable
     public void A_member_of_a_derived_type_is_refused_because_a_part_of_it_would_be_lost()
     {
         var codec = Codec();
-        Assert.Equal(
-            "A Ballot cannot be serialized: It has a DerivedVote where the type declares a Vote." + OrTrust,
-            Refusal(codec, new Ballot("a", new DerivedVote(1, 2, 3))));
+        Assert.StartsWith(
+            $"{Here}Ballot cannot be sent, because it has a {Here}DerivedVote where the type declares a {Here}Vote.",
+            Refusal(codec, new Ballot("a", new DerivedVote(1, 2, 3))),
+            StringComparison.Ordinal);
         Assert.Equal(new DerivedVote(1, 2, 3), Pass(codec, new DerivedVote(1, 2, 3)));
     }
 
     public static TheoryData<object, string> Flawed => new()
     {
-        { new Anything(1), "the member 'Body' of Anything is of type object, which allows anything" },
-        { new Addressed(ActorRefs.Nobody), "the member 'From' of Addressed is of type IActorRef, of which no subtype is a known message" },
-        { new Holder(new Unregistered(1)), "the member 'One' of Holder is of type Unregistered, which is neither a simple value nor a known message" },
-        { new Outer(new Anything(1)), "the member 'Body' of Anything is of type object, which allows anything" },
-        { new Numbered([1]), "the member 'All' of Numbered is a set of Int32, whose hash codes a peer can make collide: use a list" },
-        { new Twofold(1), "Twofold does not have exactly one public constructor: mark one with [JsonConstructor]" },
-        { new Converted(1), "Converted is a collection, or has a JSON converter of its own" },
+        { new Anything(1), $"the member 'Body' of {Here}Anything is of type object, which allows anything" },
+        { new Addressed(ActorRefs.Nobody), $"the member 'From' of {Here}Addressed is of type Akka.Actor.IActorRef, of which no subtype is a known message" },
+        { new Holder(new Unregistered(1)), "a registration is missing" },
+        { new Outer(new Anything(1)), $"the member 'Body' of {Here}Anything is of type object, which allows anything" },
+        { new Numbered([1]), $"the member 'All' of {Here}Numbered is a set of int, whose hash codes a peer can make collide" },
+        { new Twofold(1), $"{Here}Twofold does not have exactly one public constructor" },
+        { new Converted(1), $"{Here}Converted is a collection, or has a JSON converter of its own" },
     };
 
     [Theory]
     [MemberData(nameof(Flawed))]
-    public void A_type_that_does_not_qualify_is_refused_with_the_reason(object message, string reason) => Assert.Equal(
-        $"A {message.GetType().Name} needs its own serializer, because {reason}."
-        + " Name one in akka.actor.serialization-bindings." + OrTrust,
-        Refusal(Codec(), message));
+    public void A_type_that_does_not_qualify_is_refused_with_the_reason(object message, string reason) => Assert.StartsWith(
+        $"{Here}{message.GetType().Name} cannot be sent, because {reason}. To send it,", Refusal(Codec(), message), StringComparison.Ordinal);
 
     [Fact]
     public void A_type_that_is_not_in_the_table_is_refused_until_it_is_registered()
     {
         var codec = new PayloadCodec(_system, 100_000);
         Assert.Equal(
-            "This node does not know Unregistered as a message, and has no serializer for it. Add it on both nodes, with"
-            + " RegisterMessage or in creto.session.messages, or name a serializer in akka.actor.serialization-bindings." + OrTrust,
+            $"{Here}Unregistered cannot be sent, because a registration is missing. To send it, call RegisterMessage<{Here}Unregistered>()"
+            + " on all nodes. Or, if no peer lies, set creto.session.trusted-peers = on, on all nodes.",
             Refusal(codec, new Unregistered(1)));
 
         codec.Register(messages => messages.With(typeof(Unregistered)));
@@ -201,11 +200,10 @@ public sealed class JsonMessagesTests : IDisposable
         Assert.Null(Read(codec, typeof(Tree), string.Concat(Enumerable.Repeat("""{"Number":1,"Below":""", 40)), out _));
 
         var many = Enumerable.Range(0, MessageJson.MaxEntries + 1).ToDictionary(i => i, _ => 1);
-        Assert.Equal(
-            "A Entries cannot be serialized: It has a dictionary of more than 1024 entries." + OrTrust, Refusal(codec, new Entries(many)));
+        Assert.Contains("because it has a dictionary of more than 1024 entries.", Refusal(codec, new Entries(many)), StringComparison.Ordinal);
         var json = $"{{\"All\":{{{string.Join(',', many.Keys.Select(key => $"\"{key}\":1"))}}}}}";
         Assert.Null(Read(codec, typeof(Entries), json, out var refusal));
-        Assert.Equal("It has a dictionary of more than 1024 entries.", refusal);
+        Assert.Equal("it has a dictionary of more than 1024 entries", refusal);
         many.Remove(0);
         Assert.Equal(MessageJson.MaxEntries, ((Entries)Pass(codec, new Entries(many))!).All.Count);
     }

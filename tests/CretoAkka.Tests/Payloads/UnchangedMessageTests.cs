@@ -29,15 +29,15 @@ public sealed class UnchangedMessageTests : CodecTest
     [MemberData(nameof(Changed))]
     public void A_message_that_would_arrive_changed_is_refused_with_the_member_and_the_fix(object message, string member, string type) =>
         Assert.Contains(
-            $"The member '{member}' of {type} would arrive changed. To send it, make it a constructor parameter that is stored"
-            + " unchanged, or mark it with [JsonInclude]. If it is a cache, mark it with [JsonIgnore].",
+            $"the member '{member}' of {GetType()}.{type} would arrive changed. To send it, make that member a constructor parameter"
+            + " that is stored unchanged, or mark it with [JsonInclude] (with [JsonIgnore], if it is a cache).",
             Refusal(message),
             StringComparison.Ordinal);
 
     [Fact]
     public void Half_of_a_surrogate_pair_is_refused_and_the_replacement_character_arrives()
     {
-        Assert.Contains("'Operation' of Hashed would arrive changed. A text", Refusal(new Hashed("\ud800")), StringComparison.Ordinal);
+        Assert.Contains("Hashed would arrive changed. To send it, use bytes", Refusal(new Hashed("\ud800")), StringComparison.Ordinal);
         Assert.Equal(new Put("\ufffd"), Pass(new Put("\ufffd")));
     }
 
@@ -112,8 +112,8 @@ public sealed class UnchangedMessageTests : CodecTest
     [Fact]
     public void A_subtype_that_cannot_travel_stops_only_the_messages_that_contain_it()
     {
-        Assert.Contains("which this node does not know as a Command", Refusal(new Log([new Foreign()])), StringComparison.Ordinal);
-        Assert.Contains("'Body' of Loose is of type object", Refusal(new Log([new Loose(1)])), StringComparison.Ordinal);
+        Assert.Contains($"RegisterMessage<{GetType()}.Foreign>()", Refusal(new Log([new Foreign()])), StringComparison.Ordinal);
+        Assert.Contains($"'Body' of {GetType()}.Loose is of type object", Refusal(new Log([new Loose(1)])), StringComparison.Ordinal);
     }
 
     [Theory]

@@ -190,7 +190,7 @@ public sealed class ReplyTests : VirtualNetworkTest
 
         var refused = await Assert.ThrowsAsync<MessageRefusedException>(() => a.Circuits.GetActor(B).Ask(new UriBuilder(), Wait));
 
-        Assert.Contains("does not know UriBuilder", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("System.UriBuilder cannot be sent", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -58,7 +58,7 @@ public sealed class LocalTargetTests : CircuitTestKit
 
         _target.ExpectMsg("told");
         Assert.Equal(
-            "A Kill controls an actor, and is not sent to other nodes.",
+            "Akka.Actor.Kill controls an actor, and is not sent to other nodes.",
             _asker.ExpectMsg<CircuitProtocol.Rejected>().Reason);
     }
 

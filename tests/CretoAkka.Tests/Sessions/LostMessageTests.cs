@@ -19,7 +19,7 @@ public sealed class LostMessageTests : VirtualNetworkTest
         a.Circuits.Send(B, PoisonPill.Instance);
         Network.Settle();
 
-        const string Reason = "A PoisonPill controls an actor, and is not sent to other nodes.";
+        const string Reason = "Akka.Actor.PoisonPill controls an actor, and is not sent to other nodes.";
         Assert.Equal([$"A PoisonPill does not reach b: {Reason}"], a.Warnings);
         Assert.Equal([new MessageRefused(B, PoisonPill.Instance, Reason)], a.EventsOf<MessageRefused>());
         Assert.Equal((PoisonPill.Instance, Reason), Only(dropped));

@@ -84,10 +84,10 @@ public sealed class ReceiptTests : VirtualNetworkTest
         Assert.Equal("The Int32 expired before it was sent: its Expiry is not above zero.",
             Refusal(a, 1, new MessageTraits { Expiry = TimeSpan.Zero }));
         Assert.Equal(
-            "A Byte[] of 20000000 bytes is too large: a message has at most 16777216. Send it in smaller messages, or"
+            "A byte[] of 20000000 bytes is too large: a message has at most 16777216. Send it in smaller messages, or"
             + " raise creto.session.max-message-size on all nodes.",
             Refusal(a, new byte[20_000_000]));
-        Assert.Equal("A PoisonPill controls an actor, and is not sent to other nodes.",
+        Assert.Equal("Akka.Actor.PoisonPill controls an actor, and is not sent to other nodes.",
             Refusal(a, PoisonPill.Instance));
         Assert.Equal(0, a.Circuits.GetMessages(B).Ledger.Accepted);
     }
@@ -109,11 +109,8 @@ public sealed class ReceiptTests : VirtualNetworkTest
     public void A_type_that_no_serializer_is_registered_for_is_refused()
     {
         var (a, _) = Joined();
-        Assert.Equal(
-            "This node does not know Unregistered as a message, and has no serializer for it. Add it on both nodes, with"
-            + " RegisterMessage or in creto.session.messages, or name a serializer in akka.actor.serialization-bindings."
-                + " If no peer lies, you can set creto.session.trusted-peers = on, on all nodes.",
-            Refusal(a, new Unregistered(1)));
+        Assert.Contains(
+            $"call RegisterMessage<{TypeNames.Of(typeof(Unregistered))}>() on all nodes.", Refusal(a, new Unregistered(1)), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -132,7 +129,7 @@ public sealed class ReceiptTests : VirtualNetworkTest
     public void A_serializer_that_throws_is_the_senders_to_know()
     {
         var (a, b) = Joined();
-        Assert.Matches("^A Unwritable cannot be serialized: .+", Refusal(a, new Unwritable()));
+        Assert.Matches(@"\.Unwritable cannot be serialized: .+", Refusal(a, new Unwritable()));
         a.Circuits.Send(B, 1);
         Network.Pass(Ms(100));
         Assert.Equal([1], b.Received.Messages);

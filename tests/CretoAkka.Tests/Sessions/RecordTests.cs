@@ -49,7 +49,7 @@ public sealed class RecordTests : VirtualNetworkTest
         Network.Pass(Ms(500));
 
         var reason = Assert.IsType<Rejected>(Assert.Single(receipts.Messages)).Reason;
-        Assert.StartsWith("This node does not know Vote as a message", reason, StringComparison.Ordinal);
+        Assert.StartsWith($"{TypeNames.Of(typeof(Vote))} cannot be sent, because a registration is missing", reason, StringComparison.Ordinal);
         Assert.Equal([$"A Vote does not reach b: {reason}"], a.Warnings);
         Assert.Empty(b.Received.Messages);
     }

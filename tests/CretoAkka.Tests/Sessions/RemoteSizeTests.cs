@@ -39,7 +39,7 @@ public sealed class RemoteSizeTests : RemoteNetworkTest
             a.Circuits.Supervisor.Tell(
                 new Send(nameB, new byte[Largest + 1], new() { Class = of }, Receipt: true), TestActor);
             Assert.Equal(
-                "A Byte[] of 16777217 bytes is too large: a message has at most 16777216. Send it in smaller messages,"
+                "A byte[] of 16777217 bytes is too large: a message has at most 16777216. Send it in smaller messages,"
                 + " or raise creto.session.max-message-size on all nodes.",
                 ExpectMsg<Rejected>(TimeSpan.FromSeconds(10)).Reason);
         }

@@ -1,0 +1,77 @@
+using System.Collections;
+using Akka.Serialization;
+using Akka.Util;
+using Newtonsoft.Json.Serialization;
+
+namespace CretoAkka.Payloads;
+
+/// <summary>
+/// Judges by its declaration whether Akka's default serializer can write a type and read it back. When in doubt, the
+/// answer is no.
+/// </summary>
+/// <remarks>
+/// Trying it with the message would be exact, but unsafe: that serializer waits for tasks, runs endless sequences, and
+/// creates any type that a dictionary from a peer names.
+/// </remarks>
+internal sealed class AkkaJsonRules
+{
+    // A generic type can have a member of an ever larger type.
+    private const int MaxTypes = 256;
+
+    private readonly IContractResolver _contracts;
+    private readonly HashSet<Type> _seen = [];
+
+    private AkkaJsonRules(IContractResolver contracts) => _contracts = contracts;
+
+    /// <summary>Returns whether a serializer can carry a type. Other serializers are taken at their word.</summary>
+    public static bool CanCarry(Serializer serializer, Type type)
+    {
+        if (serializer is not NewtonSoftJsonSerializer json)
+            return true;
+        var contracts = json.Settings.ContractResolver ?? new DefaultContractResolver();
+        try
+        {
+            // A message that is written as one text or number arrives as a string or a long.
+            return contracts.ResolveContract(type) is not (JsonPrimitiveContract or JsonStringContract)
+                && new AkkaJsonRules(contracts).CanCarry(type);
+        }
+        catch (Newtonsoft.Json.JsonException)
+        {
+            return false;
+        }
+    }
+
+    private bool CanCarry(Type? type)
+    {
+        if (type is null || type == typeof(object) || type.IsAssignableTo(typeof(ISurrogated)) || !_seen.Add(type))
+            return true;
+        return _seen.Count <= MaxTypes && _contracts.ResolveContract(type) switch
+        {
+            JsonArrayContract list => CanCreateCollection(type) && CanCarry(list.CollectionItemType),
+            JsonDictionaryContract map => CanCreateCollection(type)
+                && _contracts.ResolveContract(map.DictionaryKeyType ?? typeof(object)) is JsonPrimitiveContract
+                && CanCarry(map.DictionaryValueType),
+            JsonISerializableContract serializable => serializable.ISerializableCreator is not null,
+            JsonObjectContract => CanCarryObject(Nullable.GetUnderlyingType(type) ?? type),
+            _ => true,
+        };
+    }
+
+    private bool CanCarryObject(Type type)
+    {
+        if (MemberTypes.IsOfRuntime(type) && !type.IsInterface && !MemberTypes.IsTuple(type))
+            return MemberTypes.IsSimple(type);
+        if (type.IsAbstract)
+            return true;
+        var contract = (JsonObjectContract)_contracts.ResolveContract(type);
+        var parameters = contract.CreatorParameters;
+        return (contract.DefaultCreator is not null || contract.OverrideCreator is not null || parameters.Count > 0)
+            && parameters.All(one => contract.Properties.GetClosestMatchProperty(one.PropertyName!) is not null)
+            && contract.Properties.All(member => member.Ignored || !member.Readable || CanCarry(member.PropertyType));
+    }
+
+    private static bool CanCreateCollection(Type type) => type.IsArray
+        || type.IsInterface
+        || MemberTypes.IsValue(type)
+        || (type.IsAssignableTo(typeof(ICollection)) && type.GetConstructor(Type.EmptyTypes) is not null);
+}

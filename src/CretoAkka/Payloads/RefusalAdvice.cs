@@ -1,0 +1,97 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using Akka.Actor;
+
+namespace CretoAkka.Payloads;
+
+/// <summary>
+/// Explains why a message is refused, with only the advice that works for it. To be sure that registering helps, it
+/// writes the message with a copy of the table in which the missing types are registered. Thread-safe.
+/// </summary>
+internal sealed class RefusalAdvice(MessageFormats formats, bool trustsPeers)
+{
+    // For each table, the copy that each refused type needs. Creating a copy takes milliseconds.
+    private readonly ConditionalWeakTable<MessageJson, ConcurrentDictionary<Type, Trial>> _trials = [];
+
+    /// <summary>Returns the sentences for a message that could not be written.</summary>
+    public string Explain(object payload)
+    {
+        var message = CompilerLists.Replace(NestedMessage.ContentOf(payload) ?? payload);
+        var type = message.GetType();
+        if (!MessageTable.Travels(type))
+        {
+            var marker = message is IPossiblyHarmful
+                ? nameof(IPossiblyHarmful)
+                : nameof(INoSerializationVerificationNeeded);
+            return $"{TypeNames.Of(type)} stays on its node: it is an {marker}.";
+        }
+        return Explain(type, ObstaclesOf(type, message)) ?? $"{TypeNames.Of(type)} cannot be serialized.";
+    }
+
+    /// <summary>Returns the sentences for a type of which no message can be written, or null for any other.</summary>
+    public string? ExplainType(Type type) => Explain(type, ObstaclesOf(type, message: null));
+
+    private string? Explain(Type type, Obstacles obstacles)
+    {
+        if (obstacles.IsEmpty)
+            return null;
+        var reason = obstacles.Flaws.IsEmpty ? "a registration is missing" : obstacles.Reasons;
+        var text = $"{TypeNames.Of(type)} cannot be sent, because {reason}. To send it, {RemedyFor(obstacles)}.";
+        return !trustsPeers && !obstacles.Flaws.Exists(flaw => flaw.DefeatsAkka) && CanAkkaCarry(type)
+            ? $"{text} Or, if no peer lies, set {PayloadCodec.TrustKey} = on, on all nodes."
+            : text;
+    }
+
+    private static string RemedyFor(Obstacles obstacles)
+    {
+        if (obstacles.Flaws.Exists(flaw => flaw.Fix is null))
+            return "name a serializer for it in akka.actor.serialization-bindings on all nodes";
+        var steps = obstacles.Flaws.Select(flaw => flaw.Fix!).Distinct(StringComparer.Ordinal);
+        if (!obstacles.Unregistered.IsEmpty)
+            steps = steps.Append($"call {obstacles.Registrations} on all nodes");
+        return string.Join(", and ", steps);
+    }
+
+    private bool CanAkkaCarry(Type type) =>
+        formats.Serializers.PeekAkkaSerializerOf(type) is { } serializer && AkkaJsonRules.CanCarry(serializer, type);
+
+    // Each round registers at least one more type, until the message is written or has a flaw.
+    private Obstacles ObstaclesOf(Type type, object? message)
+    {
+        var json = formats.Json;
+        var trials = _trials.GetOrCreateValue(json);
+        var trial = trials.GetValueOrDefault(type) ?? new(json, Obstacles.None);
+        while (true)
+        {
+            var found = TryWrite(trial.Json, type, message);
+            if (found.IsEmpty || !found.Flaws.IsEmpty)
+                return trial.Added.With(found);
+            var table = trial.Json.Table.With(found.Unregistered);
+            if (found.Unregistered.Find(added => !table.Contains(added)) is { } hidden)
+                return found.With(new Flaw($"a known type of another assembly is also named {TypeNames.Of(hidden)}"));
+            trials[type] = trial = new(new(table), trial.Added.With(found));
+        }
+    }
+
+    private static Obstacles TryWrite(MessageJson json, Type type, object? message)
+    {
+        var shape = json.Inspect(type);
+        try
+        {
+            if (shape.Obstacles.IsEmpty && message is not null)
+                MessageJson.Write(message, shape);
+            return shape.Obstacles;
+        }
+        catch (ObstacleException e)
+        {
+            return e.Obstacles;
+        }
+        catch (JsonException e)
+        {
+            return Obstacles.None.With(new Flaw($"System.Text.Json refuses it: {e.Message.TrimEnd('.')}"));
+        }
+    }
+
+    private sealed record Trial(MessageJson Json, Obstacles Added);
+}

@@ -1,0 +1,253 @@
+using System.Collections.Immutable;
+using System.Text.Json.Serialization;
+using Akka.Actor;
+using Akka.Serialization;
+using CretoAkka.Payloads;
+
+namespace CretoAkka.Tests.Payloads;
+
+/// <summary>Follows each piece of advice in a refusal, and sends the message again.</summary>
+[Trait("Decision", "D18")]
+public sealed class AdviceTests() : CodecTest("""
+    akka.actor.provider = remote
+    akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
+    """)
+{
+    private const string TrustAdvice = "set creto.session.trusted-peers = on";
+    private const string SerializerAdvice = "name a serializer for it in akka.actor.serialization-bindings";
+
+    private static readonly Dictionary<string, Case> Cases = new(StringComparer.Ordinal)
+    {
+        ["a class"] = new(_ => new Entry(1), [typeof(Entry)], Trust: true),
+        ["members of members"] = new(_ => new Append(new([new(1)])), [typeof(Append), typeof(Batch), typeof(Entry)], Trust: true),
+        ["a known record with an unknown member"] = new(_ => new KnownHolder(new(1)), [typeof(Entry)], Trust: true),
+        ["a generic record"] = new(_ => new Box<Entry>(new(1)), [typeof(Box<Entry>), typeof(Entry)], Trust: true),
+        ["an abstract member"] = new(_ => new Log([]), [typeof(Log), typeof(Put), typeof(Entry), typeof(Delete)], Trust: true),
+        ["unknown subtypes"] = new(_ => new IVote[] { new No(), new Maybe() }, [typeof(No), typeof(Maybe)], Trust: true),
+        ["a list"] = new(_ => ImmutableArray.Create(new Entry(1)), [typeof(Entry)], Trust: true),
+        ["a deep list"] = new(_ => Array.Empty<int[][][][]>(), [typeof(int[][][][][])], Trust: true),
+        ["a dictionary"] = new(_ => new Dictionary<int, Entry>(), [typeof(Entry), typeof(Dictionary<int, Entry>)], Trust: true),
+        ["a tuple"] = new(_ => (1, "a"), [typeof((int, string))], Trust: true),
+        ["an enum of .NET"] = new(_ => DayOfWeek.Monday, [typeof(DayOfWeek)]),
+        ["a success"] = new(_ => new Status.Success(new Entry(1)), [typeof(Entry)], Trust: true),
+        ["an actor reference"] = new(actor => new Subscribe(actor), [], Trust: true, Serializer: true),
+        ["an actor reference in a member"] = new(actor => new Box<Subscribe>(new(actor)), [], Trust: true, Serializer: true),
+        ["a list of actor references"] = new(actor => new List<IActorRef> { actor }, [], Trust: true, Serializer: true),
+        ["an object member"] = new(_ => new Box<object>("a"), [], Trust: true, Serializer: true),
+        ["a subtype with an object member"] = new(_ => new IVote[] { new Loose(1) }, [], Trust: true, Serializer: true),
+        ["a member of .NET"] = new(_ => new Box<Uri>(new("urn:a")), [], Trust: true, Serializer: true),
+        ["a large dictionary"] = new(_ => Enumerable.Range(0, 2000).ToDictionary(i => i), [], Trust: true, Serializer: true),
+        ["a type of .NET"] = new(_ => new Uri("urn:a"), [], Serializer: true),
+        ["a delegate"] = new(_ => new Box<Action>(() => { }), [], Serializer: true),
+        ["a task"] = new(_ => new Box<Task<int>>(new TaskCompletionSource<int>().Task), [], Serializer: true),
+        ["keys that are objects"] = new(_ => new Dictionary<Yes, int> { [new()] = 1 }, [], Serializer: true),
+        ["a hidden parameter"] = new(_ => new Hidden(1), [], Serializer: true),
+        ["an endless generic type"] = new(_ => new Growing<int>(), [], Serializer: true),
+        ["a query"] = new(_ => Enumerable.Range(0, 2).Select(i => new Entry(i)), [typeof(Entry)]) { Fix = ("use an array", new Entry[] { new(0) }) },
+        ["a set"] = new(_ => new HashSet<Entry>(), [typeof(Entry)], Trust: true) { Fix = ("use an array", Array.Empty<Entry>()) },
+        ["two constructors"] = new(_ => new Twofold(1), [typeof(Twofold)]) { Fix = ("[JsonConstructor]", new Marked(1)) },
+        ["a singleton"] = new(_ => Tick.Instance, [typeof(Tick)], Trust: true) { Fix = ("[JsonConstructor]", MarkedTick.Instance) },
+        ["lost state"] = new(_ => new Stamped(), [typeof(Stamped)]) { Fix = ("[JsonInclude]", new Included()) },
+        ["a broken text"] = new(_ => new List<string> { "\ud800" }, []) { Fix = ("use bytes", new List<byte[]> { new byte[2] }) },
+        ["a local message"] = new(_ => new Local(), []),
+    };
+
+    public static TheoryData<string> Names => [.. Cases.Keys];
+
+    // The last three stand for types that the user has changed as advised.
+    protected override IEnumerable<Type> Known => [typeof(KnownHolder), typeof(Yes), typeof(Marked), typeof(MarkedTick), typeof(Included)];
+
+    [Theory]
+    [MemberData(nameof(Names))]
+    public void A_refusal_gives_all_the_advice_at_once_and_each_piece_works(string name)
+    {
+        var expected = Cases[name];
+        var message = expected.Make(Node.ActorOf(Props.Empty));
+        var type = NestedMessage.ContentOf(message)!.GetType();
+
+        var refusal = Refusal(message);
+
+        Assert.StartsWith(TypeNames.Of(type) + " ", refusal, StringComparison.Ordinal);
+        Assert.Equal(expected.Register.Select(TypeNames.Of), refusal.Split("RegisterMessage<").Skip(1).Select(call => call.Split(">()")[0]));
+        Assert.Equal((expected.Trust, expected.Serializer), (Has(refusal, TrustAdvice), Has(refusal, SerializerAdvice)));
+        Assert.True(Has(refusal, expected.Fix?.Advice ?? ""), refusal);
+        if (expected.Register.Length > 0 || expected.Fix is not null)
+            AssertArrives(new(Node, 100_000, MessageTable.Empty.With([.. Known, .. expected.Register])), expected.Fix?.Message ?? message);
+        if (expected.Trust)
+            AssertArrives(new(Node, 100_000, MessageTable.Empty.With(Known), trustsPeers: true), message);
+        if (expected.Serializer)
+            AssertArrivesWithSerializer(message);
+    }
+
+    [Fact]
+    public void Trust_is_not_advised_where_akka_writes_only_bound_types()
+    {
+        using var strict = ActorSystem.Create(
+            "strict", "akka { loglevel = OFF, stdout-loglevel = OFF, actor.serialization-settings.allow-unregistered-types = off }");
+
+        new PayloadCodec((ExtendedActorSystem)strict, 1000).TryWrite(new Box<object>(1), isPlain: false, out _, out var refusal);
+
+        Assert.Equal((false, true), (Has(refusal!, TrustAdvice), Has(refusal!, SerializerAdvice)));
+    }
+
+    [Fact]
+    public void Trust_carries_a_collection_expression_for_which_it_is_advised()
+    {
+        IReadOnlyList<IActorRef> actors = [Node.ActorOf(Props.Empty), Node.ActorOf(Props.Empty)];
+        var trusting = new PayloadCodec(Node, 10_000, trustsPeers: true);
+
+        Assert.Contains(TrustAdvice, Refusal(actors), StringComparison.Ordinal);
+        Assert.Equal(actors, trusting.Read(Write(trusting, actors)));
+        Assert.Equal(actors, NestedMessage.ContentOf(trusting.Read(Write(trusting, new Status.Success(actors)))));
+    }
+
+    [Fact]
+    public void Advice_registers_nothing_by_itself()
+    {
+        Assert.Equal(Refusal(new Entry(1)), Refusal(new Entry(1)));
+        Assert.Null(Read<Entry>("""{"Term":1}""", out _));
+    }
+
+    [Fact]
+    public void A_receiver_names_all_the_member_types_that_it_lacks()
+    {
+        var written = Write(new(Node, 1000, MessageTable.Empty.With(typeof(Append), typeof(Batch), typeof(Entry))), new Append(new([])));
+        var receiver = new PayloadCodec(Node, 1000, MessageTable.Empty.With(typeof(Append)));
+
+        Assert.Null(receiver.Read(written, out var refusal));
+        Assert.Equal($"this node must call RegisterMessage<{TypeNames.Of(typeof(Batch))}>() and RegisterMessage<{TypeNames.Of(typeof(Entry))}>()", refusal);
+        receiver.Register(table => table.With(typeof(Batch), typeof(Entry)));
+        Assert.IsType<Append>(receiver.Read(written));
+    }
+
+    [Fact]
+    public void A_receiver_without_the_serializer_does_not_blame_the_lack_of_trust()
+    {
+        Assert.Null(Codec.Read(new(1, 4711, "", default), out var refusal));
+        Assert.Equal("this node has no serializer 4711. List and bind it as the sender does", refusal);
+    }
+
+    private static bool Has(string text, string part) => text.Contains(part, StringComparison.Ordinal);
+
+    private static void AssertArrives(PayloadCodec codec, object message) =>
+        Assert.IsType(message.GetType(), codec.Read(Write(codec, message), out var refusal) ?? throw new InvalidOperationException(refusal));
+
+    private void AssertArrivesWithSerializer(object message)
+    {
+        var serializer = new Constant(Node, message);
+        Node.Serialization.AddSerializer("mine", serializer);
+        Node.Serialization.AddSerializationMap(message.GetType(), serializer);
+        AssertArrives(new(Node, 1000), message);
+    }
+
+    private sealed record Case(Func<IActorRef, object> Make, Type[] Register, bool Trust = false, bool Serializer = false)
+    {
+        public (string Advice, object Message)? Fix { get; init; }
+    }
+
+    private sealed class Constant(ExtendedActorSystem system, object message) : SerializerWithStringManifest(system)
+    {
+        public override int Identifier => 4711;
+
+        public override string Manifest(object o) => "m";
+
+        public override byte[] ToBinary(object obj) => [];
+
+        public override object FromBinary(byte[] bytes, string manifest) => message;
+    }
+
+    private sealed class Entry(int term)
+    {
+        public int Term { get; } = term;
+    }
+
+    private sealed record Batch(List<Entry> Entries);
+
+    private sealed record Append(Batch Batch);
+
+    private sealed record KnownHolder(Entry Entry);
+
+    private sealed record Box<T>(T Value);
+
+    private sealed record Log(Command[] Commands);
+
+    private abstract record Command;
+
+    private sealed record Put(Entry Entry) : Command;
+
+    private sealed record Delete : Command;
+
+    private sealed record Run(object Anything) : Command;
+
+    private interface IVote;
+
+    private sealed record Yes : IVote;
+
+    private sealed record No : IVote;
+
+    private sealed record Maybe : IVote;
+
+    private sealed record Loose(object Anything) : IVote;
+
+    private sealed class Subscribe(IActorRef subscriber)
+    {
+        public IActorRef Subscriber { get; } = subscriber;
+    }
+
+    private sealed class Hidden(int secret)
+    {
+        public int Reveal() => secret;
+    }
+
+    private sealed class Growing<T>
+    {
+        public Growing<List<T>>? Next { get; set; }
+    }
+
+    private sealed record Twofold(int A, int B)
+    {
+        public Twofold(int a) : this(a, 0)
+        {
+        }
+    }
+
+    [method: JsonConstructor]
+    private sealed record Marked(int A, int B)
+    {
+        public Marked(int a) : this(a, 0)
+        {
+        }
+    }
+
+    private sealed class Tick
+    {
+        public static readonly Tick Instance = new();
+
+        private Tick()
+        {
+        }
+    }
+
+    private sealed class MarkedTick
+    {
+        public static readonly MarkedTick Instance = new();
+
+        [JsonConstructor]
+        private MarkedTick()
+        {
+        }
+    }
+
+    private sealed record Stamped
+    {
+        public Guid Id { get; } = Guid.NewGuid();
+    }
+
+    private sealed record Included
+    {
+        [JsonInclude]
+        public Guid Id { get; } = Guid.NewGuid();
+    }
+
+    private sealed record Local : INoSerializationVerificationNeeded;
+}
