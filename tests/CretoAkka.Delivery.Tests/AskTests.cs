@@ -134,6 +134,66 @@ public sealed class AskTests : TwoNodes
         Assert.Equal([false, false], routee.Asks.Select(ask => ask.IsCompleted));
     }
 
+    [Theory]
+    [InlineData("unsendable", "System.UriBuilder cannot be sent")]
+    [InlineData("unknown to the asker", "does not know")]
+    [InlineData("too large for the asker", "max-message-size")]
+    [InlineData("without traits", "The function for the traits")]
+    public async Task An_Ask_fails_at_once_with_the_reason_if_its_reply_is_refused(string kind, string reason)
+    {
+        Network.Start("a", hocon: "creto.session.max-message-size = 200KiB");
+        Network.Start("b").Circuits.RegisterMessage<Answer>();
+        B.Circuits.DeclareTraits<int>(_ => throw new InvalidOperationException());
+        Network.Introduce();
+        var ask = Peer.Ask("question", Patience);
+        Network.PassUntil(() => B.Received.Senders.Count == 1, Patience);
+
+        B.Received.Senders[0].Tell(
+            kind switch
+            {
+                "unsendable" => new UriBuilder(),
+                "unknown to the asker" => new Answer(7),
+                "too large for the asker" => Block(300_000),
+                _ => 7,
+            },
+            B.Replica);
+        Network.PassUntil(() => ask.IsCompleted, Seconds(1));
+
+        var refused = Assert.IsType<ReplyRefusedException>(await Assert.ThrowsAnyAsync<AskTimeoutException>(() => ask));
+        Assert.Equal("b", refused.Peer);
+        Assert.Contains(reason, refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_refusal_of_a_reply_returns_by_way_of_the_node_that_forwarded_the_Ask()
+    {
+        Network.Start("a");
+        Network.Start("b", replica: node => Forwarder.To(node.Circuits.GetActor("c")));
+        Network.Start("c", replica: _ => Act.On((_, context) => context.Sender.Tell(new UriBuilder())));
+        Network.Introduce();
+
+        var ask = Peer.Ask("question", Patience);
+        Network.PassUntil(() => ask.IsCompleted, Patience);
+
+        Assert.Contains("UriBuilder", (await Assert.ThrowsAsync<ReplyRefusedException>(() => ask)).Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_timeout_or_a_refusal_that_a_peer_pipes_back_is_a_timeout_of_the_Ask(bool isRefusal)
+    {
+        Start();
+        var ask = Peer.Ask("question", Patience);
+        Network.PassUntil(() => B.Received.Senders.Count == 1, Patience);
+
+        Exception cause = isRefusal ? new MessageRefusedException("c", "No luck.") : new AskTimeoutException("No luck.");
+        B.Received.Senders[0].Tell(new Status.Failure(cause), B.Replica);
+        Network.PassUntil(() => ask.IsCompleted, Seconds(1));
+
+        Assert.EndsWith("No luck.", (await Assert.ThrowsAsync<AskTimeoutException>(() => ask)).Message, StringComparison.Ordinal);
+    }
+
     private static Props ForwardAndAnswer(IActorRef follower) => Act.On((message, context) =>
     {
         follower.Forward(message);
@@ -146,6 +206,8 @@ public sealed class AskTests : TwoNodes
         var message = new string('w', 100);
         return (new(message), Peer.Ask(message, Patience));
     }
+
+    internal sealed record Answer(int Number);
 
     // Keeps the result of each Ask from its router, so that a failure cannot end the process of the tests.
     private sealed class WatchedRoutee(IActorRef actor) : ActorRefRoutee(actor)

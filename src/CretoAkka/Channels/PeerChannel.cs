@@ -113,8 +113,8 @@ internal sealed class PeerChannel
         ScheduleFlush();
         var receipt = Queue.Add(message, traits, receiptTo, _targets?.Last);
         SendLargeBurst();
-        if (receipt is Rejected { Reason: var reason } && message.Route is { IsDirectAsk: true, Origin: { } ask })
-            ask.Tell(new Status.Failure(new MessageRefusedException(message.Peer, reason)), ActorRefs.NoSender);
+        if (receipt is Rejected { Reason: var reason })
+            AskFailures.OnRefused(_gate.Peer, message.Payload, message.Route, reason);
         return receipt;
     }
 

@@ -3,6 +3,7 @@ using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
+using CretoAkka.Senders;
 using static System.FormattableString;
 using static CretoAkka.Circuits.CircuitProtocol;
 
@@ -156,7 +157,7 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
     public void Undelivered(Outgoing message, DeliveryStatus status, int? version, string target)
     {
         _undelivered = message;
-        Refuse(message.Message, status switch
+        var refusal = Refuse(message.Message, status switch
         {
             DeliveryStatus.Unconfirmed =>
                 $"The target on {Peer} got it, but did not confirm it within creto.circuit-breaker.timeout."
@@ -171,6 +172,8 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
                 + " another assembly has it, RegisterMessage or creto.session.messages. Its log says more.",
             _ => $"{Peer} cannot read it: it needs the same type and the same serializer. Its log says more.",
         });
+        if (message is RoutedMessage { Route: { AnswersAsk: true } route })
+            AskFailures.OnRefused(gate.Peer, message.Message, route, refusal.Reason);
     }
 
     /// <summary>Returns the explanation for a reply that arrived at this node after its recipient had ended.</summary>

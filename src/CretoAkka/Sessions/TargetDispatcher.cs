@@ -43,6 +43,11 @@ internal sealed class TargetDispatcher(
             return Dispatched.Elsewhere;
         if (to != 0)
             return Reply(message, sender, to);
+        if (message is RefusedReply)
+        {
+            ReportUnreadable(opened.Manifest, "it answers no Ask");
+            return Dispatched.Unreadable;
+        }
         var told = delivery is { } number ? new CircuitProtocol.Delivery(gate.Peer.Id, message, number) : message;
         target!.Tell(told, sender);
         return Dispatched.ToTarget;
@@ -100,7 +105,7 @@ internal sealed class TargetDispatcher(
     private Dispatched Reply(object message, IActorRef sender, ulong token)
     {
         if (senders()?.ResolveRecipient(token) is { } recipient)
-            recipient.Tell(message, sender);
+            recipient.Tell(AskFailures.Translate(message, recipient, gate.Peer.Id), sender);
         else
             node.MessageLog.Drop(message, DropReporter.RecipientEnded(gate.Peer.Id), gate.Peer.Actor);
         return Dispatched.Elsewhere;

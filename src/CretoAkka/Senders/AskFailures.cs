@@ -1,0 +1,54 @@
+using Akka.Actor;
+using CretoAkka.Gates;
+using CretoAkka.Payloads;
+using static CretoAkka.Circuits.CircuitProtocol;
+
+namespace CretoAkka.Senders;
+
+/// <summary>Fails an <c>Ask</c> whose request or reply was refused, so that it need not wait for its timeout.</summary>
+/// <remarks>
+/// Akka's tail-chopping router ends the process if an <c>Ask</c> fails with anything but a timeout or a cancellation.
+/// So only a direct <c>Ask</c> may get another exception from this library.
+/// </remarks>
+internal static class AskFailures
+{
+    // The exceptions with which an Ask on a peer can end where Akka.Remote would have given a timeout.
+    private static readonly string[] Timeouts =
+    [
+        nameof(AskTimeoutException), nameof(TaskCanceledException), nameof(ReplyRefusedException),
+        nameof(CircuitOpenException), nameof(MessageRefusedException),
+    ];
+
+    /// <summary>Fails the <c>Ask</c> that has sent a refused message, or that the message answers.</summary>
+    public static void OnRefused(Peer peer, object payload, Route? route, string reason)
+    {
+        if (route is { IsDirectAsk: true, Origin: { } ask })
+            ask.Tell(new Status.Failure(new MessageRefusedException(peer.Id, reason)), ActorRefs.NoSender);
+        if (route is { AnswersAsk: true } && payload is not RefusedReply)
+        {
+            var notice = new Send(peer.Id, new RefusedReply(reason), MessageTraits.Default);
+            peer.Actor.Tell(notice with { Route = Route.Of(null, route.To, answersAsk: true) }, ActorRefs.NoSender);
+        }
+    }
+
+    /// <summary>Returns what the recipient gets for a reply of a peer.</summary>
+    /// <remarks>
+    /// A peer's actor may pipe the failure of its own <c>Ask</c> to the sender. That failure travels as text, and a
+    /// timeout must become a timeout again.
+    /// </remarks>
+    public static object Translate(object reply, IActorRef recipient, PeerId peer) => reply switch
+    {
+        _ when recipient is PeerRef => reply, // The request was forwarded, and the reply travels on.
+        RefusedReply refused => Failure(new(peer, Printable.Line(refused.Reason)), recipient),
+        Status.Failure { Cause: PeerFailureException { Message: var text } }
+            when Route.IsAsk(recipient) && IsTimeout(text) => new Status.Failure(new AskTimeoutException(text)),
+        _ => reply,
+    };
+
+    // Another node may not run this library, and could then not read its exception.
+    private static Status.Failure Failure(ReplyRefusedException refused, IActorRef recipient) =>
+        new(recipient.Path.Address.HasGlobalScope ? new AskTimeoutException(refused.Message) : refused);
+
+    private static bool IsTimeout(string text) =>
+        Array.Exists(Timeouts, name => text.StartsWith($"{name}: ", StringComparison.Ordinal));
+}
