@@ -74,6 +74,9 @@ internal sealed class PayloadCodec(
             ? null
             : Advice.ExplainType(type);
 
+    /// <summary>Returns whether a message is a simple value, a list or another type that is no record.</summary>
+    public bool IsValue(object payload) => _formats.Of(payload.GetType()).IsValue;
+
     /// <summary>Writes a message, or returns the reason why it cannot be sent.</summary>
     /// <param name="payload">The message.</param>
     /// <param name="isPlain">

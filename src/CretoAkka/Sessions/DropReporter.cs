@@ -59,14 +59,14 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
 
     /// <summary>Returns the explanation for a message that has expired before it could be queued.</summary>
     public static string AlreadyExpired(object payload) =>
-        $"The {payload.GetType().Name} expired before it was sent: its Expiry is not above zero.";
+        $"The {NameOf(payload)} expired before it was sent: its Expiry is not above zero.";
 
     /// <summary>Returns the explanation for a message that does not fit into the empty queue.</summary>
     public string TooLarge(object payload, int bytes)
     {
         var limits = node.Settings.Fallback;
         var key = limits.QueueBytes < limits.MaxQueueBytes ? "max-total-bytes" : "max-queue-bytes";
-        return Invariant($"A {payload.GetType().Name} of {bytes} bytes is larger than the peer's queue, which has")
+        return Invariant($"A {NameOf(payload)} of {bytes} bytes is larger than the peer's queue, which has")
             + Invariant($" {limits.QueueBytes}: raise creto.circuit-breaker.fallback.{key}.");
     }
 
@@ -167,6 +167,9 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
             _ when TooNewFor(version, message) is { } tooNew => tooNew,
             DeliveryStatus.NoTarget when version == 1 => $"{Peer} has no actor at {target}, or cannot read it.",
             DeliveryStatus.NoTarget => $"{Peer} has no actor at {target}.",
+            _ when message.Serializer == PayloadCodec.JsonMessage && node.Codec.IsValue(message.Message) =>
+                $"{Peer} cannot read a {NameOf(message.Message)}. It needs the same type, and a later version of"
+                + " CretoAkka than 1.0.0. Its log says more.",
             _ when message.Serializer == PayloadCodec.JsonMessage =>
                 $"{Peer} does not know {message.Manifest} with these members. It needs the same type, and if"
                 + " another assembly has it, RegisterMessage or creto.session.messages. Its log says more.",
@@ -188,4 +191,6 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
                 + " dropped."
             : "It has no room for more unfinished or unconfirmed messages (creto.circuit-breaker.fallback"
                 + ".max-total-bytes there).");
+
+    private static string NameOf(object payload) => TypeNames.Of(payload.GetType());
 }

@@ -21,6 +21,7 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
     private const int MaxPeers = 1000;
     private const int MaxKinds = 32;
     private const int MaxQuoteLength = 200;
+    private const int MaxReasonLength = 1000;
 
     /// <summary>
     /// The maximum number of <see cref="Dropped"/> events per second. Further events are suppressed, and the next
@@ -179,7 +180,8 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
     {
         var name = Quote(message);
         if (ShouldLog(_unread, peer.Value, name, "", out _))
-            _log.Warning("A message of {Peer} is not read, {Message}: {Reason}", peer, name, Quote(reason));
+            _log.Warning(
+                "A message of {Peer} is not read, {Message}: {Reason}", peer, name, Quote(reason, MaxReasonLength));
     }
 
     /// <summary>Reports that a connection provided by the application has thrown an exception.</summary>
@@ -254,8 +256,8 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
         }
     }
 
-    private static string Quote(string text) =>
-        Printable.Line(text.Length > MaxQuoteLength ? text[..MaxQuoteLength] : text);
+    private static string Quote(string text, int maxLength = MaxQuoteLength) =>
+        Printable.Line(text.Length > maxLength ? text[..maxLength] : text);
 
     private sealed class LogThrottle
     {

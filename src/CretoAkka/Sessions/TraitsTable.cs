@@ -42,7 +42,7 @@ internal sealed class TraitsTable
         catch (Exception e) when (e is not OutOfMemoryException)
         {
             traits = MessageTraits.Default;
-            flaw = $"The function for the traits of a {payload.GetType().Name} failed: {e.Message}";
+            flaw = $"The function for the traits of a {TypeNames.Of(payload.GetType())} failed: {e.Message}";
             return false;
         }
     }

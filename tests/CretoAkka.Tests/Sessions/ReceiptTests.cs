@@ -81,7 +81,7 @@ public sealed class ReceiptTests : VirtualNetworkTest
             "Peer 'calls' has no address, so it cannot get messages. Add one with AddPeer(peer, address) or in"
             + " creto.circuit-breaker.peers.",
             Refusal(a, 1, peer: "calls"));
-        Assert.Equal("The Int32 expired before it was sent: its Expiry is not above zero.",
+        Assert.Equal("The int expired before it was sent: its Expiry is not above zero.",
             Refusal(a, 1, new MessageTraits { Expiry = TimeSpan.Zero }));
         Assert.Equal(
             "A byte[] of 20000000 bytes is too large: a message has at most 16777216. Send it in smaller messages, or"
@@ -99,7 +99,7 @@ public sealed class ReceiptTests : VirtualNetworkTest
         var (a, _) = Joined(settings: settings with { Fallback = settings.Fallback with { MaxQueueBytes = 1000 } });
         // The envelope that names the sender takes 40 bytes.
         Assert.Equal(
-            "A Byte[] of 1540 bytes is larger than the peer's queue, which has 1000: raise"
+            "A byte[] of 1540 bytes is larger than the peer's queue, which has 1000: raise"
             + " creto.circuit-breaker.fallback.max-queue-bytes.",
             Refusal(a, new byte[1500]));
         Assert.Equal(new Sent(B), Receipt(a, new byte[500]));
