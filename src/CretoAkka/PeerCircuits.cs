@@ -102,6 +102,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
                 Supervisor, PrimaryWatch.Props(_peers.Find, _budget, clock, _node), "primary")));
         _checks = ActorCreation.Create(Supervisor, HealthCheckActor.Props(_peers, _calls), "checks");
         InboundEntryPoint.Open(system, _peers, _node, Supervisor);
+        PathEntryPoint.Open(system, _peers, _node, name);
         Schedule(system, meter);
         if (setup.Time == TimeProvider.System) // A virtual clock may stand still, so that the flush never times out.
             ShutdownFlush.Register(system, Supervisor, settings.Session.FlushTimeout, _log);
@@ -189,6 +190,10 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
     /// The commands of <see cref="CircuitProtocol"/> and Akka's control messages go to the actor of the circuit
     /// instead. That actor is an Akka FSM, so local actors can follow its state with
     /// <c>SubscribeTransitionCallBack</c>.
+    /// </para>
+    /// <para>
+    /// A message to the path of the reference is sent too, unless this node has keys, Akka's untrusted mode or the
+    /// <see cref="RemoteFilter"/>.
     /// </para>
     /// </remarks>
     /// <param name="peer">The name of the peer.</param>

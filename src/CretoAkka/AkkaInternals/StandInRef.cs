@@ -32,6 +32,18 @@ internal abstract class StandInRef(ActorPath path, IActorRef first)
         });
     }
 
+    /// <summary>
+    /// Tells the current actor a message. An <see cref="Identify"/> is answered with this reference instead, unless the
+    /// actor has stopped.
+    /// </summary>
+    protected void TellActor(object message, IActorRef sender)
+    {
+        if (message is Identify identify)
+            sender?.Tell(new ActorIdentity(identify.MessageId, LiveActor.HasStopped(Actor) ? null : this), this);
+        else
+            Actor.Tell(message, sender);
+    }
+
     // Watches the current actor on behalf of an actor that watches the stand-in, and reports the termination as that of
     // the stand-in. The path includes the stand-in's name, so that the watches of one actor on different stand-ins stay
     // distinct.

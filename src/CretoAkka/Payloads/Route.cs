@@ -10,6 +10,11 @@ namespace CretoAkka.Payloads;
 internal sealed record Route(IActorRef? Origin, ulong To = 0)
 {
     /// <summary>
+    /// The beginning of the name of a reference that stands in for an Ask of a peer. No actor can have such a name.
+    /// </summary>
+    public const string AskPrefix = "$ask-";
+
+    /// <summary>
     /// The route of a message whose replies go to no actor. A null route is different: the circuit's actor would then
     /// route replies to the sender of the <c>Send</c> command.
     /// </summary>
@@ -26,8 +31,9 @@ internal sealed record Route(IActorRef? Origin, ulong To = 0)
     /// </summary>
     public bool IsDirectAsk { get; init; }
 
-    /// <summary>Returns whether a sender is the temporary actor of an Ask, on any node.</summary>
-    public static bool IsAsk(IActorRef? sender) => sender is { Path: { Depth: 2, Parent.Name: "temp" } };
+    /// <summary>Returns whether a sender on any node is the temporary actor of an Ask, or stands in for one.</summary>
+    public static bool IsAsk(IActorRef? sender) => sender?.Path is { } path
+        && (path is { Depth: 2, Parent.Name: "temp" } || path.Name.StartsWith(AskPrefix, StringComparison.Ordinal));
 
     /// <summary>
     /// Returns the route of a message, or null if the message has no sender and is for the target actor.

@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Globalization;
 using Akka.Actor;
 using Akka.Routing;
 using CretoAkka.AkkaInternals;
@@ -15,12 +14,7 @@ namespace CretoAkka.Senders;
 /// Application messages told to this reference are sent to the peer through the circuit. All other messages go to the
 /// circuit's actor.
 /// </summary>
-/// <remarks>
-/// Only code in this process can send to the peer through this reference, because no actor path resolves to it. The
-/// proxy for the target actor has the path of the circuit's actor, so a message to that path reaches the circuit's
-/// actor, which does not forward it to the peer. Another node therefore cannot use the path to have its messages sent
-/// with this node's keys.
-/// </remarks>
+/// <remarks>See <see cref="PeerPaths"/> for its path.</remarks>
 [SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
 internal sealed class PeerRef : AskAwareRef
 {
@@ -44,7 +38,7 @@ internal sealed class PeerRef : AskAwareRef
 
     /// <summary>Returns the reference for the target actor of a peer.</summary>
     public static IActorRef Of(CircuitGate gate, PayloadCodec codec) =>
-        gate.Peer.Reference ?? gate.Peer.KeepReference(new PeerRef(gate, codec, gate.Peer.Actor.Path, token: 0));
+        gate.Peer.Reference ?? gate.Peer.KeepReference(new PeerRef(gate, codec, PeerPaths.OfTarget(gate.Peer), token: 0));
 
     /// <summary>Returns the reference that appears as the sender of a message received from a peer.</summary>
     /// <param name="gate">The gate of the peer that the message came from.</param>
@@ -52,15 +46,12 @@ internal sealed class PeerRef : AskAwareRef
     /// <param name="token">
     /// The token that identifies the sender on the peer's node. 0 means the peer's target actor.
     /// </param>
-    /// <param name="isAsk">
-    /// Whether the sender is an <c>Ask</c>. If so, the reference gets a path under <c>/temp</c>, like Akka's own
-    /// <c>Ask</c> references.
-    /// </param>
+    /// <param name="isAsk">Whether the sender is an <c>Ask</c>.</param>
     /// <param name="isProven">Whether the message arrived in an authenticated session.</param>
     public static PeerRef SenderOf(CircuitGate gate, PayloadCodec codec, ulong token, bool isAsk, bool isProven)
     {
-        var (circuit, name) = (Of(gate, codec).Path, token.ToString("x16", CultureInfo.InvariantCulture));
-        var path = token == 0 ? circuit : isAsk ? circuit.Root / "temp" / $"{circuit.Name}-{name}" : circuit / name;
+        var target = Of(gate, codec).Path;
+        var path = token == 0 ? target : PeerPaths.OfSender(target, token, isAsk);
         return new(gate, codec, path, token) { IsProven = isProven, IsAsk = isAsk && token != 0 };
     }
 
@@ -78,7 +69,7 @@ internal sealed class PeerRef : AskAwareRef
         var isAsked = WasJustAsked() && Route.IsAsk(sender);
         if (IsForCircuit(message))
         {
-            Actor.Tell(message, sender);
+            TellActor(message, sender);
             return;
         }
         var send = new Send(Peer, message) { Route = Route.Of(sender, _token, IsAsk) };
@@ -105,27 +96,24 @@ internal sealed class PeerRef : AskAwareRef
 }
 
 /// <summary>
-/// The sender of a message that one peer wrote and another peer relayed. This reference is not equal to any
-/// <see cref="PeerRef"/>, so the application cannot mistake the author's message for a message of the relaying peer,
-/// for example when it counts votes. Commands go to the circuit of the relaying peer.
+/// A reference from which no message reaches a peer: the sender of a relayed message, or the result of resolving a path
+/// on a protected node. Commands still go to the circuit. It equals no reference from <c>GetActor</c>, so the
+/// application cannot mistake a relayed message for one of the relaying peer, for example when it counts votes.
 /// </summary>
-/// <param name="carrier">The peer that has relayed the message.</param>
-/// <param name="refuse">
-/// Called with each reply that is told to this reference. Such a reply cannot be delivered, because there is no route
-/// back to the author.
-/// </param>
+/// <param name="peer">The peer whose circuit gets the commands.</param>
+/// <param name="path">The path.</param>
+/// <param name="refuse">Called with each message of the application that is told to this reference.</param>
 [SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
-internal sealed class RelayedSender(Peer carrier, Action<object> refuse)
-    : StandInRef(carrier.Actor.Path / "relayed", carrier.Actor)
+internal sealed class RefusingRef(Peer peer, ActorPath path, Action<object> refuse) : StandInRef(path, peer.Actor)
 {
     /// <inheritdoc/>
-    protected override IActorRef Actor => carrier.Actor;
+    protected override IActorRef Actor => peer.Actor;
 
     /// <inheritdoc/>
     protected override void TellInternal(object message, IActorRef sender)
     {
         if (PeerRef.IsForCircuit(message))
-            Actor.Tell(message, sender);
+            TellActor(message, sender);
         else
             refuse(message);
     }

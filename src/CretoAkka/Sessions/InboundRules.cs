@@ -79,6 +79,8 @@ internal sealed class InboundRules(ExtendedActorSystem system)
         if (FlawOf(payload) is { } flaw)
             return flaw;
         var path = PathOf(Encoding.UTF8.GetString(recipient));
+        if (path.Split('/') is [_, var first, ..] && SupervisorName.Is(first))
+            return DropReporter.SentByPath;
         return path.StartsWith("/temp/", StringComparison.Ordinal) || _trusted.Contains(path)
             || (payload.Serializer == Cluster && path.StartsWith("/system/cluster/", StringComparison.Ordinal))
             ? null

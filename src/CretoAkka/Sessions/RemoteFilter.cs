@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Remote.Transport;
 
@@ -28,9 +29,17 @@ namespace CretoAkka.Sessions;
 /// </remarks>
 public sealed class RemoteFilter : ITransportAdapterProvider
 {
+    private static readonly ConditionalWeakTable<ActorSystem, RemoteFilter> Protected = [];
+
     /// <inheritdoc/>
-    public Transport Create(Transport wrappedTransport, ExtendedActorSystem system) =>
-        new FilteredTransport(wrappedTransport, new InboundRules(system));
+    public Transport Create(Transport wrappedTransport, ExtendedActorSystem system)
+    {
+        Protected.AddOrUpdate(system, this);
+        return new FilteredTransport(wrappedTransport, new InboundRules(system));
+    }
+
+    /// <summary>Returns whether Akka.Remote has created the filter for an actor system.</summary>
+    internal static bool Protects(ActorSystem system) => Protected.TryGetValue(system, out _);
 
     /// <summary>Wraps a transport, and filters only incoming messages. Addresses stay the same.</summary>
     private sealed class FilteredTransport : Transport

@@ -20,7 +20,7 @@ internal sealed class TargetDispatcher(
     private readonly RelayLog _relayLog = new();
     private readonly InboundSenders _inbound =
         new(gate, node.Codec, isProven: node.Authentication.Authenticator is not null);
-    private RelayedSender? _relayed;
+    private RefusingRef? _relayed;
 
     /// <inheritdoc cref="TargetFinder.Find"/>
     public IActorRef? Find(string path) => targets.Find(path);
@@ -72,7 +72,7 @@ internal sealed class TargetDispatcher(
     {
         var message = node.Codec.Read(payload, out var refusal);
         if (message is RelayedMessage)
-            sender = _relayed ??= new(gate.Peer, RefuseReply);
+            sender = _relayed ??= new(gate.Peer, gate.Peer.Actor.Path / "relayed", RefuseReply);
         var read = message is RelayedMessage relayed ? Unwrap(relayed, out refusal) : message;
         if (read is null)
             ReportUnreadable(payload.Manifest, refusal ?? "this node may not relay it");

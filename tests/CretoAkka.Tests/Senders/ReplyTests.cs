@@ -32,13 +32,11 @@ public sealed class ReplyTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void What_arrives_by_path_is_never_sent_and_neither_are_replies_events_and_control_messages()
+    public void Replies_events_and_control_messages_of_the_library_and_of_Akka_are_never_sent()
     {
         var (a, b) = Two(With(session => session with { TrustedPeers = true }));
         var peer = a.Circuits.GetActor(B);
 
-        a.System.ActorSelection(peer.Path).Tell("by selection");
-        ((ExtendedActorSystem)a.System).Provider.ResolveActorRef(peer.Path.ToSerializationFormat()).Tell("by path");
         foreach (var ours in (object[])[new Sent(B), new PeerRecovered(B), new Identify(1), new ActorIdentity(1, null), ReceiveTimeout.Instance])
             peer.Tell(ours, ActorRefs.NoSender);
         peer.Tell(new GetState(B), peer);

@@ -29,7 +29,7 @@ public sealed class DuplicateNodeNameTests : RemoteNetworkTest
         for (var i = 0; i < senders.Count; i++)
         {
             var name = target.ExpectMsg<string>(TimeSpan.FromSeconds(20));
-            Assert.StartsWith($"circuit-{Uri.EscapeDataString(name)}-", target.LastSender.Path.ToString().Split('/')[5], StringComparison.Ordinal);
+            Assert.Equal(name, PeerCircuits.PeerOf(target.LastSender));
         }
         Assert.Equal(senders.Keys.ToHashSet(), receiver.Circuits.GetPeers().Select(peer => peer.Peer.Value).ToHashSet());
     }

@@ -1,0 +1,51 @@
+using System.Globalization;
+using Akka.Actor;
+using CretoAkka.Gates;
+using CretoAkka.Payloads;
+
+namespace CretoAkka.Senders;
+
+/// <summary>Writes and parses the paths of the references that stand in for a peer's actors.</summary>
+/// <remarks>
+/// The target actor of node-2 is at <c>/creto/node-2</c>. Its other actors and its Asks are below that path, and are
+/// named by their tokens. A path thus holds all that is needed to make the reference again.
+/// </remarks>
+internal static class PeerPaths
+{
+    /// <summary>
+    /// Returns the path for a peer's target actor. A peer that is added again has the same path with another UID.
+    /// </summary>
+    public static ActorPath OfTarget(Peer peer)
+    {
+        var circuit = peer.Actor.Path;
+        return (circuit.Root / circuit.Parent.Name / Escape(peer.Id.Value)).WithUid(circuit.Uid);
+    }
+
+    /// <summary>Returns the path for the actor or <c>Ask</c> that has a token on the peer's node.</summary>
+    public static ActorPath OfSender(ActorPath target, ulong token, bool isAsk) =>
+        target / string.Create(CultureInfo.InvariantCulture, $"{(isAsk ? Route.AskPrefix : "")}{token:x16}");
+
+    /// <summary>Parses the elements of a path below <c>/creto</c>. Returns null if they name no reference.</summary>
+    public static (PeerId Peer, ulong Token, bool IsAsk)? Parse(string[] elements)
+    {
+        if (elements.Length is not (1 or 2)
+            || Uri.UnescapeDataString(elements[0].Replace('~', '%')) is not { Length: <= PeerId.MaxLength } peer)
+            return null;
+        if (elements is not [_, var sender])
+            return (peer, 0, false);
+        var isAsk = sender.StartsWith(Route.AskPrefix, StringComparison.Ordinal);
+        var digits = sender.AsSpan(isAsk ? Route.AskPrefix.Length : 0);
+        return ulong.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var token)
+            && token != 0
+                ? (peer, token, isAsk)
+                : null;
+    }
+
+    // Percent-encoding, with a tilde as the mark: a selection checks its path as a URI, and rejects some combinations
+    // of percent signs. A name of dots is escaped too, because ".." would mean the parent.
+    private static string Escape(string name)
+    {
+        var escaped = Uri.EscapeDataString(name).Replace("~", "%7E", StringComparison.Ordinal).Replace('%', '~');
+        return escaped.Trim('.').Length > 0 ? escaped : escaped.Replace(".", "~2E", StringComparison.Ordinal);
+    }
+}
