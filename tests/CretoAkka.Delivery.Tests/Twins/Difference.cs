@@ -1,0 +1,35 @@
+namespace CretoAkka.Delivery.Tests.Twins;
+
+/// <summary>
+/// The ways in which a peer's reference may differ from a remote reference. Each is a row of the table "Differences
+/// from Akka.Remote" in docs/embedding.md, and the twin test allows no others.
+/// </summary>
+internal static class Difference
+{
+    /// <summary>An open circuit refuses it. The program asks again, unless the peer is dead.</summary>
+    public const string DirectAsk = "A direct `Ask`";
+
+    /// <summary>No program restarts a node.</summary>
+    public const string Restart = "A peer that restarts";
+
+    /// <summary>No program watches or stops an actor of another node.</summary>
+    public const string Watch = "`Watch` and `GracefulStop`";
+
+    /// <summary>Over circuits, <see cref="PeerCircuits.PeerOf"/> names the sender's node.</summary>
+    public const string SenderPath = "`Sender.Path`";
+
+    /// <summary>
+    /// It returns by way of the forwarding node. So it has no order among the direct messages of its author, and the
+    /// senders of request and reply belong to the forwarding node.
+    /// </summary>
+    public const string ForwardedReply = "A reply to a forwarded request";
+
+    /// <summary>It may pass them, but only in a round in which the link was blocked.</summary>
+    public const string BlockedReply = "A reply behind blocked messages";
+
+    /// <summary>Programs send only <see cref="Note"/>, a record of the application.</summary>
+    public const string MessageTypes = "Message types";
+
+    public static IReadOnlyList<string> All { get; } =
+        [DirectAsk, Restart, Watch, SenderPath, ForwardedReply, BlockedReply, MessageTypes];
+}

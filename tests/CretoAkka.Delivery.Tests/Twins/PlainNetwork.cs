@@ -1,0 +1,27 @@
+using Akka.Actor;
+using CretoAkka.Node.Tests;
+
+namespace CretoAkka.Delivery.Tests.Twins;
+
+/// <summary>Nodes that use Akka's remote references, and never start their circuits.</summary>
+internal sealed class PlainNetwork : Network
+{
+    private static readonly TimeSpan Attempt = TimeSpan.FromSeconds(5);
+
+    public override char NodeOf(IActorRef sender, char receiver) => sender.Path.Address.System[0];
+
+    // On a busy machine, the first connection can time out. Akka.Remote then drops the question.
+    protected override async Task<IActorRef> ConnectAsync(char from, char to, string address)
+    {
+        Task<IActorRef> found = null!;
+        await Await.ThatAsync(TryResolveAsync, $"{from} finds {to}", Deadline);
+        return await found;
+
+        async Task<bool> TryResolveAsync()
+        {
+            found = SystemOf(from).ActorSelection(address).ResolveOne(Attempt);
+            await ((Task)found).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return found.IsCompletedSuccessfully;
+        }
+    }
+}

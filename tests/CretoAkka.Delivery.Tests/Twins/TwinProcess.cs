@@ -1,0 +1,93 @@
+using System.Diagnostics;
+using System.Globalization;
+
+namespace CretoAkka.Delivery.Tests.Twins;
+
+/// <summary>
+/// Runs the programs in a child process, because a fault can end the process: Akka's tail-chopping router lets any
+/// unexpected failure of an Ask escape from a timer.
+/// </summary>
+/// <remarks>The child writes a line for each problem of a seed, and then a line that starts with "Done".</remarks>
+internal static class TwinProcess
+{
+    private const string Done = "Done";
+
+    // The child has shorter deadlines of its own. This one applies if the whole process hangs.
+    private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(10);
+
+    /// <summary>The entry point of the child. Its arguments are seeds.</summary>
+    public static async Task<int> Main(string[] arguments)
+    {
+        var exitCode = 0;
+        foreach (var seed in arguments.Select(argument => long.Parse(argument, CultureInfo.InvariantCulture)))
+        {
+            var program = ProgramGenerator.Draw(seed);
+            var comparison = new Comparison(
+                await new World(new PlainNetwork()).RunAsync(program),
+                await new World(new CircuitNetwork()).RunAsync(program));
+            foreach (var problem in comparison.Problems)
+            {
+                Console.WriteLine(problem);
+                exitCode = 1;
+            }
+            Console.WriteLine($"{Done} with seed {seed}: {comparison.Summary}");
+        }
+        return exitCode;
+    }
+
+    /// <summary>Returns a verdict for each seed. If a seed ends the child, a new child runs the rest.</summary>
+    public static async IAsyncEnumerable<Verdict> RunAsync(IEnumerable<long> seeds)
+    {
+        var remaining = new Queue<long>(seeds);
+        while (remaining.Count > 0)
+        {
+            using var child = Start(remaining);
+            try
+            {
+                var errors = child.StandardError.ReadToEndAsync();
+                for (var isRunning = true; isRunning && remaining.TryDequeue(out var seed);)
+                {
+                    var verdict = await ReadVerdictAsync(seed, child.StandardOutput, errors).WaitAsync(Deadline);
+                    isRunning = verdict.Summary is not null;
+                    yield return verdict;
+                }
+            }
+            finally
+            {
+                child.Kill();
+            }
+        }
+    }
+
+    private static Process Start(IEnumerable<long> seeds) => Process.Start(new ProcessStartInfo(
+        Environment.GetEnvironmentVariable("DOTNET_HOST_PATH") ?? "dotnet",
+        [typeof(TwinProcess).Assembly.Location, .. seeds.Select(seed => seed.ToString(CultureInfo.InvariantCulture))])
+    {
+        UseShellExecute = false,
+        RedirectStandardOutput = true,
+        RedirectStandardError = true,
+    })!;
+
+    private static async Task<Verdict> ReadVerdictAsync(long seed, StreamReader output, Task<string> errors)
+    {
+        var problems = new List<string>();
+        while (await output.ReadLineAsync() is { } line)
+        {
+            if (line.StartsWith(Done, StringComparison.Ordinal))
+                return new(seed, problems, line);
+            problems.Add(line);
+        }
+        return new(seed, [.. problems, $"The process ended: {(await errors).Trim()}"], Summary: null);
+    }
+}
+
+/// <summary>The result of one seed.</summary>
+/// <param name="Summary">Null if the seed ended the process.</param>
+internal sealed record Verdict(long Seed, IReadOnlyList<string> Problems, string? Summary)
+{
+    public override string ToString() => $"""
+        {string.Join('\n', Problems.Select(problem => $"Seed {Seed}: {problem}"))}
+        Repeat it with: dotnet run -c Release --project tests/CretoAkka.Delivery.Tests -- {Seed}
+        {ProgramGenerator.Draw(Seed)}
+        """;
+}

@@ -1,0 +1,67 @@
+using System.Globalization;
+using CretoAkka.Simulation.Tests;
+using Xunit.Abstractions;
+
+namespace CretoAkka.Delivery.Tests.Twins;
+
+/// <summary>
+/// Runs generated actor programs twice on real Akka.Remote, over remote references and over
+/// <see cref="PeerCircuits.GetActor"/>, and compares the runs. A seed decides the program; the threads of the actors
+/// still interleave as they like.
+/// </summary>
+public sealed class TwinProperties(ITestOutputHelper output)
+{
+    private const string Heading = "### Differences from Akka.Remote";
+
+    // A seed that hangs takes most of a minute to fail.
+    private const int MaxFailures = 6;
+
+    // Chosen for what their programs contain. A change to the generator needs a new choice.
+    private static readonly long[] Seeds =
+    [
+        10, // A Tell and then a reply from one handler, and a heartbeat among streaming replies.
+        12, // A handler awaits a reply while its mailbox fills.
+        45, // Tail-chopping with a dead routee.
+        107, // All group routers, Stash, and a dead node.
+        213, // Scatter-gather with a dead routee.
+        340, // Asks that are forwarded to a peer and answered locally.
+    ];
+
+    [Fact]
+    public Task A_program_does_the_same_over_circuits_as_over_remote_references() => CheckAsync(Seeds);
+
+    [LongFact]
+    [Trait("Category", "Long")]
+    public Task The_same_holds_for_a_hundred_other_seeds()
+    {
+        var first = Environment.GetEnvironmentVariable("CRETO_SEED") is { Length: > 0 } seed
+            ? long.Parse(seed, CultureInfo.InvariantCulture)
+            : 1000;
+        return CheckAsync(Enumerable.Range(0, 100).Select(i => first + i));
+    }
+
+    [Fact]
+    public void The_manual_lists_exactly_the_differences_that_the_test_allows()
+    {
+        var rows = File.ReadLines(Path.Combine(AppContext.BaseDirectory, "embedding.md"))
+            .SkipWhile(line => line != Heading)
+            .SkipWhile(line => !line.StartsWith('|'))
+            .TakeWhile(line => line.StartsWith('|'));
+
+        Assert.Equal(Difference.All, rows.Skip(2).Select(row => row.Split('|')[1].Trim()));
+    }
+
+    private async Task CheckAsync(IEnumerable<long> seeds)
+    {
+        var failures = new List<Verdict>();
+        await foreach (var verdict in TwinProcess.RunAsync(seeds))
+        {
+            output.WriteLine(verdict.Summary ?? $"Seed {verdict.Seed} ended the process");
+            if (verdict.Problems.Count > 0)
+                failures.Add(verdict);
+            if (failures.Count == MaxFailures)
+                break;
+        }
+        Assert.True(failures.Count == 0, string.Join("\n\n", failures));
+    }
+}
