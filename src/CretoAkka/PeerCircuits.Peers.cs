@@ -43,6 +43,10 @@ public sealed partial class PeerCircuits
     }
 
     /// <summary>Changes the address of a known peer.</summary>
+    /// <remarks>
+    /// A peer that has answered under its own name gets no messages while another name answers at its address. This
+    /// method forgets the earlier answer, even if the address stays the same.
+    /// </remarks>
     /// <param name="peer">The name of the peer.</param>
     /// <param name="address">The full path of the actor that receives the peer's messages.</param>
     /// <exception cref="ArgumentException">
@@ -51,8 +55,9 @@ public sealed partial class PeerCircuits
     public void UpdatePeer(PeerId peer, string address)
     {
         ArgumentNullException.ThrowIfNull(address);
-        _peers.Known(peer);
+        var known = _peers.Known(peer).Peer;
         AddPeer(peer, address);
+        known.HasGivenOwnName = false;
     }
 
     /// <summary>

@@ -265,6 +265,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
             RoomAtOtherPeers = () => _held!.Stats.Queued == 0 && _alternatives!.CanAnswer() ? _alternatives.Room : 0,
             HeldMessages = () => _held!.Stats.Queued,
             WhyNoAddress = peer => _peers!.WhyNoAddress(peer),
+            AddressOf = name => PeerId.IsValid(name) ? _peers!.Find(name)?.Peer.Address : null,
             TurnAt = peer => setup.Authenticator is null
                 ? TimeSpan.Zero
                 : _budget!.Now.Membership?.TurnOf(peer.Value) ?? TimeSpan.Zero,

@@ -386,6 +386,13 @@ public sealed class OutboundLink<TItem, TPermit>
         return true;
     }
 
+    /// <summary>Counts a ping as failed, because a node other than the peer has answered it.</summary>
+    internal void FailPing(long number, TimeSpan now)
+    {
+        if (_pings.TryRemove(number, out var ping) && ping.IsProbe)
+            _circuit.Gate.FailByLoss(ping.Permit!, null, now);
+    }
+
     /// <summary>Sends the waiting messages for which the window has room. Does not check or set any deadline.</summary>
     /// <remarks>
     /// Use this method instead of <see cref="Elapse"/> and <see cref="Advance"/> while the owner's mailbox has a

@@ -300,7 +300,10 @@ internal sealed class PeerChannel
         else if (moved is null)
             Session?.Reconnected(now);
         else
+        {
             Queue.Sender.Transport.MoveTo(moved.Address);
+            Session?.Hint(PeerHint.MayBeBack, now);
+        }
     }
 
     private void Connect()

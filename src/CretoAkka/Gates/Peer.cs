@@ -16,6 +16,7 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     private volatile IPeerTransport? _ownTransport;
     private volatile IActorRef _actor = ActorRefs.Nobody;
     private volatile bool _needsRestart;
+    private volatile bool _hasGivenOwnName;
     private IActorRef? _reference;
     private volatile HealthCheck? _healthCheck;
     private SendCredit? _credit;
@@ -56,6 +57,9 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// process or the peer's process restarts.
     /// </summary>
     public bool NeedsRestart { get => _needsRestart; set => _needsRestart = value; }
+
+    /// <summary>Whether the node at the peer's address has answered under the peer's name.</summary>
+    public bool HasGivenOwnName { get => _hasGivenOwnName; set => _hasGivenOwnName = value; }
 
     /// <summary>When the peer was last asked for an acknowledgement, and when it last sent one.</summary>
     public PeerLiveness Liveness { get; } = new();

@@ -37,6 +37,9 @@ public readonly record struct PeerId
     /// <summary>The text of the name; empty for <c>default</c>.</summary>
     public string Value => _value ?? "";
 
+    /// <summary>Returns whether a text can be the name of a peer.</summary>
+    internal static bool IsValid(string name) => name.Length is > 0 and <= MaxLength;
+
     /// <summary>Creates the name of a peer from a text, like the constructor.</summary>
     /// <param name="value">The text, 1 to 256 characters.</param>
     /// <exception cref="ArgumentException">The text is null, empty or too long.</exception>

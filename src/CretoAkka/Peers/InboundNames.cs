@@ -5,9 +5,10 @@ namespace CretoAkka.Peers;
 
 /// <summary>Decides which peer a session message comes from. Thread-safe.</summary>
 /// <remarks>
-/// Usually the peer is identified by the name in the message. However, a node without <c>creto.node</c> uses the name
-/// of its actor system, which all nodes of a group may share. Such nodes are told apart by their addresses. When
-/// messages are authenticated, only the name is used, because the name is signed and the address is not.
+/// One node must be one peer, and two nodes must be two, because each peer has one session in each direction. Usually
+/// the name in the message is enough. But the application may have added a node under another name, and nodes without
+/// <c>creto.node</c> may share the name of their actor system. Then the address decides. When messages are
+/// authenticated, only the name is used, because the name is signed and the address is not.
 /// </remarks>
 internal sealed class InboundNames(PeerTable peers, NodeContext node)
 {
@@ -17,19 +18,25 @@ internal sealed class InboundNames(PeerTable peers, NodeContext node)
     public PeerId? Of(SessionProtocol.IInbound message, IActorRef? sender)
     {
         var name = message.From;
-        if (!IsValid(name))
+        if (!PeerId.IsValid(name))
             return null;
-        if (node.Authentication.Authenticator is not null
-            || sender?.Path.Address is not { Host: not null } address
-            || address.System != name)
+        if (node.Authentication.Authenticator is not null || sender?.Path.Address is not { Host: not null } address)
             return name;
         var isOwnName = name == node.Name;
-        if (isOwnName ? node.Settings.Node.Length > 0 : peers.Find(name) is { Peer.TakesMessages: true })
+        if (isOwnName && (node.Settings.Node.Length > 0 || name != address.System))
             return name;
-        if (peers.Addresses.At(address) is [var known, ..])
-            return known;
-        return isOwnName && address.HostPort() is var unique && IsValid(unique) ? unique : name;
+        return AddedAt(address, name)
+            ?? (isOwnName && address.HostPort() is var own && PeerId.IsValid(own) ? own : name);
     }
 
-    private static bool IsValid(string name) => name.Length is > 0 and <= PeerId.MaxLength;
+    private PeerId? AddedAt(Address address, string name)
+    {
+        var added = peers.Addresses.At(address);
+        if (added.Contains(name))
+            return name;
+        return added is [var first, ..] && peers.Find(first) is { } gate
+            && !NameCheck.IsAnotherNode(gate.Peer, address, name, node)
+                ? first
+                : (PeerId?)null;
+    }
 }

@@ -180,7 +180,7 @@ internal sealed class PeerTable
         {
             if (gate.Peer.Address == address)
                 return;
-            gate.Peer.Address = address;
+            (gate.Peer.Address, gate.Peer.HasGivenOwnName) = (address, false);
             Addresses.Put(gate.Peer.Id, address);
             _context.Sensor.Tell(new RemoteSensor.Moved(gate.Peer.Id));
             gate.Peer.Actor.Tell(new ChannelProtocol.AddressChanged(address));

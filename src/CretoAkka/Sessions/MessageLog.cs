@@ -214,6 +214,28 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
                 address, peer, known.HostPort());
     }
 
+    /// <summary>Reports that the node at a peer's address answers under a different name.</summary>
+    /// <param name="peer">The peer.</param>
+    /// <param name="address">The peer's address.</param>
+    /// <param name="name">The name that the node gives.</param>
+    /// <param name="isAnother">Whether the node is not the peer, and so gets no messages.</param>
+    public void OtherName(PeerId peer, Address address, string name, bool isAnother)
+    {
+        var given = Quote(name);
+        if (!ShouldLog(_unread, peer.Value, given, isAnother ? nameof(isAnother) : nameof(OtherName), out _))
+            return;
+        if (isAnother)
+            _log.Warning(
+                "Messages for {Peer} wait, because the node at its address {Address} is {Name}. Call UpdatePeer with "
+                + "the right address, or correct it in the settings",
+                peer, address.HostPort(), given);
+        else
+            _log.Warning(
+                "The node at {Address} calls itself {Name}, but was added as {Peer}. It gets the messages for that "
+                + "peer. Members, keys and relays need equal names: add it under its creto.node",
+                address.HostPort(), given, peer);
+    }
+
     /// <summary>Discards the log throttles of a peer that was removed.</summary>
     public void Forget(PeerId peer)
     {

@@ -39,6 +39,9 @@ internal sealed record NodeContext(
     /// </summary>
     public required Func<PeerId, string> WhyNoAddress { get; init; }
 
+    /// <summary>Returns the address of the peer with a name, or null if it is unknown or has none.</summary>
+    public required Func<string, string?> AddressOf { get; init; }
+
     /// <summary>
     /// Returns how long this node waits for its turn to ping a peer. The delay keeps the members from all pinging the
     /// peer at the same time.

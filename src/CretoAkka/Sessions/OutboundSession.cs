@@ -31,6 +31,7 @@ internal sealed class OutboundSession : IChannelSender
     private readonly AnomalyLog _anomalies;
     private readonly OutboundLink<Outgoing, Admission> _link;
     private readonly ConnectionWatch _watch;
+    private readonly NameCheck _names;
     private SessionPolicy _policy;
 
     // The maximum payload bytes per frame that the peer has announced, or 0 if the peer announced no limit.
@@ -51,6 +52,7 @@ internal sealed class OutboundSession : IChannelSender
         _writer = new(gate, node, transport, drops);
         _link = new(new ProbeReporter(gate, newIncarnation), _writer, queue, pace, policy);
         _watch = new(gate, transport);
+        _names = new(gate.Peer, node);
     }
 
     /// <inheritdoc/>
@@ -181,13 +183,17 @@ internal sealed class OutboundSession : IChannelSender
         switch (answer)
         {
             case Welcome m when m.Nonce == _link.Nonce && IsSupported(m.Version):
-                OnWelcome(m, now);
+                if (_names.Accepts(m.From))
+                    OnWelcome(m, now);
+                else
+                    _link.FailPing(m.Ping, now);
                 break;
             case Acknowledged m when IsEstablished:
                 OnAck(m.Acknowledgement, now);
                 break;
             case UnknownSession m when m.Nonce == _link.Nonce && IsEstablished:
-                _link.BeginForgotten(m.Incarnation, now);
+                if (_names.Accepts(m.From))
+                    _link.BeginForgotten(m.Incarnation, now);
                 break;
             default:
                 _anomalies.Increment(SessionAnomaly.WrongNonce);

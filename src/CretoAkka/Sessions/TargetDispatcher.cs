@@ -84,7 +84,7 @@ internal sealed class TargetDispatcher(
     private object? Unwrap(RelayedMessage relayed, out string? refusal)
     {
         refusal = null;
-        if (!IsName(relayed.Author) || !IsName(relayed.Addressee))
+        if (!PeerId.IsValid(relayed.Author) || !PeerId.IsValid(relayed.Addressee))
             return null;
         if (relayed.Addressee != node.Name)
         {
@@ -110,8 +110,6 @@ internal sealed class TargetDispatcher(
             node.MessageLog.Drop(message, DropReporter.RecipientEnded(gate.Peer.Id), gate.Peer.Actor);
         return Dispatched.Elsewhere;
     }
-
-    private static bool IsName(string name) => name.Length is > 0 and <= PeerId.MaxLength;
 }
 
 /// <summary>The result of dispatching a message from a peer.</summary>

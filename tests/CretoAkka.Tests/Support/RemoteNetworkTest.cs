@@ -47,7 +47,8 @@ public abstract class RemoteNetworkTest : TestKit
         TimeSpan? probeInterval = null,
         string more = "",
         Action<ActorSystem>? before = null,
-        bool isNamed = true)
+        bool isNamed = true,
+        string? system = null)
     {
         peer ??= TestSettings.Peer with
         {
@@ -66,12 +67,12 @@ public abstract class RemoteNetworkTest : TestKit
         };
         var config = ConfigurationFactory.ParseString("akka.remote.dot-netty.tcp.port = "
             + port.ToString(System.Globalization.CultureInfo.InvariantCulture) + "\n" + more).WithFallback(Remote);
-        var system = ActorSystem.Create(name, ActorSystemSetup.Create(
+        var started = ActorSystem.Create(system ?? name, ActorSystemSetup.Create(
             BootstrapSetup.Create().WithConfig(config),
             new PeerCircuitsSetup { Settings = settings, Authenticator = by }));
-        _systems.Add(system);
-        before?.Invoke(system);
-        return new RemoteNode(system, PeerCircuits.Get(system));
+        _systems.Add(started);
+        before?.Invoke(started);
+        return new RemoteNode(started, PeerCircuits.Get(started));
     }
 
     protected sealed record RemoteNode(ActorSystem System, PeerCircuits Circuits)
