@@ -17,6 +17,7 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     private volatile IActorRef _actor = ActorRefs.Nobody;
     private volatile bool _needsRestart;
     private volatile bool _hasGivenOwnName;
+    private Address? _origin;
     private IActorRef? _reference;
     private volatile HealthCheck? _healthCheck;
     private SendCredit? _credit;
@@ -61,6 +62,12 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// <summary>Whether the node at the peer's address has answered under the peer's name.</summary>
     public bool HasGivenOwnName { get => _hasGivenOwnName; set => _hasGivenOwnName = value; }
 
+    /// <summary>
+    /// The node from which a client's sessions come. A client is a peer that the application has not added. Null for
+    /// other peers, and if the sessions have keys.
+    /// </summary>
+    public Address? Origin { get => Volatile.Read(ref _origin); set => Volatile.Write(ref _origin, value); }
+
     /// <summary>When the peer was last asked for an acknowledgement, and when it last sent one.</summary>
     public PeerLiveness Liveness { get; } = new();
 
@@ -87,6 +94,10 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// </summary>
     public IActorRef KeepReference(IActorRef reference) =>
         Interlocked.CompareExchange(ref _reference, reference, null) ?? reference;
+
+    /// <summary>Sets <see cref="Origin"/> unless it is set, and returns whether it is now the given address.</summary>
+    public bool TryClaimOrigin(Address address) =>
+        (Interlocked.CompareExchange(ref _origin, address, null) ?? address) == address;
 
     /// <summary>Returns <see cref="Credit"/>, and creates it if there is none.</summary>
     public SendCredit EnsureCredit() => LazyInitializer.EnsureInitialized(ref _credit, static () => new());

@@ -1,4 +1,6 @@
 using Akka.Actor;
+using CretoAkka.Core.Circuits;
+using CretoAkka.Gates;
 using CretoAkka.Sessions;
 
 namespace CretoAkka.Peers;
@@ -25,9 +27,36 @@ internal sealed class InboundNames(PeerTable peers, NodeContext node)
         var isOwnName = name == node.Name;
         if (isOwnName && (node.Settings.Node.Length > 0 || name != address.System))
             return name;
-        return AddedAt(address, name)
-            ?? (isOwnName && address.HostPort() is var own && PeerId.IsValid(own) ? own : name);
+        return AddedAt(address, name) ?? (isOwnName ? ByAddress(address, name) : ClientAt(address, message));
     }
+
+    // The first unnamed node keeps its name, and each later one is named by its address. Only a hello says that its
+    // sender is unnamed. The frames follow it, because the peer with the name of their address exists by then.
+    private PeerId ClientAt(Address address, SessionProtocol.IInbound message)
+    {
+        var name = message.From;
+        var holder = peers.Find(name);
+        if (holder?.Peer.Origin == address)
+            return name;
+        if (name == address.System && ByAddress(address, name) is var own
+            && (peers.Find(own) is not null
+                || (message is SessionProtocol.Hello { IsUnnamed: true } && IsOfAnotherNode(holder, address))))
+            return own;
+        if (message is SessionProtocol.Hello && holder is { Peer.TakesMessages: false })
+            holder.Peer.Origin = address;
+        return name;
+    }
+
+    // An added peer that does not answer at its address may have moved, and then keeps its name.
+    private static bool IsOfAnotherNode(CircuitGate? holder, Address address) => holder switch
+    {
+        null => false,
+        { Peer.TakesMessages: false } => !holder.Peer.TryClaimOrigin(address),
+        _ => holder is { Circuit.State: CircuitState.Closed, Peer.Counters.MessageStats.IsEstablished: true },
+    };
+
+    private static PeerId ByAddress(Address address, string name) =>
+        address.HostPort() is var own && PeerId.IsValid(own) ? own : name;
 
     private PeerId? AddedAt(Address address, string name)
     {

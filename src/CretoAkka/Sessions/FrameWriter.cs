@@ -51,6 +51,8 @@ internal sealed class FrameWriter(CircuitGate gate, NodeContext node, IPeerTrans
         var hello = new Hello(node.Name, nonce, node.Incarnation, ping, LowestVersion, node.HighestVersion);
         if (node.Authentication.Authenticator is { } authenticator)
             hello = (Handshake ??= new(authenticator, gate.Peer.Id, node, nonce)).Sign(hello);
+        else if (node.Settings.Node.Length == 0)
+            hello = hello with { IsUnnamed = true };
         transport.Tell(hello, gate.Peer.Actor);
     }
 

@@ -55,6 +55,11 @@ internal static class SessionProtocol
         string From, ulong Nonce, long Incarnation, long Ping, int LowestVersion, int HighestVersion) : IInbound
     {
         /// <summary>
+        /// Whether the sender has neither <c>creto.node</c> nor keys, so that other nodes may use the same name.
+        /// </summary>
+        public bool IsUnnamed { get; init; }
+
+        /// <summary>
         /// The signature of the node that opens the session. Null if the message is not authenticated.
         /// </summary>
         public Proof? Proof { get; init; }

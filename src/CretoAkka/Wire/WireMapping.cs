@@ -25,6 +25,7 @@ internal static class WireMapping
         Ping = m.Ping,
         LowestVersion = (uint)m.LowestVersion,
         HighestVersion = (uint)m.HighestVersion,
+        Unnamed = m.IsUnnamed,
         Key = ToWire(m.Proof?.Key),
         Signature = ToWire(m.Proof?.Signature),
     };
@@ -152,6 +153,7 @@ internal static class WireMapping
     public static SessionProtocol.Hello FromWire(Proto.Hello m) =>
         new(m.From, m.Nonce, m.Incarnation, m.Ping, VersionOf(m.LowestVersion), VersionOf(m.HighestVersion))
         {
+            IsUnnamed = m.Unnamed,
             Proof = ProofOf(m.Key, m.Signature),
         };
 

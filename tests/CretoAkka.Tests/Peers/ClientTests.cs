@@ -1,0 +1,66 @@
+using Akka.Actor;
+using Akka.TestKit;
+using CretoAkka.Tests.Support;
+
+namespace CretoAkka.Tests.Peers;
+
+/// <summary>Nodes that a server has not added, over real Akka.Remote on loopback.</summary>
+[Trait("Decision", "D19")]
+public sealed class ClientTests : RemoteNetworkTest
+{
+    private static readonly TimeSpan Wait = TimeSpan.FromSeconds(30);
+
+    private readonly RemoteNode _server;
+    private readonly TestProbe _target;
+
+    public ClientTests()
+    {
+        _server = Node("server");
+        _target = CreateTestProbe(_server, "target");
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Two_unnamed_nodes_of_one_system_name_are_two_peers(bool isFirstAdded)
+    {
+        RemoteNode[] clients = [Client(isNamed: false), Client(isNamed: false)];
+        if (isFirstAdded)
+        {
+            _server.Circuits.AddPeer("client", clients[0].AddressOf("target"));
+            AwaitCondition(() => _server.Circuits.GetMessages("client").IsEstablished, Wait);
+        }
+
+        for (var i = 0; i < 20; i++)
+        {
+            var client = clients[i % 2];
+            Assert.Equal(i % 2 == 0 ? "client" : client.Address.HostPort(), await AskAsync(client, i));
+        }
+    }
+
+    [Fact]
+    public async Task A_named_client_keeps_its_name_at_a_new_address()
+    {
+        var first = Client(isNamed: true);
+        Assert.Equal("client", await AskAsync(first, 1));
+        await first.System.Terminate();
+
+        Assert.Equal("client", await AskAsync(Client(isNamed: true), 2));
+    }
+
+    private RemoteNode Client(bool isNamed)
+    {
+        var client = Node("client", isNamed: isNamed);
+        client.Circuits.AddPeer("server", _server.AddressOf("target"));
+        return client;
+    }
+
+    // Returns the name under which the server knows the client.
+    private Task<string> AskAsync(RemoteNode client, int number)
+    {
+        var answer = client.Circuits.GetActor("server").Ask<string>(number, Wait);
+        _target.ExpectMsg(number, Wait);
+        _target.LastSender.Tell(PeerCircuits.PeerOf(_target.LastSender)!.Value.Value);
+        return answer;
+    }
+}
