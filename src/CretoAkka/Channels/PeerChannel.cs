@@ -152,6 +152,7 @@ internal sealed class PeerChannel
         switch (message)
         {
             case IInbound inbound:
+                _gate.Peer.Liveness.OnHeard(now);
                 var activity = (_inbound ??= CreateInbound()).Handle(inbound, sender, now);
                 Session?.OnPeerActivity(activity, now);
                 break;

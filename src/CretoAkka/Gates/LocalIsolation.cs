@@ -72,6 +72,7 @@ internal sealed class PeerLiveness
     private long _silentSince = Never;
     private long _lastAckAt = Never;
     private long _trippedAt = Never;
+    private long _heardAt = Never;
 
     /// <summary>When the oldest unanswered request was sent. Null if no answer is outstanding.</summary>
     public TimeSpan? SilentSince => Read(ref _silentSince);
@@ -81,6 +82,12 @@ internal sealed class PeerLiveness
 
     /// <summary>When the peer's circuit last opened automatically. Null if it never has.</summary>
     public TimeSpan? TrippedAt => Read(ref _trippedAt);
+
+    /// <summary>When a hello or a frame of the peer's own session last arrived. Null if none has.</summary>
+    public TimeSpan? HeardAt => Read(ref _heardAt);
+
+    /// <summary>Records a hello or a frame of the peer's own session.</summary>
+    public void OnHeard(TimeSpan now) => Volatile.Write(ref _heardAt, now.Ticks);
 
     /// <summary>Records that a message was sent that the peer must acknowledge.</summary>
     public void OnRequestSent(TimeSpan now) => Interlocked.CompareExchange(ref _silentSince, now.Ticks, Never);

@@ -1,19 +1,28 @@
+using CretoAkka.Configuration;
+using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
 
 namespace CretoAkka.Peers;
 
 /// <summary>
-/// The peers that were added implicitly on first use, rather than by the application or the settings. Such a peer can
-/// be evicted while it is idle, to make room for a new peer. Not thread-safe.
+/// The peers that were added implicitly on first use, rather than by the application or the settings. Such a peer makes
+/// room for a new peer if it is gone or idle, and is forgotten when it has been gone for long. Not thread-safe.
 /// </summary>
-internal sealed class FirstUsePeers
+/// <param name="settings">The settings of the node.</param>
+/// <param name="isMember">Whether a peer is a member of the quorum. Members always stay.</param>
+/// <param name="calls">A peer with a running call stays, because the outcome of that call would be lost.</param>
+internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> isMember, IRunningCalls calls)
 {
-    // The maximum number of peers that one call of FindIdle examines. Scanning all peers could take too long.
+    // The maximum number of peers that one call of FindReplaceable examines. Scanning all peers could take too long.
     private const int MaxScanned = 100;
 
-    private readonly LinkedList<CircuitGate> _gates = [];
-    private readonly Dictionary<PeerId, LinkedListNode<CircuitGate>> _nodes = [];
+    // A client that gets no replies is not pinged, so its circuit never opens. But it checks this node once in each
+    // keep-alive, and counts as gone when this many of its checks are missing.
+    private const int SilentKeepAlives = 3;
+
+    private readonly LinkedList<Entry> _entries = [];
+    private readonly Dictionary<PeerId, LinkedListNode<Entry>> _nodes = [];
 
     /// <summary>The names of the peers.</summary>
     public IEnumerable<PeerId> Names => _nodes.Keys;
@@ -22,7 +31,7 @@ internal sealed class FirstUsePeers
     public bool Contains(PeerId peer) => _nodes.ContainsKey(peer);
 
     /// <summary>Adds a peer.</summary>
-    public void Add(CircuitGate gate) => _nodes[gate.Peer.Id] = _gates.AddLast(gate);
+    public void Add(CircuitGate gate) => _nodes[gate.Peer.Id] = _entries.AddLast(new Entry(gate));
 
     /// <summary>
     /// Removes a peer from this set, because the peer has left or the application has now added it explicitly.
@@ -30,39 +39,85 @@ internal sealed class FirstUsePeers
     public void Remove(PeerId peer)
     {
         if (_nodes.Remove(peer, out var node))
-            _gates.Remove(node);
+            _entries.Remove(node);
     }
 
     /// <summary>
-    /// Examines a limited number of peers and returns the least recently used one that may be evicted, or null if it
-    /// finds none. A peer with a running call is never evicted, because the outcome of that call would be lost.
+    /// Examines a limited number of peers, and returns one that is gone or else the idle one that was least recently
+    /// used. Returns null if it finds neither.
     /// </summary>
-    /// <param name="isMember">Whether a peer is a member of the quorum. Members are never evicted.</param>
-    /// <param name="called">The gates of the peers that have a running call.</param>
-    public CircuitGate? FindIdle(Func<PeerId, bool> isMember, HashSet<CircuitGate> called)
+    /// <param name="mayBeIdle">Whether an idle peer will do.</param>
+    /// <param name="now">The current time.</param>
+    public CircuitGate? FindReplaceable(bool mayBeIdle, TimeSpan now)
     {
+        var called = calls.Called();
         CircuitGate? idle = null;
-        for (var remaining = Math.Min(_gates.Count, MaxScanned); remaining > 0; remaining--)
+        for (var remaining = Math.Min(_entries.Count, MaxScanned); remaining > 0; remaining--)
         {
-            var node = _gates.First!;
-            _gates.RemoveFirst();
-            _gates.AddLast(node); // Rotate the list, so that the next search starts with other peers.
-            if (IsEvictable(node.Value) && !called.Contains(node.Value) && !isMember(node.Value.Peer.Id)
-                && (idle is null || LastUse(node.Value) < LastUse(idle)))
-                idle = node.Value;
+            var node = _entries.First!;
+            var gate = node.Value.Gate;
+            var mayLeave = MayLeave(gate) && !called.Contains(gate);
+            if (mayLeave && IsGone(gate, now))
+                return gate;
+            _entries.RemoveFirst();
+            _entries.AddLast(node); // Rotate the list, so that the next search starts with other peers.
+            if (mayBeIdle && mayLeave && gate.Circuit.FailureRuns.Longest == 0
+                && (idle is null || LastUse(gate) < LastUse(idle)))
+                idle = gate;
         }
         return idle;
     }
 
-    private static bool IsEvictable(CircuitGate gate) => !gate.Peer.TakesMessages
-        && gate.Peer.Subscribers.IsEmpty
-        && gate.Circuit is
+    /// <summary>
+    /// Returns the peers that are gone and that nothing has used for <c>retain-record</c>. Moves the other peers that
+    /// are gone to where <see cref="FindReplaceable"/> looks first. Call this method periodically.
+    /// </summary>
+    public IReadOnlyList<PeerId> Sweep(TimeSpan now)
+    {
+        List<PeerId>? unused = null;
+        for (var next = _entries.First; next is { Value: var entry } node;)
         {
-            State: CircuitState.Closed, Mode: not CircuitMode.ForcedClosed, FailureRuns.Longest: 0,
-        };
+            next = node.Next;
+            if (!IsGone(entry.Gate, now) || !MayLeave(entry.Gate))
+                continue;
+            _entries.Remove(node);
+            _entries.AddFirst(node);
+            if (now - entry.UnusedSince(now) >= settings.Quorum.RetainRecord && !calls.Called().Contains(entry.Gate))
+                (unused ??= []).Add(entry.Gate.Peer.Id);
+        }
+        return unused ?? (IReadOnlyList<PeerId>)[];
+    }
 
-    private static TimeSpan LastUse(CircuitGate gate) =>
-        gate.Latency.LastAnswer is { } answer && answer > gate.Circuit.EnteredAt ? answer : gate.Circuit.EnteredAt;
+    private bool MayLeave(CircuitGate gate) => gate.Peer is { TakesMessages: false, Subscribers.IsEmpty: true }
+        && gate.Circuit.Mode is CircuitMode.Automatic or CircuitMode.ObserveOnly or CircuitMode.Off
+        && !isMember(gate.Peer.Id);
+
+    private bool IsGone(CircuitGate gate, TimeSpan now) => gate.Circuit.State != CircuitState.Closed
+        || (gate.Peer.Liveness.HeardAt is not null
+            && now - LastUse(gate) > SilentKeepAlives * settings.Session.KeepAlive);
+
+    private static TimeSpan LastUse(CircuitGate gate) => Times.Max(
+        gate.Circuit.EnteredAt, Times.Max(gate.Latency.LastAnswer ?? default, gate.Peer.Liveness.HeardAt ?? default));
+
+    // Uses are noticed by comparing counters, because a call must not pay for reading the clock.
+    private sealed class Entry(CircuitGate gate)
+    {
+        private (long Count, TimeSpan? HeardAt)? _uses;
+        private TimeSpan _since;
+
+        public CircuitGate Gate => gate;
+
+        public TimeSpan UnusedSince(TimeSpan now)
+        {
+            var (stats, heardAt) = (gate.Stats(), gate.Peer.Liveness.HeardAt);
+            // The outcomes of a client include those of this node's own pings, which are no uses.
+            var outcomes = heardAt is null ? stats.Successes + stats.Failures + stats.Neutral + stats.Stale : 0;
+            var uses = (outcomes + stats.Rejected + gate.Peer.Counters.MessageStats.Ledger.Accepted, heardAt);
+            if (_uses != uses)
+                (_uses, _since) = (uses, now);
+            return _since;
+        }
+    }
 }
 
 /// <summary>Reports which peers have a running call and are therefore not idle. Thread-safe.</summary>

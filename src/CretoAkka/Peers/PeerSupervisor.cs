@@ -53,7 +53,11 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         Receive<EvidenceStands>(_ => quorum.QuarantineCharged());
         Receive<BudgetFreed>(_ => quorum.QuarantineCharged());
         Receive<IsolationChanged>(Announce);
-        Receive<Tick>(_ => quorum.CheckLocalIsolation());
+        Receive<Tick>(_ =>
+        {
+            quorum.CheckLocalIsolation();
+            peers.ForgetUnused();
+        });
         Receive<ActorStopped>(Replace);
         Receive<PauseOver>(static _ => { });
         Receive<ShutdownFlush.Begin>(m => Context.ActorOf(
@@ -161,7 +165,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     }
 
     // The remote node chooses the peer name in the message, so the name is not trusted. An unknown name gets a circuit
-    // only within the peer limits, and never evicts another peer.
+    // only within the peer limits, and evicts only a peer that is gone.
     private void HandleInbound(SessionProtocol.IInbound message)
     {
         if (_names.Of(message, Sender) is not { } peer)

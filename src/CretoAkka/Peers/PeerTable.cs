@@ -31,13 +31,12 @@ internal sealed class PeerTable
     private readonly NodeClock _clock;
     private readonly SharedBudget _budget;
     private readonly MetricsExport _export;
-    private readonly IRunningCalls _calls;
     private readonly ILoggingAdapter _log;
 
     // The lock _changing protects the following fields.
     private readonly Dictionary<PeerId, Handover> _handovers = [];
     private readonly Dictionary<IActorRef, CircuitGate> _byActor = []; // Lets FindBy avoid a scan of all gates.
-    private readonly FirstUsePeers _unnamed = new();
+    private readonly FirstUsePeers _unnamed;
     private readonly HashSet<PeerId> _ownSettings = [];
     private readonly HashSet<PeerId> _namedInCodeFirst = []; // Added in code before the settings named them.
     private readonly HashSet<PeerId> _removedInCode = []; // Removed in code, but still in the settings.
@@ -60,7 +59,8 @@ internal sealed class PeerTable
         IRunningCalls calls,
         ILoggingAdapter log)
     {
-        (_settings, _clock, _budget, _export, _calls, _log) = (settings, clock, budget, export, calls, log);
+        (_settings, _clock, _budget, _export, _log) = (settings, clock, budget, export, log);
+        _unnamed = new(settings, peer => budget.Now.Membership?.WeightOf(peer.Value) > 0, calls);
         _records = new PeerRecords(settings.Quorum.RetainRecord, settings.MaxPeers);
     }
 
@@ -120,18 +120,18 @@ internal sealed class PeerTable
     }
 
     /// <summary>
-    /// Returns the gate of a peer, and adds the peer if it is unknown. At the peer limit, an idle peer that was added
-    /// on first use is evicted to make room. Returns null if there is still no room.
+    /// Returns the gate of a peer, and adds the peer if it is unknown. At the peer limit, a peer that was added on
+    /// first use and is gone or idle is evicted to make room. Returns null if there is still no room.
     /// </summary>
     public CircuitGate? TryGetOrAdd(PeerId peer, Func<PeerSettings, PeerSettings>? named = null) =>
-        named is null && _gates.TryGetValue(peer, out var gate) ? gate : TryAdd(peer, named, mayEvict: true);
+        named is null && _gates.TryGetValue(peer, out var gate) ? gate : TryAdd(peer, named, mayEvictIdle: true);
 
     /// <summary>
-    /// Returns the gate of a peer that is named in a message from another node, and adds the peer if there is room. No
-    /// peer is evicted, so made-up names cannot displace the peers of this node.
+    /// Returns the gate of a peer that is named in a message from another node, and adds the peer if there is room.
+    /// Only a peer that is gone is evicted, so made-up names cannot displace the working peers of this node.
     /// </summary>
     public CircuitGate? TryGetOrAddInbound(PeerId peer) =>
-        _gates.TryGetValue(peer, out var gate) ? gate : TryAdd(peer, named: null, mayEvict: false);
+        _gates.TryGetValue(peer, out var gate) ? gate : TryAdd(peer, named: null, mayEvictIdle: false);
 
     /// <summary>
     /// Returns a peer's gate without adding the peer. For an unknown peer, returns a temporary gate that has no actor,
@@ -146,7 +146,8 @@ internal sealed class PeerTable
         {
             return _gates.TryGetValue(peer, out gate) ? gate
                 : IsConfigured(peer) || HasRoomFor(peer, isNamed: false)
-                    || (HasRoomFor(peer, isNamed: false, leaving: 1) && FindIdle() is not null)
+                    || (HasRoomFor(peer, isNamed: false, leaving: 1)
+                        && _unnamed.FindReplaceable(mayBeIdle: true, _clock.Now) is not null)
                     ? new CircuitGate(peer, SettingsOf(peer), _clock, null, _settings.Session.FailureRate)
                     : null;
         }
@@ -232,6 +233,23 @@ internal sealed class PeerTable
             _context.Node.MessageLog.Forget(peer);
             gate.Peer.Actor.Tell(CircuitActor.Leave.Instance);
             return true;
+        }
+    }
+
+    /// <summary>
+    /// Removes the peers that were added on first use, are gone, and were not used for <c>retain-record</c>. Their
+    /// records are not kept either. Call this method periodically.
+    /// </summary>
+    public void ForgetUnused()
+    {
+        lock (_changing)
+        {
+            foreach (var peer in _unnamed.Sweep(_clock.Now))
+            {
+                _log.Info("{Peer} is forgotten: it is gone, and was not used for creto.quorum.retain-record", peer);
+                Remove(peer);
+                _records.Remove(peer, _clock.Now);
+            }
         }
     }
 
@@ -446,7 +464,7 @@ internal sealed class PeerTable
         return true;
     }
 
-    private CircuitGate? TryAdd(PeerId peer, Func<PeerSettings, PeerSettings>? named, bool mayEvict)
+    private CircuitGate? TryAdd(PeerId peer, Func<PeerSettings, PeerSettings>? named, bool mayEvictIdle)
     {
         ArgumentException.ThrowIfNullOrEmpty(peer.Value, nameof(peer));
         lock (_changing)
@@ -460,7 +478,7 @@ internal sealed class PeerTable
             var isConfigured = IsConfigured(peer);
             var isNamed = named is not null;
             if (!isConfigured && !HasRoomFor(peer, isNamed)
-                && !(mayEvict && HasRoomFor(peer, isNamed, leaving: 1) && TryEvict()))
+                && !(HasRoomFor(peer, isNamed, leaving: 1) && TryEvict(mayEvictIdle)))
                 return null;
             var settings = SettingsOf(peer);
             gate = new CircuitGate(
@@ -537,20 +555,17 @@ internal sealed class PeerTable
         return unknown - leaving < _settings.Quorum.MaxUnknownPeers;
     }
 
-    private CircuitGate? FindIdle() => _unnamed.FindIdle(
-        peer => _budget.Now.Membership is { } membership && membership.WeightOf(peer.Value) > 0, _calls.Called());
-
-    private bool TryEvict()
+    private bool TryEvict(bool mayBeIdle)
     {
-        if (FindIdle() is not { } idle)
+        if (_unnamed.FindReplaceable(mayBeIdle, _clock.Now) is not { } evicted)
             return false;
         if (!_hasLoggedEviction)
             _log.Warning(
-                "The limit on peers is reached. From now on, a new peer replaces an idle one that was added on first "
-                + "use, such as {Peer} (creto.circuit-breaker.max-peers, creto.quorum.max-unknown-peers)",
-                idle.Peer.Id);
+                "The limit on peers is reached. From now on, a new peer replaces one that was added on first use and "
+                + "is gone or idle, such as {Peer} (creto.circuit-breaker.max-peers, creto.quorum.max-unknown-peers)",
+                evicted.Peer.Id);
         _hasLoggedEviction = true;
-        return Remove(idle.Peer.Id);
+        return Remove(evicted.Peer.Id);
     }
 }
 

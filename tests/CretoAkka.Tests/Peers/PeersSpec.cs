@@ -59,10 +59,11 @@ public class PeersSpec() : CircuitTestKit(maxPeers: 2)
     }
 
     [Fact]
-    public async Task Peers_that_are_cut_off_or_added_explicitly_are_not_evicted()
+    public async Task Peers_that_are_added_explicitly_are_not_evicted_even_if_they_are_cut_off()
     {
         Fail("1", 3);
         Assert.Equal("1", ExpectMsg<CircuitOpened>().Peer.Value);
+        Circuits.AddPeer("1");
         Circuits.AddPeer("2");
 
         var call = Circuits.ExecuteAsync("3", _ => ValueTask.FromResult(1));
