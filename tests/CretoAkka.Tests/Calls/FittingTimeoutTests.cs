@@ -84,7 +84,7 @@ public sealed class FittingTimeoutTests() : CallingNodeTest("creto.circuit-break
     }
 
     [Fact]
-    public void A_slow_kind_is_limited_by_the_same_kind_of_other_peers_and_not_by_their_fast_calls()
+    public async Task A_slow_kind_is_limited_by_the_same_kind_of_other_peers_and_not_by_their_fast_calls()
     {
         var settings = Circuits.Settings.Default;
         Circuits.UpdateSettings(settings with { AdaptiveTimeout = settings.AdaptiveTimeout! with { MinSamples = 1 } });
@@ -96,7 +96,7 @@ public sealed class FittingTimeoutTests() : CallingNodeTest("creto.circuit-break
         answer.SetResult(1);
 
         Virtual.PassUntil(() => Circuits.GetLatencyStats("b", "snapshot").Timeout == Seconds(3), Seconds(5));
-        Assert.True(snapshot.IsCompletedSuccessfully);
+        Assert.Equal(1, await snapshot);
     }
 
     [Fact]
