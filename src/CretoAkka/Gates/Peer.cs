@@ -18,6 +18,7 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     private volatile bool _needsRestart;
     private volatile bool _hasGivenOwnName;
     private Address? _origin;
+    private volatile Peer? _successor;
     private IActorRef? _reference;
     private volatile HealthCheck? _healthCheck;
     private SendCredit? _credit;
@@ -67,6 +68,11 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// other peers, and if the sessions have keys.
     /// </summary>
     public Address? Origin { get => Volatile.Read(ref _origin); set => Volatile.Write(ref _origin, value); }
+
+    /// <summary>
+    /// The peer under whose name the application has added this client. It takes over the replies to the client.
+    /// </summary>
+    public Peer? Successor { get => _successor; set => _successor = value; }
 
     /// <summary>When the peer was last asked for an acknowledgement, and when it last sent one.</summary>
     public PeerLiveness Liveness { get; } = new();

@@ -1,3 +1,4 @@
+using Akka.Actor;
 using CretoAkka.Configuration;
 using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
@@ -29,6 +30,10 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
 
     /// <summary>Whether a peer was added on first use.</summary>
     public bool Contains(PeerId peer) => _nodes.ContainsKey(peer);
+
+    /// <summary>Returns the clients whose sessions come from a node.</summary>
+    public IEnumerable<Peer> ClientsAt(Address node) =>
+        _entries.Select(entry => entry.Gate.Peer).Where(peer => peer.Origin == node);
 
     /// <summary>Adds a peer.</summary>
     public void Add(CircuitGate gate) => _nodes[gate.Peer.Id] = _entries.AddLast(new Entry(gate));
@@ -69,8 +74,9 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
     }
 
     /// <summary>
-    /// Returns the peers that are gone and that nothing has used for <c>retain-record</c>. Moves the other peers that
-    /// are gone to where <see cref="FindReplaceable"/> looks first. Call this method periodically.
+    /// Returns the peers to forget: those that are gone and were not used for <c>retain-record</c>, and the clients
+    /// that have a successor and nothing left to send. Moves the peers that are gone to where
+    /// <see cref="FindReplaceable"/> looks first. Call this method periodically.
     /// </summary>
     public IReadOnlyList<PeerId> Sweep(TimeSpan now)
     {
@@ -78,12 +84,15 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
         for (var next = _entries.First; next is { Value: var entry } node;)
         {
             next = node.Next;
-            if (!IsGone(entry.Gate, now) || !MayLeave(entry.Gate))
+            var (gate, isGone) = (entry.Gate, IsGone(entry.Gate, now));
+            var isSucceeded = gate.Peer is { Successor: not null, Counters.MessageStats.Ledger.Pending: 0 };
+            if (!(isGone || isSucceeded) || !MayLeave(gate))
                 continue;
             _entries.Remove(node);
             _entries.AddFirst(node);
-            if (now - entry.UnusedSince(now) >= settings.Quorum.RetainRecord && !calls.Called().Contains(entry.Gate))
-                (unused ??= []).Add(entry.Gate.Peer.Id);
+            if ((isSucceeded || now - entry.UnusedSince(now) >= settings.Quorum.RetainRecord)
+                && !calls.Called().Contains(gate))
+                (unused ??= []).Add(gate.Peer.Id);
         }
         return unused ?? (IReadOnlyList<PeerId>)[];
     }

@@ -27,7 +27,12 @@ internal sealed class InboundNames(PeerTable peers, NodeContext node)
         var isOwnName = name == node.Name;
         if (isOwnName && (node.Settings.Node.Length > 0 || name != address.System))
             return name;
-        return AddedAt(address, name) ?? (isOwnName ? ByAddress(address, name) : ClientAt(address, message));
+        if (AddedAt(address, name) is { } added)
+            return added;
+        var peer = isOwnName ? ByAddress(address, name) : ClientAt(address, message);
+        if (message is SessionProtocol.Hello && peers.Find(peer)?.Peer is { TakesMessages: false } client)
+            client.Origin = address;
+        return peer;
     }
 
     // The first unnamed node keeps its name, and each later one is named by its address. Only a hello says that its
@@ -42,8 +47,6 @@ internal sealed class InboundNames(PeerTable peers, NodeContext node)
             && (peers.Find(own) is not null
                 || (message is SessionProtocol.Hello { IsUnnamed: true } && IsOfAnotherNode(holder, address))))
             return own;
-        if (message is SessionProtocol.Hello && holder is { Peer.TakesMessages: false })
-            holder.Peer.Origin = address;
         return name;
     }
 

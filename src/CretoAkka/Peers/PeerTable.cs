@@ -182,7 +182,7 @@ internal sealed class PeerTable
             if (gate.Peer.Address == address)
                 return;
             (gate.Peer.Address, gate.Peer.HasGivenOwnName) = (address, false);
-            Addresses.Put(gate.Peer.Id, address);
+            Locate(gate.Peer, address);
             _context.Sensor.Tell(new RemoteSensor.Moved(gate.Peer.Id));
             gate.Peer.Actor.Tell(new ChannelProtocol.AddressChanged(address));
         }
@@ -237,8 +237,8 @@ internal sealed class PeerTable
     }
 
     /// <summary>
-    /// Removes the peers that were added on first use, are gone, and were not used for <c>retain-record</c>. Their
-    /// records are not kept either. Call this method periodically.
+    /// Removes the peers that were added on first use and are no longer needed, with their records. Call this method
+    /// periodically.
     /// </summary>
     public void ForgetUnused()
     {
@@ -246,7 +246,7 @@ internal sealed class PeerTable
         {
             foreach (var peer in _unnamed.Sweep(_clock.Now))
             {
-                _log.Info("{Peer} is forgotten: it is gone, and was not used for creto.quorum.retain-record", peer);
+                _log.Info("{Peer} was added on first use, and is forgotten because it is no longer used", peer);
                 Remove(peer);
                 _records.Remove(peer, _clock.Now);
             }
@@ -499,12 +499,24 @@ internal sealed class PeerTable
                 RestoreState(gate);
             _gates[peer] = gate;
             if (gate.Peer.Address is { } address)
-                Addresses.Put(peer, address);
+                Locate(gate.Peer, address);
             _count++;
             if (!isCharged)
                 RestoreState(gate);
             return gate;
         }
+    }
+
+    // The node at the address may be here already, as a client under another name. That client must hand over to the
+    // peer, because two circuits would keep ending each other's session at that node.
+    private void Locate(Peer peer, string address)
+    {
+        foreach (var client in _unnamed.ClientsAt(RemoteTransport.Parse(address).Address).Where(c => c != peer))
+        {
+            _context.Node.InboundStates.Transfer(client.Id, peer.Id, _context.Node);
+            client.Successor = peer;
+        }
+        Addresses.Put(peer.Id, address);
     }
 
     // Returns the configured settings of a peer, but without the address in two cases:

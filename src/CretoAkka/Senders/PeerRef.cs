@@ -72,9 +72,10 @@ internal sealed class PeerRef : AskAwareRef
             TellActor(message, sender);
             return;
         }
-        var send = new Send(Peer, message) { Route = Route.Of(sender, _token, IsAsk) };
-        _gate.Peer.Credit?.Revoke();
-        Actor.Tell(isAsked ? AsAsk(send, sender) : send, ActorRefs.NoSender);
+        var peer = _gate.Peer.Successor ?? _gate.Peer;
+        var send = new Send(peer.Id, message) { Route = Route.Of(sender, _token, IsAsk) };
+        peer.Credit?.Revoke();
+        peer.Actor.Tell(isAsked ? AsAsk(send, sender) : send, ActorRefs.NoSender);
     }
 
     // Akka's routers ask too, and cannot handle a refusal: scatter-gather prefers it to a healthy peer's answer, and

@@ -87,6 +87,19 @@ internal sealed class InboundStates(TimeSpan retain, int maxRetired)
         }
     }
 
+    /// <summary>
+    /// Gives the state of a client to the peer under whose name it was added, unless that peer has a state of its own.
+    /// The client's session then goes on, and it sends nothing twice.
+    /// </summary>
+    public void Transfer(PeerId client, PeerId peer, NodeContext node)
+    {
+        lock (_lock)
+        {
+            if (_entries.TryGetValue(client, out var entry) && _entries.TryAdd(peer, new() { State = entry.State }))
+                entry.State = Create(client, node);
+        }
+    }
+
     /// <summary>Records that a peer was removed.</summary>
     public void Release(PeerId peer, TimeSpan now)
     {

@@ -48,6 +48,23 @@ public sealed class ClientTests : RemoteNetworkTest
         Assert.Equal("client", await AskAsync(Client(isNamed: true), 2));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_client_that_is_added_under_another_name_while_it_asks_gets_its_reply(bool isNamed)
+    {
+        var client = Client(isNamed);
+        var answer = client.Circuits.GetActor("server").Ask<string>("join", Wait);
+        _target.ExpectMsg("join", Wait);
+
+        _server.Circuits.AddPeer("member-7", client.AddressOf("target"));
+        AwaitCondition(() => _server.Circuits.FindPeer("client") is null, Wait);
+        _target.LastSender.Tell("welcome");
+
+        Assert.Equal("welcome", await answer);
+        Assert.Equal("member-7", await AskAsync(client, 1));
+    }
+
     private RemoteNode Client(bool isNamed)
     {
         var client = Node("client", isNamed: isNamed);
