@@ -56,8 +56,10 @@ public sealed partial class PeerCircuits
     {
         ArgumentNullException.ThrowIfNull(address);
         var known = _peers.Known(peer).Peer;
-        AddPeer(peer, address);
-        known.HasGivenOwnName = false;
+        if (known.Address == address)
+            known.Actor.Tell(new ChannelProtocol.AddressChanged(address), ActorRefs.NoSender);
+        else
+            AddPeer(peer, address);
     }
 
     /// <summary>

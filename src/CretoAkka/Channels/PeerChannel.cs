@@ -303,7 +303,7 @@ internal sealed class PeerChannel
         else
         {
             Queue.Sender.Transport.MoveTo(moved.Address);
-            Session?.Hint(PeerHint.MayBeBack, now);
+            Session?.OnMoved(moved.Address, now);
         }
     }
 

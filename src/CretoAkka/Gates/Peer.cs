@@ -60,7 +60,9 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// </summary>
     public bool NeedsRestart { get => _needsRestart; set => _needsRestart = value; }
 
-    /// <summary>Whether the node at the peer's address has answered under the peer's name.</summary>
+    /// <summary>
+    /// Whether the node at the peer's address has answered under the peer's name. Only the circuit's actor changes it.
+    /// </summary>
     public bool HasGivenOwnName { get => _hasGivenOwnName; set => _hasGivenOwnName = value; }
 
     /// <summary>

@@ -181,7 +181,7 @@ internal sealed class PeerTable
         {
             if (gate.Peer.Address == address)
                 return;
-            (gate.Peer.Address, gate.Peer.HasGivenOwnName) = (address, false);
+            gate.Peer.Address = address;
             Locate(gate.Peer, address);
             _context.Sensor.Tell(new RemoteSensor.Moved(gate.Peer.Id));
             gate.Peer.Actor.Tell(new ChannelProtocol.AddressChanged(address));

@@ -17,7 +17,7 @@ internal static class ChannelProtocol
     /// <summary>Akka.Remote has opened a connection to the peer, or has lost its last connection to the peer.</summary>
     internal sealed record AssociationChanged(bool IsConnected) : IChannelMessage;
 
-    /// <summary>The address of the peer changed.</summary>
+    /// <summary>The address of the peer has changed, or the application has confirmed it.</summary>
     internal sealed record AddressChanged(string Address) : IChannelMessage;
 
     /// <summary>

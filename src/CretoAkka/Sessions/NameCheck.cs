@@ -13,6 +13,7 @@ namespace CretoAkka.Sessions;
 /// </remarks>
 internal sealed class NameCheck(Peer peer, NodeContext node)
 {
+    private Address? _address = AddressOf(peer.Address);
     private (string Name, bool IsAnother)? _logged;
 
     /// <summary>Returns whether a name at a peer's address shows that another node is there. Thread-safe.</summary>
@@ -23,26 +24,37 @@ internal sealed class NameCheck(Peer peer, NodeContext node)
     public static bool IsAnotherNode(Peer peer, Address address, string name, NodeContext node) =>
         name != peer.Id.Value
         && (peer.HasGivenOwnName
-            || (name != address.System
-                && node.AddressOf(name) is { } other
-                && RemoteTransport.Parse(other).Address != address));
+            || (name != address.System && AddressOf(node.AddressOf(name)) is { } other && other != address));
+
+    /// <summary>Returns whether an answer with this name comes from another node.</summary>
+    public bool IsAnotherNode(string name) => _address is not null && IsAnotherNode(peer, _address, name, node);
+
+    /// <summary>Forgets the earlier answers, because the application has given the peer an address again.</summary>
+    /// <returns>Whether the peer is now at another node.</returns>
+    public bool MoveTo(string path)
+    {
+        var before = _address;
+        (_address, peer.HasGivenOwnName) = (AddressOf(path), false);
+        return _address != before;
+    }
 
     /// <summary>Returns whether an answer with this name comes from the peer. Warns once of a different name.</summary>
     public bool Accepts(string name)
     {
-        if (peer.Address is not { } path)
+        if (_address is null)
             return true;
         if (name == peer.Id.Value)
         {
             (peer.HasGivenOwnName, _logged) = (true, null);
             return true;
         }
-        var address = RemoteTransport.Parse(path).Address;
-        var isAnother = IsAnotherNode(peer, address, name, node);
+        var isAnother = IsAnotherNode(name);
         // Nodes that share this node's name are told apart by their addresses, as intended.
         if (_logged != (name, isAnother) && (isAnother || name != node.Name))
-            node.MessageLog.OtherName(peer.Id, address, name, isAnother);
+            node.MessageLog.OtherName(peer.Id, _address, name, isAnother);
         _logged = (name, isAnother);
         return !isAnother;
     }
+
+    private static Address? AddressOf(string? path) => path is null ? null : RemoteTransport.Parse(path).Address;
 }

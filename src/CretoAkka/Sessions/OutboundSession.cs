@@ -153,6 +153,15 @@ internal sealed class OutboundSession : IChannelSender
         _link.Reconnected(now);
     }
 
+    /// <summary>Handles an address that the application has given the peer. It may be the same as before.</summary>
+    public void OnMoved(string address, TimeSpan now)
+    {
+        if (_names.MoveTo(address))
+            _link.PingAnew(now);
+        else
+            _link.Hint(mayBeBack: true, now);
+    }
+
     /// <summary>
     /// Stops tracking the unacknowledged messages. Call this method after the queue has ended all its messages.
     /// </summary>
@@ -182,7 +191,7 @@ internal sealed class OutboundSession : IChannelSender
     {
         switch (answer)
         {
-            case Welcome m when m.Nonce == _link.Nonce && IsSupported(m.Version):
+            case Welcome m when m.Nonce == _link.Nonce && IsSupported(m.Version) && _link.Knows(m.Ping):
                 if (_names.Accepts(m.From))
                     OnWelcome(m, now);
                 else
@@ -192,7 +201,7 @@ internal sealed class OutboundSession : IChannelSender
                 OnAck(m.Acknowledgement, now);
                 break;
             case UnknownSession m when m.Nonce == _link.Nonce && IsEstablished:
-                if (_names.Accepts(m.From))
+                if (!_names.IsAnotherNode(m.From))
                     _link.BeginForgotten(m.Incarnation, now);
                 break;
             default:
