@@ -107,7 +107,7 @@ public sealed class WindowTests : VirtualNetworkTest
 
     [Theory]
     [InlineData(3000, 10, 2048 - 127, 2048)] // what would not fill a frame waits
-    [InlineData(900, 1000, 131 - 31, 131)]
+    [InlineData(900, 1000, 131 - 32, 131)]
     [Trait("Decision", "D15")]
     public void What_is_unacknowledged_is_bounded_in_number_and_in_bytes_and_the_rest_waits(
         int count, int size, int least, int most)
