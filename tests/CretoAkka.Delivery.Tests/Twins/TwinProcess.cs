@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 
 namespace CretoAkka.Delivery.Tests.Twins;
@@ -15,8 +14,8 @@ internal static class TwinProcess
     // The child has shorter deadlines of its own. This one applies if the whole process hangs.
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(10);
 
-    /// <summary>The entry point of the child. Its arguments are seeds.</summary>
-    public static async Task<int> Main(string[] arguments)
+    /// <summary>Runs in the child. The arguments are seeds.</summary>
+    public static async Task<int> CompareAsync(string[] arguments)
     {
         var exitCode = 0;
         foreach (var seed in arguments.Select(argument => long.Parse(argument, CultureInfo.InvariantCulture)))
@@ -41,7 +40,7 @@ internal static class TwinProcess
         var remaining = new Queue<long>(seeds);
         while (remaining.Count > 0)
         {
-            using var child = Start(remaining);
+            using var child = ChildProcess.Start(remaining.Select(seed => seed.ToString(CultureInfo.InvariantCulture)));
             try
             {
                 var errors = child.StandardError.ReadToEndAsync();
@@ -58,15 +57,6 @@ internal static class TwinProcess
             }
         }
     }
-
-    private static Process Start(IEnumerable<long> seeds) => Process.Start(new ProcessStartInfo(
-        Environment.GetEnvironmentVariable("DOTNET_HOST_PATH") ?? "dotnet",
-        [typeof(TwinProcess).Assembly.Location, .. seeds.Select(seed => seed.ToString(CultureInfo.InvariantCulture))])
-    {
-        UseShellExecute = false,
-        RedirectStandardOutput = true,
-        RedirectStandardError = true,
-    })!;
 
     private static async Task<Verdict> ReadVerdictAsync(long seed, StreamReader output, Task<string> errors)
     {

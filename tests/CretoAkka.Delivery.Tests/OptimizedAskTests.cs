@@ -1,0 +1,69 @@
+using Akka.Actor;
+using Akka.Routing;
+using CretoAkka.Quorums;
+
+namespace CretoAkka.Delivery.Tests;
+
+/// <summary>
+/// Optimized code lacks the stack frames of inlined methods and of tail calls. An open circuit must still tell a direct
+/// <c>Ask</c> from that of a router.
+/// </summary>
+[Trait("Decision", "D18")]
+public sealed class OptimizedAskTests
+{
+    internal const string Command = "asks";
+
+    private const int Rounds = 30;
+    private const int AsksPerRound = 50;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+
+    [Theory]
+    [InlineData("DOTNET_TieredCompilation=0")]
+    [InlineData("DOTNET_TieredPGO=1", "DOTNET_TC_CallCountThreshold=20", "DOTNET_TC_BackgroundWorkerTimeoutMs=0", "DOTNET_TC_CallCountingDelayMs=0")]
+    public async Task An_open_circuit_refuses_every_direct_Ask_and_none_of_a_router(params string[] variables)
+    {
+        using var child = ChildProcess.Start([Command], variables);
+        try
+        {
+            var output = await Task.WhenAll(child.StandardOutput.ReadToEndAsync(), child.StandardError.ReadToEndAsync())
+                .WaitAsync(Patience);
+
+            Assert.Equal($"{2 * Rounds * AsksPerRound} refused, {3 * Rounds * AsksPerRound} wait", string.Concat(output).Trim());
+        }
+        finally
+        {
+            child.Kill();
+        }
+    }
+
+    /// <summary>Runs in the child.</summary>
+    internal static async Task<int> RunAsync()
+    {
+        using var network = new VirtualNetwork { Hocon = "creto.circuit-breaker.fallback.max-queue-size = 10000" };
+        var (node, _) = (network.Start("a"), network.Start("b"));
+        network.Introduce();
+        node.Circuits.ReportEvidence("b", EvidenceKind.Equivocation);
+        var peer = node.Circuits.GetActor("b");
+        var group = node.System.ActorOf(new RoundRobinGroup([]).Props());
+        group.Tell(new AddRoutee(Routee.FromActorRef(peer)));
+        await group.Ask<Routees>(GetRoutees.Instance, Patience);
+        var scatterGather = new Router(new ScatterGatherFirstCompletedRoutingLogic(Patience), peer);
+        var tailChopping = new Router(new TailChopping(node.System.Scheduler, Patience, Patience), peer);
+        List<Task> direct = [];
+        for (var round = 0; round < Rounds; round++)
+        {
+            for (var i = 0; i < AsksPerRound; i++)
+            {
+                direct.AddRange(peer.Ask(i, Patience), peer.Ask<string>(i, Patience));
+                _ = group.Ask<string>(i, Patience);
+                scatterGather.Route(i, ActorRefs.NoSender);
+                tailChopping.Route(i, ActorRefs.NoSender);
+            }
+            network.Pass(TimeSpan.FromMilliseconds(20));
+        }
+        var refused = direct.Count(ask => ask.Exception?.InnerException is CircuitOpenException);
+        Console.WriteLine($"{refused} refused, {node.Circuits.GetMessages("b").Queued} wait");
+        return 0;
+    }
+}
