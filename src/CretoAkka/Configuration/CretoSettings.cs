@@ -359,7 +359,8 @@ public sealed record QuorumSettings
 
     /// <summary>
     /// How long the circuit state of a removed peer is kept, so that a peer cannot erase its failures by leaving and
-    /// rejoining. From 1 ms to 1 day. Evidence of faults is kept forever. Key <c>retain-record</c>.
+    /// rejoining. From 1 ms to 1 day. Evidence of faults is kept forever. A peer that was added on first use and is
+    /// gone is forgotten after this time without use. Key <c>retain-record</c>.
     /// </summary>
     public required TimeSpan RetainRecord { get; init; }
 
