@@ -512,10 +512,7 @@ internal sealed class PeerTable
     private void Locate(Peer peer, string address)
     {
         foreach (var client in _unnamed.ClientsAt(RemoteTransport.Parse(address).Address).Where(c => c != peer))
-        {
-            _context.Node.InboundStates.Transfer(client.Id, peer.Id, _context.Node);
             client.Successor = peer;
-        }
         Addresses.Put(peer.Id, address);
     }
 

@@ -42,10 +42,12 @@ internal sealed class InboundSession(
     {
         lock (_state.Lock)
         {
-            return _state.Handshake is null
-                ? HandleUnauthenticated(message, sender, now)
-                : HandleAuthenticated(message, sender, now);
+            if (_state.Handshake is not null)
+                return HandleAuthenticated(message, sender, now);
+            if (message is not Frame frame || _state.IsActive(frame.Nonce) || frame.To != node.Incarnation)
+                return HandleUnauthenticated(message, sender, now);
         }
+        return HandleFirstFrame((Frame)message, sender, now);
     }
 
     /// <summary>Handles the confirmation that the target has processed a delivery.</summary>
@@ -81,6 +83,10 @@ internal sealed class InboundSession(
     /// added again.
     /// </summary>
     public void Retire(TimeSpan now) => node.InboundStates.Release(gate.Peer.Id, now);
+
+    // The session may be new, or may have come under another peer's name so far.
+    private PeerActivity HandleFirstFrame(Frame frame, IActorRef sender, TimeSpan now) =>
+        node.InboundStates.WithSession(frame.Nonce, _state, () => HandleUnauthenticated(frame, sender, now));
 
     private void SendAck(in Acknowledgement acknowledgement)
     {

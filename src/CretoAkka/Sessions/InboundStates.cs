@@ -40,6 +40,18 @@ internal sealed class InboundState(InboundHandshake? handshake)
             _proposed = nonce;
     }
 
+    /// <summary>Takes the lock, and gives up the inbox of a session if that session is the active one.</summary>
+    public Inbox? Surrender(ulong nonce)
+    {
+        lock (Lock)
+        {
+            if (!IsActive(nonce))
+                return null;
+            (var inbox, Inbox) = (Inbox, null);
+            return inbox;
+        }
+    }
+
     public void Activate(ulong nonce, Inbox inbox)
     {
         if (Inbox is not null)
@@ -88,15 +100,22 @@ internal sealed class InboundStates(TimeSpan retain, int maxRetired)
     }
 
     /// <summary>
-    /// Gives the state of a client to the peer under whose name it was added, unless that peer has a state of its own.
-    /// The client's session then goes on, and it sends nothing twice.
+    /// Moves a session to a state if another peer's state has it, and then calls a function before the session can move
+    /// again. The name under which this node knows a sender changes when the application adds or removes a peer at the
+    /// sender's address. The session must go on, or the sender would resend messages that have already arrived.
     /// </summary>
-    public void Transfer(PeerId client, PeerId peer, NodeContext node)
+    public T WithSession<T>(ulong nonce, InboundState state, Func<T> handle)
     {
         lock (_lock)
         {
-            if (_entries.TryGetValue(client, out var entry) && _entries.TryAdd(peer, new() { State = entry.State }))
-                entry.State = Create(client, node);
+            var inbox = _entries.Values.Where(entry => entry.State != state && entry.State.IsActive(nonce))
+                .Select(entry => entry.State.Surrender(nonce)).FirstOrDefault();
+            lock (state.Lock)
+            {
+                if (inbox is not null)
+                    state.Activate(nonce, inbox);
+                return handle();
+            }
         }
     }
 

@@ -65,6 +65,24 @@ public sealed class ClientTests : RemoteNetworkTest
         Assert.Equal("member-7", await AskAsync(client, 1));
     }
 
+    [Fact]
+    public void A_stream_arrives_once_and_in_order_while_its_sender_is_added_and_removed_under_another_name()
+    {
+        const int Batch = 500;
+        var client = Client(isNamed: true);
+
+        for (var round = 0; round < 6; round++)
+        {
+            var numbers = Enumerable.Range(round * Batch, Batch).Cast<object>().ToList();
+            numbers.ForEach(number => client.Circuits.Send("server", number));
+            _target.ExpectMsg(numbers[0], Wait);
+            if (!_server.Circuits.RemovePeer("alias"))
+                _server.Circuits.AddPeer("alias", client.AddressOf("target"));
+
+            Assert.Equal(numbers.Skip(1), _target.ReceiveN(Batch - 1, Wait));
+        }
+    }
+
     private RemoteNode Client(bool isNamed)
     {
         var client = Node("client", isNamed: isNamed);
