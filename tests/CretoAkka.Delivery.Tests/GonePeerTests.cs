@@ -43,6 +43,19 @@ public sealed class GonePeerTests : TwoNodes
     }
 
     [Fact]
+    public void A_client_with_a_long_keep_alive_is_not_gone_between_its_checks()
+    {
+        StartServer("creto.circuit-breaker.max-peers = 1");
+        Visit("quiet", getsReply: false, "creto.session.keep-alive = 20s");
+
+        Network.Start("late").Circuits.AddPeer("a", VirtualNode.AddressOf("a"));
+        Pass(45);
+
+        Assert.Equal(["quiet"], Peers);
+        Assert.DoesNotContain(A.Warnings, warning => warning.Contains("replaces", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void An_open_peer_is_replaced_before_any_idle_one_however_many_there_are()
     {
         StartServer("creto.circuit-breaker.max-peers = 300");
@@ -105,9 +118,9 @@ public sealed class GonePeerTests : TwoNodes
             A.Circuits.RecordFailure(peer);
     }
 
-    private VirtualNode Visit(string name, bool getsReply)
+    private VirtualNode Visit(string name, bool getsReply, string hocon = "")
     {
-        var client = Network.Start(name);
+        var client = Network.Start(name, hocon: hocon);
         client.Circuits.AddPeer("a", VirtualNode.AddressOf("a"));
         client.Circuits.GetActor("a").Tell(name, client.Received);
         Network.PassUntil(() => A.Received.Messages.Contains(name), Seconds(30));

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using CretoAkka.Configuration;
+using CretoAkka.Core;
 using CretoAkka.Wire;
 
 namespace CretoAkka.Gates;
@@ -11,13 +12,16 @@ namespace CretoAkka.Gates;
 /// </summary>
 internal sealed class Peer(PeerId id, PeerSettings settings)
 {
+    // A node checks an idle session once in each keep-alive, and counts as silent when this many checks are missing.
+    private const int SilentKeepAlives = 3;
+
     private volatile PeerSettings _settings = settings;
     private volatile string? _address = settings.Address;
     private volatile IPeerTransport? _ownTransport;
     private volatile IActorRef _actor = ActorRefs.Nobody;
     private volatile bool _needsRestart;
     private volatile bool _hasGivenOwnName;
-    private Address? _origin;
+    private volatile PeerOrigin? _origin;
     private volatile Peer? _successor;
     private IActorRef? _reference;
     private volatile HealthCheck? _healthCheck;
@@ -65,16 +69,14 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// </summary>
     public bool HasGivenOwnName { get => _hasGivenOwnName; set => _hasGivenOwnName = value; }
 
-    /// <summary>
-    /// The node from which a client's sessions come. A client is a peer that the application has not added. Null for
-    /// other peers, and if the sessions have keys.
-    /// </summary>
-    public Address? Origin { get => Volatile.Read(ref _origin); set => Volatile.Write(ref _origin, value); }
+    /// <summary>The node that last opened a session under the peer's name. Null if none has.</summary>
+    public PeerOrigin? Origin { get => _origin; set => _origin = value; }
 
     /// <summary>
-    /// The peer under whose name the application has added this client. It takes over the replies to the client.
+    /// The peer under whose name the application has added this client. It takes over the replies to the client. A
+    /// client is a peer that has opened a session, but has no address.
     /// </summary>
-    public Peer? Successor { get => _successor; set => _successor = value; }
+    public Peer? Successor { get => TakesMessages ? null : _successor; set => _successor = value; }
 
     /// <summary>When the peer was last asked for an acknowledgement, and when it last sent one.</summary>
     public PeerLiveness Liveness { get; } = new();
@@ -103,13 +105,25 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     public IActorRef KeepReference(IActorRef reference) =>
         Interlocked.CompareExchange(ref _reference, reference, null) ?? reference;
 
-    /// <summary>Sets <see cref="Origin"/> unless it is set, and returns whether it is now the given address.</summary>
-    public bool TryClaimOrigin(Address address) =>
-        (Interlocked.CompareExchange(ref _origin, address, null) ?? address) == address;
+    /// <summary>Returns whether nothing has come from the peer for longer than a running node stays silent.</summary>
+    /// <param name="keepAlive">This node's keep-alive. The peer's own applies if it is longer.</param>
+    /// <param name="now">The current time.</param>
+    public bool IsSilent(TimeSpan keepAlive, TimeSpan now)
+    {
+        var limit = SilentKeepAlives * Times.Max(keepAlive, Origin?.KeepAlive ?? default);
+        return !(now - Liveness.HeardAt <= limit || now - Liveness.LastAckAt <= limit);
+    }
 
     /// <summary>Returns <see cref="Credit"/>, and creates it if there is none.</summary>
     public SendCredit EnsureCredit() => LazyInitializer.EnsureInitialized(ref _credit, static () => new());
 }
+
+/// <summary>What a node has said about itself in a hello. Nothing of it is proven.</summary>
+/// <param name="Address">The address that the hello came from.</param>
+/// <param name="Incarnation">Identifies the node's process.</param>
+/// <param name="IsUnnamed">Whether other nodes may use the same name.</param>
+/// <param name="KeepAlive">How often the node checks an idle session.</param>
+internal sealed record PeerOrigin(Address? Address, long Incarnation, bool IsUnnamed, TimeSpan KeepAlive);
 
 /// <summary>A function of the application that checks whether a peer is alive.</summary>
 /// <param name="Ask">The function.</param>

@@ -18,10 +18,6 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
     // The maximum number of peers that one call of FindReplaceable examines. Scanning all peers could take too long.
     private const int MaxScanned = 100;
 
-    // A client that gets no replies is not pinged, so its circuit never opens. But it checks this node once in each
-    // keep-alive, and counts as gone when this many of its checks are missing.
-    private const int SilentKeepAlives = 3;
-
     private readonly LinkedList<Entry> _entries = [];
     private readonly Dictionary<PeerId, LinkedListNode<Entry>> _nodes = [];
 
@@ -31,9 +27,10 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
     /// <summary>Whether a peer was added on first use.</summary>
     public bool Contains(PeerId peer) => _nodes.ContainsKey(peer);
 
-    /// <summary>Returns the clients whose sessions come from a node.</summary>
-    public IEnumerable<Peer> ClientsAt(Address node) =>
-        _entries.Select(entry => entry.Gate.Peer).Where(peer => peer.Origin == node);
+    /// <summary>Returns the clients whose sessions come from one process.</summary>
+    public IEnumerable<Peer> ClientsOf(Address node, long incarnation) => _entries
+        .Select(entry => entry.Gate.Peer)
+        .Where(peer => peer.Origin is { } origin && (origin.Address, origin.Incarnation) == (node, incarnation));
 
     /// <summary>Adds a peer.</summary>
     public void Add(CircuitGate gate) => _nodes[gate.Peer.Id] = _entries.AddLast(new Entry(gate));
@@ -101,9 +98,10 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
         && gate.Circuit.Mode is CircuitMode.Automatic or CircuitMode.ObserveOnly or CircuitMode.Off
         && !isMember(gate.Peer.Id);
 
+    // A client that gets no replies is not pinged, so its circuit never opens. Its silence counts instead.
     private bool IsGone(CircuitGate gate, TimeSpan now) => gate.Circuit.State != CircuitState.Closed
-        || (gate.Peer.Liveness.HeardAt is not null
-            && now - LastUse(gate) > SilentKeepAlives * settings.Session.KeepAlive);
+        || (gate.Peer.Liveness.HeardAt is not null && gate.Peer.IsSilent(settings.Session.KeepAlive, now)
+            && !(now - gate.Latency.LastAnswer <= settings.Session.KeepAlive));
 
     private static TimeSpan LastUse(CircuitGate gate) => Times.Max(
         gate.Circuit.EnteredAt, Times.Max(gate.Latency.LastAnswer ?? default, gate.Peer.Liveness.HeardAt ?? default));

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
 using CretoAkka.Sessions;
 
@@ -19,44 +18,46 @@ internal sealed class InboundNames(PeerTable peers, NodeContext node)
     /// <param name="sender">The actor on the other node that sent the message.</param>
     public PeerId? Of(SessionProtocol.IInbound message, IActorRef? sender)
     {
-        var name = message.From;
-        if (!PeerId.IsValid(name))
+        if (!PeerId.IsValid(message.From))
             return null;
-        if (node.Authentication.Authenticator is not null || sender?.Path.Address is not { Host: not null } address)
-            return name;
+        var address = sender?.Path.Address;
+        var peer = node.Authentication.Authenticator is null && address is { Host: not null }
+            ? At(address, message)
+            : message.From;
+        if (message is SessionProtocol.Hello hello && peers.Find(peer)?.Peer is { } known)
+            (known.Origin, known.Successor) = (new(address, hello.Incarnation, hello.IsUnnamed, hello.KeepAlive), null);
+        return peer;
+    }
+
+    private PeerId At(Address address, SessionProtocol.IInbound message)
+    {
+        var name = message.From;
         var isOwnName = name == node.Name;
         if (isOwnName && (node.Settings.Node.Length > 0 || name != address.System))
             return name;
         if (AddedAt(address, name) is { } added)
             return added;
-        var peer = isOwnName ? ByAddress(address, name) : ClientAt(address, message);
-        if (message is SessionProtocol.Hello && peers.Find(peer)?.Peer is { TakesMessages: false } client)
-            client.Origin = address;
-        return peer;
-    }
-
-    // The first unnamed node keeps its name, and each later one is named by its address. Only a hello says that its
-    // sender is unnamed. The frames follow it, because the peer with the name of their address exists by then.
-    private PeerId ClientAt(Address address, SessionProtocol.IInbound message)
-    {
-        var name = message.From;
-        var holder = peers.Find(name);
-        if (holder?.Peer.Origin == address)
+        var holder = isOwnName ? null : peers.Find(name)?.Peer;
+        if (name != address.System || holder?.Origin?.Address == address)
             return name;
-        if (name == address.System && ByAddress(address, name) is var own
-            && (peers.Find(own) is not null
-                || (message is SessionProtocol.Hello { IsUnnamed: true } && IsOfAnotherNode(holder, address))))
-            return own;
-        return name;
+        var own = ByAddress(address, name);
+        return isOwnName || peers.Find(own) is not null || (holder is not null && IsTaken(holder, address, message))
+            ? own
+            : name;
     }
 
-    // An added peer that does not answer at its address may have moved, and then keeps its name.
-    private static bool IsOfAnotherNode(CircuitGate? holder, Address address) => holder switch
+    // Returns whether a name belongs to another node than the sender, and the sender may well have the same. The first
+    // unnamed node keeps its name. Only a hello says that its sender is unnamed, so a frame follows the latest hello.
+    private bool IsTaken(Peer holder, Address address, SessionProtocol.IInbound message)
     {
-        null => false,
-        { Peer.TakesMessages: false } => !holder.Peer.TryClaimOrigin(address),
-        _ => holder is { Circuit.State: CircuitState.Closed, Peer.Counters.MessageStats.IsEstablished: true },
-    };
+        if (message is not SessionProtocol.Hello hello)
+            return holder.Origin is { IsUnnamed: true };
+        if (!hello.IsUnnamed || holder is { Origin: null, TakesMessages: false } || peers.IsAwaited(holder))
+            return false;
+        if (holder.Address is { } path)
+            node.MessageLog.DuplicateNodeName(holder.Id, address, RemoteTransport.Parse(path).Address);
+        return true;
+    }
 
     private static PeerId ByAddress(Address address, string name) =>
         address.HostPort() is var own && PeerId.IsValid(own) ? own : name;

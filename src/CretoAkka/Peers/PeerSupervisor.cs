@@ -177,7 +177,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         else if (!_node.Authentication.Knows(peer))
             _node.Authentication.Drop(peer, AuthenticationFailure.NoKey);
         else if (_peers.TryGetOrAddInbound(peer) is not null)
-            HandleInbound(message); // The sender claims the new peer, unless a node of the same name was faster.
+            HandleInbound(message); // Again, so that the new peer learns where the message came from.
         else if (_loggedUnknownPeers.Count < MaxLoggedUnknownPeers && _loggedUnknownPeers.Add(peer))
             _log.Warning(
                 "Messages from {Peer} are dropped: it is no member, and the limit on unknown peers is reached. Add "

@@ -60,7 +60,7 @@ internal sealed class PeerTable
         ILoggingAdapter log)
     {
         (_settings, _clock, _budget, _export, _log) = (settings, clock, budget, export, log);
-        _unnamed = new(settings, peer => budget.Now.Membership?.WeightOf(peer.Value) > 0, calls);
+        _unnamed = new(settings, IsMember, calls);
         _records = new PeerRecords(settings.Quorum.RetainRecord, settings.MaxPeers);
     }
 
@@ -182,7 +182,7 @@ internal sealed class PeerTable
             if (gate.Peer.Address == address)
                 return;
             gate.Peer.Address = address;
-            Locate(gate.Peer, address);
+            Addresses.Put(gate.Peer.Id, address);
             _context.Sensor.Tell(new RemoteSensor.Moved(gate.Peer.Id));
             gate.Peer.Actor.Tell(new ChannelProtocol.AddressChanged(address));
         }
@@ -233,6 +233,36 @@ internal sealed class PeerTable
             _context.Node.MessageLog.Forget(peer);
             gate.Peer.Actor.Tell(CircuitActor.Leave.Instance);
             return true;
+        }
+    }
+
+    /// <summary>
+    /// Returns whether a node at a new address may take the name of a silent peer. It may if the application expects
+    /// that name from anywhere: the peer is a member, or was added without an address.
+    /// </summary>
+    public bool IsAwaited(Peer peer)
+    {
+        lock (_changing)
+        {
+            return peer.IsSilent(_settings.Session.KeepAlive, _clock.Now)
+                && (IsMember(peer.Id) || !(peer.TakesMessages || _unnamed.Contains(peer.Id)));
+        }
+    }
+
+    /// <summary>
+    /// Handles the process that has answered at a peer's address. If that process is here as a client too, under
+    /// another name, the client hands over to the peer. Two circuits would keep ending each other's session there.
+    /// </summary>
+    public void OnAnswered(Peer peer, long incarnation)
+    {
+        lock (_changing)
+        {
+            if (peer.Address is not { } path)
+                return;
+            var clients = _unnamed.ClientsOf(RemoteTransport.Parse(path).Address, incarnation).ToList();
+            clients.ForEach(client => client.Successor = peer);
+            if (clients.Count > 0)
+                ForgetUnused();
         }
     }
 
@@ -499,21 +529,12 @@ internal sealed class PeerTable
                 RestoreState(gate);
             _gates[peer] = gate;
             if (gate.Peer.Address is { } address)
-                Locate(gate.Peer, address);
+                Addresses.Put(peer, address);
             _count++;
             if (!isCharged)
                 RestoreState(gate);
             return gate;
         }
-    }
-
-    // The node at the address may be here already, as a client under another name. That client must hand over to the
-    // peer, because two circuits would keep ending each other's session at that node.
-    private void Locate(Peer peer, string address)
-    {
-        foreach (var client in _unnamed.ClientsAt(RemoteTransport.Parse(address).Address).Where(c => c != peer))
-            client.Successor = peer;
-        Addresses.Put(peer.Id, address);
     }
 
     // Returns the configured settings of a peer, but without the address in two cases:
@@ -525,6 +546,8 @@ internal sealed class PeerTable
         : _settings.For(peer);
 
     private bool IsConfigured(PeerId peer) => _settings.Peers.ContainsKey(peer) && !_removedInCode.Contains(peer);
+
+    private bool IsMember(PeerId peer) => _budget.Now.Membership?.WeightOf(peer.Value) > 0;
 
     private bool IsSelf(PeerId peer) => peer.Value == _context.Node.Name;
 

@@ -48,7 +48,10 @@ internal sealed class FrameWriter(CircuitGate gate, NodeContext node, IPeerTrans
     {
         if (resolve)
             transport.Resolve();
-        var hello = new Hello(node.Name, nonce, node.Incarnation, ping, LowestVersion, node.HighestVersion);
+        var hello = new Hello(node.Name, nonce, node.Incarnation, ping, LowestVersion, node.HighestVersion)
+        {
+            KeepAlive = node.Settings.Session.KeepAlive,
+        };
         if (node.Authentication.Authenticator is { } authenticator)
             hello = (Handshake ??= new(authenticator, gate.Peer.Id, node, nonce)).Sign(hello);
         else if (node.Settings.Node.Length == 0)

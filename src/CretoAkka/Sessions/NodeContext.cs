@@ -1,6 +1,7 @@
 using CretoAkka.Authentication;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Streams;
+using CretoAkka.Gates;
 using CretoAkka.Payloads;
 using CretoAkka.Senders;
 using CretoAkka.Wire;
@@ -41,6 +42,9 @@ internal sealed record NodeContext(
 
     /// <summary>Returns the address of the peer with a name, or null if it is unknown or has none.</summary>
     public required Func<string, string?> AddressOf { get; init; }
+
+    /// <summary>Called with the incarnation of the process that has accepted a peer's session without keys.</summary>
+    public required Action<Peer, long> OnAnswered { get; init; }
 
     /// <summary>
     /// Returns how long this node waits for its turn to ping a peer. The delay keeps the members from all pinging the

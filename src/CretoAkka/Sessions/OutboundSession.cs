@@ -217,6 +217,8 @@ internal sealed class OutboundSession : IChannelSender
         {
             (_writer.Version, _peerFrameBytes) = (m.Version, m.MaxBytes);
             ApplyPolicy(_policy);
+            if (_writer.Handshake is null)
+                _node.OnAnswered(_gate.Peer, m.Incarnation);
         }
         if (!_link.Welcome(m.Ping, m.Incarnation, fits, now))
             _anomalies.Increment(SessionAnomaly.WrongNonce);

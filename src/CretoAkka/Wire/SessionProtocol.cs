@@ -59,6 +59,9 @@ internal static class SessionProtocol
         /// </summary>
         public bool IsUnnamed { get; init; }
 
+        /// <summary>How often the sender checks an idle session. Zero if it does not say.</summary>
+        public TimeSpan KeepAlive { get; init; }
+
         /// <summary>
         /// The signature of the node that opens the session. Null if the message is not authenticated.
         /// </summary>

@@ -26,6 +26,7 @@ internal static class WireMapping
         LowestVersion = (uint)m.LowestVersion,
         HighestVersion = (uint)m.HighestVersion,
         Unnamed = m.IsUnnamed,
+        KeepAlive = (uint)m.KeepAlive.TotalMilliseconds,
         Key = ToWire(m.Proof?.Key),
         Signature = ToWire(m.Proof?.Signature),
     };
@@ -154,6 +155,7 @@ internal static class WireMapping
         new(m.From, m.Nonce, m.Incarnation, m.Ping, VersionOf(m.LowestVersion), VersionOf(m.HighestVersion))
         {
             IsUnnamed = m.Unnamed,
+            KeepAlive = TimeSpan.FromMilliseconds(m.KeepAlive),
             Proof = ProofOf(m.Key, m.Signature),
         };
 

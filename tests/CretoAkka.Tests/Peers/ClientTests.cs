@@ -83,6 +83,48 @@ public sealed class ClientTests : RemoteNetworkTest
         }
     }
 
+    [Fact]
+    public async Task Unnamed_clients_are_peers_of_their_own_while_an_added_peer_of_their_name_is_down()
+    {
+        var down = Node("client", isNamed: false);
+        _server.Circuits.AddPeer("client", down.AddressOf("target"));
+        await down.System.Terminate();
+
+        foreach (var client in (RemoteNode[])[Client(isNamed: false), Client(isNamed: false)])
+            Assert.Equal(client.Address.HostPort(), await AskAsync(client, 1));
+    }
+
+    [Fact]
+    public async Task An_unnamed_client_that_a_group_admits_by_name_is_admitted_again_at_a_new_address()
+    {
+        _server.Circuits.SetMembership(1, ["server", "x", "y", "z"]);
+        _server.Circuits.AddPeer("client");
+        var first = Client(isNamed: false);
+        Assert.Equal("client", await AskAsync(first, 1));
+        await first.System.Terminate();
+
+        Assert.Equal("client", await AskAsync(Client(isNamed: false), 2));
+    }
+
+    [Fact]
+    public async Task A_peer_that_is_added_at_the_old_address_of_a_client_gets_none_of_its_replies()
+    {
+        var gone = Client(isNamed: true);
+        var port = gone.Port;
+        await AskAsync(gone, 1);
+        var sender = _server.Circuits.GetActor("client");
+        await gone.System.Terminate();
+        var other = Node("other", port, system: "client");
+        var target = CreateTestProbe(other, "target");
+
+        _server.Circuits.AddPeer("other", other.AddressOf("target"));
+        AwaitCondition(() => _server.Circuits.GetMessages("other").IsEstablished, Wait);
+        sender.Tell("for the client");
+        _server.Circuits.Send("other", "for the other");
+
+        target.ExpectMsg("for the other", Wait);
+    }
+
     private RemoteNode Client(bool isNamed)
     {
         var client = Node("client", isNamed: isNamed);
