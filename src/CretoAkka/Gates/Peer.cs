@@ -20,7 +20,7 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     private volatile IPeerTransport? _ownTransport;
     private volatile IActorRef _actor = ActorRefs.Nobody;
     private volatile bool _needsRestart;
-    private volatile bool _hasGivenOwnName;
+    private volatile bool _mustGiveOwnName;
     private volatile PeerOrigin? _origin;
     private volatile Peer? _successor;
     private IActorRef? _reference;
@@ -65,9 +65,10 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     public bool NeedsRestart { get => _needsRestart; set => _needsRestart = value; }
 
     /// <summary>
-    /// Whether the node at the peer's address has answered under the peer's name. Only the circuit's actor changes it.
+    /// Whether any other name at the peer's address shows another node, because the peer has answered there under its
+    /// own name, or another node already has. Only the circuit's actor changes it.
     /// </summary>
-    public bool HasGivenOwnName { get => _hasGivenOwnName; set => _hasGivenOwnName = value; }
+    public bool MustGiveOwnName { get => _mustGiveOwnName; set => _mustGiveOwnName = value; }
 
     /// <summary>The node that last opened a session under the peer's name. Null if none has.</summary>
     public PeerOrigin? Origin { get => _origin; set => _origin = value; }

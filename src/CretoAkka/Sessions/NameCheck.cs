@@ -23,7 +23,7 @@ internal sealed class NameCheck(Peer peer, NodeContext node)
     /// </remarks>
     public static bool IsAnotherNode(Peer peer, Address address, string name, NodeContext node) =>
         name != peer.Id.Value
-        && (peer.HasGivenOwnName
+        && (peer.MustGiveOwnName
             || (name != address.System && AddressOf(node.AddressOf(name)) is { } other && other != address));
 
     /// <summary>Returns whether an answer with this name comes from another node.</summary>
@@ -34,7 +34,7 @@ internal sealed class NameCheck(Peer peer, NodeContext node)
     public bool MoveTo(string path)
     {
         var before = _address;
-        (_address, peer.HasGivenOwnName) = (AddressOf(path), false);
+        (_address, peer.MustGiveOwnName) = (AddressOf(path), false);
         return _address != before;
     }
 
@@ -45,14 +45,14 @@ internal sealed class NameCheck(Peer peer, NodeContext node)
             return true;
         if (name == peer.Id.Value)
         {
-            (peer.HasGivenOwnName, _logged) = (true, null);
+            (peer.MustGiveOwnName, _logged) = (true, null);
             return true;
         }
         var isAnother = IsAnotherNode(name);
         // Nodes that share this node's name are told apart by their addresses, as intended.
         if (_logged != (name, isAnother) && (isAnother || name != node.Name))
             node.MessageLog.OtherName(peer.Id, _address, name, isAnother);
-        _logged = (name, isAnother);
+        (peer.MustGiveOwnName, _logged) = (isAnother, (name, isAnother));
         return !isAnother;
     }
 

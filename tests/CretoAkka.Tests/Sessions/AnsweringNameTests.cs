@@ -88,6 +88,24 @@ public sealed class AnsweringNameTests : RemoteNetworkTest
     }
 
     [Fact]
+    public async Task Correcting_the_address_of_the_other_peer_does_not_give_it_the_messages_that_wait()
+    {
+        var three = Echo("node-3");
+        _one.Circuits.AddPeer("node-3", Node("elsewhere").AddressOf("echo"));
+        _one.Circuits.AddPeer("node-2", three.AddressOf("echo"));
+        Two.Tell("who");
+        AwaitCondition(() => _one.Circuits.GetState("node-2") == CircuitState.Open && WarningsOf("is node-3").Any(), Wait);
+
+        _one.Circuits.UpdatePeer("node-3", three.AddressOf("echo"));
+        _one.Circuits.Reset("node-3");
+        Assert.Equal("node-3", await _one.Circuits.GetActor("node-3").Ask<string>("who", Wait));
+        var trips = _one.Circuits.GetStats("node-2").Trips;
+        AwaitCondition(() => _one.Circuits.GetStats("node-2").Trips > trips, Wait);
+
+        Assert.Equal(0, _one.Circuits.GetMessages("node-2").Ledger.Delivered);
+    }
+
+    [Fact]
     public async Task Peers_may_share_the_name_of_their_actor_system_with_another_peer()
     {
         foreach (var name in (string[])["worker", "worker-2"])
