@@ -386,12 +386,8 @@ public sealed class OutboundLink<TItem, TPermit>
         return true;
     }
 
-    /// <summary>Forgets the unanswered pings and makes a new one due, because the peer has a new address.</summary>
-    internal void PingAnew(TimeSpan now)
-    {
-        _pings.Void(now);
-        _pings.StartSession(now);
-    }
+    /// <summary>Forgets the unanswered pings, because they went to an address that the peer no longer has.</summary>
+    internal void ForgetPings(TimeSpan now) => _pings.Forget(now);
 
     /// <summary>Counts a ping as failed, because a node other than the peer has answered it.</summary>
     internal void FailPing(long number, TimeSpan now)

@@ -171,6 +171,13 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
         }
     }
 
+    /// <summary>Voids the unanswered pings, and ignores their answers from now on.</summary>
+    public void Forget(TimeSpan now)
+    {
+        Void(now);
+        _log.Clear();
+    }
+
     private void BringForward(ref long usedIn, TimeSpan now)
     {
         if (MayPingEarly && circuit.Circuit.Generation != usedIn)

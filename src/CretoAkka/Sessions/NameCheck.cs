@@ -16,6 +16,9 @@ internal sealed class NameCheck(Peer peer, NodeContext node)
     private Address? _address = AddressOf(peer.Address);
     private (string Name, bool IsAnother)? _logged;
 
+    /// <summary>Whether the latest answer came from another node.</summary>
+    public bool IsRefusing => _logged is { IsAnother: true };
+
     /// <summary>Returns whether a name at a peer's address shows that another node is there. Thread-safe.</summary>
     /// <remarks>
     /// The name of the actor system is part of the address, and many nodes may share it. So it proves nothing that

@@ -157,8 +157,8 @@ internal sealed class OutboundSession : IChannelSender
     public void OnMoved(string address, TimeSpan now)
     {
         if (_names.MoveTo(address))
-            _link.PingAnew(now);
-        else
+            _link.ForgetPings(now);
+        if (_names.IsRefusing)
             _link.Hint(mayBeBack: true, now);
     }
 
