@@ -101,13 +101,18 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
             _primary = ActorCreation.Create(
                 Supervisor, PrimaryWatch.Props(_peers.Find, _budget, clock, _node), "primary")));
         _checks = ActorCreation.Create(Supervisor, HealthCheckActor.Props(_peers, _calls), "checks");
-        InboundEntryPoint.Open(system, _peers, _node, Supervisor);
-        PathEntryPoint.Open(system, _peers, _node, name);
+        OpenEntryPoints();
         Schedule(system, meter);
         if (setup.Time == TimeProvider.System) // A virtual clock may stand still, so that the flush never times out.
             ShutdownFlush.Register(system, Supervisor, settings.Session.FlushTimeout, _log);
 
         Begin(settings, setup);
+    }
+
+    private void OpenEntryPoints()
+    {
+        InboundEntryPoint.Open(_system, _peers, _node, Supervisor);
+        PathEntryPoint.Open(_system, _peers, _node, Supervisor.Path.Name);
     }
 
     private CircuitMeter? CreateMeter(MetricsSettings metrics) =>

@@ -37,8 +37,8 @@ internal sealed class PeerRef : AskAwareRef
     protected override IActorRef Actor => _gate.Peer.Actor;
 
     /// <summary>Returns the reference for the target actor of a peer.</summary>
-    public static IActorRef Of(CircuitGate gate, PayloadCodec codec) =>
-        gate.Peer.Reference ?? gate.Peer.KeepReference(new PeerRef(gate, codec, PeerPaths.OfTarget(gate.Peer), token: 0));
+    public static IActorRef Of(CircuitGate gate, PayloadCodec codec) => gate.Peer.Reference
+        ?? gate.Peer.KeepReference(new PeerRef(gate, codec, PeerPaths.OfTarget(gate.Peer), token: 0));
 
     /// <summary>Returns the reference that appears as the sender of a message received from a peer.</summary>
     /// <param name="gate">The gate of the peer that the message came from.</param>

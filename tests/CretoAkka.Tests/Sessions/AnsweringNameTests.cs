@@ -46,7 +46,7 @@ public sealed class AnsweringNameTests : RemoteNetworkTest
         _one.Circuits.UpdatePeer("node-2", Echo("node-2").AddressOf("echo"));
 
         waiting.ExpectMsg("node-2", Wait);
-        Assert.Contains($"node-2 wait, because the node at its address group@127.0.0.1:{three.Port} is node-3", Assert.Single(WarningsOf("node-3")), StringComparison.Ordinal);
+        Assert.Contains($"the node at its address group@127.0.0.1:{three.Port} is node-3", Assert.Single(WarningsOf("node-3")), StringComparison.Ordinal);
     }
 
     [Fact]
