@@ -9,8 +9,6 @@ namespace CretoAkka.Payloads;
 /// </summary>
 internal sealed class MessageRules
 {
-    private const string UseList = "use an array or a List<T> instead";
-
     private readonly Type _message;
     private readonly MessageJson _json;
     private readonly Queue<Type> _subtypes = [];
@@ -46,11 +44,12 @@ internal sealed class MessageRules
             InspectObject(_message);
         else if (!MemberTypes.IsStandalone(innermost))
             InspectMember(_message, innermost == _message ? "it" : "its content");
-        if (_found.Unregistered.IsEmpty && !_json.Types.CanName(_message))
-        {
-            var isElementUnknown = !MemberTypes.HasSubtypes(innermost) && !_json.Types.CanName(innermost);
-            _found = _found.With(isElementUnknown ? innermost : _message);
-        }
+        if (_json.Types.CanName(_message))
+            return;
+        if (!MemberTypes.HasSubtypes(innermost) && !_json.Types.CanName(innermost))
+            _found = _found.With(innermost);
+        else if (_found.Unregistered.IsEmpty)
+            _found = _found.With(_message);
     }
 
     private void InspectObject(Type type)
@@ -113,7 +112,7 @@ internal sealed class MessageRules
         if (MemberTypes.ElementOf(type) is { } element)
         {
             if (MemberTypes.IsSet(type) && !HasSafeHash(element))
-                Add($"{member} is a set of {TypeNames.Of(element)}, whose hash codes a peer can make collide", UseList);
+                Refuse(type, $"{member} is a set of {TypeNames.Of(element)}, whose hash codes a peer can make collide");
             InspectMember(element, member);
         }
         else if (MemberTypes.EntryOf(type) is var (key, value))
@@ -138,7 +137,7 @@ internal sealed class MessageRules
             Add($"{member} is of type {TypeNames.Of(type)}, which stays on its node");
         else if (MemberTypes.ItemOf(type) is { } item)
         {
-            Add($"{member} is a kind of collection that JSON does not carry", UseList);
+            Refuse(type, $"{member} is a kind of collection that JSON does not carry");
             if (_seen.Add(type))
                 InspectMember(item, member);
         }
@@ -183,6 +182,9 @@ internal sealed class MessageRules
     }
 
     private void Add(string clause, string? fix = null) => _found = _found.With(new Flaw(clause, fix));
+
+    private void Refuse(Type collection, string clause) =>
+        _found = _found.With(new Flaw(clause, "use an array or a List<T> instead") { Collection = collection });
 
     // String hash codes are randomized for each process, so a peer cannot make them collide.
     private static bool HasSafeHash(Type type) => type == typeof(string) || type == typeof(PeerId);

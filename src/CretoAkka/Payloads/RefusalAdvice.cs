@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Akka.Actor;
@@ -36,11 +37,44 @@ internal sealed class RefusalAdvice(MessageFormats formats, bool trustsPeers)
     {
         if (obstacles.IsEmpty)
             return null;
+        obstacles = AfterReplacingCollections(type, obstacles);
         var reason = obstacles.Flaws.IsEmpty ? "a registration is missing" : obstacles.Reasons;
         var text = $"{TypeNames.Of(type)} cannot be sent, because {reason}. To send it, {RemedyFor(obstacles)}.";
         return !trustsPeers && !obstacles.Flaws.Exists(flaw => flaw.DefeatsAkka) && CanAkkaCarry(type)
             ? $"{text} Or, if no peer lies, set {PayloadCodec.TrustKey} = on, on all nodes."
             : text;
+    }
+
+    // An array in place of a collection changes every type that has the collection in its name, and the new types are
+    // the ones to register.
+    private Obstacles AfterReplacingCollections(Type type, Obstacles obstacles)
+    {
+        var collections = obstacles.Flaws.Select(flaw => flaw.Collection).OfType<Type>().ToImmutableHashSet();
+        if (collections.IsEmpty)
+            return obstacles;
+        try
+        {
+            var changed = WithArrays(type, collections);
+            var missing = changed == type ? obstacles.Unregistered : ObstaclesOf(changed, message: null).Unregistered;
+            return obstacles with { Unregistered = [.. missing.Select(one => WithArrays(one, collections))] };
+        }
+        catch (ArgumentException)
+        {
+            return obstacles.With(new Flaw("no array can take the place of that collection"));
+        }
+    }
+
+    // Throws an ArgumentException if a collection contains itself, or if an array violates a generic constraint.
+    private static Type WithArrays(Type type, ImmutableHashSet<Type> collections, int depth = 0)
+    {
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(depth, MessageJson.MaxDepth);
+        if (type.IsSZArray || collections.Contains(type))
+            return Inner(MemberTypes.ElementOf(type) ?? MemberTypes.ItemOf(type)!).MakeArrayType();
+        return type.IsConstructedGenericType
+            ? type.GetGenericTypeDefinition().MakeGenericType([.. type.GenericTypeArguments.Select(Inner)])
+            : type;
+
+        Type Inner(Type inner) => WithArrays(inner, collections, depth + 1);
     }
 
     private static string RemedyFor(Obstacles obstacles)

@@ -49,6 +49,27 @@ public sealed class AdviceTests() : CodecTest("""
         ["a singleton"] = new(_ => Tick.Instance, [typeof(Tick)], Trust: true) { Fix = ("[JsonConstructor]", MarkedTick.Instance) },
         ["lost state"] = new(_ => new Stamped(), [typeof(Stamped)]) { Fix = ("[JsonInclude]", new Included()) },
         ["a broken text"] = new(_ => new List<string> { "\ud800" }, []) { Fix = ("use bytes", new List<byte[]> { new byte[2] }) },
+        ["a set of numbers"] = new(_ => new HashSet<int>(), [], Trust: true) { Fix = ("use an array", new int[1]) },
+        ["a queue"] = new(_ => new Queue<int>(), [], Trust: true) { Fix = ("use an array", new List<int>()) },
+        ["a segment"] = new(_ => new ArraySegment<byte>([1]), []) { Fix = ("use an array", new byte[1]) },
+        ["a query of numbers"] = new(_ => Enumerable.Range(0, 2), []) { Fix = ("use an array", new int[1]) },
+        ["a list of queues"] = new(_ => new List<Queue<int>>(), [], Trust: true)
+        {
+            Fix = ("use an array", new List<int[]>()),
+        },
+        ["a sorted dictionary"] = new(_ => new SortedList<int, int>(), [typeof(KeyValuePair<int, int>)], Trust: true)
+        {
+            Fix = ("use an array", new KeyValuePair<int, int>[1]),
+        },
+        ["a queue as a type argument"] = new(_ => new Box<Queue<int>>(new()), [typeof(Box<int[]>)], Trust: true)
+        {
+            Fix = ("use an array", new Box<int[]>([])),
+        },
+        ["a collection of itself"] = new(_ => new Tree(), [], Trust: true, Serializer: true),
+        ["a tuple with a flawed item"] = new(_ => (1, Tick.Instance), [typeof(Tick), typeof((int, Tick))], Trust: true)
+        {
+            Fix = ("[JsonConstructor]", MarkedTick.Instance),
+        },
         ["a local message"] = new(_ => new Local(), []),
     };
 
@@ -248,6 +269,8 @@ public sealed class AdviceTests() : CodecTest("""
         [JsonInclude]
         public Guid Id { get; } = Guid.NewGuid();
     }
+
+    private sealed class Tree : List<Tree>;
 
     private sealed record Local : INoSerializationVerificationNeeded;
 }
