@@ -37,9 +37,10 @@ internal sealed class RefusalAdvice(MessageFormats formats, bool trustsPeers)
     {
         if (obstacles.IsEmpty)
             return null;
-        obstacles = AfterReplacingCollections(type, obstacles);
+        obstacles = WithoutUnnamedTypes(AfterReplacingCollections(type, obstacles));
         var reason = obstacles.Flaws.IsEmpty ? "a registration is missing" : obstacles.Reasons;
-        var text = $"{TypeNames.Of(type)} cannot be sent, because {reason}. To send it, {RemedyFor(obstacles)}.";
+        var remedy = obstacles.Flaws.Exists(flaw => flaw.Fix is null) ? SerializerFor(type) : StepsFor(obstacles);
+        var text = $"{TypeNames.Of(type)} cannot be sent, because {reason}. To send it, {remedy}.";
         return !trustsPeers && !obstacles.Flaws.Exists(flaw => flaw.DefeatsAkka) && CanAkkaCarry(type)
             ? $"{text} Or, if no peer lies, set {PayloadCodec.TrustKey} = on, on all nodes."
             : text;
@@ -77,10 +78,32 @@ internal sealed class RefusalAdvice(MessageFormats formats, bool trustsPeers)
         Type Inner(Type inner) => WithArrays(inner, collections, depth + 1);
     }
 
-    private static string RemedyFor(Obstacles obstacles)
+    private static Obstacles WithoutUnnamedTypes(Obstacles obstacles) =>
+        obstacles.Unregistered.Find(IsUnnamed) is { } unnamed
+        && obstacles.Flaws.TrueForAll(flaw => flaw.Fix is not null)
+            ? new Obstacles(obstacles.Flaws, obstacles.Unregistered.RemoveAll(IsUnnamed)).With(new Flaw(
+                $"a registration cannot name {TypeNames.Of(unnamed)}",
+                "use a record instead, and register the new types on all nodes"))
+            : obstacles;
+
+    // The compiler starts a name with '<' so that no code can use it.
+    private static bool IsUnnamed(Type type) => type switch
     {
-        if (obstacles.Flaws.Exists(flaw => flaw.Fix is null))
-            return "name a serializer for it in akka.actor.serialization-bindings on all nodes";
+        { HasElementType: true } => IsUnnamed(type.GetElementType()!),
+        { IsConstructedGenericType: true } =>
+            IsUnnamed(type.GetGenericTypeDefinition()) || type.GenericTypeArguments.Any(IsUnnamed),
+        _ => type.ToString().Contains('<', StringComparison.Ordinal)
+            || (!type.IsVisible && MemberTypes.IsOfFramework(type)),
+    };
+
+    private static string SerializerFor(Type type)
+    {
+        const string Bind = "name a serializer for it in akka.actor.serialization-bindings on all nodes";
+        return IsUnnamed(type) ? $"use a type of your own instead, and {Bind}" : Bind;
+    }
+
+    private static string StepsFor(Obstacles obstacles)
+    {
         var steps = obstacles.Flaws.Select(flaw => flaw.Fix!).Distinct(StringComparer.Ordinal);
         if (!obstacles.Unregistered.IsEmpty)
             steps = steps.Append($"call {obstacles.Registrations} on all nodes");

@@ -70,6 +70,19 @@ public sealed class AdviceTests() : CodecTest("""
         {
             Fix = ("[JsonConstructor]", MarkedTick.Instance),
         },
+        ["an anonymous type"] = new(_ => new { A = new Entry(1) }, [typeof(Entry)], Trust: true)
+        {
+            Fix = ("use a record", new KnownHolder(new(1))),
+        },
+        ["a list of an anonymous type"] = new(_ => new[] { new { A = 1 } }, [], Trust: true)
+        {
+            Fix = ("use a record", new Yes[] { new() }),
+        },
+        ["an anonymous type argument"] = new(_ => (1, new { A = 1 }), [], Trust: true)
+        {
+            Fix = ("use a record", new Yes()),
+        },
+        ["a type of one file"] = new(_ => new OfThisFile(), [], Trust: true) { Fix = ("use a record", new Yes()) },
         ["a local message"] = new(_ => new Local(), []),
     };
 
@@ -120,6 +133,15 @@ public sealed class AdviceTests() : CodecTest("""
         Assert.Contains(TrustAdvice, Refusal(actors), StringComparison.Ordinal);
         Assert.Equal(actors, trusting.Read(Write(trusting, actors)));
         Assert.Equal(actors, NestedMessage.ContentOf(trusting.Read(Write(trusting, new Status.Success(actors)))));
+    }
+
+    [Fact]
+    public void A_serializer_is_not_advised_for_a_type_that_cannot_be_named()
+    {
+        object[] messages = [new { A = new object() }, Enumerable.Repeat(new object(), 2), typeof(int)];
+
+        Assert.All(messages, message => Assert.Contains(
+            "use a type of your own instead, and name a serializer", Refusal(message), StringComparison.Ordinal));
     }
 
     [Fact]
@@ -274,3 +296,5 @@ public sealed class AdviceTests() : CodecTest("""
 
     private sealed record Local : INoSerializationVerificationNeeded;
 }
+
+file sealed record OfThisFile;
