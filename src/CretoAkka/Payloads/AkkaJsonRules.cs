@@ -31,8 +31,10 @@ internal sealed class AkkaJsonRules
         var contracts = json.Settings.ContractResolver ?? new DefaultContractResolver();
         try
         {
-            // A message that is written as one text or number arrives as a string or a long.
-            return contracts.ResolveContract(type) is not (JsonPrimitiveContract or JsonStringContract)
+            // A message that is written as one text or number, or by a converter, lacks the name of its type. It
+            // arrives as a string, a long or a JObject.
+            var contract = contracts.ResolveContract(type);
+            return contract is { Converter: null } and not (JsonPrimitiveContract or JsonStringContract)
                 && new AkkaJsonRules(contracts).CanCarry(type);
         }
         catch (Newtonsoft.Json.JsonException)
@@ -47,6 +49,8 @@ internal sealed class AkkaJsonRules
             return true;
         return _seen.Count <= MaxTypes && _contracts.ResolveContract(type) switch
         {
+            // These converters, such as that of KeyValuePair, cannot read numbers as Akka writes them.
+            { InternalConverter: not null } and not JsonPrimitiveContract => false,
             JsonArrayContract list => CanCreateCollection(type) && CanCarry(list.CollectionItemType),
             JsonDictionaryContract map => CanCreateCollection(type)
                 && _contracts.ResolveContract(map.DictionaryKeyType ?? typeof(object)) is JsonPrimitiveContract

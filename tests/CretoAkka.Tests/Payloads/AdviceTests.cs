@@ -83,6 +83,9 @@ public sealed class AdviceTests() : CodecTest("""
             Fix = ("use a record", new Yes()),
         },
         ["a type of one file"] = new(_ => new OfThisFile(), [], Trust: true) { Fix = ("use a record", new Yes()) },
+        ["a pair"] = new(_ => KeyValuePair.Create("a", 1), [typeof(KeyValuePair<string, int>)]),
+        ["a list of pairs"] = new(_ => new KeyValuePair<int, int>[1], [typeof(KeyValuePair<int, int>)]),
+        ["a converter for Akka's JSON"] = new(_ => new Converted(), [typeof(Converted)]),
         ["a local message"] = new(_ => new Local(), []),
     };
 
@@ -293,6 +296,9 @@ public sealed class AdviceTests() : CodecTest("""
     }
 
     private sealed class Tree : List<Tree>;
+
+    [Newtonsoft.Json.JsonConverter(typeof(Newtonsoft.Json.Converters.VersionConverter))]
+    private sealed record Converted;
 
     private sealed record Local : INoSerializationVerificationNeeded;
 }
