@@ -1,6 +1,6 @@
-using System.Collections;
 using Akka.Serialization;
 using Akka.Util;
+using Newtonsoft.Json.Linq;
 using Newtonsoft.Json.Serialization;
 
 namespace CretoAkka.Payloads;
@@ -19,9 +19,14 @@ internal sealed class AkkaJsonRules
     private const int MaxTypes = 256;
 
     private readonly IContractResolver _contracts;
+    private readonly bool _writesIds;
     private readonly HashSet<Type> _seen = [];
 
-    private AkkaJsonRules(IContractResolver contracts) => _contracts = contracts;
+    private AkkaJsonRules(IContractResolver contracts, bool writesIds) =>
+        (_contracts, _writesIds) = (contracts, writesIds);
+
+    // By default Akka gives each dictionary an identifier, which a read-only dictionary cannot be read with.
+    private JObject EmptyDictionary => _writesIds ? new() { ["$id"] = "1" } : [];
 
     /// <summary>Returns whether a serializer can carry a type. Other serializers are taken at their word.</summary>
     public static bool CanCarry(Serializer serializer, Type type)
@@ -29,13 +34,14 @@ internal sealed class AkkaJsonRules
         if (serializer is not NewtonSoftJsonSerializer json)
             return true;
         var contracts = json.Settings.ContractResolver ?? new DefaultContractResolver();
+        var writesIds = json.Settings.PreserveReferencesHandling != Newtonsoft.Json.PreserveReferencesHandling.None;
         try
         {
             // A message that is written as one text or number, or by a converter, lacks the name of its type. It
             // arrives as a string, a long or a JObject.
             var contract = contracts.ResolveContract(type);
             return contract is { Converter: null } and not (JsonPrimitiveContract or JsonStringContract)
-                && new AkkaJsonRules(contracts).CanCarry(type);
+                && new AkkaJsonRules(contracts, writesIds).CanCarry(type);
         }
         catch (Newtonsoft.Json.JsonException)
         {
@@ -51,8 +57,10 @@ internal sealed class AkkaJsonRules
         {
             // These converters, such as that of KeyValuePair, cannot read numbers as Akka writes them.
             { InternalConverter: not null } and not JsonPrimitiveContract => false,
-            JsonArrayContract list => CanCreateCollection(type) && CanCarry(list.CollectionItemType),
-            JsonDictionaryContract map => CanCreateCollection(type)
+            JsonArrayContract list => CanCreate(type, new JArray())
+                && !IsStack(type)
+                && CanCarry(list.CollectionItemType),
+            JsonDictionaryContract map => CanCreate(type, EmptyDictionary)
                 && _contracts.ResolveContract(map.DictionaryKeyType ?? typeof(object)) is JsonPrimitiveContract
                 && CanCarry(map.DictionaryValueType),
             JsonISerializableContract serializable => serializable.ISerializableCreator is not null,
@@ -74,8 +82,24 @@ internal sealed class AkkaJsonRules
             && contract.Properties.All(member => member.Ignored || !member.Readable || CanCarry(member.PropertyType));
     }
 
-    private static bool CanCreateCollection(Type type) => type.IsArray
-        || type.IsInterface
-        || MemberTypes.IsValue(type)
-        || (type.IsAssignableTo(typeof(ICollection)) && type.GetConstructor(Type.EmptyTypes) is not null);
+    // The serializer has many ways to create a collection, and an empty one is safe to try. That proves nothing for a
+    // struct, which can always be created.
+    private bool CanCreate(Type collection, JToken empty)
+    {
+        if (collection.IsInterface || collection.IsValueType)
+            return collection.IsInterface || MemberTypes.IsValue(collection);
+        try
+        {
+            return empty.ToObject(collection, new() { ContractResolver = _contracts }) is not null;
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            return false;
+        }
+    }
+
+    // A stack is written from the top and filled from the bottom, so it arrives reversed.
+    private static bool IsStack(Type? type) => type is not null
+        && ((MemberTypes.IsOfRuntime(type) && type.Name.Contains("Stack", StringComparison.Ordinal))
+            || IsStack(type.BaseType));
 }

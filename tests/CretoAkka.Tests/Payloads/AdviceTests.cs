@@ -1,4 +1,8 @@
+using System.Collections;
+using System.Collections.Concurrent;
+using System.Collections.Frozen;
 using System.Collections.Immutable;
+using System.Collections.ObjectModel;
 using System.Text.Json.Serialization;
 using Akka.Actor;
 using Akka.Serialization;
@@ -145,6 +149,35 @@ public sealed class AdviceTests() : CodecTest("""
 
         Assert.All(messages, message => Assert.Contains(
             "use a type of your own instead, and name a serializer", Refusal(message), StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Trust_is_advised_for_exactly_the_collections_that_it_carries_unchanged()
+    {
+        int[] items = [1, 2, 3];
+        var map = items.ToDictionary(item => item);
+        IEnumerable[] collections =
+        [
+            items.AsReadOnly(), new Collection<int>(items), new ObservableCollection<int>(items), new Queue<int>(items),
+            new LinkedList<int>(items), new SortedSet<int>(items), new ConcurrentQueue<int>(items),
+            new Stack<int>(items), new ConcurrentStack<int>(items), ImmutableStack.Create(items), new Stack(items),
+            ImmutableQueue.Create(items), items.ToImmutableSortedSet(), items.ToFrozenSet(), new ArrayList(items),
+            new ArraySegment<int>(items), items.Select(item => item), items.Where(_ => true), items.ToLookup(_ => 1),
+            map.Keys, map.Values, map.AsReadOnly(), map.ToImmutableSortedDictionary(), map.ToFrozenDictionary(),
+            new SortedDictionary<int, int>(map), new ConcurrentDictionary<int, int>(map), new BitArray(3),
+            Akka.IO.ByteString.FromString("a"), new ReadOnlySet<int>(items.ToHashSet()), new Queue(items),
+            map, map.ToImmutableDictionary(), items.ToImmutableHashSet(),
+        ];
+        var trusting = new PayloadCodec(Node, 10_000, trustsPeers: true);
+
+        Assert.All(collections, sent => Assert.Equal(ArrivesUnchanged(sent), Has(Refusal(sent), TrustAdvice)));
+
+        bool ArrivesUnchanged(IEnumerable sent) =>
+            trusting.TryWrite(sent, isPlain: false, out _, out _)
+            && trusting.Read(Write(trusting, sent)) is IEnumerable read
+            && read is not ArraySegment<int> { Array: null }
+            && read.GetType() == sent.GetType()
+            && read.Cast<object>().SequenceEqual(sent.Cast<object>());
     }
 
     [Fact]
