@@ -1,5 +1,6 @@
 using Akka.Serialization;
 using Akka.Util;
+using Google.Protobuf;
 using Newtonsoft.Json.Linq;
 using Newtonsoft.Json.Serialization;
 
@@ -73,6 +74,9 @@ internal sealed class AkkaJsonRules
     {
         if (MemberTypes.IsOfRuntime(type) && !type.IsInterface && !MemberTypes.IsTuple(type))
             return MemberTypes.IsSimple(type);
+        // The serializer sets every member of a oneof, so the last member replaces the one that was sent.
+        if (type.IsAssignableTo(typeof(IMessage)))
+            return false;
         if (type.IsAbstract)
             return true;
         var contract = (JsonObjectContract)_contracts.ResolveContract(type);

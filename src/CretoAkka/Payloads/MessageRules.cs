@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Text.Json.Serialization.Metadata;
+using Google.Protobuf;
 
 namespace CretoAkka.Payloads;
 
@@ -135,6 +136,8 @@ internal sealed class MessageRules
             Add($"{member} is of type object, which allows anything");
         else if (!MessageTable.Travels(type))
             Add($"{member} is of type {TypeNames.Of(type)}, which stays on its node");
+        else if (type.IsAssignableTo(typeof(IMessage))) // JSON would carry some of its values, and refuse others.
+            Add($"{member} is of the Protobuf type {TypeNames.Of(type)}, which JSON does not carry");
         else if (MemberTypes.ItemOf(type) is { } item)
         {
             Refuse(type, $"{member} is a kind of collection that JSON does not carry");

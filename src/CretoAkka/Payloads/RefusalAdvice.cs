@@ -96,9 +96,11 @@ internal sealed class RefusalAdvice(MessageFormats formats, bool trustsPeers)
             || (!type.IsVisible && MemberTypes.IsOfFramework(type)),
     };
 
-    private static string SerializerFor(Type type)
+    private string SerializerFor(Type type)
     {
         const string Bind = "name a serializer for it in akka.actor.serialization-bindings on all nodes";
+        if (MemberTypes.ItemOf(type) is { } item && !MemberTypes.IsValue(item) && formats.Serializers.CanWrite(item))
+            return "send its elements one by one, or inside a message that has a serializer";
         return IsUnnamed(type) ? $"use a type of your own instead, and {Bind}" : Bind;
     }
 

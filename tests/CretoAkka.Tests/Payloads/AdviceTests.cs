@@ -7,6 +7,8 @@ using System.Text.Json.Serialization;
 using Akka.Actor;
 using Akka.Serialization;
 using CretoAkka.Payloads;
+using Google.Protobuf.WellKnownTypes;
+using Type = System.Type;
 
 namespace CretoAkka.Tests.Payloads;
 
@@ -19,6 +21,7 @@ public sealed class AdviceTests() : CodecTest("""
 {
     private const string TrustAdvice = "set creto.session.trusted-peers = on";
     private const string SerializerAdvice = "name a serializer for it in akka.actor.serialization-bindings";
+    private const string OneByOneAdvice = "send its elements one by one, or inside a message that has a serializer.";
 
     private static readonly Dictionary<string, Case> Cases = new(StringComparer.Ordinal)
     {
@@ -90,6 +93,8 @@ public sealed class AdviceTests() : CodecTest("""
         ["a pair"] = new(_ => KeyValuePair.Create("a", 1), [typeof(KeyValuePair<string, int>)]),
         ["a list of pairs"] = new(_ => new KeyValuePair<int, int>[1], [typeof(KeyValuePair<int, int>)]),
         ["a converter for Akka's JSON"] = new(_ => new Converted(), [typeof(Converted)]),
+        ["a Protobuf member"] = new(_ => new Box<Value>(Value.ForBool(true)), [], Serializer: true),
+        ["a flat Protobuf member"] = new(_ => new Box<Timestamp>(new()), [], Serializer: true),
         ["a local message"] = new(_ => new Local(), []),
     };
 
@@ -178,6 +183,32 @@ public sealed class AdviceTests() : CodecTest("""
             && read is not ArraySegment<int> { Array: null }
             && read.GetType() == sent.GetType()
             && read.Cast<object>().SequenceEqual(sent.Cast<object>());
+    }
+
+    [Fact]
+    public void A_list_of_protobuf_messages_is_advised_to_travel_one_by_one_or_inside_a_message()
+    {
+        var value = Value.ForString("a");
+        IEnumerable[] lists =
+        [
+            new[] { value }, new List<Timestamp> { new() }, ImmutableArray.Create(new FieldMask { Paths = { "a" } }),
+            new Google.Protobuf.IMessage[] { value }, Value.ForList(value).ListValue.Values,
+        ];
+
+        Assert.All(lists, list => Assert.EndsWith(OneByOneAdvice, Refusal(list), StringComparison.Ordinal));
+        Assert.All(lists.SelectMany(list => list.Cast<object>()), element => Assert.Equal(element, Pass(element)));
+        Assert.Equal(Value.ForList(value), Pass(Value.ForList(value)));
+    }
+
+    [Fact]
+    public void A_list_of_bound_messages_is_advised_to_be_registered_only_if_json_carries_them()
+    {
+        AssertArrivesWithSerializer(new Hidden(1));
+        AssertArrivesWithSerializer(new Entry(1));
+
+        Assert.EndsWith(OneByOneAdvice, Refusal(new List<Hidden>()), StringComparison.Ordinal);
+        Assert.True(Has(Refusal(new List<Entry>()), $"RegisterMessage<{TypeNames.Of(typeof(Entry))}>()"));
+        AssertArrives(new(Node, 1000, MessageTable.Empty.With(typeof(Entry))), new List<Entry> { new(1) });
     }
 
     [Fact]
