@@ -120,11 +120,10 @@ public sealed class StuckActorTests : TwoNodes
     {
         StartWithSlowTarget();
         A.Circuits.DeclareTraits<string>(_ => Vote with { Class = of });
-        B.Circuits.AddPeer("a", VirtualNode.AddressOf("a"));
-        B.Circuits.GetActor("a").Tell("question", B.Received);
+        var asker = AskFromAnActor();
         Fill();
 
-        A.Received.Senders[0].Tell("reply", A.Replica);
+        asker.Tell("reply", A.Replica);
         Pass(0.1);
 
         Assert.Equal(["reply"], B.Received.Messages);
@@ -167,18 +166,39 @@ public sealed class StuckActorTests : TwoNodes
     {
         StartWithSlowTarget();
         A.Circuits.DeclareTraits<string>(_ => new() { Class = of });
-        B.Circuits.AddPeer("a", VirtualNode.AddressOf("a"));
-        B.Circuits.GetActor("a").Tell("question", B.Received);
+        var asker = AskFromAnActor();
         Send(0, 2);
         Network.PassUntil(() => State == CircuitState.Open, Seconds(15));
 
         Send(2, 10);
-        A.Received.Senders[0].Tell("first", A.Replica);
-        A.Received.Senders[0].Tell("second", A.Replica);
+        asker.Tell("first", A.Replica);
+        asker.Tell("second", A.Replica);
         Pass(2);
 
         Assert.Equal(["first", "second"], B.Received.Messages);
         Assert.Equal(10, Stats.Queued);
+    }
+
+    [Fact]
+    public void Replies_to_an_actor_stay_in_order_while_the_target_gets_stuck_and_goes_on()
+    {
+        StartWithSlowTarget();
+        SetRoundTrip(0.16);
+        var asker = AskFromAnActor();
+        Send(0, 2);
+        Pass(9);
+
+        for (var i = 0; i < 60; i++)
+        {
+            asker.Tell(Block(i % 2 == 0 ? 400_000 + i : i), A.Replica);
+            Pass(0.08);
+            if (i == 45)
+                _handler.Free();
+        }
+        Drain(90);
+
+        Assert.NotEmpty(A.EventsOf<CircuitOpened>());
+        Assert.Equal(Enumerable.Range(0, 60), B.Received.Messages.Cast<byte[]>().Select(block => block.Length % 1000));
     }
 
     [Fact]
@@ -294,6 +314,15 @@ public sealed class StuckActorTests : TwoNodes
         B.System.ActorOf(mailbox == "" ? props : props.WithMailbox(mailbox), "slow");
         A.Circuits.AddPeer("b", AddressOf("b"));
         Pass(3);
+    }
+
+    // Returns the sender that a sees for an actor of b. That actor records its replies in B.Received.
+    private IActorRef AskFromAnActor()
+    {
+        B.Circuits.AddPeer("a", VirtualNode.AddressOf("a"));
+        B.Circuits.GetActor("a").Tell("question", B.Received);
+        Network.PassUntil(() => A.Received.Senders.Count == 1, Seconds(2));
+        return A.Received.Senders[0];
     }
 
     private void Fill()

@@ -40,8 +40,8 @@ internal sealed class MessagePicker<TItem>(
 
     /// <summary>Returns the message whose bytes a stream sends next, or null if it may send none.</summary>
     public Pending<TItem>? Next(OutboundStream<TItem> stream) => stream.Partial
-        ?? (IsOutranked(stream) ? null : NextOf(stream.Class))
-        ?? (stream == Bypass ? NextPassingReply() : null);
+        ?? (!IsOutranked(stream) && NextOf(stream.Class) is { } own && KeepsOrder(own, stream) ? own : null)
+        ?? (stream == Bypass ? NextPassingReply(stream) : null);
 
     /// <summary>Takes the replies out of the streams that cannot go on, and returns them to the queue.</summary>
     public void WithdrawBlockedReplies(TimeSpan now)
@@ -68,16 +68,30 @@ internal sealed class MessagePicker<TItem>(
     }
 
     // A blocked stream blocks the lower classes too.
-    private Pending<TItem>? NextPassingReply()
+    private Pending<TItem>? NextPassingReply(OutboundStream<TItem> bypass)
     {
         var isBlocked = !IsClosed;
         foreach (var stream in streams)
         {
             isBlocked |= IsBlocked(stream);
-            if (isBlocked && Queue.FirstReply(stream.Class, includesActors: IsStoppedByTarget) is { } reply)
+            if (!isBlocked || Queue.FirstReply(stream.Class, includesActors: IsStoppedByTarget) is not { } first)
+                continue;
+            var reply = KeepsOrder(first, bypass) ? first : Queue.FirstReply(stream.Class, includesActors: false);
+            if (reply is not null)
                 return reply;
         }
         return null;
+    }
+
+    // Replies to an actor must arrive in order. So they change streams only when the earlier ones have arrived.
+    private bool KeepsOrder(Pending<TItem> message, OutboundStream<TItem> stream)
+    {
+        for (var i = 0; message.Reply == ReplyKind.ToActor && i < streams.Length; i++)
+        {
+            if (streams[i] != stream && streams[i].CarriesReplyToActor(message.Class))
+                return false;
+        }
+        return true;
     }
 
     private bool IsBlocked(OutboundStream<TItem> stream) =>

@@ -29,6 +29,9 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     private List<(long Number, Segment<TItem> Segment)>? _open;
     private long _openBytes;
 
+    // For each class, the latest sequence number of a reply to an actor. The stream may carry those of other classes.
+    private readonly long[] _lastToActor = new long[3];
+
     private int _partialOffset;
     private bool _isRetryInFlight;
 
@@ -111,6 +114,20 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
         && (SegmentsInFlight == 0
             || (BytesInFlight + bytes <= Window.Bytes(policy) && SegmentsInFlight < Window.Messages(policy)));
 
+    /// <summary>Returns whether the stream has a reply to an actor, of a class, that the receiver still lacks.</summary>
+    public bool CarriesReplyToActor(MessageClass ofReply)
+    {
+        if (Partial is { Reply: ReplyKind.ToActor } partial && partial.Class == ofReply)
+            return true;
+        for (var number = _lastToActor[ofReply.Index]; number > _received; number--)
+        {
+            if (this[number] is { IsWanted: true, Message: { Reply: ReplyKind.ToActor } reply }
+                && reply.Class == ofReply)
+                return true;
+        }
+        return false;
+    }
+
     /// <summary>Returns the size of the next new segment of a message.</summary>
     public int NextBytes(Pending<TItem> message, int chunkBytes) =>
         Math.Min(chunkBytes, message.Bytes - (message == Partial ? _partialOffset : 0));
@@ -126,6 +143,8 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
             Grow();
         this[Last] = new() { Message = message, Offset = offset, Bytes = bytes, Position = _bytesAdded };
         _bytesAdded += bytes;
+        if (message.Reply == ReplyKind.ToActor)
+            _lastToActor[message.Class.Index] = Last;
         (Partial, _partialOffset) = (offset + bytes < message.Bytes ? message : null, offset + bytes);
     }
 
