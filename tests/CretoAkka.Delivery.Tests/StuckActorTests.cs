@@ -179,6 +179,22 @@ public sealed class StuckActorTests : TwoNodes
         Assert.Equal(10, Stats.Queued);
     }
 
+    [Theory]
+    [InlineData("handed-over")]
+    [InlineData("processed")]
+    public void A_large_reply_is_not_rate_limited_if_the_target_has_opened_the_circuit(string ack)
+    {
+        StartWithSlowTarget($"creto.session.ack = {ack}");
+        var asker = AskFromAnActor();
+        asker.Tell(new Processed("b", 1), A.Replica);
+        Send(0, 2 * Window);
+        Network.PassUntil(() => State == CircuitState.Open, Seconds(15));
+
+        asker.Tell(Block(3_000_000), A.Replica);
+
+        Network.PassUntil(() => B.Received.Messages.Count == 1, Seconds(1));
+    }
+
     [Fact]
     public void Replies_to_an_actor_stay_in_order_while_the_target_gets_stuck_and_goes_on()
     {

@@ -100,6 +100,12 @@ internal abstract class FrameBuilder<TItem>(Outbox<TItem> outbox, long incarnati
     /// </summary>
     public abstract List<LinkFrame<TItem>> BuildBatch(int maxBytes, TimeSpan now, out int bytes);
 
+    /// <summary>
+    /// Returns the frames that need not wait for the rate limit, because it is the peer's target that has opened the
+    /// circuit and not the link. Returns null if there are none.
+    /// </summary>
+    public virtual List<LinkFrame<TItem>>? BuildPastTarget(TimeSpan now) => null;
+
     /// <summary>Returns the time at which the next marker is scheduled.</summary>
     public abstract TimeSpan MarkerDueAt(TimeSpan timeout);
 

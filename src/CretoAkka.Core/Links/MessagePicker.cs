@@ -31,6 +31,13 @@ internal sealed class MessagePicker<TItem>(
         !IsBlocked(streams[0]) ? streams[0] : !IsBlocked(streams[1]) ? streams[1]
         : !IsBlocked(streams[2]) ? streams[2] : null;
 
+    /// <summary>
+    /// Whether the circuit is not closed while the peer's target holds up its messages: the target is stuck, or has not
+    /// confirmed them. The target may then be waiting for a reply.
+    /// </summary>
+    public bool IsCutOffByTarget => !IsClosed
+        && (Mailbox == MailboxState.Stuck || Array.Exists(streams, static stream => stream.HasUnconfirmed));
+
     private OutboundQueue<TItem> Queue => outbox.Queue;
 
     private bool IsClosed => outbox.Circuit.IsClosed;
@@ -52,7 +59,7 @@ internal sealed class MessagePicker<TItem>(
             isBlocked |= IsBlocked(stream) || (stream.Class == MessageClass.Bulk && !IsClosed);
             if (!isBlocked || stream == Bypass)
                 continue;
-            foreach (var reply in stream.WithdrawReplies(includesActors: IsStoppedByTarget))
+            foreach (var reply in stream.WithdrawReplies(includesActors: IsCutOffByTarget))
                 outbox.Transport.Ended(Queue.Withdraw(reply, now));
         }
     }
@@ -74,7 +81,7 @@ internal sealed class MessagePicker<TItem>(
         foreach (var stream in streams)
         {
             isBlocked |= IsBlocked(stream);
-            if (!isBlocked || Queue.FirstReply(stream.Class, includesActors: IsStoppedByTarget) is not { } first)
+            if (!isBlocked || Queue.FirstReply(stream.Class, includesActors: IsCutOffByTarget) is not { } first)
                 continue;
             var reply = KeepsOrder(first, bypass) ? first : Queue.FirstReply(stream.Class, includesActors: false);
             if (reply is not null)

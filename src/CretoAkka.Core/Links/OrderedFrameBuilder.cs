@@ -128,6 +128,16 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         return frames;
     }
 
+    // The target may await these replies, and the circuit stays open until it has them.
+    public override List<LinkFrame<TItem>>? BuildPastTarget(TimeSpan now)
+    {
+        List<LinkFrame<TItem>>? frames = null;
+        while (_picker is { IsCutOffByTarget: true, Bypass: { } bypass }
+            && BuildFrame(bypass, Policy.FrameBytes, isFirst: true, now, out _) is { } frame)
+            (frames ??= new(1)).Add(frame);
+        return frames;
+    }
+
     public override AckOutcome OnAck(in Acknowledgement acknowledgement, TimeSpan now)
     {
         if (Validate(acknowledgement) is not AckVerdict.Accepted and var verdict)

@@ -138,6 +138,12 @@ public sealed class OutboundLink<TItem, TPermit>
             AdvanceOpen(now);
         else
             AdvanceHalfOpen(now);
+        if (_circuit is { IsClosed: false, Mode: CircuitMode.Automatic } && _transport.IsUp
+            && _session?.BuildPastTarget(now) is { } frames)
+        {
+            _whileOpen.Count(frames);
+            _session.Send(frames);
+        }
     }
 
     /// <summary>
