@@ -19,6 +19,9 @@ internal abstract class LinkCircuit(LinkPolicy policy)
     /// </summary>
     public bool IsCurrent => Circuit.State == State;
 
+    /// <summary>Whether this node is stopping, so that no message may wait for the peer's target.</summary>
+    public bool IsStopping { get; set; }
+
     public CircuitMode Mode => Circuit.Mode;
 
     /// <summary>How long the peer may take to answer.</summary>

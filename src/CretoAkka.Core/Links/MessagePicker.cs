@@ -1,3 +1,4 @@
+using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Core.Streams;
@@ -38,12 +39,16 @@ internal sealed class MessagePicker<TItem>(
     public bool IsCutOffByTarget => !IsClosed
         && (Mailbox == MailboxState.Stuck || Array.Exists(streams, static stream => stream.HasUnconfirmed));
 
+    /// <summary>Whether this node is stopping, and so gives a stuck target all the messages that wait for it.</summary>
+    public bool IsFlushing =>
+        Mailbox == MailboxState.Stuck && outbox.Circuit is { IsStopping: true, Mode: CircuitMode.Automatic };
+
     private OutboundQueue<TItem> Queue => outbox.Queue;
 
     private bool IsClosed => outbox.Circuit.IsClosed;
 
     // Once a stuck target has opened the circuit, more messages would only fill its mailbox.
-    private bool IsStoppedByTarget => Mailbox == MailboxState.Stuck && !IsClosed;
+    private bool IsStoppedByTarget => Mailbox == MailboxState.Stuck && !IsClosed && !IsFlushing;
 
     /// <summary>Returns the message whose bytes a stream sends next, or null if it may send none.</summary>
     public Pending<TItem>? Next(OutboundStream<TItem> stream) => stream.Partial

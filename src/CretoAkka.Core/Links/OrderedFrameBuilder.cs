@@ -131,6 +131,8 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     // The target may await these replies, and the circuit stays open until it has them.
     public override List<LinkFrame<TItem>>? BuildPastTarget(TimeSpan now)
     {
+        if (_picker.IsFlushing)
+            return Build(int.MaxValue, now);
         List<LinkFrame<TItem>>? frames = null;
         while (_picker is { IsCutOffByTarget: true, Bypass: { } bypass }
             && BuildFrame(bypass, Policy.FrameBytes, isFirst: true, now, out _) is { } frame)
@@ -179,7 +181,8 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     // Sending.
 
     // While the circuit is not closed, bulk messages wait.
-    private bool MaySend(OutboundStream<TItem> stream) => IsClosed || stream.Class != MessageClass.Bulk;
+    private bool MaySend(OutboundStream<TItem> stream) =>
+        IsClosed || stream.Class != MessageClass.Bulk || _picker.IsFlushing;
 
     private bool IsBacklogged(OutboundStream<TItem> stream) =>
         MaySend(stream) && (stream.IsRewound || _picker.Next(stream) is not null);

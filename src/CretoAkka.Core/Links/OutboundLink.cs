@@ -92,9 +92,6 @@ public sealed class OutboundLink<TItem, TPermit>
     /// <summary>Whether the peer reports that its target actor has stopped processing its mailbox.</summary>
     internal bool IsTargetStuck => _session?.Mailbox == MailboxState.Stuck;
 
-    /// <summary>Whether this node is stopping, so that no message may wait for room in the target's mailbox.</summary>
-    internal bool IsStopping { get; set; }
-
     // The session if markers may be sent, otherwise null. Markers may be sent while the circuit is closed, and while it
     // is half-open once the first ping has been answered.
     private FrameBuilder<TItem>? Active =>
@@ -128,7 +125,7 @@ public sealed class OutboundLink<TItem, TPermit>
     {
         _outbox.Queue.IsHolding = _session is { Mailbox: not MailboxState.Normal }
             && _circuit.Mode is not (CircuitMode.Off or CircuitMode.ObserveOnly)
-            && !IsStopping;
+            && !_circuit.IsStopping;
         if (!_circuit.IsCurrent)
             return;
         _session?.DropObsoletePartial(now);
@@ -391,6 +388,9 @@ public sealed class OutboundLink<TItem, TPermit>
         _pings.Settle(ping, _restarts.IsDistrusted, IsTargetStuck, now);
         return true;
     }
+
+    /// <summary>Records that this node is stopping. From now on, no message waits for the peer's target.</summary>
+    internal void BeginShutdown() => _circuit.IsStopping = true;
 
     /// <summary>Forgets the unanswered pings, because they went to an address that the peer no longer has.</summary>
     internal void ForgetPings(TimeSpan now) => _pings.Forget(now);

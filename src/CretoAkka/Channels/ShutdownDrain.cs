@@ -6,8 +6,9 @@ using CretoAkka.Sessions;
 namespace CretoAkka.Channels;
 
 /// <summary>
-/// One channel's part in a <see cref="ShutdownFlush"/>. A stopping node waits only for a peer whose circuit is closed,
-/// and only as long as the peer keeps acknowledging messages. Used only by the circuit's actor.
+/// One channel's part in a <see cref="ShutdownFlush"/>. A stopping node waits only for a peer whose circuit is closed or
+/// was opened by a stuck target, and only as long as the peer keeps acknowledging messages. Used only by the circuit's
+/// actor.
 /// </summary>
 internal sealed class ShutdownDrain(CircuitGate gate, TimeSpan keepAlive)
 {
@@ -56,7 +57,9 @@ internal sealed class ShutdownDrain(CircuitGate gate, TimeSpan keepAlive)
         if (progress != _progress)
             (_progress, _progressAt) = (progress, now);
         var isAwaited = session is { IsEstablished: false } || now - _progressAt < MaxSilence;
-        return gate.Circuit.State == CircuitState.Closed && isAwaited;
+        var isReached = gate.Circuit.State == CircuitState.Closed
+            || (gate.Circuit.Mode == CircuitMode.Automatic && session is { IsTargetStuck: true });
+        return isReached && isAwaited;
     }
 
     /// <summary>Lets the shutdown continue, if it is waiting.</summary>

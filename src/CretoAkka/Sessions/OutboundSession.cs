@@ -104,8 +104,8 @@ internal sealed class OutboundSession : IChannelSender
     /// <inheritdoc/>
     public void Enter(CircuitState state, TimeSpan now) => _link.Entered(state, now);
 
-    /// <summary>Stops holding messages back for a full mailbox, because this node is stopping.</summary>
-    public void BeginShutdown() => _link.IsStopping = true;
+    /// <summary>Stops holding messages back for the peer's target, because this node is stopping.</summary>
+    public void BeginShutdown() => _link.BeginShutdown();
 
     /// <summary>Forgets earlier trips, because an operator has reset the circuit.</summary>
     public void ForgetTrips() => _link.ForgetTrips();

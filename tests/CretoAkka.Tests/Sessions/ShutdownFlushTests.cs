@@ -52,6 +52,24 @@ public sealed class ShutdownFlushTests : VirtualNetworkTest
         Assert.Equal(3001, a.Circuits.GetMessages(B).Ledger.Delivered);
     }
 
+    [Fact]
+    public void Messages_that_wait_for_a_stuck_target_leave_when_the_node_stops()
+    {
+        var (a, b) = Joined();
+        b.System.ActorOf(Props.Create(() => new Busy()), "busy");
+        a.Circuits.UpdatePeer(B, "akka.tcp://b@b:1/user/busy");
+        a.Circuits.Send(B, "taken");
+        a.Circuits.Send(B, "waits in the mailbox");
+        Network.PassUntil(() => a.Circuits.GetState(B) == CircuitState.Open, Ms(20_000));
+        for (var i = 0; i < 100; i++)
+            a.Circuits.Send(B, new byte[20_000], new() { Class = (Core.Queues.MessageClass)(i % 2) });
+
+        var answer = Stop(a);
+
+        Network.PassUntil(() => IsOver(answer), Ms(2000));
+        Assert.Equal(102, a.Circuits.GetMessages(B).Ledger.Delivered);
+    }
+
     [Theory]
     [InlineData(3)]
     [InlineData(4)]
