@@ -55,6 +55,29 @@ public sealed class ReplyOrderTests : TwoNodes
         Assert.Empty(B.DeadLetters.Messages);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(0.5)]
+    public async Task A_reply_passes_although_messages_of_all_three_classes_wait_for_the_target(double pause)
+    {
+        Start();
+        A.Circuits.UpdatePeer("b", "akka.tcp://b@b:1/user/late");
+        var (snapshot, asker) = Ask();
+        foreach (var traits in (MessageTraits[])[Bulk, MessageTraits.Default, Critical])
+        {
+            Send(0, 1, traits);
+            Pass(pause);
+        }
+
+        asker.Tell(Block(300_000), A.Replica);
+        Network.PassUntil(() => snapshot.IsCompleted, Seconds(2));
+        B.System.ActorOf(Forwarder.To(B.Received), "late");
+        Drain(2);
+
+        Assert.Equal(Block(300_000), await snapshot);
+        Assert.Equal(3, Numbers.Count());
+    }
+
     [Fact]
     public async Task A_reply_passes_messages_that_wait_for_confirmations()
     {

@@ -52,7 +52,7 @@ internal sealed class MessagePicker<TItem>(
 
     /// <summary>Returns the message whose bytes a stream sends next, or null if it may send none.</summary>
     public Pending<TItem>? Next(OutboundStream<TItem> stream) => stream.Partial
-        ?? (!IsOutranked(stream) && NextOf(stream.Class) is { } own && KeepsOrder(own, stream) ? own : null)
+        ?? (NextOf(stream.Class) is { } own && MayCarry(stream, own) ? own : null)
         ?? (stream == Bypass ? NextPassingReply(stream) : null);
 
     /// <summary>Takes the replies out of the streams that cannot go on, and returns them to the queue.</summary>
@@ -94,6 +94,17 @@ internal sealed class MessagePicker<TItem>(
         }
         return null;
     }
+
+    private bool MayCarry(OutboundStream<TItem> stream, Pending<TItem> own) =>
+        !IsOutranked(stream) && (own.Reply == ReplyKind.None ? !IsLastFree(stream) : KeepsOrder(own, stream));
+
+    // A message for a missing target blocks its stream, and one stream must stay free for replies. So the last one
+    // waits until the target is known to exist.
+    private bool IsLastFree(OutboundStream<TItem> stream) =>
+        streams[(stream.Class.Index + 1) % streams.Length].CarriesMessageToTarget
+        && streams[(stream.Class.Index + 2) % streams.Length].CarriesMessageToTarget
+        && (Array.Exists(streams, static other => other.Deferral == Deferral.NoTarget)
+            || !Array.Exists(streams, static other => other.HasReachedTarget));
 
     // Replies to an actor must arrive in order. So they change streams only when the earlier ones have arrived.
     private bool KeepsOrder(Pending<TItem> message, OutboundStream<TItem> stream)

@@ -32,6 +32,8 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     // For each class, the latest sequence number of a reply to an actor. The stream may carry those of other classes.
     private readonly long[] _lastToActor = new long[3];
 
+    private long _firstToTarget;
+    private long _lastToTarget;
     private int _partialOffset;
     private bool _isRetryInFlight;
 
@@ -65,6 +67,12 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
 
     /// <summary>Whether the receiver has a message of this stream that its target has not confirmed yet.</summary>
     public bool HasUnconfirmed => _first <= _received || _open?.Count > 0;
+
+    /// <summary>Whether the receiver still lacks a message of this stream that is for its target actor.</summary>
+    public bool CarriesMessageToTarget => _lastToTarget > _received;
+
+    /// <summary>Whether the receiver has accepted a message of this stream for its target actor.</summary>
+    public bool HasReachedTarget => _firstToTarget > 0 && _firstToTarget <= _received;
 
     /// <summary>Whether segments wait to be sent again.</summary>
     public bool IsRewound => _next <= Last;
@@ -145,6 +153,8 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
         _bytesAdded += bytes;
         if (message.Reply == ReplyKind.ToActor)
             _lastToActor[message.Class.Index] = Last;
+        else if (message.Reply == ReplyKind.None)
+            (_firstToTarget, _lastToTarget) = (_firstToTarget > 0 ? _firstToTarget : Last, Last);
         (Partial, _partialOffset) = (offset + bytes < message.Bytes ? message : null, offset + bytes);
     }
 
