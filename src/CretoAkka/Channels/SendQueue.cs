@@ -274,7 +274,7 @@ internal sealed class SendQueue
     private void OnEnded(Pending<Outgoing> message, PendingOutcome outcome)
     {
         if (_receipts?.Remove(message, out var sender) == true)
-            sender.Tell(new MessageEnded(_gate.Peer.Id, message.Item.Message, outcome), _gate.Peer.Actor);
+            sender.Tell(new MessageEnded(_gate.Peer.Id, message.Item.Message, outcome), PeerRef.Of(_gate, _node.Codec));
         _drops.Ended(message.Item, outcome);
     }
 }

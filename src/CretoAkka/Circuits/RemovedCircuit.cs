@@ -9,7 +9,8 @@ namespace CretoAkka.Circuits;
 /// The behaviour of a <see cref="CircuitActor"/> after its peer was removed. It refuses the messages that are already
 /// in the mailbox, and then stops the actor. Stopping at once would turn those messages into dead letters.
 /// </summary>
-internal sealed class RemovedCircuit(PeerId peer, IActorContext context, Func<PeerChannel> channel)
+internal sealed class RemovedCircuit(
+    PeerId peer, IActorRef reference, IActorContext context, Func<PeerChannel> channel)
 {
     /// <summary>Replaces the behaviour of the actor, and ends the messages of its channel, if it has one.</summary>
     public void Begin(PeerChannel? existing)
@@ -65,7 +66,7 @@ internal sealed class RemovedCircuit(PeerId peer, IActorContext context, Func<Pe
     private void Reply(bool isWanted, IReply reply)
     {
         if (isWanted && !context.Sender.IsNobody())
-            context.Sender.Tell(reply);
+            context.Sender.Tell(reply, reference);
     }
 
     private sealed class MailboxDrained : ILocalMessage

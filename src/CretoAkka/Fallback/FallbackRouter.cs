@@ -75,7 +75,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         }
         message.Gate.Peer.Counters.Increment(FallbackKind.Queued);
         if (message.Message.Receipt)
-            message.Sender.Tell(reply, message.Gate.Peer.Actor);
+            message.Sender.Tell(reply, message.Reference);
         if (!Timers.IsTimerActive(Retry.Instance))
             ScheduleRetry();
     }
@@ -137,7 +137,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
             new Send(best, held.Relayed ?? message.Payload, traits) { Route = message.Route }, held.Sender);
         held.Gate.Peer.Counters.Increment(held.Relayed is null ? FallbackKind.Forwarded : FallbackKind.Relayed);
         if (sendsReceipt)
-            held.Sender.Tell(new Forwarded(addressee, best), held.Gate.Peer.Actor);
+            held.Sender.Tell(new Forwarded(addressee, best), held.Reference);
     }
 
     /// <summary>Tells the router to retry the held messages, because a peer may be healthy again.</summary>

@@ -148,7 +148,7 @@ internal sealed class HeldMessages
         if (ReferenceEquals(held, _entering))
             _enteringEnded = outcome;
         else if (message.Receipt && held.Sender.AcceptsSeveralReplies())
-            held.Sender.Tell(new MessageEnded(message.Peer, message.Payload, outcome), held.Gate.Peer.Actor);
+            held.Sender.Tell(new MessageEnded(message.Peer, message.Payload, outcome), held.Reference);
         if (outcome == PendingOutcome.Overflowed)
             _node.MessageLog.Overflow(
                 message.Peer, message.Payload, DropReporter.WhyNotForwarded(outcome), held.Gate.Peer.Actor);
@@ -182,5 +182,6 @@ internal sealed class HeldMessages
 /// message instead.
 /// </param>
 /// <param name="Sender">The sender, which gets the receipts if it asked for them.</param>
-internal sealed record HeldMessage(CircuitGate Gate, Send Message, RelayedMessage? Relayed, IActorRef Sender)
-    : ILocalMessage;
+/// <param name="Reference">The reference that stands in for the addressee. It is the sender of the receipts.</param>
+internal sealed record HeldMessage(
+    CircuitGate Gate, Send Message, RelayedMessage? Relayed, IActorRef Sender, IActorRef Reference) : ILocalMessage;

@@ -64,6 +64,21 @@ public sealed class ReplyTests : VirtualNetworkTest
     }
 
     [Fact]
+    public void The_sender_of_receipts_and_of_replies_to_commands_is_the_reference_of_the_peer()
+    {
+        var (a, _) = Two();
+        var asker = new RecordingRef(a.System);
+        Quarantine(a, B);
+
+        a.Circuits.Supervisor.Tell(new GetState(B), asker);
+        foreach (var traits in (MessageTraits[])[new(), new() { Substitutable = true }])
+            a.Circuits.Supervisor.Tell(new Send(B, "vote", traits with { Expiry = Ms(100) }, Receipt: true), asker);
+        Network.Pass(Ms(2000));
+
+        Assert.Equal(Enumerable.Repeat(a.Circuits.GetActor(B), 5), asker.Senders);
+    }
+
+    [Fact]
     public void A_reply_reaches_the_actor_that_sent_the_message_and_that_actor_can_answer_again()
     {
         var (a, b) = Two();
