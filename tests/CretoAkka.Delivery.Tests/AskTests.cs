@@ -92,6 +92,23 @@ public sealed class AskTests : TwoNodes
     }
 
     [Fact]
+    public void An_Ask_that_is_forwarded_right_after_a_watch_is_not_refused()
+    {
+        Start();
+        CutUntilOpen();
+        var peer = Peer;
+        var front = A.System.ActorOf(Act.On((message, context) =>
+        {
+            _ = peer.WatchAsync();
+            peer.Tell(message, context.Sender);
+        }));
+
+        _ = front.Ask<string>(7, Patience);
+
+        Network.PassUntil(() => Stats.Ledger.Accepted == 1, Seconds(1));
+    }
+
+    [Fact]
     public void An_actor_whose_parent_is_named_temp_is_no_Ask()
     {
         Start();

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
+using Akka.Dispatch.SysMsg;
 using Akka.Routing;
 
 namespace CretoAkka.AkkaInternals;
@@ -27,6 +28,13 @@ internal abstract class AskAwareRef(ActorPath path, IActorRef first) : StandInRe
             _asked = this;
             return base.Provider;
         }
+    }
+
+    /// <inheritdoc/>
+    public sealed override void SendSystemMessage(ISystemMessage message)
+    {
+        _asked = null; // WatchAsync reads the provider too, and tells nothing.
+        base.SendSystemMessage(message);
     }
 
     /// <summary>Returns whether an <c>Ask</c> has the type of those that Akka's routers call.</summary>

@@ -21,7 +21,7 @@ internal abstract class StandInRef(ActorPath path, IActorRef first)
     public sealed override void Stop() => ((IInternalActorRef)Actor).Stop();
 
     /// <inheritdoc/>
-    public sealed override void SendSystemMessage(ISystemMessage message)
+    public override void SendSystemMessage(ISystemMessage message)
     {
         var actor = (IInternalActorRef)Actor;
         actor.SendSystemMessage(message switch
