@@ -109,6 +109,14 @@ public sealed class AskTests : TwoNodes
     }
 
     [Fact]
+    public async Task A_direct_Ask_that_is_larger_than_the_queue_fails_at_once()
+    {
+        Start("creto.circuit-breaker.fallback.max-queue-bytes = 1MiB");
+
+        await Assert.ThrowsAsync<MessageRefusedException>(() => Peer.Ask(Block(2_000_000), Patience));
+    }
+
+    [Fact]
     public void An_actor_whose_parent_is_named_temp_is_no_Ask()
     {
         Start();

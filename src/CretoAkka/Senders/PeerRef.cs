@@ -18,6 +18,10 @@ namespace CretoAkka.Senders;
 [SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
 internal sealed class PeerRef : AskAwareRef
 {
+    // From this size on, a message may exceed a limit of the queue or of an older node, and sending it costs more than
+    // a look at the stack.
+    private const int LargeBytes = 16 * 1024;
+
     private readonly CircuitGate _gate;
     private readonly PayloadCodec _codec;
     private readonly ulong _token;
@@ -88,7 +92,8 @@ internal sealed class PeerRef : AskAwareRef
             send = send with { SerializeOnce = _gate.Peer.IsPinged ? new(_codec, send.Payload) : null };
             var mayBeRefused = _gate.Circuit.State == CircuitState.Open
                 || !_gate.Peer.TakesMessages
-                || send.SerializeOnce?.TryWrite(isPlain: false, out _, out _) == false;
+                || (send.SerializeOnce is { } once
+                    && !(once.TryWrite(isPlain: false, out var written, out _) && written!.Bytes < LargeBytes));
             if (!mayBeRefused || IsRouterOnStack())
                 return send;
         }
