@@ -56,11 +56,16 @@ public sealed class ReplyOrderTests : TwoNodes
     }
 
     [Theory]
-    [InlineData(0)]
-    [InlineData(0.5)]
-    public async Task A_reply_passes_although_messages_of_all_three_classes_wait_for_the_target(double pause)
+    [InlineData(0, MessageClass.Normal)]
+    [InlineData(0.5, MessageClass.Normal)]
+    [InlineData(0.5, MessageClass.Critical)]
+    public async Task A_reply_passes_although_messages_of_all_three_classes_wait_for_the_target(double pause, MessageClass of)
     {
         Start();
+        A.Circuits.DeclareTraits<byte[]>(_ => new() { Class = of });
+        foreach (var traits in (MessageTraits[])[Bulk, MessageTraits.Default, Critical])
+            A.Circuits.Send("b", "to the earlier target", traits);
+        Drain();
         A.Circuits.UpdatePeer("b", "akka.tcp://b@b:1/user/late");
         var (snapshot, asker) = Ask();
         foreach (var traits in (MessageTraits[])[Bulk, MessageTraits.Default, Critical])
@@ -76,6 +81,23 @@ public sealed class ReplyOrderTests : TwoNodes
 
         Assert.Equal(Block(300_000), await snapshot);
         Assert.Equal(3, Numbers.Count());
+    }
+
+    [Fact]
+    public void A_critical_message_goes_first_after_the_other_classes_have_waited_for_the_target()
+    {
+        Start(roundTrip: 0.2);
+        A.Circuits.UpdatePeer("b", "akka.tcp://b@b:1/user/late");
+        Send(-1, 1, Bulk);
+        Pass(1);
+        Send(0, 10_000);
+        Pass(1);
+        B.System.ActorOf(Forwarder.To(B.Received), "late");
+        Network.PassUntil(() => Numbers.Any(), Patience);
+
+        A.Circuits.Send("b", "urgent", Critical);
+
+        Network.PassUntil(() => B.Received.Messages.Contains("urgent"), Seconds(0.15));
     }
 
     [Fact]

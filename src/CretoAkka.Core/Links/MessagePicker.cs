@@ -62,11 +62,25 @@ internal sealed class MessagePicker<TItem>(
         foreach (var stream in streams)
         {
             isBlocked |= IsBlocked(stream) || (stream.Class == MessageClass.Bulk && !IsClosed);
-            if (!isBlocked || stream == Bypass)
-                continue;
-            foreach (var reply in stream.WithdrawReplies(includesActors: IsCutOffByTarget))
-                outbox.Transport.Ended(Queue.Withdraw(reply, now));
+            if (isBlocked && stream != Bypass)
+                Requeue(stream.Withdraw(MayChangeStreams), now);
         }
+        // If all streams wait for the target, the lowest makes way. The receiver has discarded its messages.
+        if (Bypass is null && streams[^1].IsAtRest && Array.Exists(streams, HasReplyToAsk))
+            Requeue(streams[^1].Withdraw(static (_, _) => true), now);
+    }
+
+    // An Ask ignores a second reply, but an actor would get both.
+    private bool MayChangeStreams(Pending<TItem> message, bool isWhollySent) =>
+        message.Reply == ReplyKind.ToAsk || (message.Reply == ReplyKind.ToActor && IsCutOffByTarget && !isWhollySent);
+
+    private bool HasReplyToAsk(OutboundStream<TItem> stream) =>
+        Queue.FirstReply(stream.Class, includesActors: false) is not null;
+
+    private void Requeue(IReadOnlyList<Pending<TItem>> withdrawn, TimeSpan now)
+    {
+        foreach (var message in withdrawn)
+            outbox.Transport.Ended(Queue.Withdraw(message, now));
     }
 
     // While the circuit is not closed, the most important normal messages are sent first.
@@ -96,15 +110,7 @@ internal sealed class MessagePicker<TItem>(
     }
 
     private bool MayCarry(OutboundStream<TItem> stream, Pending<TItem> own) =>
-        !IsOutranked(stream) && (own.Reply == ReplyKind.None ? !IsLastFree(stream) : KeepsOrder(own, stream));
-
-    // A message for a missing target blocks its stream, and one stream must stay free for replies. So the last one
-    // waits until the target is known to exist.
-    private bool IsLastFree(OutboundStream<TItem> stream) =>
-        streams[(stream.Class.Index + 1) % streams.Length].CarriesMessageToTarget
-        && streams[(stream.Class.Index + 2) % streams.Length].CarriesMessageToTarget
-        && (Array.Exists(streams, static other => other.Deferral == Deferral.NoTarget)
-            || !Array.Exists(streams, static other => other.HasReachedTarget));
+        own.Reply == ReplyKind.None ? !IsOutranked(stream) : KeepsOrder(own, stream);
 
     // Replies to an actor must arrive in order. So they change streams only when the earlier ones have arrived.
     private bool KeepsOrder(Pending<TItem> message, OutboundStream<TItem> stream)
@@ -125,7 +131,7 @@ internal sealed class MessagePicker<TItem>(
     {
         for (var i = 0; i < stream.Class.Index; i++)
         {
-            if (IsBlocked(streams[i]) && (streams[i].IsRewound || Queue.HeadOf(streams[i].Class) is not null))
+            if (IsBlocked(streams[i]))
                 return true;
         }
         return false;

@@ -32,8 +32,6 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     // For each class, the latest sequence number of a reply to an actor. The stream may carry those of other classes.
     private readonly long[] _lastToActor = new long[3];
 
-    private long _firstToTarget;
-    private long _lastToTarget;
     private int _partialOffset;
     private bool _isRetryInFlight;
 
@@ -68,11 +66,8 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     /// <summary>Whether the receiver has a message of this stream that its target has not confirmed yet.</summary>
     public bool HasUnconfirmed => _first <= _received || _open?.Count > 0;
 
-    /// <summary>Whether the receiver still lacks a message of this stream that is for its target actor.</summary>
-    public bool CarriesMessageToTarget => _lastToTarget > _received;
-
-    /// <summary>Whether the receiver has accepted a message of this stream for its target actor.</summary>
-    public bool HasReachedTarget => _firstToTarget > 0 && _firstToTarget <= _received;
+    /// <summary>Whether the stream waits for a missing target, and none of its frames is on the way.</summary>
+    public bool IsAtRest => Deferral == Deferral.NoTarget && !_isRetryInFlight && After == _received;
 
     /// <summary>Whether segments wait to be sent again.</summary>
     public bool IsRewound => _next <= Last;
@@ -153,8 +148,6 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
         _bytesAdded += bytes;
         if (message.Reply == ReplyKind.ToActor)
             _lastToActor[message.Class.Index] = Last;
-        else if (message.Reply == ReplyKind.None)
-            (_firstToTarget, _lastToTarget) = (_firstToTarget > 0 ? _firstToTarget : Last, Last);
         (Partial, _partialOffset) = (offset + bytes < message.Bytes ? message : null, offset + bytes);
     }
 
@@ -169,30 +162,30 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     }
 
     /// <summary>
-    /// Gives up the replies that the receiver does not have, so that another stream can send them, and returns them.
+    /// Gives up messages that the receiver does not have, so that they can be sent anew, and returns them.
     /// </summary>
-    /// <param name="includesActors">
-    /// Whether to give up a partly sent reply to an actor too. Such a reply is never given up once all of it was sent,
-    /// because a delayed frame could still deliver it. An Ask ignores a second reply, but an actor would get both.
+    /// <param name="mayWithdraw">
+    /// Gets a message and whether all of it was sent, and returns whether to give it up. A frame that the network has
+    /// delayed can still deliver a message of which all was sent.
     /// </param>
-    public IReadOnlyList<Pending<TItem>> WithdrawReplies(bool includesActors)
+    public IReadOnlyList<Pending<TItem>> Withdraw(Func<Pending<TItem>, bool, bool> mayWithdraw)
     {
-        List<Pending<TItem>>? replies = null;
-        if (Partial is { State: PendingState.InFlight } partial
-            && (partial.Reply == ReplyKind.ToAsk || (includesActors && partial.Reply == ReplyKind.ToActor)))
+        List<Pending<TItem>>? withdrawn = null;
+        if (Partial is { State: PendingState.InFlight } partial && mayWithdraw(partial, false))
         {
-            replies = [partial];
+            withdrawn = [partial];
             AbandonPartial();
         }
         var firstMissing = Deferral == Deferral.NoTarget ? _received + 1 : _next;
-        for (var number = Last; number >= _first && (number >= firstMissing || replies is not null); number--)
+        for (var number = Last; number >= _first && (number >= firstMissing || withdrawn is not null); number--)
         {
             ref var segment = ref this[number];
-            if (segment is { IsWanted: true, IsLast: true, Message.Reply: ReplyKind.ToAsk } && number >= firstMissing)
-                (replies ??= []).Add(segment.Message);
-            segment.IsWithdrawn |= segment.Message == replies?[^1];
+            if (segment is { IsWanted: true, IsLast: true } && number >= firstMissing
+                && mayWithdraw(segment.Message, true))
+                (withdrawn ??= []).Add(segment.Message);
+            segment.IsWithdrawn |= segment.Message == withdrawn?[^1];
         }
-        return replies ?? (IReadOnlyList<Pending<TItem>>)[];
+        return withdrawn ?? (IReadOnlyList<Pending<TItem>>)[];
     }
 
     /// <summary>Records that the <see cref="Next"/> segment is sent, and returns its number.</summary>
