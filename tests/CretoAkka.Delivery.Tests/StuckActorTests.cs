@@ -196,6 +196,23 @@ public sealed class StuckActorTests : TwoNodes
     }
 
     [Fact]
+    public void A_bulk_reply_that_was_lost_is_sent_again_while_the_target_is_stuck()
+    {
+        StartWithSlowTarget();
+        A.Circuits.DeclareTraits<string>(_ => Bulk);
+        var asker = AskFromAnActor();
+        Send(0, 2);
+        Pass(8);
+
+        Cut();
+        asker.Tell("reply", A.Replica);
+        Pass(5);
+        Cut(false);
+
+        Network.PassUntil(() => B.Received.Messages.Contains("reply"), Seconds(15));
+    }
+
+    [Fact]
     public void Replies_to_an_actor_stay_in_order_while_the_target_gets_stuck_and_goes_on()
     {
         StartWithSlowTarget();

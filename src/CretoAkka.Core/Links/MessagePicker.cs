@@ -47,9 +47,6 @@ internal sealed class MessagePicker<TItem>(
 
     private bool IsClosed => outbox.Circuit.IsClosed;
 
-    // Once a stuck target has opened the circuit, more messages would only fill its mailbox.
-    private bool IsStoppedByTarget => Mailbox == MailboxState.Stuck && !IsClosed && !IsFlushing;
-
     /// <summary>Returns the message whose bytes a stream sends next, or null if it may send none.</summary>
     public Pending<TItem>? Next(OutboundStream<TItem> stream) => stream.Partial
         ?? (NextOf(stream.Class) is { } own && MayCarry(stream, own) ? own : null)
@@ -83,13 +80,17 @@ internal sealed class MessagePicker<TItem>(
             outbox.Transport.Ended(Queue.Withdraw(message, now));
     }
 
-    // While the circuit is not closed, the most important normal messages are sent first.
+    // While the circuit is not closed, bulk messages wait, and the most important normal messages are sent first. If a
+    // stuck target has opened it, normal messages wait too, because they would only fill the mailbox.
     private Pending<TItem>? NextOf(MessageClass of)
     {
-        if (of != MessageClass.Critical && IsStoppedByTarget)
-            return null;
-        if (of == MessageClass.Normal && !IsClosed && !Queue.IsHolding)
-            return Queue.OrderedRateLimitedHead;
+        if (of != MessageClass.Critical && !IsClosed && !IsFlushing)
+        {
+            if (of == MessageClass.Bulk || Mailbox == MailboxState.Stuck)
+                return null;
+            if (!Queue.IsHolding)
+                return Queue.OrderedRateLimitedHead;
+        }
         return Queue.HeadOf(of) is { } head && !Queue.HoldOf(of).Holds(head) ? head : null;
     }
 

@@ -128,15 +128,20 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         return frames;
     }
 
-    // The target may await these replies, and the circuit stays open until it has them.
+    // The target may await a reply, and the circuit stays open until it has it. The reply is either in the bypass, or
+    // among the messages that a stream has begun to send.
     public override List<LinkFrame<TItem>>? BuildPastTarget(TimeSpan now)
     {
         if (_picker.IsFlushing)
             return Build(int.MaxValue, now);
         List<LinkFrame<TItem>>? frames = null;
-        while (_picker is { IsCutOffByTarget: true, Bypass: { } bypass }
-            && BuildFrame(bypass, Policy.FrameBytes, isFirst: true, now, out _) is { } frame)
-            (frames ??= new(1)).Add(frame);
+        foreach (var stream in _streams)
+        {
+            while (_picker.IsCutOffByTarget
+                && (stream == _picker.Bypass || stream.IsRewound || stream.Partial is not null)
+                && BuildFrame(stream, Policy.FrameBytes, isFirst: true, now, out _) is { } frame)
+                (frames ??= new(1)).Add(frame);
+        }
         return frames;
     }
 
@@ -180,9 +185,9 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     // Sending.
 
-    // While the circuit is not closed, bulk messages wait.
+    // While the circuit is not closed, the bulk stream waits, unless it may carry a reply that the target awaits.
     private bool MaySend(OutboundStream<TItem> stream) =>
-        IsClosed || stream.Class != MessageClass.Bulk || _picker.IsFlushing;
+        IsClosed || stream.Class != MessageClass.Bulk || _picker.IsCutOffByTarget;
 
     private bool IsBacklogged(OutboundStream<TItem> stream) =>
         MaySend(stream) && (stream.IsRewound || _picker.Next(stream) is not null);
