@@ -219,6 +219,21 @@ public sealed class AskTests : TwoNodes
         Assert.EndsWith("No luck.", (await Assert.ThrowsAsync<AskTimeoutException>(() => ask)).Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_timeout_that_a_peer_pipes_to_an_actor_arrives_as_a_timeout()
+    {
+        Start();
+        Peer.Tell("from an actor", A.Received);
+        Peer.Tell("from the target", A.Replica);
+        Pass(0.1);
+
+        foreach (var sender in B.Received.Senders)
+            sender.Tell(new Status.Failure(new AskTimeoutException("No luck.")), B.Replica);
+        Pass(0.1);
+
+        Assert.Equal([true, true], A.Received.Messages.Select(message => message is Status.Failure { Cause: AskTimeoutException }));
+    }
+
     private static Props ForwardAndAnswer(IActorRef follower) => Act.On((message, context) =>
     {
         follower.Forward(message);

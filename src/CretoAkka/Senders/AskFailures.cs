@@ -31,17 +31,17 @@ internal static class AskFailures
         }
     }
 
-    /// <summary>Returns what the recipient gets for a reply of a peer.</summary>
+    /// <summary>Returns what the recipient gets for a message of a peer.</summary>
     /// <remarks>
     /// A peer's actor may pipe the failure of its own <c>Ask</c> to the sender. That failure travels as text, and a
-    /// timeout must become a timeout again.
+    /// timeout must become a timeout again, because the recipient may pass it on to an <c>Ask</c>.
     /// </remarks>
     public static object Translate(object reply, IActorRef recipient, PeerId peer) => reply switch
     {
         _ when recipient is PeerRef => reply, // The request was forwarded, and the reply travels on.
         RefusedReply refused => Failure(new(peer, Printable.Line(refused.Reason)), recipient),
-        Status.Failure { Cause: PeerFailureException { Message: var text } }
-            when Route.IsAsk(recipient) && IsTimeout(text) => new Status.Failure(new AskTimeoutException(text)),
+        Status.Failure { Cause: PeerFailureException { Message: var text } } when IsTimeout(text) =>
+            new Status.Failure(new AskTimeoutException(text)),
         _ => reply,
     };
 

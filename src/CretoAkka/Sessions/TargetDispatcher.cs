@@ -48,6 +48,7 @@ internal sealed class TargetDispatcher(
             ReportUnreadable(opened.Manifest, "it answers no Ask");
             return Dispatched.Unreadable;
         }
+        message = AskFailures.Translate(message, target!, gate.Peer.Id);
         var told = delivery is { } number ? new CircuitProtocol.Delivery(gate.Peer.Id, message, number) : message;
         target!.Tell(told, sender);
         return Dispatched.ToTarget;
