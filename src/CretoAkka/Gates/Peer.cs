@@ -121,10 +121,10 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
 
 /// <summary>What a node has said about itself in a hello. Nothing of it is proven.</summary>
 /// <param name="Address">The address that the hello came from.</param>
-/// <param name="Incarnation">Identifies the node's process.</param>
+/// <param name="Incarnation">Identifies the node's process. Null if only frames have come, and no hello.</param>
 /// <param name="IsUnnamed">Whether other nodes may use the same name.</param>
 /// <param name="KeepAlive">How often the node checks an idle session.</param>
-internal sealed record PeerOrigin(Address? Address, long Incarnation, bool IsUnnamed, TimeSpan KeepAlive);
+internal sealed record PeerOrigin(Address? Address, long? Incarnation, bool IsUnnamed, TimeSpan KeepAlive);
 
 /// <summary>A function of the application that checks whether a peer is alive.</summary>
 /// <param name="Ask">The function.</param>

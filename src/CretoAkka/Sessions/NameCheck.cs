@@ -29,8 +29,14 @@ internal sealed class NameCheck(Peer peer, NodeContext node)
         && (peer.MustGiveOwnName
             || (name != address.System && AddressOf(node.AddressOf(name)) is { } other && other != address));
 
-    /// <summary>Returns whether an answer with this name comes from another node.</summary>
-    public bool IsAnotherNode(string name) => _address is not null && IsAnotherNode(peer, _address, name, node);
+    /// <summary>Returns whether an answer comes from another node.</summary>
+    /// <remarks>
+    /// A client has no address of its own, and its port may pass to any process. Only the process that has opened the
+    /// client's session counts as the client.
+    /// </remarks>
+    public bool IsAnotherNode(string name, long incarnation) => _address is not null
+        ? IsAnotherNode(peer, _address, name, node)
+        : peer is { TakesMessages: false, Origin.Incarnation: { } known } && known != incarnation;
 
     /// <summary>Forgets the earlier answers, because the application has given the peer an address again.</summary>
     /// <returns>Whether the peer is now at another node.</returns>
@@ -41,17 +47,17 @@ internal sealed class NameCheck(Peer peer, NodeContext node)
         return _address != before;
     }
 
-    /// <summary>Returns whether an answer with this name comes from the peer. Warns once of a different name.</summary>
-    public bool Accepts(string name)
+    /// <summary>Returns whether an answer comes from the peer. Warns once of a different name.</summary>
+    public bool Accepts(string name, long incarnation)
     {
         if (_address is null)
-            return true;
+            return !IsAnotherNode(name, incarnation);
         if (name == peer.Id.Value)
         {
             (peer.MustGiveOwnName, _logged) = (true, null);
             return true;
         }
-        var isAnother = IsAnotherNode(name);
+        var isAnother = IsAnotherNode(name, incarnation);
         // Nodes that share this node's name are told apart by their addresses, as intended.
         if (_logged != (name, isAnother) && (isAnother || name != node.Name))
             node.MessageLog.OtherName(peer.Id, _address, name, isAnother);

@@ -192,7 +192,7 @@ internal sealed class OutboundSession : IChannelSender
         switch (answer)
         {
             case Welcome m when m.Nonce == _link.Nonce && IsSupported(m.Version) && _link.Knows(m.Ping):
-                if (_names.Accepts(m.From))
+                if (_names.Accepts(m.From, m.Incarnation))
                     OnWelcome(m, now);
                 else
                     _link.FailPing(m.Ping, now);
@@ -201,7 +201,7 @@ internal sealed class OutboundSession : IChannelSender
                 OnAck(m.Acknowledgement, now);
                 break;
             case UnknownSession m when m.Nonce == _link.Nonce && IsEstablished:
-                if (!_names.IsAnotherNode(m.From))
+                if (!_names.IsAnotherNode(m.From, m.Incarnation))
                     _link.BeginForgotten(m.Incarnation, now);
                 break;
             default:

@@ -125,6 +125,22 @@ public sealed class ClientTests : RemoteNetworkTest
         target.ExpectMsg("for the other", Wait);
     }
 
+    [Fact]
+    public async Task The_next_process_on_the_port_of_a_client_does_not_answer_for_that_client()
+    {
+        var gone = Client(isNamed: true);
+        var port = gone.Port;
+        await AskAsync(gone, 1);
+        await gone.System.Terminate();
+        var next = Node("next", port, system: "client");
+        next.Circuits.AddPeer("server", _server.AddressOf("target"));
+        Assert.Equal("next", await AskAsync(next, 2));
+
+        AwaitCondition(() => _server.Circuits.GetStats("client").Trips >= 2, Wait);
+
+        Assert.Equal("next", await AskAsync(next, 3));
+    }
+
     private RemoteNode Client(bool isNamed)
     {
         var client = Node("client", isNamed: isNamed);
