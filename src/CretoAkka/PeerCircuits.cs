@@ -271,7 +271,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
             HeldMessages = () => _held!.Stats.Queued,
             WhyNoAddress = peer => _peers!.WhyNoAddress(peer),
             AddressOf = name => PeerId.IsValid(name) ? _peers!.Find(name)?.Peer.Address : null,
-            OnAnswered = (peer, incarnation) => _peers!.OnAnswered(peer, incarnation),
+            TryTakeOver = (peer, incarnation) => _peers!.TryTakeOver(peer, incarnation),
             TurnAt = peer => setup.Authenticator is null
                 ? TimeSpan.Zero
                 : _budget!.Now.Membership?.TurnOf(peer.Value) ?? TimeSpan.Zero,

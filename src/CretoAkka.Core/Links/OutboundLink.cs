@@ -395,6 +395,14 @@ public sealed class OutboundLink<TItem, TPermit>
     /// <summary>Forgets the unanswered pings, because they went to an address that the peer no longer has.</summary>
     internal void ForgetPings(TimeSpan now) => _pings.Forget(now);
 
+    /// <summary>Settles an answered ping without an outcome and without opening the session, and pings again.</summary>
+    internal void RepeatPing(long number, TimeSpan at, TimeSpan now)
+    {
+        if (_pings.TryRemove(number, out var ping) && ping.IsProbe)
+            _circuit.Gate.Hear(ping.Permit!, now - ping.SentAt, now);
+        _pings.PingAt(at);
+    }
+
     /// <summary>Counts a ping as failed, because a node other than the peer has answered it.</summary>
     internal void FailPing(long number, TimeSpan now)
     {

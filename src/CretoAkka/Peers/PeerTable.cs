@@ -253,16 +253,18 @@ internal sealed class PeerTable
     /// Handles the process that has answered at a peer's address. If that process is here as a client too, under
     /// another name, the client hands over to the peer. Two circuits would keep ending each other's session there.
     /// </summary>
-    public void OnAnswered(Peer peer, long incarnation)
+    /// <returns>False while such a client still has replies on their way.</returns>
+    public bool TryTakeOver(Peer peer, long incarnation)
     {
         lock (_changing)
         {
             if (peer.Address is not { } path)
-                return;
+                return true;
             var clients = _unnamed.ClientsOf(RemoteTransport.Parse(path).Address, incarnation).ToList();
             clients.ForEach(client => client.Successor = peer);
             if (clients.Count > 0)
                 ForgetUnused();
+            return !clients.Exists(client => Find(client.Id)?.Peer.Counters.MessageStats.Ledger.Pending > 0);
         }
     }
 

@@ -43,8 +43,11 @@ internal sealed record NodeContext(
     /// <summary>Returns the address of the peer with a name, or null if it is unknown or has none.</summary>
     public required Func<string, string?> AddressOf { get; init; }
 
-    /// <summary>Called with the incarnation of the process that has accepted a peer's session without keys.</summary>
-    public required Action<Peer, long> OnAnswered { get; init; }
+    /// <summary>
+    /// Makes a peer the successor of the clients that are the same process, given by its incarnation. Returns false
+    /// while they still have replies on their way.
+    /// </summary>
+    public required Func<Peer, long, bool> TryTakeOver { get; init; }
 
     /// <summary>
     /// Returns how long this node waits for its turn to ping a peer. The delay keeps the members from all pinging the

@@ -25,6 +25,9 @@ internal sealed class OutboundSession : IChannelSender
     // Before wire version 4, the window holds a fixed number of messages, so a larger byte limit gains nothing.
     private const int DefaultMaxUnorderedWindow = 768 * 1024;
 
+    private static readonly TimeSpan TakeOverInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan MaxTakeOverWait = TimeSpan.FromSeconds(5);
+
     private readonly CircuitGate _gate;
     private readonly NodeContext _node;
     private readonly FrameWriter _writer;
@@ -33,6 +36,7 @@ internal sealed class OutboundSession : IChannelSender
     private readonly ConnectionWatch _watch;
     private readonly NameCheck _names;
     private SessionPolicy _policy;
+    private TimeSpan? _takeOverDeadline;
 
     // The maximum payload bytes per frame that the peer has announced, or 0 if the peer announced no limit.
     private int _peerFrameBytes;
@@ -192,10 +196,12 @@ internal sealed class OutboundSession : IChannelSender
         switch (answer)
         {
             case Welcome m when m.Nonce == _link.Nonce && IsSupported(m.Version) && _link.Knows(m.Ping):
-                if (_names.Accepts(m.From, m.Incarnation))
-                    OnWelcome(m, now);
-                else
+                if (!_names.Accepts(m.From, m.Incarnation))
                     _link.FailPing(m.Ping, now);
+                else if (WaitsForClient(m, now))
+                    _link.RepeatPing(m.Ping, now + TakeOverInterval, now);
+                else
+                    OnWelcome(m, now);
                 break;
             case Acknowledged m when IsEstablished:
                 OnAck(m.Acknowledgement, now);
@@ -210,6 +216,12 @@ internal sealed class OutboundSession : IChannelSender
         }
     }
 
+    // The first frame of this session ends the session in which a client's circuit replies to the same process. Its
+    // unacknowledged replies would then be sent twice, and after later messages.
+    private bool WaitsForClient(Welcome m, TimeSpan now) => !IsEstablished
+        && !_node.TryTakeOver(_gate.Peer, m.Incarnation)
+        && now < (_takeOverDeadline ??= now + MaxTakeOverWait);
+
     private void OnWelcome(Welcome m, TimeSpan now)
     {
         var fits = !IsEstablished || (_writer.Handshake?.Fits(m) ?? true);
@@ -217,8 +229,6 @@ internal sealed class OutboundSession : IChannelSender
         {
             (_writer.Version, _peerFrameBytes) = (m.Version, m.MaxBytes);
             ApplyPolicy(_policy);
-            if (_writer.Handshake is null)
-                _node.OnAnswered(_gate.Peer, m.Incarnation);
         }
         if (!_link.Welcome(m.Ping, m.Incarnation, fits, now))
             _anomalies.Increment(SessionAnomaly.WrongNonce);

@@ -141,6 +141,25 @@ public sealed class ClientTests : RemoteNetworkTest
         Assert.Equal("next", await AskAsync(next, 3));
     }
 
+    [Fact]
+    public async Task A_reply_just_before_a_client_is_added_arrives_once_and_before_later_messages()
+    {
+        var client = Client(isNamed: true);
+        var worker = CreateTestProbe(client, "target");
+        await AskAsync(client, 1);
+        client.Circuits.GetActor("server").Tell("register", await client.System.ActorSelection("/user/target").ResolveOne(Wait));
+        _target.ExpectMsg("register", Wait);
+
+        _target.LastSender.Tell("welcome");
+        _server.Circuits.AddPeer("worker", client.AddressOf("target"));
+        _server.Circuits.Send("worker", "job");
+        Assert.Equal(["welcome", "job"], worker.ReceiveN(2, Wait));
+        AwaitCondition(() => _server.Circuits.FindPeer("client") is null, Wait);
+        _server.Circuits.Send("worker", "last job");
+
+        worker.ExpectMsg("last job", Wait);
+    }
+
     private RemoteNode Client(bool isNamed)
     {
         var client = Node("client", isNamed: isNamed);
