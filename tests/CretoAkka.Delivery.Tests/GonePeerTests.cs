@@ -43,6 +43,25 @@ public sealed class GonePeerTests : TwoNodes
     }
 
     [Fact]
+    public void A_forgotten_client_that_returns_has_nothing_delivered_twice()
+    {
+        StartServer("creto.quorum.retain-record = 2s");
+        var client = Visit("returns", getsReply: false);
+        Network.Wire("a", "returns").IsCut = true;
+        client.Circuits.Send("a", "unacknowledged");
+        Pass(0.1);
+        Network.Wire("returns", "a").IsCut = true;
+        Pass(10);
+        Visit("job", getsReply: false).Dispose();
+        Network.PassUntil(() => !Peers.Any(), Seconds(10));
+
+        Network.Wire("a", "returns").IsCut = Network.Wire("returns", "a").IsCut = false;
+        Network.PassUntil(() => client.Circuits.GetMessages("a").Ledger.Pending == 0, Seconds(60));
+
+        Assert.Equal(["returns", "unacknowledged", "job"], A.Received.Messages);
+    }
+
+    [Fact]
     public void A_client_with_a_long_keep_alive_is_not_gone_between_its_checks()
     {
         StartServer("creto.circuit-breaker.max-peers = 1");

@@ -258,7 +258,7 @@ internal sealed class PeerChannel
     public void Remove()
     {
         Queue.EndAll(PendingOutcome.Removed);
-        _inbound?.Retire(_gate.Now);
+        _inbound?.Retire();
         _inbound = null;
         Detach();
     }

@@ -79,10 +79,9 @@ internal sealed class InboundSession(
     }
 
     /// <summary>
-    /// Releases the session's state when the peer is removed. The state is retained for a while, in case the peer is
-    /// added again.
+    /// Releases the session's state when the peer is removed. The state is retained, in case the peer comes back.
     /// </summary>
-    public void Retire(TimeSpan now) => node.InboundStates.Release(gate.Peer.Id, now);
+    public void Retire() => node.InboundStates.Release(gate.Peer.Id);
 
     // The session may be new, or may have come under another peer's name so far.
     private PeerActivity HandleFirstFrame(Frame frame, IActorRef sender, TimeSpan now) =>

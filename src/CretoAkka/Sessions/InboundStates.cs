@@ -66,19 +66,18 @@ internal sealed class InboundState(InboundHandshake? handshake)
 }
 
 /// <summary>
-/// Holds the <see cref="InboundState"/> of each peer. The state of a removed peer is retained for a while, in case the
-/// peer is added again. The peer then retransmits its unacknowledged messages, and this node needs the state to
-/// recognize those that it has already delivered. Thread-safe.
+/// Holds the <see cref="InboundState"/> of each peer. The state of a removed peer is retained, in case the peer comes
+/// back. The peer then retransmits its unacknowledged messages, however long it was away, and this node needs the state
+/// to recognize those that it has already delivered. Thread-safe.
 /// </summary>
-/// <param name="retain">How long the state of a removed peer is kept.</param>
 /// <param name="maxRetired">
 /// The maximum number of removed peers whose state is kept. Beyond that, the oldest state is discarded.
 /// </param>
-internal sealed class InboundStates(TimeSpan retain, int maxRetired)
+internal sealed class InboundStates(int maxRetired)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<PeerId, Entry> _entries = [];
-    private readonly LinkedList<(PeerId Peer, TimeSpan Until)> _retired = [];
+    private readonly LinkedList<PeerId> _retired = [];
 
     /// <summary>
     /// Returns the state of a peer. A retained state is replaced with a new state if the peer's key has changed in the
@@ -120,14 +119,14 @@ internal sealed class InboundStates(TimeSpan retain, int maxRetired)
     }
 
     /// <summary>Records that a peer was removed.</summary>
-    public void Release(PeerId peer, TimeSpan now)
+    public void Release(PeerId peer)
     {
         lock (_lock)
         {
             var entry = _entries[peer];
             if (--entry.Users == 0)
-                entry.Retired = _retired.AddLast((peer, now + retain));
-            while (_retired.First?.Value is var (oldest, until) && (until <= now || _retired.Count > maxRetired))
+                entry.Retired = _retired.AddLast(peer);
+            while (_retired.Count > maxRetired && _retired.First!.Value is var oldest)
             {
                 _retired.RemoveFirst();
                 _entries.Remove(oldest, out var removed);
@@ -156,6 +155,6 @@ internal sealed class InboundStates(TimeSpan retain, int maxRetired)
 
         public int Users { get; set; }
 
-        public LinkedListNode<(PeerId Peer, TimeSpan Until)>? Retired { get; set; }
+        public LinkedListNode<PeerId>? Retired { get; set; }
     }
 }

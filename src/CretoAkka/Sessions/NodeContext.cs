@@ -70,5 +70,5 @@ internal sealed record NodeContext(
         Settings.Default.Circuit.OpenTimeout);
 
     /// <summary>The receive state of each peer's sessions.</summary>
-    public InboundStates InboundStates { get; } = new(Settings.Quorum.RetainRecord, Settings.MaxPeers);
+    public InboundStates InboundStates { get; } = new(Settings.MaxPeers);
 }
