@@ -24,8 +24,12 @@ internal sealed class InboundNames(PeerTable peers, NodeContext node)
         var peer = node.Authentication.Authenticator is null && address is { Host: not null }
             ? At(address, message)
             : message.From;
-        if (message is SessionProtocol.Hello hello && peers.Find(peer)?.Peer is { } known)
+        if (peers.Find(peer)?.Peer is not { } known)
+            return peer;
+        if (message is SessionProtocol.Hello hello)
             (known.Origin, known.Successor) = (new(address, hello.Incarnation, hello.IsUnnamed, hello.KeepAlive), null);
+        else if (known.Origin is null) // The peer was removed, and its session goes on.
+            known.Origin = new(address, Incarnation: null, IsUnnamed: false, KeepAlive: default);
         return peer;
     }
 

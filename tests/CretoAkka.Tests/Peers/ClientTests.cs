@@ -160,6 +160,20 @@ public sealed class ClientTests : RemoteNetworkTest
         worker.ExpectMsg("last job", Wait);
     }
 
+    [Fact]
+    public async Task An_unnamed_client_that_was_removed_and_goes_on_still_keeps_its_name()
+    {
+        var first = Client(isNamed: false);
+        await AskAsync(first, 1);
+        _server.Circuits.RemovePeer("client");
+        AwaitCondition(() => _server.Circuits.FindPeer("client") is not null, Wait);
+        Assert.Equal("client", await AskAsync(first, 2));
+
+        var second = Client(isNamed: false);
+
+        Assert.Equal(second.Address.HostPort(), await AskAsync(second, 3));
+    }
+
     private RemoteNode Client(bool isNamed)
     {
         var client = Node("client", isNamed: isNamed);
