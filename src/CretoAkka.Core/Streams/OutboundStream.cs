@@ -117,7 +117,7 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
         && (SegmentsInFlight == 0
             || (BytesInFlight + bytes <= Window.Bytes(policy) && SegmentsInFlight < Window.Messages(policy)));
 
-    /// <summary>Returns whether the stream has a reply to an actor, of a class, that the receiver still lacks.</summary>
+    /// <summary>Returns whether the receiver still lacks a reply to an actor, of a class, from this stream.</summary>
     public bool CarriesReplyToActor(MessageClass ofReply)
     {
         if (Partial is { Reply: ReplyKind.ToActor } partial && partial.Class == ofReply)

@@ -6,9 +6,9 @@ using CretoAkka.Sessions;
 namespace CretoAkka.Channels;
 
 /// <summary>
-/// One channel's part in a <see cref="ShutdownFlush"/>. A stopping node waits only for a peer whose circuit is closed or
-/// was opened by a stuck target, and only as long as the peer keeps acknowledging messages. Used only by the circuit's
-/// actor.
+/// One channel's part in a <see cref="ShutdownFlush"/>. A stopping node waits only for a peer whose circuit is closed
+/// or was opened by a stuck target, and only as long as the peer keeps acknowledging messages. Used only by the
+/// circuit's actor.
 /// </summary>
 internal sealed class ShutdownDrain(CircuitGate gate, TimeSpan keepAlive)
 {
