@@ -403,6 +403,9 @@ public sealed class OutboundLink<TItem, TPermit>
         _pings.PingAt(at);
     }
 
+    /// <summary>Makes the next ping due at once.</summary>
+    internal void PingNow(TimeSpan now) => _pings.PingAt(now);
+
     /// <summary>Counts a ping as failed, because a node other than the peer has answered it.</summary>
     internal void FailPing(long number, TimeSpan now)
     {

@@ -264,7 +264,8 @@ internal sealed class PeerTable
             clients.ForEach(client => client.Successor = peer);
             if (clients.Count > 0)
                 ForgetUnused();
-            return !clients.Exists(client => Find(client.Id)?.Peer.Counters.MessageStats.Ledger.Pending > 0);
+            return !clients.Exists(client => Find(client.Id) is
+                { Circuit.State: CircuitState.Closed, Peer.Counters.MessageStats.Ledger.Pending: > 0 });
         }
     }
 

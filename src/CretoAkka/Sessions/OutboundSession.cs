@@ -1,4 +1,5 @@
 using CretoAkka.Authentication;
+using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Links;
 using CretoAkka.Core.Queues;
@@ -25,8 +26,8 @@ internal sealed class OutboundSession : IChannelSender
     // Before wire version 4, the window holds a fixed number of messages, so a larger byte limit gains nothing.
     private const int DefaultMaxUnorderedWindow = 768 * 1024;
 
-    private static readonly TimeSpan TakeOverInterval = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan MaxTakeOverWait = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan TakeOverInterval = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan MaxTakeOverWait = TimeSpan.FromSeconds(30);
 
     private readonly CircuitGate _gate;
     private readonly NodeContext _node;
@@ -37,6 +38,7 @@ internal sealed class OutboundSession : IChannelSender
     private readonly NameCheck _names;
     private SessionPolicy _policy;
     private TimeSpan? _takeOverDeadline;
+    private (long Incarnation, TimeSpan NextCheck)? _takeOver;
 
     // The maximum payload bytes per frame that the peer has announced, or 0 if the peer announced no limit.
     private int _peerFrameBytes;
@@ -97,13 +99,15 @@ internal sealed class OutboundSession : IChannelSender
     {
         if (_writer.HasNewConnection)
             Reconnected(now); // The transport fell back to an earlier connection.
+        if (_takeOver is { } waiting && waiting.NextCheck <= now && !WaitsForClient(waiting.Incarnation, now))
+            _link.PingNow(now);
         _link.Elapse(now);
         _link.Advance(now);
         _watch.Advance(IsEstablished, now);
     }
 
     /// <inheritdoc/>
-    public TimeSpan? NextDue(TimeSpan now) => _link.NextDue(now, _watch.NextDue);
+    public TimeSpan? NextDue(TimeSpan now) => _link.NextDue(now, Times.Earliest(_watch.NextDue, _takeOver?.NextCheck));
 
     /// <inheritdoc/>
     public void Enter(CircuitState state, TimeSpan now) => _link.Entered(state, now);
@@ -198,8 +202,8 @@ internal sealed class OutboundSession : IChannelSender
             case Welcome m when m.Nonce == _link.Nonce && IsSupported(m.Version) && _link.Knows(m.Ping):
                 if (!_names.Accepts(m.From, m.Incarnation))
                     _link.FailPing(m.Ping, now);
-                else if (WaitsForClient(m, now))
-                    _link.RepeatPing(m.Ping, now + TakeOverInterval, now);
+                else if (WaitsForClient(m.Incarnation, now))
+                    _link.RepeatPing(m.Ping, _takeOverDeadline!.Value, now);
                 else
                     OnWelcome(m, now);
                 break;
@@ -217,10 +221,16 @@ internal sealed class OutboundSession : IChannelSender
     }
 
     // The first frame of this session ends the session in which a client's circuit replies to the same process. Its
-    // unacknowledged replies would then be sent twice, and after later messages.
-    private bool WaitsForClient(Welcome m, TimeSpan now) => !IsEstablished
-        && !_node.TryTakeOver(_gate.Peer, m.Incarnation)
-        && now < (_takeOverDeadline ??= now + MaxTakeOverWait);
+    // unacknowledged replies would then be sent twice, and after later messages. No ping is sent meanwhile, because a
+    // hello displaces a session that the client's circuit is just opening.
+    private bool WaitsForClient(long incarnation, TimeSpan now)
+    {
+        var waits = !IsEstablished
+            && !_node.TryTakeOver(_gate.Peer, incarnation)
+            && now < (_takeOverDeadline ??= now + MaxTakeOverWait);
+        _takeOver = waits ? (incarnation, now + TakeOverInterval) : null;
+        return waits;
+    }
 
     private void OnWelcome(Welcome m, TimeSpan now)
     {

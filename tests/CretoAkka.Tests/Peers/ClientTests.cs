@@ -141,12 +141,15 @@ public sealed class ClientTests : RemoteNetworkTest
         Assert.Equal("next", await AskAsync(next, 3));
     }
 
-    [Fact]
-    public async Task A_reply_just_before_a_client_is_added_arrives_once_and_before_later_messages()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_reply_just_before_a_client_is_added_arrives_once_and_before_later_messages(bool isFirstReply)
     {
         var client = Client(isNamed: true);
         var worker = CreateTestProbe(client, "target");
-        await AskAsync(client, 1);
+        if (!isFirstReply)
+            await AskAsync(client, 1);
         client.Circuits.GetActor("server").Tell("register", await client.System.ActorSelection("/user/target").ResolveOne(Wait));
         _target.ExpectMsg("register", Wait);
 
