@@ -23,6 +23,7 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     private volatile bool _mustGiveOwnName;
     private volatile PeerOrigin? _origin;
     private volatile Peer? _successor;
+    private long _incarnation;
     private IActorRef? _reference;
     private volatile HealthCheck? _healthCheck;
     private SendCredit? _credit;
@@ -74,6 +75,11 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     public PeerOrigin? Origin { get => _origin; set => _origin = value; }
 
     /// <summary>
+    /// Identifies the process whose frames last came under the peer's name. 0 if none have, or if they have keys.
+    /// </summary>
+    public long Incarnation { get => Volatile.Read(ref _incarnation); set => Volatile.Write(ref _incarnation, value); }
+
+    /// <summary>
     /// The peer under whose name the application has added this client. It takes over the replies to the client. A
     /// client is a peer that has opened a session, but has no address.
     /// </summary>
@@ -121,10 +127,9 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
 
 /// <summary>What a node has said about itself in a hello. Nothing of it is proven.</summary>
 /// <param name="Address">The address that the hello came from.</param>
-/// <param name="Incarnation">Identifies the node's process. Null if only frames have come, and no hello.</param>
 /// <param name="IsUnnamed">Whether other nodes may use the same name.</param>
 /// <param name="KeepAlive">How often the node checks an idle session.</param>
-internal sealed record PeerOrigin(Address? Address, long? Incarnation, bool IsUnnamed, TimeSpan KeepAlive);
+internal sealed record PeerOrigin(Address? Address, bool IsUnnamed, TimeSpan KeepAlive);
 
 /// <summary>A function of the application that checks whether a peer is alive.</summary>
 /// <param name="Ask">The function.</param>

@@ -1,4 +1,3 @@
-using Akka.Actor;
 using CretoAkka.Configuration;
 using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
@@ -28,9 +27,8 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
     public bool Contains(PeerId peer) => _nodes.ContainsKey(peer);
 
     /// <summary>Returns the clients whose sessions come from one process.</summary>
-    public IEnumerable<Peer> ClientsOf(Address node, long incarnation) => _entries
-        .Select(entry => entry.Gate.Peer)
-        .Where(peer => peer.Origin is { } origin && (origin.Address, origin.Incarnation) == (node, incarnation));
+    public IEnumerable<Peer> ClientsOf(long incarnation) =>
+        _entries.Select(entry => entry.Gate.Peer).Where(peer => incarnation != 0 && peer.Incarnation == incarnation);
 
     /// <summary>Adds a peer.</summary>
     public void Add(CircuitGate gate) => _nodes[gate.Peer.Id] = _entries.AddLast(new Entry(gate));

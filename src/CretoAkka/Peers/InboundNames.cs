@@ -27,9 +27,9 @@ internal sealed class InboundNames(PeerTable peers, NodeContext node)
         if (peers.Find(peer)?.Peer is not { } known)
             return peer;
         if (message is SessionProtocol.Hello hello)
-            (known.Origin, known.Successor) = (new(address, hello.Incarnation, hello.IsUnnamed, hello.KeepAlive), null);
+            (known.Origin, known.Successor) = (new(address, hello.IsUnnamed, hello.KeepAlive), null);
         else if (known.Origin is null) // The peer was removed, and its session goes on.
-            known.Origin = new(address, Incarnation: null, IsUnnamed: false, KeepAlive: default);
+            known.Origin = new(address, IsUnnamed: false, KeepAlive: default);
         return peer;
     }
 

@@ -258,9 +258,9 @@ internal sealed class PeerTable
     {
         lock (_changing)
         {
-            if (peer.Address is not { } path)
+            if (peer.Address is null)
                 return true;
-            var clients = _unnamed.ClientsOf(RemoteTransport.Parse(path).Address, incarnation).ToList();
+            var clients = _unnamed.ClientsOf(incarnation).ToList();
             clients.ForEach(client => client.Successor = peer);
             if (clients.Count > 0)
                 ForgetUnused();

@@ -141,7 +141,7 @@ internal sealed class InboundSession(
     {
         if (!_state.Knows(hello.Nonce))
             CheckAddress(sender.Path.Address);
-        _state.Propose(hello.Nonce);
+        _state.Propose(hello.Nonce, hello.Incarnation);
         var version = CommonVersion(hello.LowestVersion, hello.HighestVersion)!.Value;
         Answer(new Welcome(node.Name, hello.Nonce, node.Incarnation, hello.Ping, version), sender);
     }
@@ -173,7 +173,8 @@ internal sealed class InboundSession(
                 ? new UnorderedInbox(node, policy, frame.Nonce, firstDelivery)
                 : new OrderedInbox(node, policy, frame.Nonce, firstDelivery));
         }
-        if (_state.Inbox!.CanRead(frame))
+        gate.Peer.Incarnation = _state.Inbox!.SenderIncarnation;
+        if (_state.Inbox.CanRead(frame))
             return _state.Inbox.Deliver(frame, dispatcher, Timeout, now);
         anomalies.Increment(SessionAnomaly.UnknownMessage);
         return false;

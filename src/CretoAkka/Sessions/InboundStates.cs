@@ -12,7 +12,7 @@ internal sealed class InboundState(InboundHandshake? handshake)
     // The nonces of earlier sessions. They are remembered so that a delayed hello cannot restart an old session.
     private readonly Queue<ulong> _past = [];
     private ulong _active;
-    private ulong? _proposed;
+    private (ulong Nonce, long Incarnation)? _proposed;
 
     public Lock Lock { get; } = new();
 
@@ -27,17 +27,17 @@ internal sealed class InboundState(InboundHandshake? handshake)
     public bool IsPast(ulong nonce) => _past.Contains(nonce);
 
     /// <summary>Returns whether a session is active or proposed.</summary>
-    public bool Knows(ulong nonce) => IsActive(nonce) || nonce == _proposed;
+    public bool Knows(ulong nonce) => IsActive(nonce) || nonce == _proposed?.Nonce;
 
     /// <summary>
     /// Records the session of a hello as proposed. The active session continues until a frame of the proposed session
     /// arrives, because the hello may be an old, delayed message. If such a hello ended the active session, the peer
     /// would begin a new session and resend messages that have already arrived.
     /// </summary>
-    public void Propose(ulong nonce)
+    public void Propose(ulong nonce, long incarnation)
     {
         if (!IsActive(nonce))
-            _proposed = nonce;
+            _proposed = (nonce, incarnation);
     }
 
     /// <summary>Takes the lock, and gives up the inbox of a session if that session is the active one.</summary>
@@ -61,6 +61,8 @@ internal sealed class InboundState(InboundHandshake? handshake)
             _past.Enqueue(_active);
             Inbox.Close();
         }
+        if (_proposed is { } proposed && proposed.Nonce == nonce)
+            inbox.SenderIncarnation = proposed.Incarnation;
         (_active, _proposed, Inbox) = (nonce, null, inbox);
     }
 }

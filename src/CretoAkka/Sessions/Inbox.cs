@@ -12,6 +12,9 @@ internal abstract class Inbox(NodeContext node, SessionPolicy policy)
     // can cover both frames. Null if the acknowledgement is not delayed.
     private TimeSpan? _heldUntil;
 
+    /// <summary>Identifies the process that sends the frames, as its hello said. 0 if the session has keys.</summary>
+    public long SenderIncarnation { get; set; }
+
     /// <summary>When the next acknowledgement must be sent. Null if there is nothing to acknowledge.</summary>
     public TimeSpan? AckDueAt => _heldUntil ?? ReceiverDueAt;
 

@@ -31,12 +31,12 @@ internal sealed class NameCheck(Peer peer, NodeContext node)
 
     /// <summary>Returns whether an answer comes from another node.</summary>
     /// <remarks>
-    /// A client has no address of its own, and its port may pass to any process. Only the process that has opened the
-    /// client's session counts as the client.
+    /// A client has no address of its own, and its port may pass to any process. Only the process that sends the
+    /// client's frames counts as the client.
     /// </remarks>
     public bool IsAnotherNode(string name, long incarnation) => _address is not null
         ? IsAnotherNode(peer, _address, name, node)
-        : peer is { TakesMessages: false, Origin.Incarnation: { } known } && known != incarnation;
+        : peer is { TakesMessages: false, Incarnation: not 0 and var known } && known != incarnation;
 
     /// <summary>Forgets the earlier answers, because the application has given the peer an address again.</summary>
     /// <returns>Whether the peer is now at another node.</returns>

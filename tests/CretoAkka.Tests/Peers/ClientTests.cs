@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.TestKit;
+using CretoAkka.Sessions;
 using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Peers;
@@ -175,6 +176,36 @@ public sealed class ClientTests : RemoteNetworkTest
         var second = Client(isNamed: false);
 
         Assert.Equal(second.Address.HostPort(), await AskAsync(second, 3));
+    }
+
+    [Fact]
+    public async Task A_hello_that_no_frame_follows_does_not_cut_a_client_off_from_its_replies()
+    {
+        var client = Client(isNamed: true);
+        var answer = client.Circuits.GetActor("server").Ask<string>("question", Wait);
+        _target.ExpectMsg("question", Wait);
+        var namesake = CreateTestProbe(_server.System);
+        _server.Circuits.Supervisor.Tell(new SessionProtocol.Hello("client", Nonce: 7, Incarnation: 7, Ping: 1, 1, 4), namesake);
+        namesake.ExpectMsg<SessionProtocol.Welcome>(Wait);
+
+        _target.LastSender.Tell("answer");
+
+        Assert.Equal("answer", await answer);
+    }
+
+    [Fact]
+    public async Task A_client_that_was_removed_and_goes_on_still_hands_over_when_it_is_added()
+    {
+        var client = Client(isNamed: true);
+        await AskAsync(client, 1);
+        _server.Circuits.RemovePeer("client");
+        AwaitCondition(() => _server.Circuits.FindPeer("client") is not null, Wait);
+        await AskAsync(client, 2);
+
+        _server.Circuits.AddPeer("alias", client.AddressOf("target"));
+
+        AwaitCondition(() => _server.Circuits.FindPeer("client") is null, Wait);
+        Assert.Equal("alias", await AskAsync(client, 3));
     }
 
     private RemoteNode Client(bool isNamed)
