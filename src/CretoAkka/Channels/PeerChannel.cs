@@ -78,6 +78,11 @@ internal sealed class PeerChannel
     /// <summary>The sender for a peer without a session. Null if the peer has a session, or no address.</summary>
     public PlainSender? Plain => Queue.Sender as PlainSender;
 
+    // The actor of this node that the peer sends to. A peer whose frames have stopped may have restarted or removed
+    // this node, and then no longer knows that actor.
+    private IActorRef? LocalTarget =>
+        _gate.Now - _gate.Peer.Liveness.HeardAt <= 2 * _policy.KeepAlive ? _targets?.Last : null;
+
     private OutboundSession? Session => Queue.Sender as OutboundSession;
 
     /// <summary>Hands the channel to a new circuit actor, after the previous actor has stopped.</summary>
@@ -111,7 +116,7 @@ internal sealed class PeerChannel
         if (message.Route is { To: not 0 } && !_gate.Peer.TakesMessages)
             ConnectForReplies();
         ScheduleFlush();
-        var receipt = Queue.Add(message, traits, receiptTo, _targets?.Last);
+        var receipt = Queue.Add(message, traits, receiptTo, message.Route is null ? null : LocalTarget);
         SendLargeBurst();
         if (receipt is Rejected { Reason: var reason })
             AskFailures.OnRefused(_gate.Peer, message.Payload, message.Route, reason);

@@ -79,6 +79,23 @@ public sealed class ReplyTests : VirtualNetworkTest
     }
 
     [Fact]
+    public void The_target_actor_gets_replies_from_a_peer_that_has_restarted_and_not_added_this_node()
+    {
+        var (a, b) = Two();
+        b.Circuits.Send(A, "job");
+        Pass();
+        b = Network.Start("b", TestSettings.Of(Peer));
+        Network.Pass(Ms(3000));
+
+        a.Circuits.GetActor(B).Tell("heartbeat", a.Replica);
+        Pass();
+        Assert.Single(b.Received.Senders).Tell("who?", b.Replica);
+        Pass();
+
+        Assert.Equal(["job", "who?"], a.Received.Messages);
+    }
+
+    [Fact]
     public void A_reply_reaches_the_actor_that_sent_the_message_and_that_actor_can_answer_again()
     {
         var (a, b) = Two();
