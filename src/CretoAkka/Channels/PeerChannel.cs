@@ -51,6 +51,7 @@ internal sealed class PeerChannel
     private SessionPolicy _policy;
     private WakeUp _timer;
     private bool _isFlushScheduled;
+    private bool _hasSuccessor;
     private DrainPace? _pace;
     private InboundSession? _inbound;
     private TargetFinder? _targets;
@@ -211,6 +212,8 @@ internal sealed class PeerChannel
         {
             Queue.Advance(now);
         }
+        if (_hasSuccessor)
+            _gate.Peer.HasHandedOver = !_owner.AwaitsAddress && Queue.Messages.Ledger.Pending == 0;
     }
 
     /// <summary>Sets the timer that wakes the actor for the next call of <see cref="Advance"/>.</summary>
@@ -286,6 +289,10 @@ internal sealed class PeerChannel
                 break;
             case AssociationChanged association:
                 Session?.OnAssociation(association.IsConnected, now);
+                break;
+            case SuccessorWaits:
+                _hasSuccessor = true;
+                Session?.Hint(PeerHint.MayBeBack, now); // The client's process has just answered the successor.
                 break;
             case TripsForgotten:
                 Session?.ForgetTrips();
@@ -395,4 +402,7 @@ internal interface IChannelOwner
     /// The circuit state that the actor is in. It can lag behind the gate, which makes each transition first.
     /// </summary>
     CircuitState State { get; }
+
+    /// <summary>Whether messages are on their way through the supervisor, because the peer has no address.</summary>
+    bool AwaitsAddress { get; }
 }

@@ -23,6 +23,7 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     private volatile bool _mustGiveOwnName;
     private volatile PeerOrigin? _origin;
     private volatile Peer? _successor;
+    private volatile bool _hasHandedOver;
     private long _incarnation;
     private IActorRef? _reference;
     private volatile HealthCheck? _healthCheck;
@@ -84,6 +85,12 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// client is a peer that has opened a session, but has no address.
     /// </summary>
     public Peer? Successor { get => TakesMessages ? null : _successor; set => _successor = value; }
+
+    /// <summary>
+    /// Whether the client has no reply left from before its <see cref="Successor"/> was set. Its circuit's actor
+    /// decides that, because replies may still be in a mailbox.
+    /// </summary>
+    public bool HasHandedOver { get => _hasHandedOver; set => _hasHandedOver = value; }
 
     /// <summary>When the peer was last asked for an acknowledgement, and when it last sent one.</summary>
     public PeerLiveness Liveness { get; } = new();

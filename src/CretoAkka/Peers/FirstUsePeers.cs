@@ -80,7 +80,7 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
         {
             next = node.Next;
             var (gate, isGone) = (entry.Gate, IsGone(entry.Gate, now));
-            var isSucceeded = gate.Peer is { Successor: not null, Counters.MessageStats.Ledger.Pending: 0 };
+            var isSucceeded = gate.Peer is { Successor: not null, HasHandedOver: true };
             if (!(isGone || isSucceeded) || !MayLeave(gate))
                 continue;
             _entries.Remove(node);

@@ -261,11 +261,14 @@ internal sealed class PeerTable
             if (peer.Address is null)
                 return true;
             var clients = _unnamed.ClientsOf(incarnation).ToList();
-            clients.ForEach(client => client.Successor = peer);
-            if (clients.Count > 0)
+            foreach (var client in clients.Where(client => client.Successor is null))
+            {
+                (client.HasHandedOver, client.Successor) = (false, peer);
+                client.Actor.Tell(ChannelProtocol.SuccessorWaits.Instance, ActorRefs.NoSender);
+            }
+            if (clients.Exists(client => client.HasHandedOver))
                 ForgetUnused();
-            return !clients.Exists(client => Find(client.Id) is
-                { Circuit.State: CircuitState.Closed, Peer.Counters.MessageStats.Ledger.Pending: > 0 });
+            return clients.TrueForAll(client => client.HasHandedOver);
         }
     }
 

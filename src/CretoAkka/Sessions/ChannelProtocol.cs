@@ -28,6 +28,12 @@ internal static class ChannelProtocol
         public static readonly ConnectionChanged Instance = new();
     }
 
+    /// <summary>The client has got a successor, which takes all later replies and waits for the earlier ones.</summary>
+    internal sealed class SuccessorWaits : IChannelMessage
+    {
+        public static readonly SuccessorWaits Instance = new();
+    }
+
     /// <summary>The peer asks this node to relay a message to another peer.</summary>
     internal sealed record RelayRequested(RelayedMessage Message) : IChannelMessage;
 

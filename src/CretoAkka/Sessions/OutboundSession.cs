@@ -238,6 +238,7 @@ internal sealed class OutboundSession : IChannelSender
         if (!IsEstablished && _link.Knows(m.Ping))
         {
             (_writer.Version, _peerFrameBytes) = (m.Version, m.MaxBytes);
+            _takeOverDeadline = null;
             ApplyPolicy(_policy);
         }
         if (!_link.Welcome(m.Ping, m.Incarnation, fits, now))

@@ -208,6 +208,24 @@ public sealed class ClientTests : RemoteNetworkTest
         Assert.Equal("alias", await AskAsync(client, 3));
     }
 
+    [Fact]
+    public void A_reply_that_the_circuit_of_a_client_has_not_handled_yet_survives_the_hand_over()
+    {
+        var client = Client(isNamed: true);
+        var worker = CreateTestProbe(client.System);
+        client.Circuits.GetActor("server").Tell("register", worker);
+        _target.ExpectMsg("register", Wait);
+        var circuit = (IInternalActorRef)_server.Circuits.Find("client")!.Peer.Actor;
+
+        circuit.Suspend();
+        _target.LastSender.Tell("welcome");
+        _server.Circuits.AddPeer("worker", client.AddressOf("target"));
+        AwaitCondition(() => _server.Circuits.Find("client")?.Peer is null or { Successor: not null }, Wait);
+        circuit.Resume();
+
+        worker.ExpectMsg("welcome", Wait);
+    }
+
     private RemoteNode Client(bool isNamed)
     {
         var client = Node("client", isNamed: isNamed);
