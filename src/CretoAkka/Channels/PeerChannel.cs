@@ -159,6 +159,8 @@ internal sealed class PeerChannel
         {
             case IInbound inbound:
                 _gate.Peer.Liveness.OnHeard(now);
+                if (inbound is Hello)
+                    _targets?.Forget(); // A new session may have another target, or none.
                 var activity = (_inbound ??= CreateInbound()).Handle(inbound, sender, now);
                 Session?.OnPeerActivity(activity, now);
                 break;

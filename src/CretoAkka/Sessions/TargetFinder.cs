@@ -16,6 +16,9 @@ internal sealed class TargetFinder(ExtendedActorSystem system)
     /// <summary>The result of the latest lookup. Null if there was no lookup, or if it found no actor.</summary>
     public IActorRef? Last => _found;
 
+    /// <summary>Forgets the latest lookup.</summary>
+    public void Forget() => _found = null;
+
     /// <summary>
     /// Returns the application's actor at a path, or null if there is none. The library's own actors are never
     /// returned, so peers cannot send to them.
