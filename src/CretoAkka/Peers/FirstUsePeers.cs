@@ -30,6 +30,16 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
     public IEnumerable<Peer> ClientsOf(long incarnation) =>
         _entries.Select(entry => entry.Gate.Peer).Where(peer => incarnation != 0 && peer.Incarnation == incarnation);
 
+    /// <summary>Ends the hand-over of clients to a peer, because that peer was removed or has moved.</summary>
+    public void EndSuccession(Peer successor)
+    {
+        foreach (var entry in _entries)
+        {
+            if (entry.Gate.Peer.Successor == successor)
+                entry.Gate.Peer.Successor = null;
+        }
+    }
+
     /// <summary>Adds a peer.</summary>
     public void Add(CircuitGate gate) => _nodes[gate.Peer.Id] = _entries.AddLast(new Entry(gate));
 

@@ -182,6 +182,7 @@ internal sealed class PeerTable
             if (gate.Peer.Address == address)
                 return;
             gate.Peer.Address = address;
+            _unnamed.EndSuccession(gate.Peer);
             Addresses.Put(gate.Peer.Id, address);
             _context.Sensor.Tell(new RemoteSensor.Moved(gate.Peer.Id));
             gate.Peer.Actor.Tell(new ChannelProtocol.AddressChanged(address));
@@ -219,6 +220,8 @@ internal sealed class PeerTable
                 return false;
             _count--;
             _unnamed.Remove(peer);
+            if (gate.Peer.Address is not null)
+                _unnamed.EndSuccession(gate.Peer);
             _ownSettings.Remove(peer);
             _handovers.Remove(peer);
             _byActor.Remove(gate.Peer.Actor);

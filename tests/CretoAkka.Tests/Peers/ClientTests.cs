@@ -226,6 +226,25 @@ public sealed class ClientTests : RemoteNetworkTest
         worker.ExpectMsg("welcome", Wait);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_client_that_stays_gets_its_replies_again_when_its_successor_leaves(bool moves)
+    {
+        var client = Client(isNamed: true);
+        await AskAsync(client, 1);
+        _server.Circuits.ForceClose("client");
+        _server.Circuits.AddPeer("worker", client.AddressOf("target"));
+        AwaitCondition(() => _server.Circuits.GetMessages("worker").IsEstablished, Wait);
+
+        if (moves)
+            _server.Circuits.UpdatePeer("worker", Node("worker").AddressOf("target"));
+        else
+            _server.Circuits.RemovePeer("worker");
+
+        Assert.Equal("client", await AskAsync(client, 2));
+    }
+
     private RemoteNode Client(bool isNamed)
     {
         var client = Node("client", isNamed: isNamed);
