@@ -395,12 +395,19 @@ public sealed class OutboundLink<TItem, TPermit>
     /// <summary>Forgets the unanswered pings, because they went to an address that the peer no longer has.</summary>
     internal void ForgetPings(TimeSpan now) => _pings.Forget(now);
 
-    /// <summary>Settles an answered ping without an outcome and without opening the session, and pings again.</summary>
-    internal void RepeatPing(long number, TimeSpan at, TimeSpan now)
+    /// <summary>Settles an answered ping without an outcome and without opening the session, and pings later.</summary>
+    /// <remarks>
+    /// A ping displaces any session that another link is just opening with the same process. The pause before the next
+    /// ping is long enough to open one.
+    /// </remarks>
+    internal void PostponeSession(long number, TimeSpan now)
     {
-        if (_pings.TryRemove(number, out var ping) && ping.IsProbe)
-            _circuit.Gate.Hear(ping.Permit!, now - ping.SentAt, now);
-        _pings.PingAt(at);
+        if (!_pings.TryRemove(number, out var ping))
+            return;
+        var roundTrip = now - ping.SentAt;
+        if (ping.IsProbe)
+            _circuit.Gate.Hear(ping.Permit!, roundTrip, now);
+        _pings.PingAt(now + Times.Max(_circuit.Policy.Session.KeepAlive, 4 * roundTrip));
     }
 
     /// <summary>Makes the next ping due at once.</summary>

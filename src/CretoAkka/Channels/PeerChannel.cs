@@ -215,7 +215,7 @@ internal sealed class PeerChannel
             Queue.Advance(now);
         }
         if (_hasSuccessor)
-            _gate.Peer.HasHandedOver = !_owner.AwaitsAddress && Queue.Messages.Ledger.Pending == 0;
+            _hasSuccessor = !TryHandOver();
     }
 
     /// <summary>Sets the timer that wakes the actor for the next call of <see cref="Advance"/>.</summary>
@@ -296,6 +296,9 @@ internal sealed class PeerChannel
                 _hasSuccessor = true;
                 Session?.Hint(PeerHint.MayBeBack, now); // The client's process has just answered the successor.
                 break;
+            case ClientDone:
+                Session?.OnClientDone(now);
+                break;
             case TripsForgotten:
                 Session?.ForgetTrips();
                 break;
@@ -306,6 +309,21 @@ internal sealed class PeerChannel
                 Session?.Hint(hinted.Hint, now);
                 break;
         }
+    }
+
+    // Ends a client's session as soon as its last reply has ended, and lets the successor begin. The successor needs no
+    // deadline, because every reply expires. Replies that an operator holds back would block it for too long.
+    private bool TryHandOver()
+    {
+        if (_gate.Peer.Successor is not { } successor)
+            return true;
+        var isHeld = _gate.Circuit.Mode is CircuitMode.ForcedOpen or CircuitMode.Quarantined;
+        if (_owner.AwaitsAddress || (Queue.Messages.Ledger.Pending > 0 && !isHeld))
+            return false;
+        Queue.Disconnect();
+        _gate.Peer.HasHandedOver = true;
+        successor.Actor.Tell(ClientDone.Instance);
+        return true;
     }
 
     private void Reconnect(AddressChanged? moved, TimeSpan now)

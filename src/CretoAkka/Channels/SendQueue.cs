@@ -185,6 +185,14 @@ internal sealed class SendQueue
         _stats.Publish(Session);
     }
 
+    /// <summary>Ends all messages as if the peer was removed, and drops the sender with its session.</summary>
+    public void Disconnect()
+    {
+        EndAll(PendingOutcome.Removed);
+        Sender = null;
+        _stats.Publish(Session);
+    }
+
     // Serialization is skipped if the peer is a local actor, or if the message is handed to Akka.Remote at once.
     private bool TryPrepare(
         Send message,

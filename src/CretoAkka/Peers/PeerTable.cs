@@ -254,7 +254,8 @@ internal sealed class PeerTable
 
     /// <summary>
     /// Handles the process that has answered at a peer's address. If that process is here as a client too, under
-    /// another name, the client hands over to the peer. Two circuits would keep ending each other's session there.
+    /// another name, the client hands over to the peer. Two circuits would keep ending each other's session there, and
+    /// their unacknowledged messages would arrive twice.
     /// </summary>
     /// <returns>False while such a client still has replies on their way.</returns>
     public bool TryTakeOver(Peer peer, long incarnation)
@@ -264,10 +265,12 @@ internal sealed class PeerTable
             if (peer.Address is null)
                 return true;
             var clients = _unnamed.ClientsOf(incarnation).ToList();
-            foreach (var client in clients.Where(client => client.Successor is null))
+            foreach (var client in clients)
             {
-                (client.HasHandedOver, client.Successor) = (false, peer);
-                client.Actor.Tell(ChannelProtocol.SuccessorWaits.Instance, ActorRefs.NoSender);
+                if (client.Successor is null)
+                    (client.HasHandedOver, client.Successor) = (false, peer);
+                if (!client.HasHandedOver)
+                    client.Actor.Tell(ChannelProtocol.SuccessorWaits.Instance, ActorRefs.NoSender);
             }
             if (clients.Exists(client => client.HasHandedOver))
                 ForgetUnused();

@@ -34,6 +34,12 @@ internal static class ChannelProtocol
         public static readonly SuccessorWaits Instance = new();
     }
 
+    /// <summary>The client that the peer succeeds has no replies left, so the peer may open its session.</summary>
+    internal sealed class ClientDone : IChannelMessage
+    {
+        public static readonly ClientDone Instance = new();
+    }
+
     /// <summary>The peer asks this node to relay a message to another peer.</summary>
     internal sealed record RelayRequested(RelayedMessage Message) : IChannelMessage;
 

@@ -1,5 +1,4 @@
 using CretoAkka.Authentication;
-using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Links;
 using CretoAkka.Core.Queues;
@@ -26,9 +25,6 @@ internal sealed class OutboundSession : IChannelSender
     // Before wire version 4, the window holds a fixed number of messages, so a larger byte limit gains nothing.
     private const int DefaultMaxUnorderedWindow = 768 * 1024;
 
-    private static readonly TimeSpan TakeOverInterval = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan MaxTakeOverWait = TimeSpan.FromSeconds(30);
-
     private readonly CircuitGate _gate;
     private readonly NodeContext _node;
     private readonly FrameWriter _writer;
@@ -37,8 +33,6 @@ internal sealed class OutboundSession : IChannelSender
     private readonly ConnectionWatch _watch;
     private readonly NameCheck _names;
     private SessionPolicy _policy;
-    private TimeSpan? _takeOverDeadline;
-    private (long Incarnation, TimeSpan NextCheck)? _takeOver;
 
     // The maximum payload bytes per frame that the peer has announced, or 0 if the peer announced no limit.
     private int _peerFrameBytes;
@@ -99,15 +93,13 @@ internal sealed class OutboundSession : IChannelSender
     {
         if (_writer.HasNewConnection)
             Reconnected(now); // The transport fell back to an earlier connection.
-        if (_takeOver is { } waiting && waiting.NextCheck <= now && !WaitsForClient(waiting.Incarnation, now))
-            _link.PingNow(now);
         _link.Elapse(now);
         _link.Advance(now);
         _watch.Advance(IsEstablished, now);
     }
 
     /// <inheritdoc/>
-    public TimeSpan? NextDue(TimeSpan now) => _link.NextDue(now, Times.Earliest(_watch.NextDue, _takeOver?.NextCheck));
+    public TimeSpan? NextDue(TimeSpan now) => _link.NextDue(now, _watch.NextDue);
 
     /// <inheritdoc/>
     public void Enter(CircuitState state, TimeSpan now) => _link.Entered(state, now);
@@ -170,6 +162,13 @@ internal sealed class OutboundSession : IChannelSender
             _link.Hint(mayBeBack: true, now);
     }
 
+    /// <summary>Handles the news that a client of the peer's process has no replies left.</summary>
+    public void OnClientDone(TimeSpan now)
+    {
+        if (!IsEstablished)
+            _link.PingNow(now);
+    }
+
     /// <summary>
     /// Stops tracking the unacknowledged messages. Call this method after the queue has ended all its messages.
     /// </summary>
@@ -202,8 +201,8 @@ internal sealed class OutboundSession : IChannelSender
             case Welcome m when m.Nonce == _link.Nonce && IsSupported(m.Version) && _link.Knows(m.Ping):
                 if (!_names.Accepts(m.From, m.Incarnation))
                     _link.FailPing(m.Ping, now);
-                else if (WaitsForClient(m.Incarnation, now))
-                    _link.RepeatPing(m.Ping, _takeOverDeadline!.Value, now);
+                else if (!IsEstablished && !_node.TryTakeOver(_gate.Peer, m.Incarnation))
+                    _link.PostponeSession(m.Ping, now);
                 else
                     OnWelcome(m, now);
                 break;
@@ -220,25 +219,12 @@ internal sealed class OutboundSession : IChannelSender
         }
     }
 
-    // The first frame of this session ends the session in which a client's circuit replies to the same process. Its
-    // unacknowledged replies would then be sent twice, and after later messages. No ping is sent meanwhile, because a
-    // hello displaces a session that the client's circuit is just opening.
-    private bool WaitsForClient(long incarnation, TimeSpan now)
-    {
-        var waits = !IsEstablished
-            && !_node.TryTakeOver(_gate.Peer, incarnation)
-            && now < (_takeOverDeadline ??= now + MaxTakeOverWait);
-        _takeOver = waits ? (incarnation, now + TakeOverInterval) : null;
-        return waits;
-    }
-
     private void OnWelcome(Welcome m, TimeSpan now)
     {
         var fits = !IsEstablished || (_writer.Handshake?.Fits(m) ?? true);
         if (!IsEstablished && _link.Knows(m.Ping))
         {
             (_writer.Version, _peerFrameBytes) = (m.Version, m.MaxBytes);
-            _takeOverDeadline = null;
             ApplyPolicy(_policy);
         }
         if (!_link.Welcome(m.Ping, m.Incarnation, fits, now))

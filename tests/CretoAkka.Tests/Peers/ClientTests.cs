@@ -11,12 +11,13 @@ public sealed class ClientTests : RemoteNetworkTest
 {
     private static readonly TimeSpan Wait = TimeSpan.FromSeconds(30);
 
+    private readonly SkippingTime _time = new();
     private readonly RemoteNode _server;
     private readonly TestProbe _target;
 
     public ClientTests()
     {
-        _server = Node("server");
+        _server = Node("server", time: _time);
         _target = CreateTestProbe(_server, "target");
     }
 
@@ -211,16 +212,8 @@ public sealed class ClientTests : RemoteNetworkTest
     [Fact]
     public void A_reply_that_the_circuit_of_a_client_has_not_handled_yet_survives_the_hand_over()
     {
-        var client = Client(isNamed: true);
-        var worker = CreateTestProbe(client.System);
-        client.Circuits.GetActor("server").Tell("register", worker);
-        _target.ExpectMsg("register", Wait);
-        var circuit = (IInternalActorRef)_server.Circuits.Find("client")!.Peer.Actor;
+        var (worker, circuit) = HandOverWithBlockedReply(Client(isNamed: true));
 
-        circuit.Suspend();
-        _target.LastSender.Tell("welcome");
-        _server.Circuits.AddPeer("worker", client.AddressOf("target"));
-        AwaitCondition(() => _server.Circuits.Find("client")?.Peer is null or { Successor: not null }, Wait);
         circuit.Resume();
 
         worker.ExpectMsg("welcome", Wait);
@@ -243,6 +236,74 @@ public sealed class ClientTests : RemoteNetworkTest
             _server.Circuits.RemovePeer("worker");
 
         Assert.Equal("client", await AskAsync(client, 2));
+    }
+
+    [Fact]
+    public void An_added_peer_waits_for_the_replies_to_its_client_however_long_they_take()
+    {
+        var (worker, circuit) = HandOverWithBlockedReply(Client(isNamed: true));
+        var liveness = _server.Circuits.Find("worker")!.Peer.Liveness;
+
+        _server.Circuits.Send("worker", "job");
+        for (var minute = 0; minute < 2; minute++)
+        {
+            _time.Skip(TimeSpan.FromMinutes(1));
+            var skipped = _server.Circuits.Find("worker")!.Now;
+            AwaitCondition(() => liveness.LastAckAt > skipped, Wait);
+        }
+        circuit.Resume();
+
+        Assert.Equal(["welcome", "job"], worker.ReceiveN(2, Wait));
+    }
+
+    [Fact]
+    public async Task An_added_peer_that_waits_for_a_client_notices_when_its_process_is_replaced()
+    {
+        var client = Client(isNamed: true);
+        var port = client.Port;
+        var (_, circuit) = HandOverWithBlockedReply(client);
+
+        await client.System.Terminate();
+        var next = CreateTestProbe(Node("client", port), "target");
+        _server.Circuits.Send("worker", "job");
+
+        next.ExpectMsg("job", Wait / 2);
+        circuit.Resume();
+    }
+
+    [Fact]
+    public void A_client_that_is_forced_open_gives_up_its_replies_and_its_session_when_it_is_added()
+    {
+        var client = Client(isNamed: true);
+        var worker = CreateTestProbe(client, "target");
+        var dropped = CreateTestProbe(_server.System);
+        _server.System.EventStream.Subscribe(dropped, typeof(Akka.Event.Dropped));
+        client.Circuits.GetActor("server").Tell("register", CreateTestProbe(client.System));
+        _target.ExpectMsg("register", Wait);
+        _server.Circuits.ForceOpen("client");
+        _target.LastSender.Tell("welcome");
+
+        _server.Circuits.AddPeer("worker", client.AddressOf("target"));
+        _server.Circuits.Send("worker", "job");
+
+        worker.ExpectMsg("job", Wait / 2);
+        Assert.Equal("welcome", dropped.ExpectMsg<Akka.Event.Dropped>(Wait).Message);
+        AwaitCondition(() => !_server.Circuits.GetMessages("client").IsEstablished, Wait);
+    }
+
+    // Adds the client as "worker" while the reply "welcome" waits in the mailbox of the client's suspended circuit.
+    private (TestProbe Worker, IInternalActorRef Circuit) HandOverWithBlockedReply(RemoteNode client)
+    {
+        var worker = CreateTestProbe(client, "target");
+        var asker = client.System.ActorOf(Props.Create(() => new Relay(worker)));
+        client.Circuits.GetActor("server").Tell("register", asker);
+        _target.ExpectMsg("register", Wait);
+        var circuit = (IInternalActorRef)_server.Circuits.Find("client")!.Peer.Actor;
+        circuit.Suspend();
+        _target.LastSender.Tell("welcome");
+        _server.Circuits.AddPeer("worker", client.AddressOf("target"));
+        AwaitCondition(() => _server.Circuits.Find("client")?.Peer is null or { Successor: not null }, Wait);
+        return (worker, circuit);
     }
 
     private RemoteNode Client(bool isNamed)

@@ -48,7 +48,8 @@ public abstract class RemoteNetworkTest : TestKit
         string more = "",
         Action<ActorSystem>? before = null,
         bool isNamed = true,
-        string? system = null)
+        string? system = null,
+        TimeProvider? time = null)
     {
         peer ??= TestSettings.Peer with
         {
@@ -69,7 +70,7 @@ public abstract class RemoteNetworkTest : TestKit
             + port.ToString(System.Globalization.CultureInfo.InvariantCulture) + "\n" + more).WithFallback(Remote);
         var started = ActorSystem.Create(system ?? name, ActorSystemSetup.Create(
             BootstrapSetup.Create().WithConfig(config),
-            new PeerCircuitsSetup { Settings = settings, Authenticator = by }));
+            new PeerCircuitsSetup { Settings = settings, Authenticator = by, Time = time ?? TimeProvider.System }));
         _systems.Add(started);
         before?.Invoke(started);
         return new RemoteNode(started, PeerCircuits.Get(started));
@@ -86,7 +87,7 @@ public abstract class RemoteNetworkTest : TestKit
         public string AddressOf(string name) => Root + "/user/" + name;
     }
 
-    private sealed class Relay : ReceiveActor
+    protected sealed class Relay : ReceiveActor
     {
         public Relay(IActorRef probe) => ReceiveAny(m => probe.Forward(m));
     }
