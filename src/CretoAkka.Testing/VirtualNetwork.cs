@@ -4,6 +4,7 @@ using CretoAkka.AkkaInternals;
 using CretoAkka.Authentication;
 using CretoAkka.Configuration;
 using CretoAkka.Sessions;
+using CretoAkka.Transports;
 using CretoAkka.Wire;
 
 namespace CretoAkka.Testing;

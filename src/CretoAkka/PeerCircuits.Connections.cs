@@ -1,6 +1,7 @@
 using Akka.Actor;
 using CretoAkka.Peers;
 using CretoAkka.Sessions;
+using CretoAkka.Transports;
 
 namespace CretoAkka;
 

@@ -3,7 +3,7 @@ using Akka.Actor;
 using CretoAkka.Circuits;
 using CretoAkka.Payloads;
 using CretoAkka.Peers;
-using CretoAkka.Sessions;
+using CretoAkka.Transports;
 using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka;

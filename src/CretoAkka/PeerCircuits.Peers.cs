@@ -4,6 +4,7 @@ using CretoAkka.Gates;
 using CretoAkka.Latency;
 using CretoAkka.Peers;
 using CretoAkka.Sessions;
+using CretoAkka.Transports;
 
 namespace CretoAkka;
 

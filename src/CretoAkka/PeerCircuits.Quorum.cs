@@ -4,7 +4,7 @@ using CretoAkka.Circuits;
 using CretoAkka.Configuration.Keys;
 using CretoAkka.Core.Quorums;
 using CretoAkka.Quorums;
-using CretoAkka.Senders;
+using CretoAkka.References;
 using static CretoAkka.Quorums.QuorumProtocol;
 
 namespace CretoAkka;

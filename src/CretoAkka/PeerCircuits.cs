@@ -12,12 +12,15 @@ using CretoAkka.Diagnostics;
 using CretoAkka.Fallback;
 using CretoAkka.Gates;
 using CretoAkka.Latency;
+using CretoAkka.Logs;
 using CretoAkka.Metrics;
 using CretoAkka.Payloads;
 using CretoAkka.Peers;
+using CretoAkka.Queues;
 using CretoAkka.Quorums;
-using CretoAkka.Senders;
+using CretoAkka.References;
 using CretoAkka.Sessions;
+using CretoAkka.Transports;
 using CretoAkka.Wire;
 
 namespace CretoAkka;

@@ -4,6 +4,7 @@ using Akka.Actor.Setup;
 using CretoAkka.Authentication;
 using CretoAkka.Configuration;
 using CretoAkka.Payloads;
+using CretoAkka.Queues;
 using CretoAkka.Sessions;
 using CretoAkka.Wire;
 

@@ -24,7 +24,8 @@ public sealed class FoldersTests
     private static readonly string[] Layers =
     [
         "AkkaInternals", "Names", "Payloads", "Configuration", "Contracts", "Authentication", "Wire", "Metrics",
-        "Diagnostics", "Gates", "Latency", "Senders", "Sessions", "Channels", "Quorums", "Fallback", "Circuits", "Peers", "Calls", "",
+        "Diagnostics", "Gates", "Latency", "Logs", "Queues", "References", "Transports", "Sessions",
+        "Channels", "Quorums", "Fallback", "Circuits", "Peers", "Calls", "",
     ];
 
     // By files, because the types in Names and Contracts keep the namespaces in which they were released.

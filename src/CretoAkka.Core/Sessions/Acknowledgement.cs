@@ -132,3 +132,31 @@ internal struct RangeCursor(ImmutableArray<NumberRange> ranges)
         return _at < ranges.Length && ranges[_at].First <= number;
     }
 }
+
+/// <summary>The result of validating an acknowledgement.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public enum AckVerdict
+{
+    /// <summary>The acknowledgement is valid and was applied.</summary>
+    Accepted,
+
+    /// <summary>
+    /// The acknowledgement belongs to another session or is forged. Count it in your statistics, and otherwise ignore
+    /// it.
+    /// </summary>
+    WrongNonce,
+
+    /// <summary>
+    /// The acknowledgement comes from another process of the peer. Return the outstanding messages to the queue and
+    /// begin a new session.
+    /// </summary>
+    OtherIncarnation,
+
+    /// <summary>
+    /// The acknowledgement covers a message or marker that was never sent. Count a failure and begin a new session.
+    /// </summary>
+    BeyondSent,
+
+    /// <summary>The acknowledgement is inconsistent. Count a failure and begin a new session.</summary>
+    Malformed,
+}

@@ -3,7 +3,7 @@ using Akka.Actor;
 using CretoAkka.Configuration;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
-using CretoAkka.Senders;
+using CretoAkka.References;
 using CretoAkka.Sessions;
 using static CretoAkka.Circuits.CircuitProtocol;
 

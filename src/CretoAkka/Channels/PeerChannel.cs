@@ -7,7 +7,7 @@ using CretoAkka.Core.Sessions;
 using CretoAkka.Gates;
 using CretoAkka.Latency;
 using CretoAkka.Peers;
-using CretoAkka.Senders;
+using CretoAkka.References;
 using CretoAkka.Sessions;
 using CretoAkka.Wire;
 using static CretoAkka.Circuits.CircuitProtocol;

@@ -5,8 +5,9 @@ using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
-using CretoAkka.Senders;
+using CretoAkka.References;
 using CretoAkka.Sessions;
+using CretoAkka.Transports;
 using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Channels;

@@ -1,7 +1,7 @@
 using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
-using CretoAkka.Senders;
+using CretoAkka.References;
 using CretoAkka.Sessions;
 using static CretoAkka.Circuits.CircuitProtocol;
 

@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using CretoAkka.AkkaInternals;
 using CretoAkka.Payloads;
-using CretoAkka.Sessions;
+using CretoAkka.Transports;
 
 namespace CretoAkka.Circuits;
 

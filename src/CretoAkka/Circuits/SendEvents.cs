@@ -1,6 +1,6 @@
 using Akka.Actor;
 using CretoAkka.Payloads;
-using CretoAkka.Sessions;
+using CretoAkka.Queues;
 using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Circuits;

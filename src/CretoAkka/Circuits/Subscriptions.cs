@@ -4,7 +4,7 @@ using Akka.Routing;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
-using CretoAkka.Senders;
+using CretoAkka.References;
 using static Akka.Actor.FSMBase;
 
 namespace CretoAkka.Circuits;

@@ -18,7 +18,7 @@ internal sealed class AddressBook
     public void Put(PeerId peer, string path)
     {
         Remove(peer);
-        var address = _addresses[peer] = Sessions.RemoteTransport.Parse(path).Address;
+        var address = _addresses[peer] = Transports.RemoteTransport.Parse(path).Address;
         _peers[address] = At(address).Add(peer);
     }
 

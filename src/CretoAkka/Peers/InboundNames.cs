@@ -1,6 +1,7 @@
 using Akka.Actor;
 using CretoAkka.Gates;
 using CretoAkka.Sessions;
+using CretoAkka.Transports;
 
 namespace CretoAkka.Peers;
 

@@ -1,6 +1,6 @@
 using Akka.Actor;
 using CretoAkka.AkkaInternals;
-using CretoAkka.Senders;
+using CretoAkka.References;
 using CretoAkka.Sessions;
 
 namespace CretoAkka.Peers;

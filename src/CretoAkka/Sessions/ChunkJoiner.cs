@@ -2,7 +2,7 @@ using System.Globalization;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Core.Streams;
 using CretoAkka.Payloads;
-using CretoAkka.Senders;
+using CretoAkka.References;
 
 namespace CretoAkka.Sessions;
 

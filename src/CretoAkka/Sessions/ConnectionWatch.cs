@@ -2,6 +2,7 @@ using CretoAkka.Calls;
 using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
+using CretoAkka.Transports;
 using CretoAkka.Wire;
 
 namespace CretoAkka.Sessions;

@@ -2,8 +2,9 @@ using Akka.Actor;
 using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Gates;
+using CretoAkka.Logs;
 using CretoAkka.Payloads;
-using CretoAkka.Senders;
+using CretoAkka.References;
 using static System.FormattableString;
 using static CretoAkka.Circuits.CircuitProtocol;
 

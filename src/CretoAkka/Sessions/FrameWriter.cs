@@ -4,7 +4,8 @@ using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
-using CretoAkka.Senders;
+using CretoAkka.References;
+using CretoAkka.Sessions.Legacy;
 using CretoAkka.Wire;
 using static CretoAkka.Sessions.SessionProtocol;
 

@@ -1,3 +1,4 @@
+using CretoAkka.Channels;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Wire;
 

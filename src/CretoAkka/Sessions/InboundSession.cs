@@ -4,6 +4,8 @@ using CretoAkka.Core;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Gates;
 using CretoAkka.Metrics;
+using CretoAkka.Sessions.Legacy;
+using CretoAkka.Transports;
 using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Sessions;

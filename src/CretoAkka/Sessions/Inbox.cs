@@ -1,3 +1,4 @@
+using Akka.Actor;
 using CretoAkka.Core.Sessions;
 using static CretoAkka.Sessions.SessionProtocol;
 
@@ -76,3 +77,9 @@ internal abstract class Inbox(NodeContext node, SessionPolicy policy)
 
     protected abstract Acknowledgement OnAckDue();
 }
+
+/// <summary>The target and the arrival time of the messages in one frame.</summary>
+/// <param name="Dispatcher">Delivers the messages to the target.</param>
+/// <param name="Target">The target actor. Null if there is no actor at the frame's target path.</param>
+/// <param name="Now">The current time.</param>
+internal readonly record struct Arrival(TargetDispatcher Dispatcher, IActorRef? Target, TimeSpan Now);

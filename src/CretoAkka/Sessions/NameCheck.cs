@@ -1,5 +1,6 @@
 using Akka.Actor;
 using CretoAkka.Gates;
+using CretoAkka.Transports;
 
 namespace CretoAkka.Sessions;
 

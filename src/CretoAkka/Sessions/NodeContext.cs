@@ -2,8 +2,10 @@ using CretoAkka.Authentication;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Streams;
 using CretoAkka.Gates;
+using CretoAkka.Logs;
 using CretoAkka.Payloads;
-using CretoAkka.Senders;
+using CretoAkka.Queues;
+using CretoAkka.References;
 using CretoAkka.Wire;
 
 namespace CretoAkka.Sessions;

@@ -2,7 +2,7 @@ using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Core.Streams;
 using CretoAkka.Payloads;
-using CretoAkka.Senders;
+using CretoAkka.References;
 using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Sessions;

@@ -3,7 +3,7 @@ using CretoAkka.Circuits;
 using CretoAkka.Gates;
 using CretoAkka.Metrics;
 using CretoAkka.Payloads;
-using CretoAkka.Senders;
+using CretoAkka.References;
 
 namespace CretoAkka.Sessions;
 

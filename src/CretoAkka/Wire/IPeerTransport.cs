@@ -20,7 +20,7 @@ internal interface IPeerTransport
     /// </summary>
     bool CarriesSessions => true;
 
-    /// <summary>Whether large messages travel faster as <see cref="Fragments"/>.</summary>
+    /// <summary>Whether large messages travel faster in fragments, which only wire version 3 has.</summary>
     bool PrefersFragments => false;
 
     /// <summary>The number of the current connection. It increases with each new connection.</summary>

@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Remote.Serialization;
 using Akka.Serialization;
 using CretoAkka.Payloads;
-using CretoAkka.Sessions;
+using CretoAkka.Transports;
 using CretoAkka.Wire;
 
 namespace CretoAkka.Tests.Payloads;

@@ -1,6 +1,6 @@
 using CretoAkka.Metrics;
+using CretoAkka.Sessions.Legacy;
 using CretoAkka.Tests.Support.Virtual;
-using CretoAkka.Wire;
 using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Sessions;

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Dispatch.SysMsg;
 using CretoAkka.Sessions;
 using CretoAkka.Tests.Support;
+using CretoAkka.Transports;
 using Google.Protobuf;
 
 namespace CretoAkka.Tests.Sessions;

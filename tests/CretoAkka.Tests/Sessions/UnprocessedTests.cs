@@ -1,4 +1,4 @@
-using CretoAkka.Sessions;
+using CretoAkka.Sessions.Legacy;
 
 namespace CretoAkka.Tests.Sessions;
 

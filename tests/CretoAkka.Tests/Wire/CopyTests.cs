@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using CretoAkka.Payloads;
+using CretoAkka.Sessions.Legacy;
 using CretoAkka.Wire;
 using static CretoAkka.Sessions.SessionProtocol;
 

@@ -1,10 +1,11 @@
 using System.Text;
 using Akka.Actor;
 using CretoAkka.AkkaInternals;
+using CretoAkka.Logs;
 using CretoAkka.Wire;
 using static CretoAkka.Sessions.SessionProtocol;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Transports;
 
 /// <summary>
 /// Carries the session of one peer over connections that the application provides, using one connection at a time. A

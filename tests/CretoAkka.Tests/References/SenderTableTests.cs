@@ -2,11 +2,11 @@ using Akka.Actor;
 using Akka.TestKit.Xunit2;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
-using CretoAkka.Senders;
+using CretoAkka.References;
 using CretoAkka.Tests.Support;
 using CsCheck;
 
-namespace CretoAkka.Tests.Senders;
+namespace CretoAkka.Tests.References;
 
 /// <summary>The tokens of senders, and the envelopes that carry them.</summary>
 [Trait("Decision", "D18")]

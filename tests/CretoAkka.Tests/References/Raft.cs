@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 
-namespace CretoAkka.Tests.Senders;
+namespace CretoAkka.Tests.References;
 
 /// <summary>
 /// A small election and log replication in plain Akka style. It knows its peers only as actor references, and nothing

@@ -1,11 +1,9 @@
 using System.Globalization;
-using Akka.Actor;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Payloads;
-using CretoAkka.Wire;
 using static CretoAkka.Sessions.SessionProtocol;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Sessions.Legacy;
 
 /// <summary>Receives the frames of wire versions 1 to 3, and delivers each message as it arrives.</summary>
 internal sealed class UnorderedInbox : Inbox
@@ -143,9 +141,3 @@ internal sealed class UnorderedInbox : Inbox
             $"its parts do not fit together, or are longer than {_maxBytes} bytes in total"));
     }
 }
-
-/// <summary>The target and the arrival time of the messages in one frame.</summary>
-/// <param name="Dispatcher">Delivers the messages to the target.</param>
-/// <param name="Target">The target actor. Null if there is no actor at the frame's target path.</param>
-/// <param name="Now">The current time.</param>
-internal readonly record struct Arrival(TargetDispatcher Dispatcher, IActorRef? Target, TimeSpan Now);

@@ -1,9 +1,10 @@
+using CretoAkka.Sessions;
 using Akka.Actor;
 using Akka.Event;
 using CretoAkka.Gates;
 using static CretoAkka.Circuits.CircuitProtocol;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Logs;
 
 /// <summary>
 /// Reports why a message does not arrive. For each combination of peer, message type and reason, the first occurrence

@@ -1,8 +1,9 @@
+using CretoAkka.Sessions;
 using Akka.Actor;
 using CretoAkka.AkkaInternals;
 using CretoAkka.Wire;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Transports;
 
 /// <summary>
 /// Sends to a peer that is a plain actor reference: a local actor, or a reference that the application keeps up to

@@ -3,7 +3,7 @@ using CretoAkka.Core.Circuits;
 using CretoAkka.Tests.Support;
 using static CretoAkka.Circuits.CircuitProtocol;
 
-namespace CretoAkka.Tests.Senders;
+namespace CretoAkka.Tests.References;
 
 /// <summary>The reference of a peer that is an actor of this node, and so has no session.</summary>
 [Trait("Decision", "D18")]

@@ -2,7 +2,7 @@ using Akka.Actor;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
 
-namespace CretoAkka.Senders;
+namespace CretoAkka.References;
 
 /// <summary>
 /// Unwraps the messages received from one peer and creates the reference that appears as their sender. Not thread-safe.

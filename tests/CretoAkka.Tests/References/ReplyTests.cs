@@ -3,13 +3,13 @@ using Akka.Event;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Queues;
 using CretoAkka.Payloads;
-using CretoAkka.Senders;
+using CretoAkka.References;
 using CretoAkka.Sessions;
 using CretoAkka.Tests.Support;
 using CretoAkka.Tests.Support.Virtual;
 using static CretoAkka.Circuits.CircuitProtocol;
 
-namespace CretoAkka.Tests.Senders;
+namespace CretoAkka.Tests.References;
 
 /// <summary><c>Tell</c>, <c>Sender</c> and <c>Ask</c> through sessions.</summary>
 [Trait("Decision", "D18")]

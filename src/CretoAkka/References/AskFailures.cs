@@ -3,7 +3,7 @@ using CretoAkka.Gates;
 using CretoAkka.Payloads;
 using static CretoAkka.Circuits.CircuitProtocol;
 
-namespace CretoAkka.Senders;
+namespace CretoAkka.References;
 
 /// <summary>Fails an <c>Ask</c> whose request or reply was refused, so that it need not wait for its timeout.</summary>
 /// <remarks>

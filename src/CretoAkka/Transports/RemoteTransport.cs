@@ -1,9 +1,10 @@
+using CretoAkka.Sessions;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Remote;
 using CretoAkka.Wire;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Transports;
 
 /// <summary>
 /// Sends to a peer at an actor path on another node. The transport never uses an actor reference received from that

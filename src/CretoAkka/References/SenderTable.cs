@@ -3,7 +3,7 @@ using CretoAkka.AkkaInternals;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
 
-namespace CretoAkka.Senders;
+namespace CretoAkka.References;
 
 /// <summary>
 /// Maps random tokens to the local actors that have sent messages to one peer. The peer's replies can reach these

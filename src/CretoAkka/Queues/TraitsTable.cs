@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Queues;
 
 /// <summary>The declared traits of message types. They apply where the sender gives no traits. Thread-safe.</summary>
 internal sealed class TraitsTable

@@ -3,7 +3,7 @@ using Akka.Actor;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
 
-namespace CretoAkka.Senders;
+namespace CretoAkka.References;
 
 /// <summary>Writes and parses the paths of the references that stand in for a peer's actors.</summary>
 /// <remarks>

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 using CretoAkka.Payloads;
 using static CretoAkka.Sessions.SessionProtocol;
 
-namespace CretoAkka.Wire;
+namespace CretoAkka.Sessions.Legacy;
 
 /// <summary>
 /// Splits the frame of a large message into fragments, and reassembles received fragments. Used only with peers of wire

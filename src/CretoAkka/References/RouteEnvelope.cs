@@ -3,7 +3,7 @@ using System.Buffers.Text;
 using Akka.Actor;
 using CretoAkka.Payloads;
 
-namespace CretoAkka.Senders;
+namespace CretoAkka.References;
 
 /// <summary>
 /// A header that identifies the sender and the recipient of a message. The envelope is prepended to the manifest rather

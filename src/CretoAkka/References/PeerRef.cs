@@ -7,7 +7,7 @@ using CretoAkka.Gates;
 using CretoAkka.Payloads;
 using static CretoAkka.Circuits.CircuitProtocol;
 
-namespace CretoAkka.Senders;
+namespace CretoAkka.References;
 
 /// <summary>
 /// A local proxy for an actor on a peer: either the peer's target actor, or the sender of a message from the peer.

@@ -1,6 +1,6 @@
 using CretoAkka.Payloads;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Queues;
 
 /// <summary>Counts the queued bytes of all peers of a node. Thread-safe.</summary>
 /// <remarks>

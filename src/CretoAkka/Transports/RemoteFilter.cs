@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Remote.Transport;
+using CretoAkka.Transports;
 
 namespace CretoAkka.Sessions;
 

@@ -4,9 +4,9 @@ using Akka.Remote.Transport;
 using CretoAkka.Authentication;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Tests.Support;
-using static CretoAkka.Tests.Senders.Raft;
+using static CretoAkka.Tests.References.Raft;
 
-namespace CretoAkka.Tests.Senders;
+namespace CretoAkka.Tests.References;
 
 /// <summary>A protocol that was written for Akka.Remote, over real Akka.Remote on loopback.</summary>
 [Trait("Decision", "D18")]

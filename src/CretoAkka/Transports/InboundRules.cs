@@ -1,3 +1,4 @@
+using CretoAkka.Sessions;
 using System.Collections.Concurrent;
 using System.Text;
 using Akka.Actor;
@@ -5,7 +6,7 @@ using Akka.Event;
 using CretoAkka.Payloads;
 using CretoAkka.Wire;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Transports;
 
 /// <summary>
 /// Inspects the bytes of an incoming Akka.Remote message, and decides whether the message may be delivered to its

@@ -6,7 +6,7 @@ using CretoAkka.Core.Circuits;
 using CretoAkka.Tests.Support;
 using static CretoAkka.Circuits.CircuitProtocol;
 
-namespace CretoAkka.Tests.Senders;
+namespace CretoAkka.Tests.References;
 
 /// <summary>Messages to the path of a peer's reference, over real Akka.Remote on loopback.</summary>
 [Trait("Decision", "D18")]

@@ -4,10 +4,12 @@ using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
-using CretoAkka.Senders;
+using CretoAkka.References;
+using CretoAkka.Sessions;
+using CretoAkka.Transports;
 using CretoAkka.Wire;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Channels;
 
 /// <summary>
 /// Sends messages to a peer without a session. A message counts as delivered as soon as it is sent. Used by the actor

@@ -1,4 +1,4 @@
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Sessions.Legacy;
 
 /// <summary>
 /// Tracks the open messages, which the target has received but not yet confirmed, and the markers that wait for them. A
