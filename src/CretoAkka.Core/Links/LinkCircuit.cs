@@ -5,8 +5,6 @@ namespace CretoAkka.Core.Links;
 /// <summary>Gives all parts of an outbound link access to the peer's circuit and to the link's settings.</summary>
 internal abstract class LinkCircuit(LinkPolicy policy)
 {
-    private readonly StallMemory _stalls = new();
-
     public LinkPolicy Policy { get; set; } = policy;
 
     /// <summary>The circuit state that was last passed to the link. It may lag behind the circuit.</summary>
@@ -25,8 +23,9 @@ internal abstract class LinkCircuit(LinkPolicy policy)
     public CircuitMode Mode => Circuit.Mode;
 
     /// <summary>How long the peer may take to answer.</summary>
-    public TimeSpan Timeout => Policy.Session.TimeoutFor(
-        Times.Min(_stalls.Steady(Policy.Session.TimeoutFor(AdaptiveTimeout)), Silence.MaxTimeout ?? TimeSpan.MaxValue));
+    public TimeSpan Timeout => Timeouts.ForMarker;
+
+    public SessionTimeout Timeouts => field ??= new(this);
 
     public RecentSilence Silence => field ??= new(this);
 
@@ -37,17 +36,12 @@ internal abstract class LinkCircuit(LinkPolicy policy)
 
     public abstract Circuit Circuit { get; }
 
-    protected abstract TimeSpan AdaptiveTimeout { get; }
-
-    public void RecordLatency(TimeSpan latency, TimeSpan now)
-    {
-        _stalls.Record(latency, Policy.Session.TimeoutFor(AdaptiveTimeout), now);
-        Silence.RecordLatency(latency, now);
-    }
+    /// <summary>The timeout that follows from the peer's latencies, before <see cref="Timeouts"/> corrects it.</summary>
+    public abstract TimeSpan AdaptiveTimeout { get; }
 
     public void ForgetHistory()
     {
-        _stalls.Clear();
+        Timeouts.Clear();
         Silence.Clear();
     }
 }
@@ -63,5 +57,5 @@ internal sealed class LinkCircuit<TPermit>(ICircuitDoor<TPermit> gate, LinkPolic
 
     public override Circuit Circuit => gate.Circuit;
 
-    protected override TimeSpan AdaptiveTimeout => gate.Timeout;
+    public override TimeSpan AdaptiveTimeout => gate.Timeout;
 }

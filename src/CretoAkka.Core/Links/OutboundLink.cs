@@ -33,7 +33,7 @@ public sealed class OutboundLink<TItem, TPermit>
     private readonly IPeerWay<TItem> _transport;
     private readonly Outbox<TItem> _outbox;
     private readonly PingScheduler<TItem, TPermit> _pings;
-    private readonly HealthChecks<TPermit> _checks;
+    private readonly MarkerPermits<TPermit> _markers;
     private readonly RestartGuard<TPermit> _restarts;
     private readonly OpenCircuitSender<TItem> _whileOpen;
 
@@ -58,8 +58,8 @@ public sealed class OutboundLink<TItem, TPermit>
         (_circuit, _transport) = (new(door, policy), way);
         _outbox = new(_circuit, queue, pace, way, door.CountBulk);
         _pings = new(_circuit, way);
-        _checks = new(_circuit);
-        _restarts = new(_circuit, _checks);
+        _markers = new(_circuit);
+        _restarts = new(_circuit, _markers);
         _whileOpen = new(_circuit, way);
         Nonce = way.NextNonce();
     }
@@ -104,7 +104,7 @@ public sealed class OutboundLink<TItem, TPermit>
         && _circuit is { IsCurrent: true, Mode: not CircuitMode.Quarantined }
         && (_circuit.State == CircuitState.Open
             || (_circuit.State == CircuitState.HalfOpen
-                && (_pings.IsFirstProbeDue || (Active is { AwaitsLossReport: false } && _checks.LacksPermit))))
+                && (_pings.IsFirstProbeDue || (Active is { AwaitsLossReport: false } && _markers.LacksPermit))))
             ? _session
             : null;
 
@@ -169,7 +169,7 @@ public sealed class OutboundLink<TItem, TPermit>
     {
         if (_circuit.IsClosed && state != CircuitState.Closed)
             _whileOpen.Reset();
-        _checks.StartGeneration();
+        _markers.StartGeneration();
         _pings.Enter(state, _restarts.IsDistrusted, now);
         _circuit.State = state;
         if (state == CircuitState.Closed)
@@ -319,7 +319,7 @@ public sealed class OutboundLink<TItem, TPermit>
     public void HearOfFailure(TimeSpan now)
     {
         if (_circuit.IsClosed && _session is not null)
-            _checks.OnReportedFailure(now);
+            _markers.OnReportedFailure(now);
     }
 
     /// <summary>
@@ -343,7 +343,7 @@ public sealed class OutboundLink<TItem, TPermit>
             return;
         }
         _pings.PingAt(now);
-        _checks.Reset(isUrgent: _session is not null);
+        _markers.Reset(isUrgent: _session is not null);
         _session?.AwaitLossReport();
     }
 
@@ -383,7 +383,7 @@ public sealed class OutboundLink<TItem, TPermit>
             _session = _circuit.Policy.Session.IsOrdered
                 ? new OrderedFrameBuilder<TItem>(_outbox, Nonce, incarnation)
                 : new UnorderedFrameBuilder<TItem>(_outbox, Nonce, incarnation);
-            _checks.AllowAtOnce();
+            _markers.AllowAtOnce();
         }
         _pings.Settle(ping, _restarts.IsDistrusted, IsTargetStuck, now);
         return true;
@@ -476,7 +476,7 @@ public sealed class OutboundLink<TItem, TPermit>
             return Times.Earliest(_pings.NextPing, limited);
         // Wake up for the drain rate limit only if a message can be sent. Otherwise Advance would not consume a token,
         // the wake-up time would stay in the past, and the owner would spin.
-        var next = Times.Earliest(_checks.DueAt(session.MarkerDueAt(_circuit.Timeout)), limited);
+        var next = Times.Earliest(_markers.DueAt(session.MarkerDueAt(_circuit.Timeout)), limited);
         return _circuit.IsClosed && _outbox.Pace.NextAt > TimeSpan.Zero && _transport.IsUp && session.CanSendNew
             ? Times.Earliest(next, _outbox.Pace.NextAt)
             : next;
@@ -500,14 +500,14 @@ public sealed class OutboundLink<TItem, TPermit>
     // A closed circuit sends as many frames as the window allows. A half-open circuit sends one frame with each probe.
     private void SendFrames(FrameBuilder<TItem> session, TimeSpan now)
     {
-        var isMarked = _checks.TryAdmit(session.MarkerDueAt(_circuit.Timeout), now, out var permit);
+        var isMarked = _markers.TryAdmit(session.MarkerDueAt(_circuit.Timeout), now, out var permit);
         var frames = session.Build(_circuit.IsClosed ? int.MaxValue : isMarked ? 1 : 0, now);
         if (!_circuit.IsClosed)
             _whileOpen.Count(frames);
         if (frames is not null && !isMarked) // Sending on an idle link can make a marker due, so check again.
-            isMarked = _checks.TryAdmit(session.MarkerDueAt(_circuit.Timeout), now, out permit);
+            isMarked = _markers.TryAdmit(session.MarkerDueAt(_circuit.Timeout), now, out permit);
         if (isMarked)
-            _checks.Add(session.Mark(frames ??= new(1), _circuit.Timeout, now), permit!);
+            _markers.Add(session.Mark(frames ??= new(1), _circuit.Timeout, now), permit!);
         if (frames is not null)
             session.Send(frames);
         if (isMarked && _circuit.IsClosed && session.Build(int.MaxValue, now) is { } more)
@@ -518,21 +518,21 @@ public sealed class OutboundLink<TItem, TPermit>
     {
         _whileOpen.OnSettled(marker, now);
         if (marker.Latency is { } latency)
-            _circuit.RecordLatency(latency, now);
-        if (_checks.Settle(marker, IsTargetStuck, now))
+            _circuit.Timeouts.RecordLatency(latency, now);
+        if (_markers.Settle(marker, IsTargetStuck, now))
             _restarts.OnSuccess();
     }
 
     private void ExpireMarkers(TimeSpan now)
     {
         if (_session is not null)
-            _checks.Fail(_session.Markers.Log.Expire(now), now);
+            _markers.Fail(_session.Markers.Log.Expire(now), now);
     }
 
     private void VoidProbes(TimeSpan now)
     {
         _pings.Void(now);
-        _checks.Void(now);
+        _markers.Void(now);
     }
 
     // Returns unacknowledged messages to the queue, and begins a session with a new nonce.

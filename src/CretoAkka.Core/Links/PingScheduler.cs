@@ -9,8 +9,6 @@ namespace CretoAkka.Core.Links;
 /// </summary>
 internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit, IPeerWay<TItem> transport)
 {
-    private static readonly TimeSpan MinProbeTimeout = TimeSpan.FromSeconds(1);
-
     private readonly PingLog<TPermit> _log = new();
 
     // For each kind of hint, the generation in which it last brought a ping forward. Each kind may do so once per
@@ -121,7 +119,7 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
         if (now < NextPing)
             return false;
         NextPing = now + circuit.MarkerInterval;
-        var timeout = circuit.IsClosed ? circuit.Timeout : Times.Max(circuit.Timeout, MinProbeTimeout);
+        var timeout = circuit.Timeouts.ForProbe;
         if (!Gate.TryAdmit(now, timeout, out var permit))
             return false;
         IsFirstProbeDue = false;
@@ -202,8 +200,10 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
     {
         _trips = 0;
         var failingFor = circuit.Circuit.LastFailure == FailureCause.Disconnected ? TimeSpan.Zero : circuit.Timeout * 2;
-        if (circuit.Mode == CircuitMode.Automatic)
-            circuit.Silence.OnTrip(now - failingFor);
+        if (circuit.Mode != CircuitMode.Automatic)
+            return;
+        circuit.Silence.OnTrip(now - failingFor);
+        circuit.Timeouts.OnTrip(circuit.Silence.Penalty);
     }
 
     private void CountTrip(bool isDistrusted, TimeSpan now)

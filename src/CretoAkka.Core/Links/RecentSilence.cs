@@ -22,60 +22,36 @@ internal sealed class RecentSilence(LinkCircuit circuit)
     // a peer has begun to flap.
     private const double MaxCredit = 10;
 
-    // An unstable peer's timeout is at most this many times its shortest latency.
-    private const double TimeoutPerLatency = 4;
-
     // The recent silent time and responsive time, in seconds.
     private double _silent;
     private double _responsive;
-    private TimeSpan _closedAt;
     private TimeSpan? _silentSince;
 
-    // The shortest latency since the last trip. Null unless the peer counts as unstable, which means that the trip gave
-    // it a penalty of at least one probe interval.
-    private TimeSpan? _minLatency;
-    private bool _isUnstable;
+    /// <summary>When the circuit last closed.</summary>
+    public TimeSpan ClosedAt { get; private set; }
 
     /// <summary>How long the peer is not pinged each time its circuit opens during the current outage.</summary>
     public TimeSpan Penalty { get; private set; }
-
-    /// <summary>
-    /// The upper limit of the timeout of a peer that was often silent recently, or null if no limit applies. Without
-    /// the limit, the late answers of a flapping peer would raise its timeout until its outages went unnoticed. The
-    /// limit is based on the shortest latency, so a peer that is always slow keeps a long timeout.
-    /// </summary>
-    public TimeSpan? MaxTimeout => circuit.IsClosed ? _minLatency * TimeoutPerLatency : null;
-
-    public void RecordLatency(TimeSpan latency, TimeSpan now)
-    {
-        _isUnstable &= !circuit.IsClosed || now - _closedAt < circuit.OpenTimeout;
-        _minLatency = _isUnstable ? Times.Earliest(_minLatency, latency) : null;
-    }
 
     /// <summary>Records that a closed circuit has opened automatically.</summary>
     /// <param name="silentSince">When the peer began to fail.</param>
     public void OnTrip(TimeSpan silentSince)
     {
-        _silentSince = Times.Max(silentSince, _closedAt);
-        Add(ref _responsive, _silentSince.Value - _closedAt);
+        _silentSince = Times.Max(silentSince, ClosedAt);
+        Add(ref _responsive, _silentSince.Value - ClosedAt);
         var odds = _silent >= _responsive * MaxOdds ? MaxOdds : _silent / _responsive;
         Penalty = Times.Min(TimeSpan.FromSeconds(_silent * odds), circuit.OpenTimeout);
         _responsive = Math.Min(_responsive, _silent * MaxCredit);
-        (_isUnstable, _minLatency) = (Penalty >= circuit.Policy.ProbeInterval, null);
     }
 
     public void OnClosed(TimeSpan now)
     {
         if (now - _silentSince is { } outage)
             Add(ref _silent, Times.Min(outage, circuit.Policy.ProbeInterval * MaxIntervalsPerOutage));
-        (_closedAt, _silentSince, Penalty) = (now, null, TimeSpan.Zero);
+        (ClosedAt, _silentSince, Penalty) = (now, null, TimeSpan.Zero);
     }
 
-    public void Clear()
-    {
-        (_silent, _responsive, _silentSince, Penalty) = (0, 0, null, TimeSpan.Zero);
-        (_isUnstable, _minLatency) = (false, null);
-    }
+    public void Clear() => (_silent, _responsive, _silentSince, Penalty) = (0, 0, null, TimeSpan.Zero);
 
     private void Add(ref double total, TimeSpan span)
     {

@@ -4,7 +4,7 @@ namespace CretoAkka.Core.Links;
 /// Prevents a peer from avoiding failures by restarting, by forgetting its session or by contradicting itself. Not
 /// thread-safe.
 /// </summary>
-internal sealed class RestartGuard<TPermit>(LinkCircuit<TPermit> circuit, HealthChecks<TPermit> checks)
+internal sealed class RestartGuard<TPermit>(LinkCircuit<TPermit> circuit, MarkerPermits<TPermit> markers)
 {
     private TimeSpan? _restartedAt;
     private TimeSpan? _forgotAt;
@@ -24,7 +24,7 @@ internal sealed class RestartGuard<TPermit>(LinkCircuit<TPermit> circuit, Health
 
     public void OnContradiction(TimeSpan now)
     {
-        checks.FailByLoss(now);
+        markers.FailByLoss(now);
         IsDistrusted = true;
     }
 
@@ -37,7 +37,7 @@ internal sealed class RestartGuard<TPermit>(LinkCircuit<TPermit> circuit, Health
         if (incarnation != Incarnation)
             return;
         if (IsDistrusted && IsRecent(_forgotAt, now))
-            checks.FailByLoss(now);
+            markers.FailByLoss(now);
         (_forgotAt, IsDistrusted) = (now, true);
     }
 
@@ -56,7 +56,7 @@ internal sealed class RestartGuard<TPermit>(LinkCircuit<TPermit> circuit, Health
         (IsDistrusted, _restartedAt) = (IsRecent(_restartedAt, now), now);
         circuit.Gate.Renew(isTrusted: !IsDistrusted, now);
         if (IsDistrusted)
-            checks.FailByLoss(now);
+            markers.FailByLoss(now);
         return true;
     }
 

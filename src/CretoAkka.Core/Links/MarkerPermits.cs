@@ -8,7 +8,7 @@ namespace CretoAkka.Core.Links;
 /// Gets a permit from the circuit for each marker, and reports the marker's outcome to the circuit. A marker is a
 /// numbered probe in a frame, which the peer must acknowledge in time. Not thread-safe.
 /// </summary>
-internal sealed class HealthChecks<TPermit>(LinkCircuit<TPermit> circuit)
+internal sealed class MarkerPermits<TPermit>(LinkCircuit<TPermit> circuit)
 {
     private readonly Dictionary<long, TPermit> _permits = [];
     private TimeSpan _notBefore;
