@@ -14,6 +14,9 @@ internal abstract class FrameBuilder<TItem>(Outbox<TItem> outbox, long incarnati
 
     public abstract MarkerSchedule Markers { get; }
 
+    /// <summary>Whether the peer discards a message that arrives before an earlier message of its class.</summary>
+    public virtual bool KeepsOrder => false;
+
     /// <summary>The number of messages that were sent and are not acknowledged.</summary>
     public abstract int Outstanding { get; }
 

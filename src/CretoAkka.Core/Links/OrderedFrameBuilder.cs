@@ -39,6 +39,8 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     public override MailboxState Mailbox => _picker.Mailbox;
 
+    public override bool KeepsOrder => true;
+
     public override int Outstanding => Queue.InFlight;
 
     public override bool HasUnacknowledged =>

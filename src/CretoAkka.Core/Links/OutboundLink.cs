@@ -484,14 +484,14 @@ public sealed class OutboundLink<TItem, TPermit>
 
     // Sends a ping as a probe, if one is due. In a half-open circuit, the second probe (a marker with messages)
     // normally waits until this ping is answered. If the circuit became half-open because the peer answered an earlier
-    // ping, the peer is known to have this session, so the wait is skipped to save a round trip. Before wire version 4
-    // it is never skipped, because the second probe's messages would overtake lost messages.
+    // ping, the peer is known to have this session, so the wait is skipped to save a round trip, unless the second
+    // probe's messages could overtake lost messages.
     private void Probe(TimeSpan now)
     {
         if (!_pings.TryProbe(Nonce, now, out var isFirst) || !isFirst)
             return;
         _session?.AwaitLossReport();
-        if (_session is OrderedFrameBuilder<TItem>
+        if (_session is { KeepsOrder: true }
             && _circuit.Circuit is { Cause: TransitionCause.PeerAnswered, OpenedBy: OutcomeSource.Session }
             && !_restarts.IsDistrusted)
             _pings.SkipFirstAnswer();

@@ -140,7 +140,7 @@ internal sealed class PeerChannel
     {
         if (Session is not { } session
             || !_node.Codec.TryWrite(payload, isPlain: false, out var written, out _)
-            || Drops.TooNewFor(session.Version, written!) is not null)
+            || session.Dialect?.WhyTooNew(written!) is not null)
             return null;
         var wrapped = new RelayedMessage(
             _node.Name, _node.NextNonce(), _gate.Peer.Id.Value,

@@ -119,7 +119,7 @@ internal sealed class SendQueue
 
     /// <summary>Completes the call of <c>SendAsync</c> for a message that <see cref="TryAdmit"/> returned.</summary>
     public void Complete(Send admitted, IReply? receipt) =>
-        _waiting!.Complete(admitted, receipt, grantsCredit: Session is { IsOrdered: true });
+        _waiting!.Complete(admitted, receipt, grantsCredit: Session is { Dialect.AllowsCredit: true });
 
     /// <summary>
     /// Removes and returns queued messages that any other peer could answer, so that the caller can redirect them. Call
@@ -211,7 +211,7 @@ internal sealed class SendQueue
         else if (leavesPlain || (Sender.Transport is LocalTransport && !PayloadCodec.IsControlMessage(payload)))
             outgoing = Outgoing.Unserialized(payload, traits.Size);
         else if ((outgoing = Serialize(message, out refusal)) is not null)
-            refusal = _drops.TooNewFor(Session?.Version, outgoing);
+            refusal = Session?.Dialect?.WhyTooNew(outgoing);
         return outgoing is not null && refusal is null;
     }
 
@@ -263,10 +263,8 @@ internal sealed class SendQueue
         return result;
     }
 
-    private bool LeavesAtOnce(MessageTraits traits) => Session is { HasRoomForAll: true } session
-        && (session.IsOrdered
-            || traits.Class != MessageClass.Bulk
-            || Messages.Stats(MessageClass.Bulk) is { InFlight: 0, Waiting: 1 });
+    private bool LeavesAtOnce(MessageTraits traits) =>
+        Session is { HasRoomForAll: true, Dialect: { } dialect } && dialect.LeavesAtOnce(traits.Class, Messages);
 
     // A new message ends at once in two cases: it is already superseded, or the queue is full and this message is the
     // first to be dropped.

@@ -27,9 +27,6 @@ internal readonly record struct RouteEnvelope(int Serializer, ulong From, ulong 
     /// </summary>
     public const int Number = 38_273;
 
-    /// <summary>The lowest wire version that reads envelopes.</summary>
-    public const int MinVersion = 4;
-
     /// <summary>The length of an encoded envelope, in characters.</summary>
     public const int Characters = Bytes / 3 * 4;
 
@@ -110,12 +107,9 @@ internal sealed record RoutedMessage : Outgoing
 
     private string? Enveloped { get; }
 
-    /// <summary>
-    /// Returns the serializer ID and the manifest to send. The envelope is included only if the peer's wire version
-    /// supports it. This is decided at send time, because the version is often unknown when the message is queued.
-    /// </summary>
-    public static (int Serializer, string Manifest) HeaderOf(Outgoing message, int? version) =>
-        message is RoutedMessage { Enveloped: { } enveloped } && version >= RouteEnvelope.MinVersion
+    /// <summary>Returns the serializer ID and the manifest of a message, with its envelope if it has one.</summary>
+    public static (int Serializer, string Manifest) HeaderOf(Outgoing message) =>
+        message is RoutedMessage { Enveloped: { } enveloped }
             ? (RouteEnvelope.Number, enveloped)
             : (message.Serializer, message.Manifest);
 }

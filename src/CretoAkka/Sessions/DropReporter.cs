@@ -77,21 +77,6 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
             + Invariant($" {limits.QueueBytes}: raise creto.circuit-breaker.fallback.{key}.");
     }
 
-    /// <summary>
-    /// Returns why a peer with this wire version cannot read a message, or null if the peer can read it.
-    /// </summary>
-    public string? TooNewFor(int? version, Outgoing message)
-    {
-        var maxBytes = node.Codec.MaxFrameBytes;
-        if (version < SessionProtocol.StreamsVersion && message.Data.Length + message.Manifest.Length > maxBytes)
-            return $"{Peer} runs an older version of CretoAkka, which takes messages of at most"
-                + Invariant($" {maxBytes} bytes. Upgrade it, or send smaller messages.");
-        return version == 1 && message.Serializer == PayloadCodec.JsonMessage
-            ? $"{Peer} runs an older version of CretoAkka, which needs a serializer for each message. Upgrade"
-                + " it, or name a serializer in akka.actor.serialization-bindings on both nodes."
-            : null;
-    }
-
     /// <summary>Reports a refused message, and returns the receipt for its sender.</summary>
     public Rejected Refuse(object payload, string reason)
     {
@@ -159,20 +144,18 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
     /// <summary>Reports a message that the peer cannot deliver. Call this method before <see cref="Ended"/>.</summary>
     /// <param name="message">The message that the peer received but did not deliver.</param>
     /// <param name="status">The reason that the peer gave.</param>
-    /// <param name="version">The wire version of the session.</param>
+    /// <param name="dialect">The dialect of the session.</param>
     /// <param name="target">The path of the peer's target actor.</param>
-    public void Undelivered(Outgoing message, DeliveryStatus status, int? version, string target)
+    public void Undelivered(Outgoing message, DeliveryStatus status, Dialect? dialect, string target)
     {
         _undelivered = message;
-        var refusal = Refuse(message.Message, status switch
+        var refusal = Refuse(message.Message, dialect?.WhyUndelivered(message, status, target) ?? status switch
         {
             DeliveryStatus.Unconfirmed =>
                 $"The target on {Peer} got it, but did not confirm it within creto.circuit-breaker.timeout."
                 + " It may have thrown an exception.",
-            DeliveryStatus.TooLarge when version >= SessionProtocol.StreamsVersion =>
+            DeliveryStatus.TooLarge =>
                 $"It is larger than {PayloadCodec.MessageSizeKey} on {Peer}. Raise that on all nodes.",
-            _ when TooNewFor(version, message) is { } tooNew => tooNew,
-            DeliveryStatus.NoTarget when version == 1 => $"{Peer} has no actor at {target}, or cannot read it.",
             DeliveryStatus.NoTarget => $"{Peer} has no actor at {target}.",
             _ when message.Serializer == PayloadCodec.JsonMessage && node.Codec.IsValue(message.Message) =>
                 $"{Peer} cannot read a {NameOf(message.Message)}. It needs the same type, and a later version of"

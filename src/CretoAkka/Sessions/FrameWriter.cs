@@ -4,8 +4,6 @@ using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
-using CretoAkka.References;
-using CretoAkka.Sessions.Legacy;
 using CretoAkka.Wire;
 using static CretoAkka.Sessions.SessionProtocol;
 
@@ -21,8 +19,8 @@ internal sealed class FrameWriter(CircuitGate gate, NodeContext node, IPeerTrans
     private int _connection = transport.Connection;
     private long _reports;
 
-    /// <summary>The wire version of the current session. Null until the peer has answered.</summary>
-    public int? Version { get; set; }
+    /// <summary>The dialect of the current session. Null until the peer has answered.</summary>
+    public Dialect? Dialect { get; set; }
 
     /// <summary>
     /// The handshake of the current session. Null before the first ping, or if the node has no authenticator.
@@ -36,7 +34,7 @@ internal sealed class FrameWriter(CircuitGate gate, NodeContext node, IPeerTrans
     // messages on the new connection before it resends the earlier messages that were lost with the old connection.
     public bool IsUp => transport.IsUp && !HasNewConnection;
 
-    public bool JoinsParts => Version >= 2;
+    public bool JoinsParts => Dialect?.JoinsParts == true;
 
     public TimeSpan Turn => node.TurnAt(gate.Peer.Id);
 
@@ -60,17 +58,7 @@ internal sealed class FrameWriter(CircuitGate gate, NodeContext node, IPeerTrans
         transport.Tell(hello, gate.Peer.Actor);
     }
 
-    public void Tell(LinkFrame<Outgoing> frame)
-    {
-        var written = Write(frame);
-        if (Fragments.AreNeededFor(written) && Version == 3 && transport.PrefersFragments)
-        {
-            foreach (var fragment in Fragments.Split(written))
-                transport.Tell(fragment, gate.Peer.Actor);
-        }
-        else
-            transport.Tell(written, gate.Peer.Actor);
-    }
+    public void Tell(LinkFrame<Outgoing> frame) => Dialect!.Tell(Write(frame), transport, gate.Peer.Actor);
 
     /// <summary>Tells the peer which members this node cannot reach. Does nothing in a session without keys.</summary>
     public void Report(MemberReports.SendReport report, ulong nonce)
@@ -84,7 +72,7 @@ internal sealed class FrameWriter(CircuitGate gate, NodeContext node, IPeerTrans
     public void Left()
     {
         Handshake?.Dispose();
-        (Handshake, Version) = (null, null);
+        (Handshake, Dialect) = (null, null);
     }
 
     // The callbacks Taken and Ended are empty, because the SendQueue already counts and reports these events.
@@ -101,10 +89,10 @@ internal sealed class FrameWriter(CircuitGate gate, NodeContext node, IPeerTrans
     }
 
     public void NotTaken(Pending<Outgoing> message, bool isUnreadable) => drops.Undelivered(
-        message.Item, isUnreadable ? DeliveryStatus.Unreadable : DeliveryStatus.NoTarget, Version, transport.Target);
+        message.Item, isUnreadable ? DeliveryStatus.Unreadable : DeliveryStatus.NoTarget, Dialect, transport.Target);
 
     void IPeerWay<Outgoing>.Undelivered(Pending<Outgoing> message, DeliveryStatus status) =>
-        drops.Undelivered(message.Item, status, Version, transport.Target);
+        drops.Undelivered(message.Item, status, Dialect, transport.Target);
 
     void IPeerWay<Outgoing>.Deferred(Deferral why) => drops.Deferred(why, transport.Target);
 
@@ -114,7 +102,7 @@ internal sealed class FrameWriter(CircuitGate gate, NodeContext node, IPeerTrans
         var payloads = ImmutableArray.CreateBuilder<Payload>(frame.Messages.Length);
         foreach (var (number, item) in frame.Messages)
         {
-            var (serializer, manifest) = RoutedMessage.HeaderOf(item, Version);
+            var (serializer, manifest) = Dialect!.HeaderOf(item);
             if (position?.Chunk is { } chunk)
             {
                 position = position with { Chunk = chunk = WithoutManifest(chunk, item) };

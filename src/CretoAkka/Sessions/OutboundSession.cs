@@ -3,7 +3,6 @@ using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Links;
 using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
-using CretoAkka.Core.Streams;
 using CretoAkka.Gates;
 using CretoAkka.Metrics;
 using CretoAkka.Payloads;
@@ -19,11 +18,8 @@ namespace CretoAkka.Sessions;
 /// </summary>
 internal sealed class OutboundSession : IChannelSender
 {
-    // A frame of this size, including all headers, stays out of the large object heap. See Fragments.
+    // A frame of this size, including all headers, stays out of the large object heap.
     private const int MaxFrameBytes = 76 * 1024;
-
-    // Before wire version 4, the window holds a fixed number of messages, so a larger byte limit gains nothing.
-    private const int DefaultMaxUnorderedWindow = 768 * 1024;
 
     private readonly CircuitGate _gate;
     private readonly NodeContext _node;
@@ -61,8 +57,8 @@ internal sealed class OutboundSession : IChannelSender
     /// <summary>Whether the peer has accepted this session.</summary>
     public bool IsEstablished => _link.IsEstablished;
 
-    /// <summary>The wire version of the session. Null until the peer has answered.</summary>
-    public int? Version => _writer.Version;
+    /// <summary>The dialect of the session. Null until the peer has answered.</summary>
+    public Dialect? Dialect => _writer.Dialect;
 
     /// <summary>The number of messages that were sent but not acknowledged.</summary>
     public int Outstanding => _link.Outstanding;
@@ -72,9 +68,6 @@ internal sealed class OutboundSession : IChannelSender
 
     /// <summary>Whether the send window has room for all queued messages.</summary>
     public bool HasRoomForAll => _link.HasRoomForAll;
-
-    /// <summary>Whether the peer is known to keep each class of messages in order.</summary>
-    public bool IsOrdered => Version >= StreamsVersion;
 
     /// <summary>The bytes that the peer has acknowledged in this session.</summary>
     public long AcknowledgedBytes => _link.AcknowledgedBytes;
@@ -224,7 +217,7 @@ internal sealed class OutboundSession : IChannelSender
         var fits = !IsEstablished || (_writer.Handshake?.Fits(m) ?? true);
         if (!IsEstablished && _link.Knows(m.Ping))
         {
-            (_writer.Version, _peerFrameBytes) = (m.Version, m.MaxBytes);
+            (_writer.Dialect, _peerFrameBytes) = (Dialect.Of(m.Version, _gate.Peer.Id, _node), m.MaxBytes);
             ApplyPolicy(_policy);
         }
         if (!_link.Welcome(m.Ping, m.Incarnation, fits, now))
@@ -233,26 +226,12 @@ internal sealed class OutboundSession : IChannelSender
 
     // Returns the policy with frame and chunk sizes that both nodes support. Over Akka.Remote, any frame may exceed the
     // usual size (FrameBytes), up to the agreed maximum. Over a connection that the application provides, only frames
-    // that carry a chunk may do so. The limit that the peer announces is not signed, so an attacker could forge a tiny
-    // one. The chunk size therefore has a minimum.
+    // that carry a chunk may do so.
     private SessionPolicy Agreed(SessionPolicy own)
     {
         var largest = Math.Min(Math.Min(MaxFrameBytes, _node.Codec.MaxFrameBytes), _peerFrameBytes);
         var agreed = own with { FrameMaxBytes = _gate.Peer.OwnTransport is null ? largest : 0 };
-        if (!IsOrdered)
-        {
-            var maxWindow = _node.Settings.Session.WindowMaxBytes == 0 ? DefaultMaxUnorderedWindow : int.MaxValue;
-            return agreed with
-            {
-                UnorderedMaxBytes = _node.Codec.MaxFrameBytes,
-                WindowMaxBytes = Math.Min(own.WindowMaxBytes, maxWindow),
-            };
-        }
-        largest = _peerFrameBytes > 0
-            ? Math.Max(largest, Math.Min(own.FrameBytes, StreamWindow.MinBulkBytes))
-            : own.FrameBytes;
-        var frameBytes = Math.Min(own.FrameBytes, largest);
-        return agreed with { IsOrdered = true, ChunkMaxBytes = largest, FrameBytes = frameBytes };
+        return Dialect?.Agree(agreed, largest) ?? agreed;
     }
 
     private bool IsSupported(int version) =>

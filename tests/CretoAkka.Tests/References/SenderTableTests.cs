@@ -87,6 +87,6 @@ public sealed class SenderTableTests : TestKit
     private ulong TokenOf(IActorRef sender)
     {
         var wrapped = _table.Wrap(new Outgoing(17, "S", default, "text"), new Route(sender));
-        return RouteEnvelope.Read(RoutedMessage.HeaderOf(wrapped, RouteEnvelope.MinVersion).Manifest)!.Value.Envelope.From;
+        return RouteEnvelope.Read(RoutedMessage.HeaderOf(wrapped).Manifest)!.Value.Envelope.From;
     }
 }
