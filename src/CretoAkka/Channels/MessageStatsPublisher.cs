@@ -16,8 +16,7 @@ internal sealed class MessageStatsPublisher(
     private MessageStats _published = MessageStats.Nothing;
 
     /// <summary>Publishes the counters if any of them has changed.</summary>
-    /// <param name="session">The session with the peer, or null if there is none.</param>
-    public void Publish(OutboundSession? session)
+    public void Publish(SessionCounts session)
     {
         if (IsCurrent(session))
             return;
@@ -29,25 +28,24 @@ internal sealed class MessageStatsPublisher(
 
     // Avoids allocating a snapshot after events that change no counter, such as received frames. The totals are not
     // compared, because they are the sums of the three classes.
-    private bool IsCurrent(OutboundSession? session) => _published.Outstanding == (session?.Outstanding ?? 0)
-        && _published.IsEstablished == (session?.IsEstablished ?? false)
-        && _published.Trickled == (session?.SentWhileOpen ?? 0)
+    private bool IsCurrent(SessionCounts session) =>
+        session == new SessionCounts(_published.IsEstablished, _published.Outstanding, _published.Trickled)
         && _published.Normal == queue.Stats(MessageClass.Normal)
         && _published.Critical == queue.Stats(MessageClass.Critical)
         && _published.Bulk == queue.Stats(MessageClass.Bulk)
         && _published.Anomalies.Sum == anomalies.Counts.Sum;
 
-    private MessageStats Snapshot(OutboundSession? session) => new(
+    private MessageStats Snapshot(SessionCounts session) => new(
         queue.Count,
         queue.Bytes,
-        session?.Outstanding ?? 0,
-        session?.IsEstablished ?? false,
+        session.Outstanding,
+        session.IsEstablished,
         anomalies.Ignored,
         queue.Ledger)
     {
         Unauthenticated = anomalies.Unauthenticated,
         Anomalies = anomalies.Counts,
-        Trickled = session?.SentWhileOpen ?? 0,
+        Trickled = session.SentWhileOpen,
         IsBusy = queue.IsBusy,
         Critical = queue.Stats(MessageClass.Critical),
         Normal = queue.Stats(MessageClass.Normal),

@@ -53,6 +53,7 @@ internal sealed class PeerChannel
     private bool _isFlushScheduled;
     private bool _hasSuccessor;
     private DrainPace? _pace;
+    private OutboundSession? _session;
     private InboundSession? _inbound;
     private TargetFinder? _targets;
     private ShutdownDrain? _shutdown;
@@ -67,7 +68,7 @@ internal sealed class PeerChannel
         (_gate, _node, _latency, _owner) = (gate, node, latency, owner);
         _policy = SessionPolicies.Of(gate, node);
         Drops = new(gate, node);
-        Queue = new(gate, node, Drops, _anomalies);
+        Queue = new(gate, node, () => Sender, Drops, _anomalies);
     }
 
     /// <summary>The messages that wait for the peer.</summary>
@@ -77,14 +78,14 @@ internal sealed class PeerChannel
     public DropReporter Drops { get; }
 
     /// <summary>The sender for a peer without a session. Null if the peer has a session, or no address.</summary>
-    public PlainSender? Plain => Queue.Sender as PlainSender;
+    public PlainSender? Plain { get; private set; }
 
     // The actor of this node that the peer sends to. A peer whose frames have stopped may have restarted or removed
     // this node, and then no longer knows that actor.
     private IActorRef? LocalTarget =>
         _gate.Now - _gate.Peer.Liveness.HeardAt <= 2 * _policy.KeepAlive ? _targets?.Last : null;
 
-    private OutboundSession? Session => Queue.Sender as OutboundSession;
+    private IChannelSender? Sender => (IChannelSender?)_session ?? Plain;
 
     /// <summary>Hands the channel to a new circuit actor, after the previous actor has stopped.</summary>
     public void Attach(IChannelOwner owner) => (_owner, _isFlushScheduled) = (owner, false);
@@ -127,7 +128,7 @@ internal sealed class PeerChannel
     /// <summary>Sends a message that this node relays for another peer, if there is a session with room.</summary>
     public bool TryRelay(RelayedMessage message)
     {
-        if (!_gate.Peer.HasSession || Queue.Sender is null || !Queue.HasRoomToRelay)
+        if (!_gate.Peer.HasSession || Sender is null || !Queue.HasRoomToRelay)
             return false;
         Send(new(_gate.Peer.Id, message), RelayedTraits, receiptTo: null);
         return true;
@@ -138,7 +139,7 @@ internal sealed class PeerChannel
     /// </summary>
     public RelayedMessage? WrapForRelay(object payload)
     {
-        if (Session is not { } session
+        if (_session is not { } session
             || !_node.Codec.TryWrite(payload, isPlain: false, out var written, out _)
             || session.Dialect?.WhyTooNew(written!) is not null)
             return null;
@@ -162,10 +163,10 @@ internal sealed class PeerChannel
                 if (inbound is Hello)
                     _targets?.Forget(); // A new session may have another target, or none.
                 var activity = (_inbound ??= CreateInbound()).Handle(inbound, sender, now);
-                Session?.OnPeerActivity(activity, now);
+                _session?.OnPeerActivity(activity, now);
                 break;
             case IAnswer answer:
-                Session?.OnAnswer(answer, now);
+                _session?.OnAnswer(answer, now);
                 break;
             case Processed processed:
                 _inbound?.Confirm(processed.Number, now);
@@ -189,10 +190,10 @@ internal sealed class PeerChannel
                 Queue.ReplyTargets?.Remove(ended.Sender);
                 break;
             case MemberReports.SendReport report:
-                Session?.Report(report);
+                _session?.Report(report);
                 break;
             case ShutdownFlush.Begin:
-                Session?.BeginShutdown();
+                _session?.BeginShutdown();
                 (_shutdown ??= new(_gate, _node.Settings.Session.KeepAlive)).Begin(sender, _owner.Context);
                 break;
             default:
@@ -208,7 +209,7 @@ internal sealed class PeerChannel
         try
         {
             _inbound?.Advance(now);
-            Queue.Sender?.Advance(now);
+            Sender?.Advance(now);
         }
         finally
         {
@@ -222,7 +223,7 @@ internal sealed class PeerChannel
     public void SetTimer()
     {
         var now = _gate.Now;
-        var next = Times.Earliest(Queue.Sender?.NextDue(now), Times.Earliest(_inbound?.NextDue, Queue.NextDue(now)));
+        var next = Times.Earliest(Sender?.NextDue(now), Times.Earliest(_inbound?.NextDue, Queue.NextDue(now)));
         _timer.Set(_owner.Context, TimerDue.Instance, next, now);
     }
 
@@ -236,7 +237,7 @@ internal sealed class PeerChannel
         if (state == CircuitState.Closed)
             _pace?.Begin(Queue.Messages.Count, now);
         Queue.Enter(state, now);
-        Queue.Sender?.Enter(state, now);
+        Sender?.Enter(state, now);
         ScheduleFlush();
     }
 
@@ -244,7 +245,7 @@ internal sealed class PeerChannel
     public void ApplySettings()
     {
         _policy = SessionPolicies.Of(_gate, _node);
-        Session?.ApplyPolicy(_policy);
+        _session?.ApplyPolicy(_policy);
     }
 
     /// <summary>
@@ -257,7 +258,7 @@ internal sealed class PeerChannel
             return;
         if (Queue.Messages.Ledger is { Pending: not 0 } ledger)
         {
-            if (_shutdown.ShouldWait(ledger.Ended, Session, _gate.Now))
+            if (_shutdown.ShouldWait(ledger.Ended, _session, _gate.Now))
                 return;
             Queue.EndAll(PendingOutcome.ShutDown);
         }
@@ -287,26 +288,26 @@ internal sealed class PeerChannel
         switch (message)
         {
             case MemberReports.MembersAgree report:
-                Session?.OnMembersAgree(report, now);
+                _session?.OnMembersAgree(report, now);
                 break;
             case AssociationChanged association:
-                Session?.OnAssociation(association.IsConnected, now);
+                _session?.OnAssociation(association.IsConnected, now);
                 break;
             case SuccessorWaits:
                 _hasSuccessor = true;
-                Session?.Hint(PeerHint.MayBeBack, now); // The client's process has just answered the successor.
+                _session?.Hint(PeerHint.MayBeBack, now); // The client's process has just answered the successor.
                 break;
             case ClientDone:
-                Session?.OnClientDone(now);
+                _session?.OnClientDone(now);
                 break;
             case TripsForgotten:
-                Session?.ForgetTrips();
+                _session?.ForgetTrips();
                 break;
             case Hinted { Hint: PeerHint.MayBeBack } when Plain is not null:
                 _gate.MayBeBack();
                 break;
             case Hinted hinted:
-                Session?.Hint(hinted.Hint, now);
+                _session?.Hint(hinted.Hint, now);
                 break;
         }
     }
@@ -320,7 +321,8 @@ internal sealed class PeerChannel
         var isHeld = _gate.Circuit.Mode is CircuitMode.ForcedOpen or CircuitMode.Quarantined;
         if (_owner.AwaitsAddress || (Queue.Messages.Ledger.Pending > 0 && !isHeld))
             return false;
-        Queue.Disconnect();
+        Queue.EndAll(PendingOutcome.Removed);
+        _session = null;
         _gate.Peer.HasHandedOver = true;
         successor.Actor.Tell(ClientDone.Instance);
         return true;
@@ -328,20 +330,20 @@ internal sealed class PeerChannel
 
     private void Reconnect(AddressChanged? moved, TimeSpan now)
     {
-        if (Queue.Sender is null)
+        if (Sender is null)
             Connect();
         else if (moved is null)
-            Session?.Reconnected(now);
+            _session?.Reconnected(now);
         else
         {
-            Queue.Sender.Transport.MoveTo(moved.Address);
-            Session?.OnMoved(moved.Address, now);
+            Sender.Transport.MoveTo(moved.Address);
+            _session?.OnMoved(moved.Address, now);
         }
     }
 
     private void Connect()
     {
-        if (Queue.Sender is null && _gate.Peer.TakesMessages)
+        if (Sender is null && _gate.Peer.TakesMessages)
             Connect(_gate.Peer.OwnTransport ?? _node.Connect(_gate.Peer.Address!));
     }
 
@@ -351,7 +353,7 @@ internal sealed class PeerChannel
     {
         if (!_gate.Peer.HasSession || _inbound?.Address is not { } node)
             return;
-        if (Queue.Sender is { } sender)
+        if (Sender is { } sender)
             sender.Transport.MoveTo($"{node}/user");
         else
             Connect(_node.Connect($"{node}/user"));
@@ -363,9 +365,10 @@ internal sealed class PeerChannel
         var policy = new LinkPolicy(_policy, settings.Fallback.Bounds.Normal, settings.Session.ProbeInterval);
         var rate = settings.Fallback.DrainRate;
         _pace = new(rate > 0 || hasSession ? rate : DefaultPlainDrainRate);
-        Queue.Sender = hasSession
-            ? new OutboundSession(_gate, _node, policy, transport, Queue.Messages, _pace, OnRestart, Drops, _anomalies)
-            : new PlainSender(_gate, _node.Codec, transport, Queue.Messages, _pace, () => _owner.State);
+        if (hasSession)
+            _session = new(_gate, _node, policy, transport, Queue.Messages, _pace, OnRestart, Drops, _anomalies);
+        else
+            Plain = new(_gate, _node.Codec, transport, Queue.Messages, _pace, () => _owner.State);
         if (_owner.State != CircuitState.Closed)
             Enter(_owner.State);
         ScheduleFlush();
@@ -393,7 +396,7 @@ internal sealed class PeerChannel
         var now = _gate.Now;
         try
         {
-            Queue.Sender?.SendWaiting(now);
+            Sender?.SendWaiting(now);
         }
         finally
         {

@@ -37,8 +37,8 @@ internal sealed class PlainSender(
     /// <inheritdoc/>
     public IPeerTransport Transport => transport;
 
-    /// <summary>Whether a message would be sent at once, without waiting.</summary>
-    public bool IsIdle => actorState() == CircuitState.Closed
+    /// <inheritdoc/>
+    public bool PassesThrough => actorState() == CircuitState.Closed
         && gate.Circuit.State == CircuitState.Closed
         && queue.Count == 0
         && transport.IsUp;
@@ -50,7 +50,7 @@ internal sealed class PlainSender(
     /// <returns>Whether the message was sent. If false, the caller must queue it.</returns>
     public bool TrySendDirectly(object payload, MessageTraits traits, Route? route)
     {
-        if (!IsIdle || pace.NextAt > TimeSpan.Zero || traits is not { SupersedeKey: null, Lane: null, Expiry: null }
+        if (!PassesThrough || pace.NextAt > TimeSpan.Zero || traits is not { SupersedeKey: null, Lane: null, Expiry: null }
             || PayloadCodec.IsControlMessage(payload))
             return false;
         gate.Peer.Counters.Passed(traits.Class); // Counted first, because sending may throw.

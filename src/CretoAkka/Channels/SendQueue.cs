@@ -23,6 +23,7 @@ internal sealed class SendQueue
 
     private readonly CircuitGate _gate;
     private readonly NodeContext _node;
+    private readonly Func<IChannelSender?> _sender;
     private readonly DropReporter _drops;
     private readonly QueueLimits _limits;
     private readonly MessageStatsPublisher _stats;
@@ -33,19 +34,17 @@ internal sealed class SendQueue
     private WaitingSenders? _waiting;
     private Sent? _sent;
 
-    public SendQueue(CircuitGate gate, NodeContext node, DropReporter drops, AnomalyLog anomalies)
+    public SendQueue(
+        CircuitGate gate, NodeContext node, Func<IChannelSender?> sender, DropReporter drops, AnomalyLog anomalies)
     {
-        (_gate, _node, _drops) = (gate, node, drops);
+        (_gate, _node, _sender, _drops) = (gate, node, sender, drops);
         Messages = new(node.Settings.Fallback.Bounds, OnEnded) { WaitingChanged = node.Queues.Share };
         _limits = new(gate, node, Messages);
         _stats = new(gate.Peer, node, Messages, anomalies);
     }
 
-    /// <summary>The queue itself, from which <see cref="Sender"/> takes the messages.</summary>
+    /// <summary>The queue itself, from which the channel's sender takes the messages.</summary>
     public OutboundQueue<Outgoing> Messages { get; }
-
-    /// <summary>Sends the queued messages. Null while the peer has no address.</summary>
-    public IChannelSender? Sender { get; set; }
 
     /// <summary>
     /// The local actors that the peer may reply to. Null until the first message that needs a reply route is queued.
@@ -60,11 +59,12 @@ internal sealed class SendQueue
         && bulk.Waiting < _node.Settings.Fallback.MaxQueueSize / RelayShare
         && bulk.WaitingBytes < _node.Settings.Fallback.QueueBytes / RelayShare;
 
-    private OutboundSession? Session => Sender as OutboundSession;
+    // Null while the peer has no address.
+    private IChannelSender? Sender => _sender();
 
     // True if the peer is a local actor that has stopped. Such a peer receives nothing, although its circuit stays
     // closed.
-    private bool IsStoppedActor => Sender is PlainSender { Transport.IsUp: false };
+    private bool IsStoppedActor => Sender is { HasSession: false, Transport.IsUp: false };
 
     /// <summary>Queues a message, or refuses it.</summary>
     /// <param name="message">The message.</param>
@@ -79,7 +79,7 @@ internal sealed class SendQueue
     /// <returns>The receipt. Null if the message was queued and its sender wants no receipt.</returns>
     public IReply? Add(Send message, MessageTraits traits, IActorRef? receiptTo, IActorRef? localTarget)
     {
-        var leavesPlain = Sender is PlainSender { IsIdle: true } && !PayloadCodec.IsControlMessage(message.Payload);
+        var leavesPlain = Sender is { PassesThrough: true } && !PayloadCodec.IsControlMessage(message.Payload);
         if (!TryPrepare(message, traits, leavesPlain, out var outgoing, out var refusal))
             return Refuse(message.Payload, traits, refusal);
         outgoing = WithRoute(outgoing, message.Route, localTarget);
@@ -91,7 +91,7 @@ internal sealed class SendQueue
         Burst = (Burst.Messages + 1, Burst.Bytes + outgoing.Bytes);
         if (!message.Receipt)
             return null;
-        if (leavesPlain || LeavesAtOnce(traits))
+        if (leavesPlain || Sender!.LeavesAtOnce(traits.Class))
             return _sent ??= new(_gate.Peer.Id);
         if (receiptTo is not null)
             (_receipts ??= []).Add(result.Message, receiptTo);
@@ -102,7 +102,7 @@ internal sealed class SendQueue
     public Rejected Refuse(object payload, MessageTraits traits, string reason)
     {
         Messages.Refuse(traits.Class);
-        _stats.Publish(Session);
+        PublishStats();
         return _drops.Refuse(payload, reason);
     }
 
@@ -119,7 +119,7 @@ internal sealed class SendQueue
 
     /// <summary>Completes the call of <c>SendAsync</c> for a message that <see cref="TryAdmit"/> returned.</summary>
     public void Complete(Send admitted, IReply? receipt) =>
-        _waiting!.Complete(admitted, receipt, grantsCredit: Session is { Dialect.AllowsCredit: true });
+        _waiting!.Complete(admitted, receipt, grantsCredit: Sender is { Dialect.AllowsCredit: true });
 
     /// <summary>
     /// Removes and returns queued messages that any other peer could answer, so that the caller can redirect them. Call
@@ -132,7 +132,7 @@ internal sealed class SendQueue
     {
         Messages.AdvanceWatermark(mark.Lane, mark.Instance);
         _limits.Count();
-        _stats.Publish(Session);
+        PublishStats();
     }
 
     /// <summary>Handles a new state of the circuit.</summary>
@@ -147,7 +147,7 @@ internal sealed class SendQueue
     {
         Burst = default;
         _limits.Apply(IsStoppedActor, now);
-        _stats.Publish(Session);
+        PublishStats();
     }
 
     /// <summary>
@@ -156,7 +156,7 @@ internal sealed class SendQueue
     /// </summary>
     public void Advance(TimeSpan now)
     {
-        if (Session is { IsTargetStuck: true } && Messages.IsHolding && _waiting is { IsEmpty: false })
+        if (Sender is { IsTargetStuck: true } && Messages.IsHolding && _waiting is { IsEmpty: false })
             _waiting.RefuseAll(_drops.TargetStuck);
         Trim(now);
         _substitutable?.Prune();
@@ -180,19 +180,13 @@ internal sealed class SendQueue
         _waiting?.RefuseAll(_drops.WhyLost(outcome));
         if (Messages.EndAll(outcome).Count is > 0 and var count)
             _drops.EndedTogether(count, outcome);
-        Session?.Abandon();
+        Sender?.Abandon();
         ReplyTargets?.Clear();
         _limits.Count();
-        _stats.Publish(Session);
+        PublishStats();
     }
 
-    /// <summary>Ends all messages as if the peer was removed, and drops the sender with its session.</summary>
-    public void Disconnect()
-    {
-        EndAll(PendingOutcome.Removed);
-        Sender = null;
-        _stats.Publish(Session);
-    }
+    private void PublishStats() => _stats.Publish(Sender?.Counts ?? default);
 
     // Serialization is skipped if the peer is a local actor, or if the message is handed to Akka.Remote at once.
     private bool TryPrepare(
@@ -211,7 +205,7 @@ internal sealed class SendQueue
         else if (leavesPlain || (Sender.Transport is LocalTransport && !PayloadCodec.IsControlMessage(payload)))
             outgoing = Outgoing.Unserialized(payload, traits.Size);
         else if ((outgoing = Serialize(message, out refusal)) is not null)
-            refusal = Session?.Dialect?.WhyTooNew(outgoing);
+            refusal = Sender.Dialect?.WhyTooNew(outgoing);
         return outgoing is not null && refusal is null;
     }
 
@@ -219,7 +213,7 @@ internal sealed class SendQueue
     // wrapped for relaying.
     private Outgoing? Serialize(Send message, out string? refusal)
     {
-        var isPlain = Sender is PlainSender;
+        var isPlain = !Sender!.HasSession;
         Outgoing? written;
         _ = message.SerializeOnce is { } shared && shared.Payload == message.Payload
             ? shared.TryWrite(isPlain, out written, out refusal)
@@ -232,7 +226,7 @@ internal sealed class SendQueue
     {
         null => null,
         { Transport: LocalTransport } => message.Traits!.Size,
-        PlainSender { IsIdle: true } => 0,
+        { PassesThrough: true } => 0,
         _ => Serialize(message, out _)?.Bytes + RouteEnvelope.SizeFor(message.Route)
             is var bytes && bytes <= _node.Settings.Fallback.QueueBytes ? bytes : null,
     };
@@ -241,7 +235,7 @@ internal sealed class SendQueue
     private Outgoing WithRoute(Outgoing message, Route? route, IActorRef? localTarget) => route switch
     {
         null or { Origin: null, To: 0 } => message,
-        _ when Session is null || (route.To == 0 && route.Origin!.Equals(localTarget)) =>
+        _ when !Sender!.HasSession || (route.To == 0 && route.Origin!.Equals(localTarget)) =>
             new RoutedMessage(message, route, enveloped: null),
         _ => (ReplyTargets ??= new(_gate.Peer, _node.NextNonce)).Wrap(message, route),
     };
@@ -262,9 +256,6 @@ internal sealed class SendQueue
             (_substitutable ??= new(_gate, _node, Messages)).Add(accepted, traits);
         return result;
     }
-
-    private bool LeavesAtOnce(MessageTraits traits) =>
-        Session is { HasRoomForAll: true, Dialect: { } dialect } && dialect.LeavesAtOnce(traits.Class, Messages);
 
     // A new message ends at once in two cases: it is already superseded, or the queue is full and this message is the
     // first to be dropped.

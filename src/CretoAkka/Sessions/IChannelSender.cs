@@ -1,17 +1,35 @@
-using CretoAkka.Channels;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Core.Queues;
 using CretoAkka.Wire;
 
 namespace CretoAkka.Sessions;
 
 /// <summary>
-/// Takes messages out of one peer's queue and sends them: an <see cref="OutboundSession"/>, or a
-/// <see cref="PlainSender"/> for a peer without a session.
+/// Takes messages out of one peer's queue and sends them. An <see cref="OutboundSession"/> does so, unless the peer has
+/// no session.
 /// </summary>
 internal interface IChannelSender
 {
     /// <summary>The transport to the peer.</summary>
     IPeerTransport Transport { get; }
+
+    /// <summary>Whether messages are numbered and acknowledged.</summary>
+    bool HasSession => false;
+
+    /// <summary>The dialect of the session. Null unless a session is open.</summary>
+    Dialect? Dialect => null;
+
+    /// <summary>Whether a new message would be given to the transport at once, and so needs no serializing.</summary>
+    bool PassesThrough => false;
+
+    /// <summary>Whether the peer reports that its target actor has stopped processing messages.</summary>
+    bool IsTargetStuck => false;
+
+    /// <summary>The counters of the session.</summary>
+    SessionCounts Counts => default;
+
+    /// <summary>Returns whether the waiting messages of a class leave with the next flush.</summary>
+    bool LeavesAtOnce(MessageClass of) => false;
 
     /// <summary>Handles a change of the circuit's state, without sending any message.</summary>
     void Enter(CircuitState state, TimeSpan now);
@@ -27,4 +45,15 @@ internal interface IChannelSender
 
     /// <summary>Returns when <see cref="Advance"/> must be called next, or null if nothing is scheduled.</summary>
     TimeSpan? NextDue(TimeSpan now);
+
+    /// <summary>Stops tracking the unacknowledged messages, after the queue has ended all its messages.</summary>
+    void Abandon()
+    {
+    }
 }
+
+/// <summary>The counters of the session with one peer.</summary>
+/// <param name="IsEstablished">Whether the peer has accepted the session.</param>
+/// <param name="Outstanding">The number of messages that were sent but not acknowledged.</param>
+/// <param name="SentWhileOpen">The number of messages that were sent while the circuit was not closed.</param>
+internal readonly record struct SessionCounts(bool IsEstablished, int Outstanding, long SentWhileOpen);

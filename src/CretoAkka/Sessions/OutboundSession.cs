@@ -23,6 +23,7 @@ internal sealed class OutboundSession : IChannelSender
 
     private readonly CircuitGate _gate;
     private readonly NodeContext _node;
+    private readonly OutboundQueue<Outgoing> _queue;
     private readonly FrameWriter _writer;
     private readonly AnomalyLog _anomalies;
     private readonly OutboundLink<Outgoing, Admission> _link;
@@ -45,6 +46,7 @@ internal sealed class OutboundSession : IChannelSender
         AnomalyLog anomalies)
     {
         (_gate, _node, _anomalies, _policy, Transport) = (gate, node, anomalies, policy.Session, transport);
+        _queue = queue;
         _writer = new(gate, node, transport, drops);
         _link = new(new ProbeReporter(gate, newIncarnation), _writer, queue, pace, policy);
         _watch = new(gate, transport);
@@ -57,23 +59,23 @@ internal sealed class OutboundSession : IChannelSender
     /// <summary>Whether the peer has accepted this session.</summary>
     public bool IsEstablished => _link.IsEstablished;
 
-    /// <summary>The dialect of the session. Null until the peer has answered.</summary>
+    /// <inheritdoc/>
+    public bool HasSession => true;
+
+    /// <inheritdoc/>
     public Dialect? Dialect => _writer.Dialect;
 
-    /// <summary>The number of messages that were sent but not acknowledged.</summary>
-    public int Outstanding => _link.Outstanding;
-
-    /// <summary>The number of messages that were sent at a limited rate while the circuit was not closed.</summary>
-    public long SentWhileOpen => _link.Trickled;
-
-    /// <summary>Whether the send window has room for all queued messages.</summary>
-    public bool HasRoomForAll => _link.HasRoomForAll;
+    /// <inheritdoc/>
+    public SessionCounts Counts => new(IsEstablished, _link.Outstanding, _link.Trickled);
 
     /// <summary>The bytes that the peer has acknowledged in this session.</summary>
     public long AcknowledgedBytes => _link.AcknowledgedBytes;
 
-    /// <summary>Whether the peer reports that its target actor has stopped processing messages.</summary>
+    /// <inheritdoc/>
     public bool IsTargetStuck => _link.IsTargetStuck;
+
+    /// <inheritdoc/>
+    public bool LeavesAtOnce(MessageClass of) => _link.HasRoomForAll && Dialect!.LeavesAtOnce(of, _queue);
 
     /// <summary>Applies a changed session policy, without resetting the current size of the send window.</summary>
     public void ApplyPolicy(SessionPolicy changed) => _link.Follow(Agreed(_policy = changed));
@@ -162,9 +164,7 @@ internal sealed class OutboundSession : IChannelSender
             _link.PingNow(now);
     }
 
-    /// <summary>
-    /// Stops tracking the unacknowledged messages. Call this method after the queue has ended all its messages.
-    /// </summary>
+    /// <inheritdoc/>
     public void Abandon() => _link.Abandon(_gate.Now);
 
     /// <summary>Tells the peer which members this node cannot reach, bypassing the queue and the circuit.</summary>
