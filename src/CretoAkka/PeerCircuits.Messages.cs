@@ -43,12 +43,11 @@ public sealed partial class PeerCircuits
     public void Send(PeerId peer, object payload, MessageTraits? traits = null)
     {
         var gate = _slots.IsClosed ? null : _peers.Find(peer);
-        gate?.Peer.Credit?.Revoke();
         if (gate is null)
             Tell(peer, new Send(peer, payload, traits) { Route = Route.OfCaller() });
         else if (traits is not null || gate.Peer.OwnTransport is not LocalTransport local
             || !BarePayload.TryTell(gate.Peer.Actor, local, payload))
-            gate.Peer.Actor.Tell(new Send(peer, payload, traits) { Route = Route.OfCaller() }, ActorRefs.NoSender);
+            gate.Peer.Send(new Send(peer, payload, traits) { Route = Route.OfCaller() });
     }
 
     /// <summary>
@@ -132,9 +131,7 @@ public sealed partial class PeerCircuits
         foreach (var gate in _peers.Gates.Where(g => g.Peer.TakesMessages).OrderBy(g => g.Circuit.AdmitsFreely))
         {
             isForNobody = false;
-            gate.Peer.Credit?.Revoke();
-            var message = new Send(gate.Peer.Id, payload, traits) { SerializeOnce = serializeOnce, Route = route };
-            gate.Peer.Actor.Tell(message, ActorRefs.NoSender);
+            gate.Peer.Send(new Send(gate.Peer.Id, payload, traits) { SerializeOnce = serializeOnce, Route = route });
         }
         if (isForNobody)
             _node.MessageLog.BroadcastToNobody(payload, Supervisor);
@@ -217,7 +214,7 @@ public sealed partial class PeerCircuits
     private void Tell(PeerId peer, ICommand message)
     {
         if (peer.Value.Length > 0 && !_slots.IsClosed && _peers.TryGetOrAdd(peer) is { } gate)
-            gate.Peer.Actor.Tell(message, ActorRefs.NoSender);
+            gate.Peer.Send(message);
         else
             Supervisor.Tell(message, ActorRefs.NoSender);
     }

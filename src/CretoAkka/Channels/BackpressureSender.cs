@@ -46,7 +46,7 @@ internal sealed class BackpressureSender(NodeContext node, NodeClock clock)
             SerializeOnce = new SerializeOnce(node.Codec, message.Payload),
         };
         var credit = gate?.Peer.EnsureCredit();
-        return credit is { IsGranted: true } && TryUseCredit(message, credit, circuit)
+        return credit is { IsGranted: true } && TryUseCredit(message, credit, gate!)
             ? ValueTask.CompletedTask
             : new(AskForRoomAsync(message, credit, circuit, token));
     }
@@ -61,13 +61,14 @@ internal sealed class BackpressureSender(NodeContext node, NodeClock clock)
 
     // Credit is not used for a message that the actor might refuse or redirect to another peer. The caller of such a
     // message must wait for the actor's decision.
-    private static bool TryUseCredit(Send message, SendCredit credit, IActorRef circuit) =>
+    private static bool TryUseCredit(Send message, SendCredit credit, CircuitGate gate) =>
         message.Traits is { Substitutable: false } traits
         && !(traits.Expiry <= TimeSpan.Zero)
         && message.SerializeOnce!.TryWrite(isPlain: false, out var written, out _)
         && credit.TryTell(
-            circuit, message, traits.Class,
-            written!.Bytes + RouteEnvelope.SizeFor(message.Route) + FallbackSettings.MessageOverhead);
+            gate.Peer.Actor, message, traits.Class,
+            written!.Bytes + RouteEnvelope.SizeFor(message.Route) + FallbackSettings.MessageOverhead,
+            gate.Circuit.Generation);
 
     private async Task AskForRoomAsync(Send message, SendCredit? credit, IActorRef circuit, CancellationToken token)
     {

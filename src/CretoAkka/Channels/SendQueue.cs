@@ -136,11 +136,7 @@ internal sealed class SendQueue
     }
 
     /// <summary>Handles a new state of the circuit.</summary>
-    public void Enter(CircuitState state, TimeSpan now)
-    {
-        _limits.Enter(state, now);
-        _gate.Peer.Credit?.Revoke();
-    }
+    public void Enter(CircuitState state, TimeSpan now) => _limits.Enter(state, now);
 
     /// <summary>Applies the limits and publishes the statistics. Call it after sending during a burst.</summary>
     public void Trim(TimeSpan now)
@@ -176,7 +172,6 @@ internal sealed class SendQueue
     /// </summary>
     public void EndAll(PendingOutcome outcome)
     {
-        _gate.Peer.Credit?.Revoke();
         _waiting?.RefuseAll(_drops.WhyLost(outcome));
         if (Messages.EndAll(outcome).Count is > 0 and var count)
             _drops.EndedTogether(count, outcome);

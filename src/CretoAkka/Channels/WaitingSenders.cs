@@ -67,7 +67,7 @@ internal sealed class WaitingSenders(CircuitGate gate, NodeContext node, QueueLi
     {
         var of = admitted.Traits!.Class;
         if (grantsCredit && limits.RoomFor(of) is var (messages, bytes))
-            gate.Peer.Credit?.Grant(of, messages, Math.Min(bytes, MaxCreditBytes));
+            gate.Peer.Credit?.Grant(of, messages, Math.Min(bytes, MaxCreditBytes), gate.Circuit.Generation);
         admitted.Request!.Complete((reply as Rejected)?.Reason);
     }
 

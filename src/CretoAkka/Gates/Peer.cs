@@ -128,6 +128,13 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
         return !(now - Liveness.HeardAt <= limit || now - Liveness.LastAckAt <= limit);
     }
 
+    /// <summary>Tells the circuit's actor a message that will take room in the queue without asking for it.</summary>
+    public void Send(object command)
+    {
+        Credit?.Revoke();
+        Actor.Tell(command, ActorRefs.NoSender);
+    }
+
     /// <summary>Returns <see cref="Credit"/>, and creates it if there is none.</summary>
     public SendCredit EnsureCredit() => LazyInitializer.EnsureInitialized(ref _credit, static () => new());
 }

@@ -10,13 +10,15 @@ namespace CretoAkka.Gates;
 /// <remarks>
 /// When a sender asks the actor for room, the message class loses its credit and gets none until the request ends. So
 /// no message can use credit to overtake the waiting sender. Also, messages sent on the old credit are ahead of the
-/// request in the actor's mailbox, so the actor has handled them all before it grants new credit.
+/// request in the actor's mailbox, so the actor has handled them all before it grants new credit. Credit holds
+/// only for the generation of the circuit in which it was granted.
 /// </remarks>
 internal sealed class SendCredit
 {
     private readonly Lock _lock = new();
     private readonly (int Messages, long Bytes, int Requests)[] _classes = new (int, long, int)[MessageStats.Classes];
     private volatile bool _isGranted;
+    private long _generation;
 
     /// <summary>
     /// Whether any credit may be left. If false, <see cref="TryTell"/> would fail and need not be called.
@@ -24,12 +26,12 @@ internal sealed class SendCredit
     public bool IsGranted => _isGranted;
 
     /// <summary>Sends a message to the circuit's actor if enough credit is left. Returns false otherwise.</summary>
-    public bool TryTell(IActorRef circuit, object message, MessageClass of, long bytes)
+    public bool TryTell(IActorRef circuit, object message, MessageClass of, long bytes, long generation)
     {
         lock (_lock)
         {
             ref var left = ref _classes[of.Index];
-            if (left.Messages == 0 || left.Bytes < bytes)
+            if (left.Messages == 0 || left.Bytes < bytes || generation != _generation)
                 return false;
             (left.Messages, left.Bytes) = (left.Messages - 1, left.Bytes - bytes);
             circuit.Tell(message, ActorRefs.NoSender);
@@ -56,18 +58,21 @@ internal sealed class SendCredit
     /// <summary>
     /// Grants credit to a message class. Does nothing if the class has a pending request or unused credit.
     /// </summary>
-    public void Grant(MessageClass of, int messages, long bytes)
+    public void Grant(MessageClass of, int messages, long bytes, long generation)
     {
         lock (_lock)
         {
+            if (generation != _generation)
+                Revoke();
+            _generation = generation;
             if (_classes[of.Index] is { Requests: 0, Messages: 0 } && messages > 0)
                 (_classes[of.Index], _isGranted) = ((messages, bytes, 0), true);
         }
     }
 
     /// <summary>
-    /// Withdraws all credit. Called when the granted room may no longer be free, for example because a message was
-    /// queued without credit.
+    /// Withdraws all credit, because a message without credit takes some of the room. <see cref="Peer.Send"/> calls
+    /// this method at once, and the queue calls it again, because the actor may have granted credit in between.
     /// </summary>
     public void Revoke()
     {

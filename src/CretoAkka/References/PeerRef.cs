@@ -78,8 +78,7 @@ internal sealed class PeerRef : AskAwareRef
         }
         var peer = _gate.Peer.Successor ?? _gate.Peer;
         var send = new Send(peer.Id, message) { Route = Route.Of(sender, _token, IsAsk) };
-        peer.Credit?.Revoke();
-        peer.Actor.Tell(isAsked ? AsAsk(send, sender) : send, ActorRefs.NoSender);
+        peer.Send(isAsked ? AsAsk(send, sender) : send);
     }
 
     // Akka's routers ask too, and cannot handle a refusal: scatter-gather prefers it to a healthy peer's answer, and
