@@ -26,20 +26,6 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
     /// <summary>Whether a peer was added on first use.</summary>
     public bool Contains(PeerId peer) => _nodes.ContainsKey(peer);
 
-    /// <summary>Returns the clients whose sessions come from one process.</summary>
-    public IEnumerable<Peer> ClientsOf(long incarnation) =>
-        _entries.Select(entry => entry.Gate.Peer).Where(peer => incarnation != 0 && peer.Incarnation == incarnation);
-
-    /// <summary>Ends the hand-over of clients to a peer, because that peer was removed or has moved.</summary>
-    public void EndSuccession(Peer successor)
-    {
-        foreach (var entry in _entries)
-        {
-            if (entry.Gate.Peer.Successor == successor)
-                entry.Gate.Peer.Successor = null;
-        }
-    }
-
     /// <summary>Adds a peer.</summary>
     public void Add(CircuitGate gate) => _nodes[gate.Peer.Id] = _entries.AddLast(new Entry(gate));
 
@@ -79,9 +65,8 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
     }
 
     /// <summary>
-    /// Returns the peers to forget: those that are gone and were not used for <c>retain-record</c>, and the clients
-    /// that have a successor and nothing left to send. Moves the peers that are gone to where
-    /// <see cref="FindReplaceable"/> looks first. Call this method periodically.
+    /// Returns the peers to forget: those that are gone, have no successor, and were not used for <c>retain-record</c>.
+    /// Moves the peers that are gone to where <see cref="FindReplaceable"/> looks first. Call this method periodically.
     /// </summary>
     public IReadOnlyList<PeerId> Sweep(TimeSpan now)
     {
@@ -89,13 +74,12 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
         for (var next = _entries.First; next is { Value: var entry } node;)
         {
             next = node.Next;
-            var (gate, isGone) = (entry.Gate, IsGone(entry.Gate, now));
-            var isSucceeded = gate.Peer is { Successor: not null, HasHandedOver: true };
-            if (!(isGone || isSucceeded) || !MayLeave(gate))
+            var gate = entry.Gate;
+            if (!IsGone(gate, now) || !MayLeave(gate))
                 continue;
             _entries.Remove(node);
             _entries.AddFirst(node);
-            if ((isSucceeded || now - entry.UnusedSince(now) >= settings.Quorum.RetainRecord)
+            if (gate.Peer.Successor is null && now - entry.UnusedSince(now) >= settings.Quorum.RetainRecord
                 && !calls.Called().Contains(gate))
                 (unused ??= []).Add(gate.Peer.Id);
         }

@@ -61,6 +61,7 @@ internal sealed class PeerTable
     {
         (_settings, _clock, _budget, _export, _log) = (settings, clock, budget, export, log);
         _unnamed = new(settings, IsMember, calls);
+        Successions = new(Gates);
         _records = new PeerRecords(settings.Quorum.RetainRecord, settings.MaxPeers);
     }
 
@@ -69,6 +70,9 @@ internal sealed class PeerTable
 
     /// <summary>The peers at each address.</summary>
     public AddressBook Addresses { get; } = new();
+
+    /// <summary>The clients that the application has added under another name.</summary>
+    public Successions Successions { get; }
 
     /// <summary>The gates of all peers.</summary>
     public IEnumerable<CircuitGate> Gates => _gates.Select(pair => pair.Value);
@@ -182,7 +186,7 @@ internal sealed class PeerTable
             if (gate.Peer.Address == address)
                 return;
             gate.Peer.Address = address;
-            _unnamed.EndSuccession(gate.Peer);
+            Successions.End(gate.Peer);
             Addresses.Put(gate.Peer.Id, address);
             _context.Sensor.Tell(new RemoteSensor.Moved(gate.Peer.Id));
             gate.Peer.Actor.Tell(new ChannelProtocol.AddressChanged(address));
@@ -220,8 +224,7 @@ internal sealed class PeerTable
                 return false;
             _count--;
             _unnamed.Remove(peer);
-            if (gate.Peer.Address is not null)
-                _unnamed.EndSuccession(gate.Peer);
+            Successions.End(gate.Peer);
             _ownSettings.Remove(peer);
             _handovers.Remove(peer);
             _byActor.Remove(gate.Peer.Actor);
@@ -252,30 +255,11 @@ internal sealed class PeerTable
         }
     }
 
-    /// <summary>
-    /// Handles the process that has answered at a peer's address. If that process is here as a client too, under
-    /// another name, the client hands over to the peer. Two circuits would keep ending each other's session there, and
-    /// their unacknowledged messages would arrive twice.
-    /// </summary>
-    /// <returns>False while such a client still has replies on their way.</returns>
+    /// <summary>See <see cref="Successions.TryTakeOver"/>. A peer that was removed takes over nothing.</summary>
     public bool TryTakeOver(Peer peer, long incarnation)
     {
         lock (_changing)
-        {
-            if (peer.Address is null)
-                return true;
-            var clients = _unnamed.ClientsOf(incarnation).ToList();
-            foreach (var client in clients)
-            {
-                if (client.Successor is null)
-                    (client.HasHandedOver, client.Successor) = (false, peer);
-                if (!client.HasHandedOver)
-                    client.Actor.Tell(ChannelProtocol.SuccessorWaits.Instance, ActorRefs.NoSender);
-            }
-            if (clients.Exists(client => client.HasHandedOver))
-                ForgetUnused();
-            return clients.TrueForAll(client => client.HasHandedOver);
-        }
+            return peer.Address is null || Find(peer.Id)?.Peer != peer || Successions.TryTakeOver(peer, incarnation);
     }
 
     /// <summary>

@@ -60,7 +60,7 @@ public sealed class ClientTests : RemoteNetworkTest
         _target.ExpectMsg("join", Wait);
 
         _server.Circuits.AddPeer("member-7", client.AddressOf("target"));
-        AwaitCondition(() => _server.Circuits.FindPeer("client") is null, Wait);
+        AwaitHandOver();
         _target.LastSender.Tell("welcome");
 
         Assert.Equal("welcome", await answer);
@@ -159,7 +159,7 @@ public sealed class ClientTests : RemoteNetworkTest
         _server.Circuits.AddPeer("worker", client.AddressOf("target"));
         _server.Circuits.Send("worker", "job");
         Assert.Equal(["welcome", "job"], worker.ReceiveN(2, Wait));
-        AwaitCondition(() => _server.Circuits.FindPeer("client") is null, Wait);
+        AwaitHandOver();
         _server.Circuits.Send("worker", "last job");
 
         worker.ExpectMsg("last job", Wait);
@@ -205,7 +205,7 @@ public sealed class ClientTests : RemoteNetworkTest
 
         _server.Circuits.AddPeer("alias", client.AddressOf("target"));
 
-        AwaitCondition(() => _server.Circuits.FindPeer("client") is null, Wait);
+        AwaitHandOver();
         Assert.Equal("alias", await AskAsync(client, 3));
     }
 
@@ -291,6 +291,42 @@ public sealed class ClientTests : RemoteNetworkTest
         AwaitCondition(() => !_server.Circuits.GetMessages("client").IsEstablished, Wait);
     }
 
+    [Fact]
+    public void The_references_of_a_client_stay_alive_when_it_is_added_under_another_name()
+    {
+        var client = Client(isNamed: true);
+        var worker = CreateTestProbe(client.System);
+        var watcher = CreateTestProbe(_server.System);
+        client.Circuits.GetActor("server").Tell("register", worker);
+        _target.ExpectMsg("register", Wait);
+        var sender = watcher.Watch(_target.LastSender);
+
+        _server.Circuits.AddPeer("worker", client.AddressOf("target"));
+        AwaitCondition(() => _server.Circuits.GetMessages("worker").IsEstablished, Wait);
+        _server.System.ActorSelection(sender.Path).Tell("by path");
+        worker.ExpectMsg("by path", Wait);
+        _server.Circuits.RemovePeer("worker");
+        sender.Tell("after the removal");
+
+        worker.ExpectMsg("after the removal", Wait);
+        Assert.False(watcher.HasMessages);
+    }
+
+    [Fact]
+    public async Task A_client_that_was_added_without_an_address_hands_over_too()
+    {
+        _server.Circuits.AddPeer("client");
+        var client = Client(isNamed: true);
+        await AskAsync(client, 1);
+
+        _server.Circuits.AddPeer("worker", client.AddressOf("target"));
+
+        AwaitHandOver();
+        Assert.Equal("worker", await AskAsync(client, 2));
+    }
+
+    private void AwaitHandOver() => AwaitCondition(() => _server.Circuits.Find("client")!.Peer.HasHandedOver, Wait);
+
     // Adds the client as "worker" while the reply "welcome" waits in the mailbox of the client's suspended circuit.
     private (TestProbe Worker, IInternalActorRef Circuit) HandOverWithBlockedReply(RemoteNode client)
     {
@@ -302,7 +338,7 @@ public sealed class ClientTests : RemoteNetworkTest
         circuit.Suspend();
         _target.LastSender.Tell("welcome");
         _server.Circuits.AddPeer("worker", client.AddressOf("target"));
-        AwaitCondition(() => _server.Circuits.Find("client")?.Peer is null or { Successor: not null }, Wait);
+        AwaitCondition(() => _server.Circuits.Find("client")!.Peer.Successor is not null, Wait);
         return (worker, circuit);
     }
 
