@@ -274,6 +274,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
             HeldMessages = () => _held!.Stats.Queued,
             WhyNoAddress = peer => _peers!.WhyNoAddress(peer),
             AddressOf = name => PeerId.IsValid(name) ? _peers!.Find(name)?.Peer.Address : null,
+            ClientsOf = incarnation => _peers!.Successions.ClientsOf(incarnation),
             TryTakeOver = (peer, incarnation) => _peers!.TryTakeOver(peer, incarnation),
             TurnAt = peer => setup.Authenticator is null
                 ? TimeSpan.Zero

@@ -269,6 +269,7 @@ internal sealed class PeerChannel
     public void Remove()
     {
         Queue.EndAll(PendingOutcome.Removed);
+        Queue.ReplyTargets?.Clear();
         _inbound?.Retire();
         _inbound = null;
         Detach();
@@ -277,7 +278,7 @@ internal sealed class PeerChannel
     private InboundSession CreateInbound()
     {
         _targets = new((ExtendedActorSystem)_owner.Context.System);
-        var dispatcher = new TargetDispatcher(_gate, _node, _targets, () => Queue.ReplyTargets, _anomalies);
+        var dispatcher = new TargetDispatcher(_gate, _node, _targets, _anomalies);
         return new(_gate, _node, _policy, dispatcher, _anomalies);
     }
 

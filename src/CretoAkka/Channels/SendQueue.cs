@@ -176,7 +176,6 @@ internal sealed class SendQueue
         if (Messages.EndAll(outcome).Count is > 0 and var count)
             _drops.EndedTogether(count, outcome);
         Sender?.Abandon();
-        ReplyTargets?.Clear();
         _limits.Count();
         PublishStats();
     }
@@ -232,8 +231,14 @@ internal sealed class SendQueue
         null or { Origin: null, To: 0 } => message,
         _ when !Sender!.HasSession || (route.To == 0 && route.Origin!.Equals(localTarget)) =>
             new RoutedMessage(message, route, enveloped: null),
-        _ => (ReplyTargets ??= new(_gate.Peer, _node.NextNonce)).Wrap(message, route),
+        _ => (ReplyTargets ?? CreateReplyTargets()).Wrap(message, route),
     };
+
+    private SenderTable CreateReplyTargets()
+    {
+        _gate.Peer.ReplyTargets = ReplyTargets = new(_gate.Peer, _node.NextNonce);
+        return ReplyTargets;
+    }
 
     private EnqueueResult<Outgoing> Enqueue(Outgoing message, MessageTraits traits, Route? route)
     {

@@ -24,6 +24,7 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     private volatile PeerOrigin? _origin;
     private volatile Peer? _successor;
     private volatile bool _hasHandedOver;
+    private volatile IReplyTargets? _replyTargets;
     private long _incarnation;
     private IActorRef? _reference;
     private volatile HealthCheck? _healthCheck;
@@ -92,6 +93,9 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// </summary>
     public bool HasHandedOver { get => _hasHandedOver; set => _hasHandedOver = value; }
 
+    /// <summary>The local actors that the peer may reply to. Null until a message needs a reply route.</summary>
+    public IReplyTargets? ReplyTargets { get => _replyTargets; set => _replyTargets = value; }
+
     /// <summary>When the peer was last asked for an acknowledgement, and when it last sent one.</summary>
     public PeerLiveness Liveness { get; } = new();
 
@@ -137,6 +141,13 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
 
     /// <summary>Returns <see cref="Credit"/>, and creates it if there is none.</summary>
     public SendCredit EnsureCredit() => LazyInitializer.EnsureInitialized(ref _credit, static () => new());
+}
+
+/// <summary>Finds the local actors that a peer replies to. Thread-safe.</summary>
+internal interface IReplyTargets
+{
+    /// <summary>Returns the recipient of a reply. Null if the recipient has ended or the token is unknown.</summary>
+    IActorRef? ResolveRecipient(ulong token);
 }
 
 /// <summary>What a node has said about itself in a hello. Nothing of it is proven.</summary>

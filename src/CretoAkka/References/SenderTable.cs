@@ -7,7 +7,7 @@ namespace CretoAkka.References;
 
 /// <summary>
 /// Maps random tokens to the local actors that have sent messages to one peer. The peer's replies can reach these
-/// actors and no others. Used only by the actor of the peer's circuit.
+/// actors and no others. Only the actor of the peer's circuit may call it, except for <see cref="ResolveRecipient"/>.
 /// </summary>
 /// <remarks>
 /// <para>A reply finds its sender in four steps:</para>
@@ -23,7 +23,7 @@ namespace CretoAkka.References;
 /// arrives. When there are too many unwatched senders, the least recently used sender is removed.
 /// </para>
 /// </remarks>
-internal sealed class SenderTable
+internal sealed class SenderTable : IReplyTargets
 {
     /// <summary>
     /// The maximum number of unwatched senders. They live on other nodes, so without a limit those nodes could make the
@@ -31,6 +31,7 @@ internal sealed class SenderTable
     /// </summary>
     public const int MaxUnwatched = 16_384;
 
+    private readonly Lock _lock = new();
     private readonly Dictionary<IActorRef, Entry> _byActor = [];
     private readonly Dictionary<ulong, Entry> _byToken = [];
     private readonly LinkedList<Entry> _unwatched = [];
@@ -56,30 +57,38 @@ internal sealed class SenderTable
     /// <summary>Wraps a message in an envelope for its route, and assigns a token to its sender if necessary.</summary>
     public RoutedMessage Wrap(Outgoing message, Route route)
     {
-        var entry = route.Origin is { } origin ? Add(origin, Route.IsAsk(origin)) : null;
+        Entry? entry;
+        lock (_lock)
+            entry = route.Origin is { } origin ? Add(origin, Route.IsAsk(origin)) : null;
         var envelope = new RouteEnvelope(
             message.Serializer, entry?.Token ?? 0, entry?.PathHash ?? 0, route.To, entry?.IsAsk ?? false);
         return new(message, route, entry?.Write(envelope, message.Manifest) ?? envelope.Write(message.Manifest));
     }
 
-    /// <summary>Returns the recipient of a reply. Null if the recipient has ended or the token is unknown.</summary>
+    /// <inheritdoc/>
     public IActorRef? ResolveRecipient(ulong token)
     {
-        if (!_byToken.TryGetValue(token, out var entry))
-            return null;
-        if (entry is { IsAsk: true, Unwatched: not null })
-            Remove(entry.Actor);
-        return entry.Actor;
+        lock (_lock)
+        {
+            if (!_byToken.TryGetValue(token, out var entry))
+                return null;
+            if (entry is { IsAsk: true, Unwatched: not null })
+                Remove(entry.Actor);
+            return entry.Actor;
+        }
     }
 
     /// <summary>Removes a sender that has ended.</summary>
     public void Remove(IActorRef sender)
     {
-        if (!_byActor.Remove(sender, out var entry))
-            return;
-        _byToken.Remove(entry.Token);
-        if (entry.Unwatched is { } node)
-            _unwatched.Remove(node);
+        lock (_lock)
+        {
+            if (!_byActor.Remove(sender, out var entry))
+                return;
+            _byToken.Remove(entry.Token);
+            if (entry.Unwatched is { } node)
+                _unwatched.Remove(node);
+        }
     }
 
     /// <summary>
@@ -87,11 +96,14 @@ internal sealed class SenderTable
     /// </summary>
     public void Clear()
     {
-        foreach (var entry in _byToken.Values.Where(entry => entry.Unwatched is null))
-            _watcher.Unwatch(entry.Actor);
-        _byActor.Clear();
-        _byToken.Clear();
-        _unwatched.Clear();
+        lock (_lock)
+        {
+            foreach (var entry in _byToken.Values.Where(entry => entry.Unwatched is null))
+                _watcher.Unwatch(entry.Actor);
+            _byActor.Clear();
+            _byToken.Clear();
+            _unwatched.Clear();
+        }
     }
 
     private Entry Add(IActorRef sender, bool isAsk)

@@ -45,6 +45,9 @@ internal sealed record NodeContext(
     /// <summary>Returns the address of the peer with a name, or null if it is unknown or has none.</summary>
     public required Func<string, string?> AddressOf { get; init; }
 
+    /// <summary>Returns the clients whose frames come from one process, given by its incarnation.</summary>
+    public required Func<long, IReadOnlyList<Peer>> ClientsOf { get; init; }
+
     /// <summary>
     /// Makes a peer the successor of the clients that are the same process, given by its incarnation. Returns false
     /// while they still have replies on their way.

@@ -12,7 +12,7 @@ namespace CretoAkka.Sessions;
 /// only by the actor of the peer's circuit.
 /// </summary>
 internal sealed class TargetDispatcher(
-    CircuitGate gate, NodeContext node, TargetFinder targets, Func<SenderTable?> senders, AnomalyLog anomalies)
+    CircuitGate gate, NodeContext node, TargetFinder targets, AnomalyLog anomalies)
 {
     // A sentinel that Read returns for a message that is already handled and must not be delivered.
     private static readonly object Done = new();
@@ -21,6 +21,7 @@ internal sealed class TargetDispatcher(
     private readonly InboundSenders _inbound =
         new(gate, node.Codec, isProven: node.Authentication.Authenticator is not null);
     private RefusingRef? _relayed;
+    private (long Incarnation, IReadOnlyList<Peer> Peers) _clients = (0, []);
 
     /// <inheritdoc cref="TargetFinder.Find"/>
     public IActorRef? Find(string path) => targets.Find(path);
@@ -105,11 +106,22 @@ internal sealed class TargetDispatcher(
     // A reply whose recipient is gone is dropped without a warning. That is normal after an Ask has timed out.
     private Dispatched Reply(object message, IActorRef sender, ulong token)
     {
-        if (senders()?.ResolveRecipient(token) is { } recipient)
+        if ((gate.Peer.ReplyTargets?.ResolveRecipient(token) ?? ResolveAtClients(token)) is { } recipient)
             recipient.Tell(AskFailures.Translate(message, recipient, gate.Peer.Id), sender);
         else
             node.MessageLog.Drop(message, DropReporter.RecipientEnded(gate.Peer.Id), gate.Peer.Actor);
         return Dispatched.Elsewhere;
+    }
+
+    // The peer's process may have got the token as a client, before the application added it under this name.
+    private IActorRef? ResolveAtClients(ulong token)
+    {
+        if (gate.Peer.Address is null)
+            return null;
+        if (_clients.Incarnation != gate.Peer.Incarnation)
+            _clients = (gate.Peer.Incarnation, node.ClientsOf(gate.Peer.Incarnation));
+        return _clients.Peers.Select(client => client.ReplyTargets?.ResolveRecipient(token))
+            .FirstOrDefault(recipient => recipient is not null);
     }
 }
 

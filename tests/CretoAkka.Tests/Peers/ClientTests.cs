@@ -325,6 +325,24 @@ public sealed class ClientTests : RemoteNetworkTest
         Assert.Equal("worker", await AskAsync(client, 2));
     }
 
+    [Fact]
+    public void An_actor_that_has_written_to_a_client_gets_its_answers_after_the_client_is_added()
+    {
+        var client = Client(isNamed: true);
+        var (worker, session) = (CreateTestProbe(client.System), CreateTestProbe(_server.System));
+        client.Circuits.GetActor("server").Tell("register", worker);
+        _target.ExpectMsg("register", Wait);
+        _target.LastSender.Tell("welcome", session);
+        worker.ExpectMsg("welcome", Wait);
+
+        _server.Circuits.AddPeer("worker", client.AddressOf("target"));
+        worker.LastSender.Tell("during");
+        AwaitHandOver();
+        worker.LastSender.Tell("after");
+
+        Assert.Equal(["during", "after"], session.ReceiveN(2, Wait));
+    }
+
     private void AwaitHandOver() => AwaitCondition(() => _server.Circuits.Find("client")!.Peer.HasHandedOver, Wait);
 
     // Adds the client as "worker" while the reply "welcome" waits in the mailbox of the client's suspended circuit.
