@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Links;
@@ -378,7 +379,7 @@ internal sealed class PeerChannel
     // The latencies of the peer's previous process say nothing about the new process.
     private void OnRestart() => _latency.Tell(new LatencyActor.Begin(_gate.Peer.Id));
 
-    // The flush is handled after the messages that are in the mailbox now, so those messages can share frames.
+    // The flush is handled when the application's turn in the mailbox ends, so the messages of that turn share frames.
     private void ScheduleFlush()
     {
         if (_isFlushScheduled)
@@ -387,8 +388,8 @@ internal sealed class PeerChannel
         _owner.Context.Self.Tell(FlushDue.Instance);
     }
 
-    // During a long burst, the flush message waits behind many sends in the mailbox, and the connection would be idle
-    // until then. So send as soon as the burst fills several frames.
+    // One turn can add megabytes, and overflow a small queue although the window has room. So send as soon as a burst
+    // fills several frames.
     private void SendLargeBurst()
     {
         var (messages, bytes) = Queue.Burst;
@@ -405,12 +406,12 @@ internal sealed class PeerChannel
         }
     }
 
-    private sealed class FlushDue : IChannelMessage
+    private sealed class FlushDue : IChannelMessage, IDeadLetterSuppression
     {
         public static readonly FlushDue Instance = new();
     }
 
-    private sealed class TimerDue : IChannelMessage
+    private sealed class TimerDue : IChannelMessage, IDeadLetterSuppression
     {
         public static readonly TimerDue Instance = new();
     }

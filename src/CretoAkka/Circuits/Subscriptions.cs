@@ -17,13 +17,14 @@ namespace CretoAkka.Circuits;
 /// </remarks>
 internal readonly struct Subscriptions(CircuitGate gate, PayloadCodec codec, IActorContext context)
 {
-    /// <summary>
-    /// Handles Akka's four messages that subscribe to an FSM or unsubscribe from it. Returns false for any other
-    /// message.
-    /// </summary>
+    /// <summary>Returns whether a message is one of Akka's four that subscribe to an FSM or unsubscribe.</summary>
+    public static bool Concern(object message) =>
+        message is SubscribeTransitionCallBack or UnsubscribeTransitionCallBack or Listen or Deafen;
+
+    /// <summary>Subscribes or unsubscribes an actor. Returns false for any other message.</summary>
     public bool TryHandle(object message, CircuitState state)
     {
-        if (message is not (SubscribeTransitionCallBack or UnsubscribeTransitionCallBack or Listen or Deafen))
+        if (!Concern(message))
             return false;
         if (((message as UnsubscribeTransitionCallBack)?.ActorRef ?? (message as Deafen)?.Listener) is { } former)
             Remove(former);

@@ -217,8 +217,9 @@ public sealed class CircuitFsmSpec : CircuitTestKit
         Settle();
 
         Watch(stopped);
-        stopped.Tell(PoisonPill.Instance);
-        Circuits.ForceOpen(Node2); // Its notice is behind the pill.
+        ((IInternalActorRef)Circuits.Find(Node2)!.Peer.Actor).Suspend();
+        Circuits.ForceOpen(Node2); // Its notice is lost with the mailbox.
+        Sys.Stop(stopped);
         ExpectTerminated(stopped);
         AwaitAssert(() => Assert.False(Circuits.Find(Node2)!.Peer.Actor.Equals(stopped)), TimeSpan.FromSeconds(10));
 

@@ -1,0 +1,124 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Dispatch;
+using Akka.Dispatch.MessageQueues;
+using CretoAkka.AkkaInternals;
+using CretoAkka.Channels;
+using CretoAkka.Gates;
+using CretoAkka.Sessions;
+using static CretoAkka.Circuits.CircuitProtocol;
+using static CretoAkka.Sessions.ChannelProtocol;
+
+namespace CretoAkka.Circuits;
+
+/// <summary>
+/// The mailbox of a <see cref="CircuitActor"/>. It has two queues, so that a burst in one direction does not delay the
+/// other. The link's queue holds frames, acknowledgements, timers, confirmations, and changes of the circuit or its
+/// connection. The application's queue holds everything else, in order. Any thread may enqueue.
+/// </summary>
+/// <remarks>
+/// The queues take turns. A turn lasts one message or one millisecond, whichever is longer. The application's queue
+/// gets no turn while a change is waiting: a message that was sent after <c>UpdatePeer</c> or <c>ForceOpen</c> must be
+/// handled after that change too.
+/// </remarks>
+/// <param name="time">Measures the turns.</param>
+internal sealed class CircuitMailbox(TimeProvider time) : IMessageQueue
+{
+    /// <summary>The key of this mailbox in the configuration.</summary>
+    public const string Id = "akka.actor.mailbox.creto-circuit";
+
+    private const int TurnsPerSecond = 1000;
+
+    private readonly ConcurrentQueue<Envelope> _application = [];
+
+    // A locked queue is much smaller than a concurrent one, and most peers that only get calls hardly use it.
+    private readonly Queue<(Envelope Envelope, bool IsChange)> _link = [];
+    private volatile int _linkCount;
+    private volatile int _changes;
+
+    // Only the actor's thread uses these. A turn is measured only while both queues have messages.
+    private bool _isLinksTurn = true;
+    private long? _turnEnds;
+
+    public bool HasMessages => _linkCount > 0 || !_application.IsEmpty;
+
+    public int Count => _linkCount + _application.Count;
+
+    public void Enqueue(IActorRef receiver, Envelope envelope)
+    {
+        if (envelope.Message is Send || envelope.Sender is BarePayload || !IsOfLink(envelope.Message, out var isChange))
+        {
+            _application.Enqueue(envelope);
+            return;
+        }
+        lock (_link)
+        {
+            _link.Enqueue((envelope, isChange));
+            (_changes, _linkCount) = (_changes + (isChange ? 1 : 0), _link.Count);
+        }
+    }
+
+    public bool TryDequeue(out Envelope envelope)
+    {
+        // Read first, so that each change that was enqueued before the application's next message is seen below.
+        var hasApplication = !_application.IsEmpty;
+        var hasLink = _linkCount > 0;
+        if (hasApplication && hasLink && _changes == 0)
+            SwitchIfTurnIsOver();
+        else
+            (_isLinksTurn, _turnEnds) = (hasLink || !hasApplication, null);
+        if (!_isLinksTurn)
+            return _application.TryDequeue(out envelope);
+        envelope = default;
+        return hasLink && TryDequeueLink(out envelope);
+    }
+
+    public void CleanUp(IActorRef owner, IMessageQueue deadletters)
+    {
+        while (TryDequeueLink(out var envelope) || _application.TryDequeue(out envelope))
+            deadletters.Enqueue(owner, envelope);
+    }
+
+    private static bool IsOfLink(object wrapped, out bool isChange)
+    {
+        var message = TimerMessages.Unwrap(wrapped);
+        isChange = message is IGateNotice or ActorAttached or AddressChanged or ConnectionChanged
+            || Subscriptions.Concern(message); // A subscription must keep its place among the transitions.
+        return isChange || message switch
+        {
+            ShutdownFlush.Begin or SuccessorWaits => false, // These must stay behind earlier sends.
+            SessionProtocol.IInbound or SessionProtocol.IAnswer or IChannelMessage or Processed => true,
+            _ => TimerMessages.IsOfFsm(message),
+        };
+    }
+
+    private void SwitchIfTurnIsOver()
+    {
+        var now = time.GetTimestamp();
+        if (now < _turnEnds)
+            return;
+        _isLinksTurn ^= _turnEnds is not null;
+        _turnEnds = now + (time.TimestampFrequency / TurnsPerSecond);
+    }
+
+    private bool TryDequeueLink(out Envelope envelope)
+    {
+        lock (_link)
+        {
+            var isTaken = _link.TryDequeue(out var next);
+            (_changes, _linkCount) = (_changes - (next.IsChange ? 1 : 0), _link.Count);
+            envelope = next.Envelope;
+            return isTaken;
+        }
+    }
+
+    /// <summary>Creates the mailboxes. They share the processor, so they use real time even in a test.</summary>
+    [SuppressMessage("Performance", "CA1812", Justification = "Akka creates it from the configuration.")]
+    internal sealed class Factory(Settings settings, Config config) : MailboxType(settings, config)
+    {
+        public override IMessageQueue Create(IActorRef owner, ActorSystem system) =>
+            new CircuitMailbox(TimeProvider.System);
+    }
+}

@@ -1,0 +1,85 @@
+using Akka.Actor;
+using CretoAkka.Channels;
+using CretoAkka.Circuits;
+using CretoAkka.Gates;
+using CretoAkka.Sessions;
+using static CretoAkka.Circuits.CircuitProtocol;
+
+namespace CretoAkka.Tests.Circuits;
+
+[Trait("Decision", "D15")]
+public sealed class CircuitMailboxTests
+{
+    private readonly StepTime _time = new();
+    private readonly CircuitMailbox _mailbox;
+
+    public CircuitMailboxTests() => _mailbox = new(_time);
+
+    [Theory]
+    [InlineData(10_000, "LaLaLaLaLaLa")]
+    [InlineData(1000, "LaLaLaLaLaLa")]
+    [InlineData(400, "LLLaaaLLLaaa")]
+    [InlineData(0, "LLLLLLaaaaaa")]
+    public void The_queues_take_turns_of_one_message_or_one_millisecond(int microsecondsEach, string expected)
+    {
+        Enqueue([.. Enumerable.Range(0, 6).Select(i => new Send("b", i))]);
+        Enqueue([.. Enumerable.Range(0, 6).Select(i => new Processed("b", i))]);
+
+        var handled = Drain(microsecondsEach);
+
+        Assert.Equal(expected, string.Concat(handled.Select(message => message is Send ? 'a' : 'L')));
+        Assert.Equal(Enumerable.Range(0, 6).Cast<object>(), handled.OfType<Send>().Select(send => send.Payload));
+        Assert.Equal([0, 1, 2, 3, 4, 5], handled.OfType<Processed>().Select(processed => processed.Number));
+    }
+
+    [Fact]
+    public void Commands_removal_and_shutdown_stay_behind_earlier_sends()
+    {
+        object[] messages =
+        [
+            new Send("b", 1), new GetStats("b"), new Send("b", 2), ChannelProtocol.SuccessorWaits.Instance,
+            new ShutdownFlush.Begin(TimeSpan.FromSeconds(1)), CircuitActor.Leave.Instance,
+        ];
+        Enqueue(messages);
+
+        Assert.Equal(messages, Drain(10_000));
+    }
+
+    [Fact]
+    public void A_send_never_passes_an_earlier_change_of_the_circuit_or_its_address()
+    {
+        object[] messages =
+        [
+            new Processed("b", 1), new ChannelProtocol.AddressChanged("there"), new Processed("b", 2),
+            new TripsForgotten("b"), new Send("b", 1),
+        ];
+        Enqueue(messages);
+
+        Assert.Equal(5, _mailbox.Count);
+        Assert.Equal(messages, Drain(10_000));
+        Assert.False(_mailbox.HasMessages);
+    }
+
+    private void Enqueue(object[] messages)
+    {
+        foreach (var message in messages)
+            _mailbox.Enqueue(ActorRefs.Nobody, new(message, ActorRefs.Nobody));
+    }
+
+    private List<object> Drain(int microsecondsEach)
+    {
+        List<object> handled = [];
+        for (; _mailbox.TryDequeue(out var envelope); _time.Microseconds += microsecondsEach)
+            handled.Add(envelope.Message);
+        return handled;
+    }
+
+    private sealed class StepTime : TimeProvider
+    {
+        public long Microseconds { get; set; }
+
+        public override long TimestampFrequency => 1_000_000;
+
+        public override long GetTimestamp() => Microseconds;
+    }
+}
