@@ -33,19 +33,19 @@ public sealed class FallbackOptions
 
     /// <summary>
     /// How long <see cref="MaxQueueSize"/> is not enforced after session failures have opened a circuit, so that a
-    /// short pause loses no messages: 0 to 1 day, default 5 s. Key <c>grace-period</c>.
+    /// short pause loses no messages: 0 to 1 day, default 2 minutes. Key <c>grace-period</c>.
     /// </summary>
     public TimeSpan? GracePeriod { get; set; }
 
     /// <summary>
-    /// The maximum size of queued messages for each peer and message class, in bytes: default 64 MiB. Key
-    /// <c>max-queue-bytes</c>.
+    /// The maximum size of queued messages of one class for a peer that is cut off, in bytes: default 64 MiB. Any other
+    /// value applies to every peer. Key <c>max-queue-bytes</c>.
     /// </summary>
     public long? MaxQueueBytes { get; set; }
 
     /// <summary>
-    /// The maximum size of queued messages for all peers together, in bytes: default 64 MiB. Key
-    /// <c>max-total-bytes</c>.
+    /// The maximum size of queued messages for all peers together, in bytes: by default a quarter of the memory that
+    /// the process may use, and at least 64 MiB. Key <c>max-total-bytes</c>.
     /// </summary>
     public long? MaxTotalBytes { get; set; }
 

@@ -58,16 +58,103 @@ public sealed class QueueLimitTests : TwoNodes
     }
 
     [Fact]
-    public void Each_message_counts_its_overhead_and_an_overflow_is_logged_at_a_bounded_rate()
+    public void A_burst_beyond_the_default_of_a_queue_reaches_a_closed_peer_whole()
     {
-        Start("creto.circuit-breaker.fallback.max-queue-bytes = 128KiB");
+        Start(Total(200));
+        Network.Freeze("b");
+        SendMegabytes("b", 100);
+        Network.Freeze("b", false);
+        Drain();
+
+        Assert.Equal((100, 0), (B.Received.Messages.Count, Stats.Ledger.Overflowed));
+    }
+
+    [Fact]
+    public void The_default_total_is_a_quarter_of_the_memory() => Assert.Equal(
+        Math.Max(64 << 20, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4),
+        CretoConfiguration.Reference.ToSettings().Fallback.MaxTotalBytes);
+
+    [Fact]
+    public void The_default_of_a_queue_applies_as_soon_as_the_peer_is_cut_off()
+    {
+        Start(Total(200));
+        CutUntilOpen();
+        SendMegabytes("b", 100, Bulk);
+
+        Assert.Equal((67, 33), (Stats.Queued, Stats.Ledger.Overflowed));
+    }
+
+    [Fact]
+    public void A_chosen_size_of_a_queue_bounds_a_closed_peer_and_counts_no_overhead()
+    {
+        Start("creto.circuit-breaker.fallback.max-queue-bytes = 100kB");
+        Network.Freeze("b");
+        for (var i = 0; i < 10_000; i++)
+            A.Circuits.Send("b", new byte[20]);
+        Network.Settle();
+
+        Assert.Equal((CircuitState.Closed, 5000), (State, Stats.Queued));
+    }
+
+    [Fact]
+    public void The_total_counts_an_overhead_for_each_message()
+    {
+        Start("creto.circuit-breaker.fallback.max-total-bytes = 128KiB");
         Network.Freeze("b");
         for (var i = 0; i < 10_000; i++)
             A.Circuits.Send("b", Array.Empty<byte>());
         Network.Settle();
 
-        Assert.Equal((CircuitState.Closed, 1024), (State, Stats.Queued));
-        Assert.Contains("The queue of b was full", Assert.Single(A.Warnings), StringComparison.Ordinal);
+        Assert.Equal((CircuitState.Closed, 1025), (State, Stats.Queued));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_peer_that_is_cut_off_gives_way_to_closed_peers(bool isBroadcast)
+    {
+        Start(Total(20), nodes: "abcd");
+        CutUntilOpen();
+        SendMegabytes("b", 19, Bulk);
+        A.Circuits.ForceClose("c");
+        A.Circuits.ForceClose("d");
+        Network.Freeze("c");
+        Network.Freeze("d");
+        for (var i = 0; i < 18 && isBroadcast; i++)
+            A.Circuits.Broadcast(new byte[1_000_000]);
+        SendMegabytes("c", isBroadcast ? 0 : 18);
+        Pass(1.1);
+
+        Assert.All("cd", name => Assert.Equal(0, A.Circuits.GetMessages($"{name}").Ledger.Overflowed));
+        Assert.InRange(Stats.Bulk.Waiting, 1, 3);
+    }
+
+    [Fact]
+    public void Closed_peers_that_alone_exceed_the_total_keep_equal_shares()
+    {
+        Start(Total(20), nodes: "abc");
+        Network.Freeze("b");
+        Network.Freeze("c");
+        SendMegabytes("c", 8);
+        SendMegabytes("b", 30);
+
+        Assert.Equal(0, A.Circuits.GetMessages("c").Ledger.Overflowed);
+        Assert.InRange(Stats.Queued, 12, 13);
+    }
+
+    [Theory]
+    [InlineData("max-total-bytes")]
+    [InlineData("max-queue-bytes")]
+    public void What_SendAsync_has_accepted_displaces_no_other_message(string key)
+    {
+        Start($"creto.circuit-breaker.fallback.{key} = 10MB");
+        A.Circuits.ForceClose("b");
+        Network.Freeze("b");
+        for (var i = 0; i < 20; i++)
+            _ = A.Circuits.SendAsync("b", new byte[1_000_000]).AsTask();
+        SendMegabytes("b", 9);
+
+        Assert.Equal((18, 0), (Stats.Queued, Stats.Ledger.Overflowed));
     }
 
     [Fact]
@@ -84,16 +171,33 @@ public sealed class QueueLimitTests : TwoNodes
     }
 
     [Fact]
-    public void The_number_of_messages_is_limited_five_seconds_after_a_session_has_opened_the_circuit()
+    public void The_number_of_messages_is_limited_two_minutes_after_a_session_has_opened_the_circuit()
     {
         Start();
         CutUntilOpen();
         Send(0, 3000, Bulk);
-        Pass(4.9);
+        Pass(119.9);
         Assert.Equal(3000, Stats.Queued);
 
         Pass(0.2);
         Assert.Equal((1000, 2000), (Stats.Queued, Stats.Ledger.Overflowed));
+    }
+
+    [Theory]
+    [InlineData("", 2, 3000)]
+    [InlineData("", 6, 1000)]
+    [InlineData("creto.circuit-breaker.fallback.grace-period = 1m", 6, 3000)]
+    public void The_default_grace_ends_after_five_seconds_if_another_process_answers(string hocon, int away, int arriving)
+    {
+        Start(hocon);
+        CutUntilOpen();
+        Send(0, 3000, Bulk);
+        Pass(away);
+        Network.Start("b", null, hocon).Circuits.AddPeer("a", VirtualNode.AddressOf("a"));
+        Cut(false);
+        Drain();
+
+        Assert.Equal(Enumerable.Range(3000 - arriving, arriving), Numbers);
     }
 
     [Theory]
@@ -159,5 +263,14 @@ public sealed class QueueLimitTests : TwoNodes
         Drain();
 
         Assert.Equal(Enumerable.Range(0, 4000), Numbers);
+    }
+
+    private static string Total(int megabytes) => FormattableString.Invariant($"creto.circuit-breaker.fallback.max-total-bytes = {megabytes}MB");
+
+    private void SendMegabytes(string to, int count, MessageTraits? traits = null)
+    {
+        for (var i = 0; i < count; i++)
+            A.Circuits.Send(to, new byte[1_000_000], traits);
+        Network.Settle();
     }
 }

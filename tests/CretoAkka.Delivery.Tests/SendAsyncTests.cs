@@ -58,11 +58,11 @@ public sealed class SendAsyncTests : TwoNodes
         for (var i = 0; i < 50; i++)
             A.Circuits.Send("b", "other", new() { SupersedeKey = key is null ? null : key + i });
         Network.Settle();
-        Assert.Equal(10, Stats.Queued);
+        Assert.Equal((20, 40), (Stats.Queued, Stats.Ledger.Overflowed));
         A.Circuits.ReleaseQuarantine("b");
         Drain();
 
-        Assert.Equal(Enumerable.Range(0, 10).Cast<object>(), B.Received.Messages);
+        Assert.Equal(Enumerable.Range(0, 10).Cast<object>().Concat(Enumerable.Repeat("other", 10)), B.Received.Messages);
     }
 
     [Fact]

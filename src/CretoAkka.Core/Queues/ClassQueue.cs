@@ -24,6 +24,7 @@ internal sealed class ClassQueue<TItem>(
     private MailboxHold _hold;
     private PendingLedger _ledger;
     private long _bytes;
+    private long _reservedBytes;
     private bool _isBusy;
 
     public ClassStats Stats => new(Waiting, _bytes, _inFlight.Count, _isBusy, Ledger);
@@ -43,16 +44,17 @@ internal sealed class ClassQueue<TItem>(
 
     public long Bytes => _bytes;
 
-    /// <summary>
-    /// The size that counts toward the byte limits: the bytes of the waiting messages, plus a fixed overhead for each.
-    /// </summary>
+    /// <summary>The bytes of the waiting messages, plus a fixed overhead for each.</summary>
     public long Footprint => _bytes + ((long)Waiting * outbound.MessageOverhead);
 
-    /// <summary>Whether <see cref="QueuePolicy.MaxCount"/> applies.</summary>
-    public bool LimitsCount { get; set; } = true;
+    /// <summary>The part of <see cref="Footprint"/> that belongs to reserved messages.</summary>
+    public long ReservedFootprint => _reservedBytes + ((long)_reserved.Count * outbound.MessageOverhead);
+
+    /// <summary>The limits that apply now.</summary>
+    public QueueBounds Bounds { get; set; } = QueueBounds.BytesAndCount;
 
     /// <summary>
-    /// Called with true when a message starts waiting, and with false when the message stops waiting.
+    /// Called with true when an unreserved message starts waiting, and with false when it stops waiting.
     /// </summary>
     public Action<TItem, bool>? WaitingChanged { get; set; }
 
@@ -68,7 +70,18 @@ internal sealed class ClassQueue<TItem>(
     public Pending<TItem>? FirstReply(bool includesActors) =>
         Earlier(_replies?.FirstToAsk, includesActors ? _replies?.FirstToActor : null);
 
-    public bool Fits(int bytes) => bytes <= policy.MaxBytes;
+    /// <summary>Returns the waiting messages that may be dropped, in no particular order.</summary>
+    public IEnumerable<Pending<TItem>> Unreserved()
+    {
+        for (var message = _simple.First; message is not null; message = message.Next)
+            yield return message;
+        for (var link = _unkeyed.First; link is not null; link = link.Next)
+            yield return link.Value;
+        for (var link = _keyed.First; link is not null; link = link.Next)
+            yield return link.Value;
+    }
+
+    public bool Fits(int bytes) => bytes <= (outbound.MaxMessageBytes ?? policy.MaxBytes);
 
     /// <summary>Accepts a new message. If the queue is full, the oldest messages are dropped to make room.</summary>
     public void Accept(Pending<TItem> message, TimeSpan now, ref List<Ended<TItem>>? ended)
@@ -175,8 +188,7 @@ internal sealed class ClassQueue<TItem>(
     /// <param name="ended">Receives the dropped messages.</param>
     public void Shrink(Pending<TItem>? spared, TimeSpan now, ref List<Ended<TItem>>? ended)
     {
-        while (((LimitsCount && Waiting > policy.MaxCount) || (Footprint > policy.MaxBytes && Waiting > 1))
-            && FirstToDrop(spared) is { } oldest)
+        while (IsOverfull() && FirstToDrop(spared) is { } oldest)
             Drop(oldest, now, ref ended);
     }
 
@@ -215,6 +227,14 @@ internal sealed class ClassQueue<TItem>(
     public bool IsSuperseded(Pending<TItem> message) =>
         message.Lane?.IsSuperseded(message.Label.Instance) == true || _keys.IsSuperseded(message.Label);
 
+    // Reserved messages do not count, because their senders have waited for room and must not displace other messages.
+    private bool IsOverfull() => Waiting - _reserved.Count is > 1 and var count && Bounds switch
+    {
+        QueueBounds.None => false,
+        QueueBounds.BytesAndCount when count > policy.MaxCount => true,
+        _ => _bytes - _reservedBytes > policy.MaxBytes,
+    };
+
     private static Pending<TItem>? Oldest(SortedChain<Pending<TItem>> order, Pending<TItem>? spared) =>
         order.First is { } first && first.Value == spared ? first.Next?.Value : order.First?.Value;
 
@@ -237,7 +257,10 @@ internal sealed class ClassQueue<TItem>(
     private void Count(Pending<TItem> message, bool isWaiting)
     {
         _bytes += isWaiting ? message.Bytes : -message.Bytes;
-        WaitingChanged?.Invoke(message.Item, isWaiting);
+        if (!message.IsSimple && message.Label.IsReserved)
+            _reservedBytes += isWaiting ? message.Bytes : -message.Bytes;
+        else
+            WaitingChanged?.Invoke(message.Item, isWaiting);
         if (message.Reply == ReplyKind.None)
             return;
         if (isWaiting)

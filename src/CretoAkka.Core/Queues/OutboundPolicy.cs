@@ -41,8 +41,22 @@ public sealed record OutboundPolicy
     /// </summary>
     public double CalmBelow { get; init; } = 0.5;
 
-    /// <summary>The overhead of each waiting message in bytes, which counts toward the byte limits.</summary>
+    /// <summary>
+    /// The memory that the queue itself needs for each waiting message. It counts toward <see cref="BusyAbove"/>, but
+    /// not toward the limit at which messages are dropped.
+    /// </summary>
     internal int MessageOverhead { get; init; }
+
+    /// <summary>The size above which a message is refused. Null means the byte limit of its class.</summary>
+    internal long? MaxMessageBytes { get; init; }
+}
+
+/// <summary>Which limits of a <see cref="QueuePolicy"/> drop messages. The maximum age always applies.</summary>
+internal enum QueueBounds
+{
+    None,
+    Bytes,
+    BytesAndCount,
 }
 
 /// <summary>The limits for one class of messages in an <see cref="OutboundQueue{TItem}"/>.</summary>

@@ -117,6 +117,10 @@ public sealed class OutboundQueue<TItem>
     /// <summary>The size of the waiting messages, plus <see cref="OutboundPolicy.MessageOverhead"/> for each.</summary>
     internal long Footprint => _critical.Footprint + _normal.Footprint + _bulk.Footprint;
 
+    /// <inheritdoc cref="ClassQueue{TItem}.ReservedFootprint"/>
+    internal long ReservedFootprint =>
+        _critical.ReservedFootprint + _normal.ReservedFootprint + _bulk.ReservedFootprint;
+
     /// <inheritdoc cref="ClassQueue{TItem}.WaitingChanged"/>
     internal Action<TItem, bool>? WaitingChanged
     {
@@ -131,14 +135,18 @@ public sealed class OutboundQueue<TItem>
     /// <summary>Returns which messages of a class are held back for a full mailbox.</summary>
     internal ref readonly MailboxHold HoldOf(MessageClass of) => ref _classes[of.Index].Hold;
 
-    /// <summary>Turns the limit on the number of waiting messages on or off. The limit is on in a new queue.</summary>
-    internal void LimitCount(bool isOn, TimeSpan now)
+    /// <summary>Chooses the limits, and drops the messages beyond them. A new queue has all limits.</summary>
+    internal void Limit(QueueBounds bounds, TimeSpan now)
     {
-        if (_normal.LimitsCount == isOn)
+        if (_normal.Bounds == bounds)
             return;
-        _critical.LimitsCount = _normal.LimitsCount = _bulk.LimitsCount = isOn;
+        _critical.Bounds = _normal.Bounds = _bulk.Bounds = bounds;
         Shrink(now, null);
     }
+
+    /// <inheritdoc cref="ClassQueue{TItem}.Unreserved"/>
+    internal IEnumerable<TItem> Unreserved() =>
+        _classes.SelectMany(static queue => queue.Unreserved()).Select(static message => message.Item);
 
     /// <summary>Returns the first waiting message of a class, or null if the class has no waiting message.</summary>
     internal Pending<TItem>? HeadOf(MessageClass of) => _classes[of.Index].Head;

@@ -168,6 +168,8 @@ internal sealed class PeerChannel
                 break;
             case IAnswer answer:
                 _session?.OnAnswer(answer, now);
+                if (_session is { IsAnsweredByAnother: true })
+                    Queue.OnProcessGone();
                 break;
             case Processed processed:
                 _inbound?.Confirm(processed.Number, now);
@@ -232,12 +234,14 @@ internal sealed class PeerChannel
     /// Handles a new state of the circuit. Sending is left to a later flush, so that an exception from the transport
     /// cannot interrupt the transition.
     /// </summary>
-    public void Enter(CircuitState state)
+    public void Enter(CircuitState state, TransitionCause cause)
     {
         var now = _gate.Now;
         if (state == CircuitState.Closed)
             _pace?.Begin(Queue.Messages.Count, now);
         Queue.Enter(state, now);
+        if (cause == TransitionCause.ConnectionLost)
+            Queue.OnProcessGone();
         Sender?.Enter(state, now);
         ScheduleFlush();
     }
@@ -372,12 +376,16 @@ internal sealed class PeerChannel
         else
             Plain = new(_gate, _node.Codec, transport, Queue.Messages, _pace, () => _owner.State);
         if (_owner.State != CircuitState.Closed)
-            Enter(_owner.State);
+            Enter(_owner.State, _gate.Circuit.Cause);
         ScheduleFlush();
     }
 
     // The latencies of the peer's previous process say nothing about the new process.
-    private void OnRestart() => _latency.Tell(new LatencyActor.Begin(_gate.Peer.Id));
+    private void OnRestart()
+    {
+        _latency.Tell(new LatencyActor.Begin(_gate.Peer.Id));
+        Queue.OnProcessGone();
+    }
 
     // The flush is handled when the application's turn in the mailbox ends, so the messages of that turn share frames.
     private void ScheduleFlush()

@@ -1,8 +1,10 @@
 using CretoAkka.Configuration;
+using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
+using CretoAkka.Queues;
 using CretoAkka.Sessions;
 
 namespace CretoAkka.Channels;
@@ -12,52 +14,61 @@ namespace CretoAkka.Channels;
 /// actor of the peer's circuit.
 /// </summary>
 /// <remarks>
-/// The bytes and the age of queued messages are always limited. Their number is limited only after the circuit has
-/// opened, or if the peer is a local actor that has stopped. If the session's health checks opened the circuit, the
-/// limit on the number starts after a grace period, because those checks can mistake a healthy peer for a failed peer.
+/// The age of a message and the total are always limited. The bytes of this queue are limited too while the peer is cut
+/// off, and the number of messages after a grace period. Only the session's own checks give that grace, because they
+/// can mistake a healthy peer for a failed one. A local actor that has stopped counts as cut off, without grace.
 /// </remarks>
-internal sealed class QueueLimits(CircuitGate gate, NodeContext node, OutboundQueue<Outgoing> queue)
+internal sealed class QueueLimits(
+    CircuitGate gate, NodeContext node, OutboundQueue<Outgoing> queue, QueueAccount account)
 {
     private const long Overhead = FallbackSettings.MessageOverhead;
 
-    private TimeSpan? _openedAt;
-    private long _counted;
+    // Nothing tells a peer that is cut off that other queues need its memory, so it looks at the total this often.
+    private static readonly TimeSpan TotalInterval = TimeSpan.FromSeconds(1);
 
-    private TimeSpan? CutOffAt => gate.Circuit.OpenedBy == OutcomeSource.Session
-        ? _openedAt + node.Settings.Fallback.GracePeriod
+    private TimeSpan? _openedAt;
+    private bool _isProcessGone;
+
+    private FallbackSettings Settings => node.Settings.Fallback;
+
+    private TimeSpan? GraceEnds => gate.Circuit.OpenedBy == OutcomeSource.Session
+        ? _openedAt + Settings.GraceFor(_isProcessGone)
         : _openedAt;
 
-    /// <summary>Returns when the grace period ends, or null if no grace period is running.</summary>
-    public TimeSpan? NextDue(TimeSpan now) => CutOffAt is { } at && at > now ? at : null;
+    /// <summary>Returns when <see cref="Apply"/> must be called next, or null if nothing is scheduled.</summary>
+    public TimeSpan? NextDue(TimeSpan now) => Times.Earliest(
+        GraceEnds > now ? GraceEnds : null,
+        account is { IsCutOff: true, HasDroppable: true } ? now + TotalInterval : null);
 
-    public void Enter(CircuitState state, TimeSpan now) =>
+    public void Enter(CircuitState state, TimeSpan now)
+    {
         _openedAt = state == CircuitState.Closed ? null : _openedAt ?? now;
+        _isProcessGone &= _openedAt is not null;
+    }
 
-    /// <summary>
-    /// Turns the limit on the number of queued messages on or off. The limit is on if the circuit has opened and any
-    /// grace period has passed, or if <paramref name="isCutOffAnyway"/> is set.
-    /// </summary>
-    public void LimitCount(bool isCutOffAnyway, TimeSpan now) =>
-        queue.LimitCount(isCutOffAnyway || (CutOffAt <= now && !gate.Circuit.AdmitsFreely), now);
+    /// <summary>Records that the process for which the messages were queued has gone, if the peer is cut off.</summary>
+    public void OnProcessGone() => _isProcessGone = _openedAt is not null;
+
+    /// <summary>Gives the queue the limits of the peer's present state.</summary>
+    public void Choose(bool isStoppedActor, TimeSpan now)
+    {
+        var isCutOff = isStoppedActor || (_openedAt is not null && !gate.Circuit.AdmitsFreely);
+        if (account.IsCutOff != isCutOff)
+            account.Switch(queue.Unreserved());
+        queue.Limit(Settings.BoundsOf(isCutOff, isStoppedActor || GraceEnds <= now), now);
+    }
 
     /// <summary>Drops messages until the queue is within all limits.</summary>
-    public void Apply(bool isCutOffAnyway, TimeSpan now)
+    public void Apply(bool isStoppedActor, TimeSpan now)
     {
-        LimitCount(isCutOffAnyway, now);
+        Choose(isStoppedActor, now);
         Count();
-        // One message's overhead is subtracted, so that a single message of the maximum size still fits.
-        while (node.Queues.IsExceededBy(_counted - Overhead) && queue.DropOldest(now) is not null)
+        while (account.IsExceeded && queue.DropOldest(now) is not null)
             Count();
     }
 
     /// <summary>Updates this queue's contribution to the total bytes of all queues.</summary>
-    public void Count()
-    {
-        if (_counted == queue.Footprint)
-            return;
-        node.Queues.Change(_counted, queue.Footprint);
-        _counted = queue.Footprint;
-    }
+    public void Count() => account.Update(queue.Footprint, queue.ReservedFootprint);
 
     /// <summary>Returns how many messages and bytes <c>SendAsync</c> may still add to a message class.</summary>
     /// <remarks>
@@ -67,10 +78,10 @@ internal sealed class QueueLimits(CircuitGate gate, NodeContext node, OutboundQu
     public (int Messages, long Bytes) RoomFor(MessageClass of)
     {
         Count();
-        var (limits, stats, takenAlong) = (node.Settings.Fallback, queue.Stats(of), queue.HoldOf(of).TakenAlong);
+        var (limits, stats, takenAlong) = (Settings, queue.Stats(of), queue.HoldOf(of).TakenAlong);
         var messages = stats.Waiting + takenAlong.Messages;
         var bytes = limits.QueueBytes - stats.WaitingBytes - takenAlong.Bytes - (messages * Overhead);
-        return (limits.MaxQueueSize - messages, Math.Min(bytes, node.Queues.RoomFor(_counted)));
+        return (limits.MaxQueueSize - messages, Math.Min(bytes, node.Queues.RoomFor(queue.Footprint)));
     }
 
     /// <summary>

@@ -5,6 +5,7 @@ using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
+using CretoAkka.Queues;
 using CretoAkka.References;
 using CretoAkka.Sessions;
 using CretoAkka.Transports;
@@ -38,8 +39,9 @@ internal sealed class SendQueue
         CircuitGate gate, NodeContext node, Func<IChannelSender?> sender, DropReporter drops, AnomalyLog anomalies)
     {
         (_gate, _node, _sender, _drops) = (gate, node, sender, drops);
-        Messages = new(node.Settings.Fallback.Bounds, OnEnded) { WaitingChanged = node.Queues.Share };
-        _limits = new(gate, node, Messages);
+        var account = new QueueAccount(node.Queues);
+        Messages = new(node.Settings.Fallback.Bounds, OnEnded) { WaitingChanged = account.Share };
+        _limits = new(gate, node, Messages, account);
         _stats = new(gate.Peer, node, Messages, anomalies);
     }
 
@@ -138,6 +140,9 @@ internal sealed class SendQueue
     /// <summary>Handles a new state of the circuit.</summary>
     public void Enter(CircuitState state, TimeSpan now) => _limits.Enter(state, now);
 
+    /// <inheritdoc cref="QueueLimits.OnProcessGone"/>
+    public void OnProcessGone() => _limits.OnProcessGone();
+
     /// <summary>Applies the limits and publishes the statistics. Call it after sending during a burst.</summary>
     public void Trim(TimeSpan now)
     {
@@ -222,7 +227,7 @@ internal sealed class SendQueue
         { Transport: LocalTransport } => message.Traits!.Size,
         { PassesThrough: true } => 0,
         _ => Serialize(message, out _)?.Bytes + RouteEnvelope.SizeFor(message.Route)
-            is var bytes && bytes <= _node.Settings.Fallback.QueueBytes ? bytes : null,
+            is var bytes && bytes <= _node.Settings.Fallback.ClosedBytes ? bytes : null,
     };
 
     // If the sender is the local target actor, the message needs no envelope: the peer's replies go there by default.
@@ -250,7 +255,7 @@ internal sealed class SendQueue
             traits = traits.ForReplyTo(route!.To);
         if (!traits.IsReserved)
             _gate.Peer.Credit?.Revoke();
-        _limits.LimitCount(IsStoppedActor, now);
+        _limits.Choose(IsStoppedActor, now);
         var result = Messages.Enqueue(message, message.Bytes, traits.ToLabel(now) with { Reply = reply }, now);
         if (traits.Substitutable && result.Message is { } accepted)
             (_substitutable ??= new(_gate, _node, Messages)).Add(accepted, traits);

@@ -268,36 +268,40 @@ public sealed record SessionSettings
 /// </summary>
 public sealed record FallbackSettings
 {
-    /// <summary>
-    /// The default of <see cref="MaxQueueBytes"/>. A smaller <see cref="MaxTotalBytes"/> takes precedence over it.
-    /// </summary>
-    internal const long DefaultMaxQueueBytes = 64 * 1024 * 1024;
-
-    /// <summary>
-    /// The bytes added to the size of each queued message: roughly the size of the queue's own objects.
-    /// </summary>
+    /// <summary>The bytes that the queue's own objects take for each message, roughly.</summary>
     internal const int MessageOverhead = 128;
 
+    private const long DefaultBytes = 64 * 1024 * 1024;
+
+    // As long as Akka.Remote keeps the messages for a silent peer by default.
+    private static readonly TimeSpan DefaultGrace = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan GraceOfGoneProcess = TimeSpan.FromSeconds(5);
+    private static readonly long AutomaticTotal =
+        Math.Max(DefaultBytes, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4);
+
     /// <summary>
-    /// The maximum number of queued messages of one class for a peer that is cut off. Key <c>max-queue-size</c>.
+    /// The maximum number of queued messages of one class for a peer that has been cut off for
+    /// <see cref="GracePeriod"/>. Key <c>max-queue-size</c>.
     /// </summary>
     public required int MaxQueueSize { get; init; }
 
     /// <summary>
     /// How long a peer's queue may exceed <see cref="MaxQueueSize"/> after a failure of the session has opened the
-    /// peer's circuit. Key <c>grace-period</c>.
+    /// peer's circuit. The default of 2 minutes ends after 5 s if the peer's process has gone. Key <c>grace-period</c>.
     /// </summary>
-    public TimeSpan GracePeriod { get; init; } = TimeSpan.FromSeconds(5);
+    public TimeSpan GracePeriod { get; init; } = DefaultGrace;
 
     /// <summary>
-    /// The maximum size in bytes of queued messages for each peer and message class. Key <c>max-queue-bytes</c>.
+    /// The maximum size in bytes of the queued messages of one class for a peer that is cut off. A value other than the
+    /// default of 64 MiB applies to every peer. Key <c>max-queue-bytes</c>.
     /// </summary>
     public required long MaxQueueBytes { get; init; }
 
     /// <summary>
-    /// The maximum size in bytes of queued messages for all peers together. Key <c>max-total-bytes</c>.
+    /// The maximum size in bytes of queued messages for all peers together. By default, it is a quarter of the memory
+    /// that the process may use, and at least 64 MiB. Key <c>max-total-bytes</c>.
     /// </summary>
-    public required long MaxTotalBytes { get; init; }
+    public required long MaxTotalBytes { get => GivenTotalBytes ?? AutomaticTotal; init => GivenTotalBytes = value; }
 
     /// <summary>The maximum time that a message stays queued. Key <c>max-queue-time</c>.</summary>
     public required TimeSpan MaxQueueTime { get; init; }
@@ -311,8 +315,23 @@ public sealed record FallbackSettings
     /// </summary>
     public required int DrainRate { get; init; }
 
-    /// <summary>The effective byte limit for each message class in a peer's queue.</summary>
+    /// <summary>The value of <see cref="MaxTotalBytes"/> that the user has set. Null for <c>auto</c>.</summary>
+    internal long? GivenTotalBytes { get; init; }
+
+    /// <summary>Whether <see cref="MaxQueueBytes"/> also applies to a peer that is not cut off.</summary>
+    internal bool BoundsClosedPeers => MaxQueueBytes != DefaultBytes;
+
+    /// <summary>The byte limit of each class for a peer that is cut off, and for <c>SendAsync</c>.</summary>
     internal long QueueBytes => Math.Min(MaxQueueBytes, MaxTotalBytes);
+
+    /// <summary>The byte limit of each class for a peer that is not cut off.</summary>
+    internal long ClosedBytes => BoundsClosedPeers ? QueueBytes : MaxTotalBytes;
+
+    /// <summary>The size of the messages for all peers at which <c>SendAsync</c> waits.</summary>
+    internal long SendAsyncBytes => GivenTotalBytes ?? Math.Max(DefaultBytes, QueueBytes);
+
+    /// <summary>The limit of the large messages that are still arriving. Peers decide how much of it is used.</summary>
+    internal long ArrivingBytes => GivenTotalBytes ?? DefaultBytes;
 
     /// <summary>The limits of one peer's queue, the same for each message class.</summary>
     internal OutboundPolicy Bounds
@@ -320,9 +339,26 @@ public sealed record FallbackSettings
         get
         {
             var bounds = new QueuePolicy(MaxQueueSize, QueueBytes, MaxQueueTime, MaxRetries);
-            return new() { Critical = bounds, Normal = bounds, Bulk = bounds, MessageOverhead = MessageOverhead };
+            return new()
+            {
+                Critical = bounds,
+                Normal = bounds,
+                Bulk = bounds,
+                MessageOverhead = MessageOverhead,
+                MaxMessageBytes = ClosedBytes,
+            };
         }
     }
+
+    /// <summary>Returns which of the <see cref="Bounds"/> apply to a peer.</summary>
+    internal QueueBounds BoundsOf(bool isCutOff, bool isGraceOver) =>
+        isCutOff && isGraceOver ? QueueBounds.BytesAndCount
+        : isCutOff || BoundsClosedPeers ? QueueBounds.Bytes
+        : QueueBounds.None;
+
+    /// <summary>Returns the grace period. A restarted peer should get no flood of stale messages.</summary>
+    internal TimeSpan GraceFor(bool isProcessGone) =>
+        isProcessGone && GracePeriod == DefaultGrace ? GraceOfGoneProcess : GracePeriod;
 }
 
 /// <summary>

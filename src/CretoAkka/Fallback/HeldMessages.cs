@@ -4,6 +4,7 @@ using CretoAkka.Channels;
 using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
+using CretoAkka.Queues;
 using CretoAkka.Sessions;
 using static CretoAkka.Circuits.CircuitProtocol;
 
@@ -17,6 +18,7 @@ namespace CretoAkka.Fallback;
 internal sealed class HeldMessages
 {
     private readonly NodeContext _node;
+    private readonly QueueAccount _account;
 
     // Two queues, because not every peer that can answer a message can also relay one.
     private readonly OutboundQueue<HeldMessage> _forAnswers;
@@ -25,13 +27,13 @@ internal sealed class HeldMessages
     // tells the sender, so no separate MessageEnded is sent.
     private HeldMessage? _entering;
     private PendingOutcome? _enteringEnded;
-    private long _counted;
     private volatile MessageStats _stats = MessageStats.Nothing;
 
     /// <summary>Creates an empty queue.</summary>
     public HeldMessages(NodeContext node)
     {
-        _node = node;
+        (_node, _account) = (node, new(node.Queues));
+        _account.Switch([]);
         _forAnswers = new(node.Settings.Fallback.Bounds, Ended);
         _forRelays = new(node.Settings.Fallback.Bounds, Ended);
     }
@@ -159,19 +161,14 @@ internal sealed class HeldMessages
     private void PublishStats(TimeSpan now)
     {
         Count();
-        while (_node.Queues.IsExceededBy(_counted)
-            && (_forAnswers.DropOldest(now) ?? _forRelays.DropOldest(now)) is not null)
+        while (_account.IsExceeded && (_forAnswers.DropOldest(now) ?? _forRelays.DropOldest(now)) is not null)
             Count();
         var ledger = _forAnswers.Ledger + _forRelays.Ledger;
-        _stats = new(_forAnswers.Count + _forRelays.Count, _counted, 0, false, 0, ledger);
+        _stats = new(_forAnswers.Count + _forRelays.Count, _forAnswers.Bytes + _forRelays.Bytes, 0, false, 0, ledger);
     }
 
-    private void Count()
-    {
-        var bytes = _forAnswers.Bytes + _forRelays.Bytes;
-        _node.Queues.Change(_counted, bytes);
-        _counted = bytes;
-    }
+    private void Count() => _account.Update(
+        _forAnswers.Footprint + _forRelays.Footprint, _forAnswers.ReservedFootprint + _forRelays.ReservedFootprint);
 }
 
 /// <summary>A message that any peer may answer or relay while the circuit of its addressee is open.</summary>

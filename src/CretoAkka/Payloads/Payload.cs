@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Akka.Actor;
 
 namespace CretoAkka.Payloads;
@@ -31,9 +30,9 @@ internal record Outgoing(int Serializer, string Manifest, ReadOnlyMemory<byte> D
     public int Bytes { get; protected init; } = Data.Length + Manifest.Length;
 
     /// <summary>
-    /// The number of queues that share these bytes, as in a broadcast. Null if the bytes are not shared.
+    /// The queues that share these bytes, as in a broadcast. Null if the bytes are not shared.
     /// </summary>
-    public StrongBox<int>? Holders { get; init; }
+    public HolderCount? Holders { get; init; }
 
     /// <summary>
     /// Wraps a message without serializing it. Used for a message that need not wait in a queue, or that stays on this
@@ -50,3 +49,13 @@ internal interface INotAPayload : INoSerializationVerificationNeeded;
 /// nodes. With <c>serialize-messages = on</c>, Akka does not serialize it.
 /// </summary>
 internal interface ILocalMessage : IPossiblyHarmful, INoSerializationVerificationNeeded;
+
+/// <summary>Counts the queues that hold the bytes of one message. Change the fields only atomically.</summary>
+internal sealed class HolderCount
+{
+    /// <summary>All queues.</summary>
+    internal int All;
+
+    /// <summary>The queues of peers that are not cut off.</summary>
+    internal int Closed;
+}

@@ -1,59 +1,74 @@
-using CretoAkka.Payloads;
-
 namespace CretoAkka.Queues;
 
-/// <summary>Counts the queued bytes of all peers of a node. Thread-safe.</summary>
+/// <summary>
+/// Counts the queued bytes of all peers of a node, and decides which queues must drop messages. Each queue reports
+/// through a <see cref="QueueAccount"/>. Thread-safe.
+/// </summary>
 /// <remarks>
-/// When the total exceeds the limit, only the queues that hold more than an equal share must drop messages. So one
-/// peer's backlog never causes losses in a queue that is within its share. The total can temporarily reach twice the
-/// limit, because an oversized queue drops messages only when its own actor next checks the limit.
+/// <para>
+/// When the total is exceeded, the peers that are cut off give way: they share what the closed peers leave. Closed
+/// peers drop messages only if they alone exceed the total. In both groups, only a queue with more than an equal share
+/// drops any. Messages of <c>SendAsync</c> are never dropped, and do not count toward the total.
+/// </para>
+/// <para>
+/// The total can be exceeded for a moment, because a queue drops messages only when its own actor checks the limit.
+/// </para>
 /// </remarks>
-internal sealed class QueueBudget(long maxBytes)
+/// <param name="maxBytes">The limit of the messages that may be dropped.</param>
+/// <param name="waitAtBytes">The size of all messages at which <c>SendAsync</c> waits.</param>
+internal sealed class QueueBudget(long maxBytes, long waitAtBytes)
 {
-    private long _bytes;
-    private int _queues;
+    private readonly Lock _lock = new();
+    private QueueUsage _sum;
 
-    /// <summary>The number of queued bytes.</summary>
-    public long Bytes => Interlocked.Read(ref _bytes);
-
-    /// <summary>
-    /// Returns whether a queue of <paramref name="queue"/> bytes must drop messages: all queues together exceed the
-    /// limit, and this queue holds more than an equal share.
-    /// </summary>
-    public bool IsExceededBy(long queue) =>
-        Bytes > maxBytes && queue > maxBytes / Math.Max(1, Volatile.Read(ref _queues));
-
-    /// <summary>
-    /// Returns by how many bytes a queue that holds <paramref name="queue"/> bytes may grow before it must drop
-    /// messages.
-    /// </summary>
-    public long RoomFor(long queue) =>
-        Math.Max(
-            maxBytes - Bytes, (maxBytes / Math.Max(1, Volatile.Read(ref _queues) + (queue == 0 ? 1 : 0))) - queue);
-
-    /// <summary>
-    /// Corrects the total so that the bytes of a broadcast count once, however many queues hold the message.
-    /// </summary>
-    /// <param name="message">A message that enters or leaves one queue.</param>
-    /// <param name="isWaiting">True if the message enters the queue, false if it leaves.</param>
-    public void Share(Outgoing message, bool isWaiting)
+    /// <summary>The sum over all queues.</summary>
+    public QueueUsage Sum
     {
-        if (message.Holders is not { } holders)
-            return;
-        var others = isWaiting
-            ? Interlocked.Increment(ref holders.Value) - 1
-            : Interlocked.Decrement(ref holders.Value);
-        if (others > 0)
-            Interlocked.Add(ref _bytes, isWaiting ? -message.Bytes : message.Bytes);
+        get
+        {
+            lock (_lock)
+                return _sum;
+        }
     }
 
-    /// <summary>Updates the total after the size of one queue, in bytes, has changed.</summary>
-    public void Change(long before, long after)
+    /// <summary>Replaces the usage of one queue.</summary>
+    public void Change(in QueueUsage before, in QueueUsage after)
     {
-        Interlocked.Add(ref _bytes, after - before);
-        if (before == 0 && after > 0)
-            Interlocked.Increment(ref _queues);
-        else if (before > 0 && after == 0)
-            Interlocked.Decrement(ref _queues);
+        lock (_lock)
+        {
+            _sum = new(
+                _sum.Droppable + after.Droppable - before.Droppable,
+                _sum.Closed + after.Closed - before.Closed,
+                _sum.Reserved + after.Reserved - before.Reserved,
+                _sum.Queues + after.Queues - before.Queues,
+                _sum.ClosedQueues + after.ClosedQueues - before.ClosedQueues,
+                _sum.CutOffQueues + after.CutOffQueues - before.CutOffQueues);
+        }
+    }
+
+    /// <summary>Returns whether a queue with so many droppable bytes must drop a message.</summary>
+    public bool IsExceededBy(long queue, bool isCutOff) => queue > 0 && Sum is var sum && (isCutOff
+        ? sum.Droppable > maxBytes && queue > (maxBytes - sum.Closed) / Math.Max(1, sum.CutOffQueues)
+        : sum.Closed > maxBytes && queue > maxBytes / Math.Max(1, sum.ClosedQueues));
+
+    /// <summary>
+    /// Returns how many bytes <c>SendAsync</c> may add to a queue of so many bytes: what is left over all queues, or
+    /// what is left of an equal share.
+    /// </summary>
+    public long RoomFor(long queue)
+    {
+        var sum = Sum;
+        var share = waitAtBytes / Math.Max(1, sum.Queues + (queue == 0 ? 1 : 0));
+        return Math.Max(waitAtBytes - sum.Droppable - sum.Reserved, share - queue);
     }
 }
+
+/// <summary>What one queue, or all queues together, take of a <see cref="QueueBudget"/>.</summary>
+/// <param name="Droppable">The bytes of the messages that may be dropped. A broadcast counts once.</param>
+/// <param name="Closed">The same, for the peers that are not cut off.</param>
+/// <param name="Reserved">The bytes of the messages of <c>SendAsync</c>.</param>
+/// <param name="Queues">The number of queues with any message.</param>
+/// <param name="ClosedQueues">The number of queues with droppable messages whose peer is not cut off.</param>
+/// <param name="CutOffQueues">The number of queues with droppable messages whose peer is cut off.</param>
+internal readonly record struct QueueUsage(
+    long Droppable, long Closed, long Reserved, int Queues, int ClosedQueues, int CutOffQueues);

@@ -72,9 +72,9 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
     public string TooLarge(object payload, int bytes)
     {
         var limits = node.Settings.Fallback;
-        var key = limits.QueueBytes < limits.MaxQueueBytes ? "max-total-bytes" : "max-queue-bytes";
+        var key = limits.BoundsClosedPeers ? "max-queue-bytes" : "max-total-bytes";
         return Invariant($"A {NameOf(payload)} of {bytes} bytes is larger than the peer's queue, which has")
-            + Invariant($" {limits.QueueBytes}: raise creto.circuit-breaker.fallback.{key}.");
+            + Invariant($" {limits.ClosedBytes}: raise creto.circuit-breaker.fallback.{key}.");
     }
 
     /// <summary>Reports a refused message, and returns the receipt for its sender.</summary>

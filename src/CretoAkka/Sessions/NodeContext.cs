@@ -71,7 +71,7 @@ internal sealed record NodeContext(
 
     /// <summary>The memory budget for partly received large messages, shared by all peers.</summary>
     public ReassemblyBudget Reassemblies { get; } = new(
-        Math.Max(Settings.Fallback.MaxTotalBytes, (long)Codec.MaxMessageBytes + RouteEnvelope.Characters),
+        Math.Max(Settings.Fallback.ArrivingBytes, (long)Codec.MaxMessageBytes + RouteEnvelope.Characters),
         Settings.Default.Circuit.OpenTimeout);
 
     /// <summary>The receive state of each peer's sessions.</summary>

@@ -68,6 +68,9 @@ internal sealed class OutboundSession : IChannelSender
     /// <inheritdoc/>
     public SessionCounts Counts => new(IsEstablished, _link.Outstanding, _link.Trickled);
 
+    /// <inheritdoc cref="NameCheck.IsRefusing"/>
+    public bool IsAnsweredByAnother => _names.IsRefusing;
+
     /// <summary>The bytes that the peer has acknowledged in this session.</summary>
     public long AcknowledgedBytes => _link.AcknowledgedBytes;
 

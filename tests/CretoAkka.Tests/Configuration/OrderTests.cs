@@ -17,7 +17,7 @@ public sealed class OrderTests
         { "circuit-breaker.timeout = 900ms", "probe-interval" },
         { "session.window.max-bytes = 64KiB", "creto.session.window.bytes" },
         { "session.min-timeout = 31s", "max-timeout" },
-        { "circuit-breaker.fallback.max-queue-bytes = 65MiB", "max-total-bytes" },
+        { "circuit-breaker.fallback { max-queue-bytes = 65MiB, max-total-bytes = 64MiB }", "max-total-bytes" },
         { "session.keep-alive = 3s, quorum.members.a = 1", "creto.quorum.local-isolation-window (reference.conf:" },
         { "quorum { members.a = 1, local-isolation-window = 999ms }", "creto.session.keep-alive (reference.conf:" },
         { "node = b, quorum.members { a = 1, c = 1 }", "creto.node is b; expected the name of a member" },

@@ -30,8 +30,8 @@ internal static class CretoKeys
             d => d.Fallback.MaxQueueBytes, (d, v) => d.With(d.Fallback with { MaxQueueBytes = v }));
 
     public static readonly SettingKey<CretoDraft> MaxTotalBytes =
-        Key("circuit-breaker.fallback.max-total-bytes", QueueBytes,
-            d => d.Fallback.MaxTotalBytes, (d, v) => d.With(d.Fallback with { MaxTotalBytes = v }));
+        Key("circuit-breaker.fallback.max-total-bytes", new Optional<long>("auto", QueueBytes),
+            d => d.Fallback.GivenTotalBytes, (d, v) => d.With(d.Fallback with { GivenTotalBytes = v }));
 
     public static readonly SettingKey<CretoDraft> WindowBytes =
         Key("session.window.bytes", new ByteSize(1L << 10, 64L << 20),

@@ -167,7 +167,7 @@ internal sealed record SettingOrder(SettingKey Low, SettingKey High, Func<CretoD
         // The acknowledgement timeout lies between these two values.
         new(CretoKeys.SessionMinTimeout, PeerKeys.MaxTimeout, (_, peer) => peer.Settings.Session && peer.AdaptiveOn),
         new(CretoKeys.MaxQueueBytes, CretoKeys.MaxTotalBytes,
-            (all, _) => all.Fallback.MaxQueueBytes != FallbackSettings.DefaultMaxQueueBytes),
+            (all, _) => all.Fallback is { BoundsClosedPeers: true, GivenTotalBytes: not null }),
         new(CretoKeys.WindowBytes, CretoKeys.WindowMaxBytes, (all, _) => all.Session.WindowMaxBytes != 0),
         // An idle member is heard only once per keep-alive, so a shorter window would count it as silent.
         new(CretoKeys.KeepAlive, QuorumKeys.LocalIsolationWindow, (all, _) => !all.Quorum.Members.IsEmpty),

@@ -1,0 +1,72 @@
+using CretoAkka.Configuration;
+using CretoAkka.Payloads;
+
+namespace CretoAkka.Queues;
+
+/// <summary>One queue's part of the <see cref="QueueBudget"/>. Not thread-safe.</summary>
+internal sealed class QueueAccount(QueueBudget budget)
+{
+    private QueueUsage _reported;
+    private long _droppable;
+
+    // The bytes of a broadcast count once: the first queue that gets them adds them, and the last queue that gives them
+    // up subtracts them. These are the running corrections, for all queues and for those of closed peers.
+    private long _sharedWithAny;
+    private long _sharedWithClosed;
+
+    /// <summary>Whether the queue gives way to the queues of closed peers.</summary>
+    public bool IsCutOff { get; private set; }
+
+    /// <summary>Whether the queue has messages that may be dropped.</summary>
+    public bool HasDroppable => _droppable > 0;
+
+    /// <summary>Whether the queue must drop a message. Call <see cref="Update"/> first.</summary>
+    // The overhead of one message is left out, so that a single message of the maximum size fits.
+    public bool IsExceeded => budget.IsExceededBy(_droppable - FallbackSettings.MessageOverhead, IsCutOff);
+
+    /// <summary>Records that a droppable message has entered or left the queue.</summary>
+    public void Share(Outgoing message, bool isWaiting)
+    {
+        if (message.Holders is not { } holders)
+            return;
+        _sharedWithAny += Correction(ref holders.All, message, isWaiting);
+        if (!IsCutOff)
+            _sharedWithClosed += Correction(ref holders.Closed, message, isWaiting);
+    }
+
+    /// <summary>Changes <see cref="IsCutOff"/> to its opposite.</summary>
+    /// <param name="waiting">The droppable messages in the queue.</param>
+    public void Switch(IEnumerable<Outgoing> waiting)
+    {
+        IsCutOff = !IsCutOff;
+        foreach (var message in waiting)
+        {
+            if (message.Holders is { } holders)
+                _sharedWithClosed += Correction(ref holders.Closed, message, isWaiting: !IsCutOff);
+        }
+    }
+
+    /// <summary>Reports the size of the queue to the budget.</summary>
+    /// <param name="footprint">The bytes of all waiting messages, with their overhead.</param>
+    /// <param name="reserved">The part of them that belongs to <c>SendAsync</c>.</param>
+    public void Update(long footprint, long reserved)
+    {
+        _droppable = footprint - reserved;
+        var usage = new QueueUsage(
+            _droppable - _sharedWithAny,
+            (IsCutOff ? 0 : _droppable) - _sharedWithClosed,
+            reserved,
+            Queues: footprint > 0 ? 1 : 0,
+            ClosedQueues: HasDroppable && !IsCutOff ? 1 : 0,
+            CutOffQueues: HasDroppable && IsCutOff ? 1 : 0);
+        if (usage != _reported)
+            budget.Change(_reported, usage);
+        _reported = usage;
+    }
+
+    private static long Correction(ref int holders, Outgoing message, bool isWaiting)
+    {
+        var others = isWaiting ? Interlocked.Increment(ref holders) - 1 : Interlocked.Decrement(ref holders);
+        return others == 0 ? 0 : isWaiting ? message.Bytes : -message.Bytes;
+    }
+}
