@@ -151,8 +151,8 @@ internal sealed class HeldMessages
             _enteringEnded = outcome;
         else if (message.Receipt && held.Sender.AcceptsSeveralReplies())
             held.Sender.Tell(new MessageEnded(message.Peer, message.Payload, outcome), held.Reference);
-        if (outcome == PendingOutcome.Overflowed)
-            _node.MessageLog.Overflow(
+        if (outcome is PendingOutcome.Overflowed or PendingOutcome.Expired)
+            _node.MessageLog.GaveUp(
                 message.Peer, message.Payload, DropReporter.WhyNotForwarded(outcome), held.Gate.Peer.Actor);
         else if (outcome != PendingOutcome.Superseded)
             _node.MessageLog.Drop(message.Payload, DropReporter.WhyNotForwarded(outcome), held.Gate.Peer.Actor);

@@ -34,6 +34,7 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
     private readonly ILoggingAdapter _log = Logging.GetLogger(system, typeof(MessageLog));
+    private readonly DropTally _tally = new(clock.Provider, Logging.GetLogger(system, typeof(MessageLog)));
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Dictionary<(string What, string Why), LogThrottle>> _refused =
         new(StringComparer.Ordinal);
@@ -111,13 +112,15 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
         system.EventStream.Publish(new Dropped(message, reason.TrimEnd('.'), system.DeadLetters, circuit));
     }
 
-    /// <summary>Reports a message that was dropped because its queue was full.</summary>
-    public void Overflow(PeerId peer, object message, string reason, IActorRef circuit)
+    /// <summary>Reports a message that its queue gave up: it overflowed, expired, or was lost too often.</summary>
+    public void GaveUp(PeerId peer, object message, string reason, IActorRef circuit)
     {
-        if (ShouldLog(_refused, peer.Value, "", reason, out var more))
-            _log.Warning("{Count} messages for {Peer} were dropped: {Reason}", more + 1, peer, reason);
+        _tally.Add(peer, reason);
         Drop(message, reason, circuit);
     }
+
+    /// <summary>Logs the drops that are counted but not logged yet. Call this method when the node stops.</summary>
+    public void Flush() => _tally.Flush();
 
     /// <summary>Reports that messages stay in this node's queue, because the peer cannot accept them yet.</summary>
     public void Deferred(PeerId peer, string reason)

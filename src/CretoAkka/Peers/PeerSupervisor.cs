@@ -118,7 +118,11 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     /// Ends the messages that are still queued with the outcome ShutDown, so that the statistics count them. All
     /// circuit actors have stopped by now.
     /// </summary>
-    protected override void PostStop() => _peers.EndMessages();
+    protected override void PostStop()
+    {
+        _peers.EndMessages();
+        _node.MessageLog.Flush();
+    }
 
     private void Handle(ICommand command)
     {

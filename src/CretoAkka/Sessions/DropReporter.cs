@@ -12,7 +12,7 @@ namespace CretoAkka.Sessions;
 
 /// <summary>
 /// Explains why a message does not reach its recipient. The <see cref="MessageLog"/> publishes each explanation as
-/// Akka's <c>Dropped</c> event, and also logs refusals and overflows. An instance is used only by one circuit's actor.
+/// Akka's <c>Dropped</c> event, and also logs it. An instance is used only by one circuit's actor.
 /// </summary>
 /// <remarks>
 /// A message can fail in three places: this node refuses to queue it, it ends in a queue, or the receiving node cannot
@@ -92,11 +92,11 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
     /// </summary>
     public void Ended(Outgoing message, PendingOutcome outcome)
     {
-        var isLost = outcome is not (PendingOutcome.Delivered or PendingOutcome.Superseded or PendingOutcome.Forwarded);
-        if (outcome == PendingOutcome.Overflowed)
-            node.MessageLog.Overflow(Peer, message.Message, WhyLost(outcome), Circuit);
-        else if (isLost && !ReferenceEquals(message, _undelivered))
+        if (outcome is PendingOutcome.Removed or PendingOutcome.ShutDown) // EndedTogether logs these.
             node.MessageLog.Drop(message.Message, WhyLost(outcome), Circuit);
+        else if (outcome is PendingOutcome.Overflowed or PendingOutcome.Expired or PendingOutcome.Exhausted
+            && !ReferenceEquals(message, _undelivered))
+            node.MessageLog.GaveUp(Peer, message.Message, WhyLost(outcome), Circuit);
         _undelivered = null;
     }
 
