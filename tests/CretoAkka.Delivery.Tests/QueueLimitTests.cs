@@ -265,6 +265,16 @@ public sealed class QueueLimitTests : TwoNodes
         Assert.Equal(Enumerable.Range(0, 4000), Numbers);
     }
 
+    [Fact]
+    public void A_window_above_the_maximum_of_the_profile_wan_is_accepted_and_used()
+    {
+        Start(settings: CretoConfiguration.Reference.WithProfile("wan").WithValue("creto.session.window.bytes", "32MiB").ToSettings());
+        Network.Freeze("b");
+        SendMegabytes("b", 30);
+
+        Assert.Equal((0, 30), (Stats.Queued, Stats.Outstanding));
+    }
+
     private static string Total(int megabytes) => FormattableString.Invariant($"creto.circuit-breaker.fallback.max-total-bytes = {megabytes}MB");
 
     private void SendMegabytes(string to, int count, MessageTraits? traits = null)

@@ -178,6 +178,9 @@ public sealed record PeerSettings
 /// </summary>
 public sealed record SessionSettings
 {
+    /// <summary>The size up to which the default window grows.</summary>
+    internal const int UsualMaxWindow = 16 * 1024 * 1024;
+
     private const int DefaultMaxMessageSize = 16 * 1024 * 1024;
 
     private readonly TextList _messages = TextList.Empty;

@@ -1,3 +1,4 @@
+using CretoAkka.Configuration;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Gates;
 
@@ -6,8 +7,6 @@ namespace CretoAkka.Sessions;
 /// <summary>Translates the settings of a node and a peer into the policy of their session.</summary>
 internal static class SessionPolicies
 {
-    private const int DefaultMaxWindow = 16 * 1024 * 1024;
-
     /// <summary>Returns the policy for the peer's current settings.</summary>
     public static SessionPolicy Of(CircuitGate gate, NodeContext node)
     {
@@ -20,7 +19,7 @@ internal static class SessionPolicies
             WindowMessages = session.WindowMessages,
             WindowMessagesGrow = session.WindowMessages == SessionPolicy.Default.WindowMessages,
             WindowBytes = (int)session.WindowBytes,
-            WindowMaxBytes = isDefaultWindow ? DefaultMaxWindow : (int)session.WindowMaxBytes,
+            WindowMaxBytes = isDefaultWindow ? SessionSettings.UsualMaxWindow : (int)session.WindowMaxBytes,
             MinTimeout = session.MinTimeout,
             MaxTimeout = gate.Peer.Settings.AdaptiveTimeout?.MaxTimeout ?? gate.Peer.Settings.RequestTimeout,
             // Sends enough markers within one timeout for a silent peer to reach the threshold.

@@ -168,7 +168,9 @@ internal sealed record SettingOrder(SettingKey Low, SettingKey High, Func<CretoD
         new(CretoKeys.SessionMinTimeout, PeerKeys.MaxTimeout, (_, peer) => peer.Settings.Session && peer.AdaptiveOn),
         new(CretoKeys.MaxQueueBytes, CretoKeys.MaxTotalBytes,
             (all, _) => all.Fallback is { BoundsClosedPeers: true, GivenTotalBytes: not null }),
-        new(CretoKeys.WindowBytes, CretoKeys.WindowMaxBytes, (all, _) => all.Session.WindowMaxBytes != 0),
+        // A profile may state the usual maximum. A larger window of the user's then stays as it is.
+        new(CretoKeys.WindowBytes, CretoKeys.WindowMaxBytes,
+            (all, _) => all.Session.WindowMaxBytes is not (0 or SessionSettings.UsualMaxWindow)),
         // An idle member is heard only once per keep-alive, so a shorter window would count it as silent.
         new(CretoKeys.KeepAlive, QuorumKeys.LocalIsolationWindow, (all, _) => !all.Quorum.Members.IsEmpty),
     ];
