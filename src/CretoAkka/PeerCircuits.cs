@@ -270,8 +270,8 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
             new MessageLog(system, clock, Publish))
         {
             HighestVersion = setup.WireVersion,
-            RoomAtOtherPeers = () => _held!.Stats.Queued == 0 && _alternatives!.CanAnswer() ? _alternatives.Room : 0,
-            HeldMessages = () => _held!.Stats.Queued,
+            HasStandIn = () => _alternatives!.HasStandIn(),
+            HeldMessages = () => _held!.Stats,
             WhyNoAddress = peer => _peers!.WhyNoAddress(peer),
             AddressOf = name => PeerId.IsValid(name) ? _peers!.Find(name)?.Peer.Address : null,
             ClientsOf = incarnation => _peers!.Successions.ClientsOf(incarnation),

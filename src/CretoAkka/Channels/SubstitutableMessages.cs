@@ -9,8 +9,8 @@ namespace CretoAkka.Channels;
 
 /// <summary>
 /// Tracks the substitutable messages in one peer's queue: the messages that any other peer could answer instead. If the
-/// circuit opens, the unsent ones are redirected as fast as other peers have room. A message keeps its position in the
-/// queue until it is redirected. Used only by the circuit's actor.
+/// circuit opens, the unsent ones are redirected as soon as another peer is healthy. Until then they keep their
+/// positions in the queue. Used only by the circuit's actor.
 /// </summary>
 internal sealed class SubstitutableMessages(CircuitGate gate, NodeContext node, OutboundQueue<Outgoing> queue)
 {
@@ -32,7 +32,7 @@ internal sealed class SubstitutableMessages(CircuitGate gate, NodeContext node, 
     }
 
     /// <summary>
-    /// Removes as many messages from the queue as other peers have room for, with the outcome Forwarded. Each returned
+    /// Removes the messages from the queue with the outcome Forwarded, if another peer is healthy. Each returned
     /// message has its remaining time as its expiry.
     /// </summary>
     public IReadOnlyList<Send> RemoveDue(TimeSpan now)
@@ -40,8 +40,10 @@ internal sealed class SubstitutableMessages(CircuitGate gate, NodeContext node, 
         if (!(NextDue <= now))
             return [];
         _nextRemoval = now + Interval;
+        if (!node.HasStandIn())
+            return [];
         List<Send> taken = [];
-        for (var room = node.RoomAtOtherPeers(); taken.Count < room && _waiting.TryDequeue(out var next);)
+        while (_waiting.TryDequeue(out var next))
         {
             var (message, traits) = next;
             var left = traits.MaxWait(node.Settings.Fallback.MaxQueueTime) - (now - message.EnqueuedAt);

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using CretoAkka.Configuration;
 using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Sessions;
@@ -100,8 +101,17 @@ internal sealed class WaitingSenders(CircuitGate gate, NodeContext node, QueueLi
     // While the peer is cut off, a substitutable message goes to the fallback router instead of this peer's queue. So
     // the room that matters is the router's.
     private bool HasRoom(Waiter waiter) => waiter.Message.Traits!.Substitutable && !gate.Circuit.AdmitsFreely
-        ? node.HeldMessages() < node.Settings.Fallback.MaxQueueSize
+        ? HasRoomAtRouter(waiter.Bytes)
         : limits.HasRoomFor(waiter.Message.Traits.Class, waiter.Bytes);
+
+    private bool HasRoomAtRouter(int bytes)
+    {
+        var (held, settings) = (node.HeldMessages(), node.Settings.Fallback);
+        var footprint = held.QueuedBytes + ((long)held.Queued * FallbackSettings.MessageOverhead);
+        var room = Math.Min(settings.QueueBytes - footprint, node.Queues.RoomFor(footprint));
+        return held.Queued == 0
+            || (held.Queued < settings.MaxQueueSize && bytes + FallbackSettings.MessageOverhead <= room);
+    }
 
     // Cancelled requests would otherwise pile up behind a request that still waits.
     private void Purge()

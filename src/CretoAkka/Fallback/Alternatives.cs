@@ -34,8 +34,8 @@ internal sealed class Alternatives(
     /// <summary>Returns a ranking of the healthy peers that can relay a message and have room in their queue.</summary>
     public Ranking ForRelays() => new(gates, clock, gate => gate.Peer.HasSession && MayAnswer(gate));
 
-    /// <summary>Returns whether any healthy peer accepts messages and has room in its queue.</summary>
-    public bool CanAnswer() => gates.Any(MayAnswer);
+    /// <summary>Returns whether any healthy peer accepts messages, even if its queue has no room just now.</summary>
+    public bool HasStandIn() => gates.Any(IsStandIn);
 
     /// <summary>Returns the candidates that can replace a peer, healthiest first.</summary>
     public IReadOnlyList<PeerId> Among(IEnumerable<CircuitGate> candidates, PeerId failed) =>
@@ -44,7 +44,9 @@ internal sealed class Alternatives(
             .Select(gate => gate.Peer.Id),
     ];
 
-    private bool MayAnswer(CircuitGate gate) => gate.Peer.TakesMessages && IsHealthy(gate) && HasRoom(gate);
+    private bool IsStandIn(CircuitGate gate) => gate.Peer.TakesMessages && IsHealthy(gate);
+
+    private bool MayAnswer(CircuitGate gate) => IsStandIn(gate) && HasRoom(gate);
 
     private bool HasRoom(CircuitGate gate) =>
         gate.Peer.Counters.MessageStats is { Queued: var messages, QueuedBytes: var bytes }

@@ -18,11 +18,15 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
     // retries the held messages at this interval.
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
+    // Nor is it notified when a healthy peer's queue has room again.
+    private static readonly TimeSpan RoomInterval = TimeSpan.FromMilliseconds(20);
+
     private readonly Alternatives _peers;
     private readonly HeldMessages _held;
     private readonly NodeClock _clock;
     private readonly Ranking _forAnswers;
     private readonly Ranking _forRelays;
+    private bool _hasStandIn;
 
     /// <summary>Creates the actor.</summary>
     /// <param name="peers">Finds the peers that can answer or relay a message.</param>
@@ -59,11 +63,14 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
     private void Route(HeldMessage message)
     {
         var ranking = message.Relayed is null ? _forAnswers : _forRelays;
-        if (ranking.Best() is { } healthiest)
+        if (!message.IsBacklog && ranking.Best() is { } healthiest)
         {
             Dispatch(message, ranking, healthiest, isAnswered: false);
             return;
         }
+        var isFirst = _held.IsEmpty || (message.IsBacklog && !_hasStandIn);
+        if (isFirst)
+            ChooseLimits();
         // No peer can take the message now, so it is held. In two cases it goes back to the addressee's circuit
         // instead. First, it was to be relayed, but that circuit is closed (the addressee may be only suspected) and
         // can send it directly. Second, it cannot be held; the circuit then tells the sender why.
@@ -76,12 +83,13 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         message.Gate.Peer.Counters.Increment(FallbackKind.Queued);
         if (message.Message.Receipt)
             message.Sender.Tell(reply, message.Reference);
-        if (!Timers.IsTimerActive(Retry.Instance))
+        if (isFirst || !Timers.IsTimerActive(Retry.Instance))
             ScheduleRetry();
     }
 
     private void DispatchHeld()
     {
+        ChooseLimits();
         _held.Expire(_clock.Now);
         DispatchHeld(_forAnswers, isRelay: false);
         DispatchHeld(_forRelays, isRelay: true);
@@ -103,9 +111,15 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         }
     }
 
+    private void ChooseLimits()
+    {
+        _hasStandIn = _peers.HasStandIn();
+        _held.ChooseLimits(_hasStandIn, _clock.Now);
+    }
+
     private void ScheduleRetry()
     {
-        var delay = _forAnswers.WasReused || _forRelays.WasReused ? Ranking.MaxAge : Interval;
+        var delay = _hasStandIn ? RoomInterval : _forAnswers.WasReused || _forRelays.WasReused ? Ranking.MaxAge : Interval;
         if (_held.IsEmpty)
             Timers.Cancel(Retry.Instance);
         else

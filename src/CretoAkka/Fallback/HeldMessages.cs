@@ -11,9 +11,9 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Fallback;
 
 /// <summary>
-/// The messages that wait until any peer is healthy. The limits of a peer's queue (count, bytes and age) apply here
-/// too, and the bytes count toward the node's limit for all queues. Only the router uses this object, but any thread
-/// may read <see cref="Stats"/>.
+/// The messages that wait until any peer is healthy and has room. The limits of a peer's queue apply here too: those of
+/// a closed peer while a stand-in is healthy, and otherwise those of a peer that is cut off. Only the router uses this
+/// object, but any thread may read <see cref="Stats"/>.
 /// </summary>
 internal sealed class HeldMessages
 {
@@ -27,13 +27,15 @@ internal sealed class HeldMessages
     // tells the sender, so no separate MessageEnded is sent.
     private HeldMessage? _entering;
     private PendingOutcome? _enteringEnded;
+
+    // The stand-in that the waiting messages have had may have been cut off by mistake, so they get a grace period.
+    private TimeSpan? _graceEnds;
     private volatile MessageStats _stats = MessageStats.Nothing;
 
     /// <summary>Creates an empty queue.</summary>
     public HeldMessages(NodeContext node)
     {
         (_node, _account) = (node, new(node.Queues));
-        _account.Switch([]);
         _forAnswers = new(node.Settings.Fallback.Bounds, Ended);
         _forRelays = new(node.Settings.Fallback.Bounds, Ended);
     }
@@ -46,6 +48,16 @@ internal sealed class HeldMessages
 
     /// <summary>Whether no message waits.</summary>
     public bool IsEmpty => _forAnswers.Count + _forRelays.Count == 0;
+
+    /// <summary>Chooses the limits. Call it before the first message is held, and then periodically.</summary>
+    public void ChooseLimits(bool hasStandIn, TimeSpan now)
+    {
+        var settings = _node.Settings.Fallback;
+        _graceEnds = hasStandIn ? now + settings.GracePeriod : IsEmpty ? null : _graceEnds;
+        if (_account.IsCutOff == hasStandIn)
+            _account.Switch([]);
+        _forAnswers.Limit(settings.BoundsOf(isCutOff: !hasStandIn, isGraceOver: !(now < _graceEnds)), now);
+    }
 
     /// <summary>Adds a message.</summary>
     /// <param name="held">The message.</param>
@@ -134,8 +146,8 @@ internal sealed class HeldMessages
             return true;
         // The receiving peer is not known yet, so either format may be needed. Try the session format first, and then
         // the plain format (for peers without a session), which supports more message types.
-        if (!_node.Codec.TryWrite(held.Message.Payload, isPlain: false, out var written, out _)
-            && !_node.Codec.TryWrite(held.Message.Payload, isPlain: true, out written, out _))
+        var once = held.Message.SerializeOnce ?? new(_node.Codec, held.Message.Payload);
+        if (!once.TryWrite(isPlain: false, out var written, out _) && !once.TryWrite(isPlain: true, out written, out _))
             return false;
         bytes = written!.Bytes;
         return true;
@@ -181,4 +193,11 @@ internal sealed class HeldMessages
 /// <param name="Sender">The sender, which gets the receipts if it asked for them.</param>
 /// <param name="Reference">The reference that stands in for the addressee. It is the sender of the receipts.</param>
 internal sealed record HeldMessage(
-    CircuitGate Gate, Send Message, RelayedMessage? Relayed, IActorRef Sender, IActorRef Reference) : ILocalMessage;
+    CircuitGate Gate, Send Message, RelayedMessage? Relayed, IActorRef Sender, IActorRef Reference) : ILocalMessage
+{
+    /// <summary>
+    /// Whether the message comes from the addressee's queue. That queue is redirected all at once, so its messages are
+    /// held, and passed on in batches.
+    /// </summary>
+    public bool IsBacklog { get; init; }
+}

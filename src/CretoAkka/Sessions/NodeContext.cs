@@ -63,11 +63,11 @@ internal sealed record NodeContext(
     /// <summary>The highest wire version that this node announces.</summary>
     public int HighestVersion { get; init; } = SessionProtocol.WireVersion;
 
-    /// <summary>Returns how many messages the healthy peers can currently take over from an unreachable peer.</summary>
-    public Func<int> RoomAtOtherPeers { get; init; } = static () => 0;
+    /// <summary>Returns whether a healthy peer can take over the messages of a peer that is cut off.</summary>
+    public Func<bool> HasStandIn { get; init; } = static () => false;
 
-    /// <summary>Returns how many messages are waiting for a healthy peer to become available.</summary>
-    public Func<int> HeldMessages { get; init; } = static () => 0;
+    /// <summary>Returns the statistics of the messages that wait for any healthy peer.</summary>
+    public Func<MessageStats> HeldMessages { get; init; } = static () => MessageStats.Nothing;
 
     /// <summary>The memory budget for partly received large messages, shared by all peers.</summary>
     public ReassemblyBudget Reassemblies { get; } = new(
