@@ -9,6 +9,22 @@ public sealed class SendAsyncTests : TwoNodes
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
     [Fact]
+    public async Task A_call_ends_if_its_peer_is_removed_while_the_call_begins()
+    {
+        Start();
+        A.Circuits.DeclareTraits<string>(_ =>
+        {
+            A.Circuits.RemovePeer("b");
+            Network.Settle();
+            return MessageTraits.Default;
+        });
+
+        var refusal = await Assert.ThrowsAsync<MessageRefusedException>(() => A.Circuits.SendAsync("b", "late").AsTask().WaitAsync(Seconds(20)));
+
+        Assert.Equal("Peer 'b' was removed.", refusal.Message);
+    }
+
+    [Fact]
     public async Task It_waits_at_the_limit_of_a_closed_circuit_and_goes_on_when_the_peer_acknowledges()
     {
         Start(Limits + "\ncreto.session.window.messages = 4");

@@ -46,9 +46,9 @@ internal sealed class BackpressureSender(NodeContext node, NodeClock clock)
             SerializeOnce = new SerializeOnce(node.Codec, message.Payload),
         };
         var credit = gate?.Peer.EnsureCredit();
-        return credit is { IsGranted: true } && TryUseCredit(message, credit, gate!)
+        return credit is { IsGranted: true } && !gate!.IsRetired && TryUseCredit(message, credit, gate)
             ? ValueTask.CompletedTask
-            : new(AskForRoomAsync(message, credit, circuit, token));
+            : new(AskForRoomAsync(message, gate, circuit, token));
     }
 
     /// <summary>Refuses all waiting and future <c>SendAsync</c> calls, because the node has stopped.</summary>
@@ -70,9 +70,9 @@ internal sealed class BackpressureSender(NodeContext node, NodeClock clock)
             written!.Bytes + RouteEnvelope.SizeFor(message.Route) + FallbackSettings.MessageOverhead,
             gate.Circuit.Generation);
 
-    private async Task AskForRoomAsync(Send message, SendCredit? credit, IActorRef circuit, CancellationToken token)
+    private async Task AskForRoomAsync(Send message, CircuitGate? gate, IActorRef circuit, CancellationToken token)
     {
-        var (peer, traits) = (message.Peer, message.Traits!);
+        var (peer, traits, credit) = (message.Peer, message.Traits!, gate?.Peer.Credit);
         credit?.BeginRequest(traits.Class);
         var request = new SendRequest(peer, () => credit?.EndRequest(traits.Class));
         var maxWait = node.Settings.Fallback.MaxQueueTime;
@@ -89,6 +89,9 @@ internal sealed class BackpressureSender(NodeContext node, NodeClock clock)
                 request.Refuse(DropReporter.Stopped);
             else
                 circuit.Tell(message with { Request = request }, ActorRefs.NoSender);
+            // Checked after the Tell: a request that is ahead of the removal in the mailbox is answered by the actor.
+            if (gate is { IsRetired: true })
+                request.Refuse(DropReporter.WasRemoved(peer));
             await request.Task.ConfigureAwait(false);
         }
         finally

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using CretoAkka.Channels;
 using CretoAkka.Payloads;
+using CretoAkka.Sessions;
 using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Circuits;
@@ -61,7 +62,7 @@ internal sealed class RemovedCircuit(
     }
 
     private Rejected Refuse(object payload, MessageTraits? traits) =>
-        channel().Queue.Refuse(payload, traits ?? MessageTraits.Default, channel().Drops.Removed);
+        channel().Queue.Refuse(payload, traits ?? MessageTraits.Default, DropReporter.WasRemoved(peer));
 
     private void Reply(bool isWanted, IReply reply)
     {

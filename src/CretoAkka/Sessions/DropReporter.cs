@@ -56,7 +56,7 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
     public string NoAddress => _whyNoAddress ??= node.WhyNoAddress(Peer);
 
     /// <summary>The explanation for a message to a peer that was removed.</summary>
-    public string Removed => $"Peer '{Peer}' was removed.";
+    public static string WasRemoved(PeerId peer) => $"Peer '{peer}' was removed.";
 
     /// <summary>The explanation for a sender that waits for room while the peer's target actor is stuck.</summary>
     public string TargetStuck => $"The queue is full, and the target actor on {Peer} is stuck.";
