@@ -9,6 +9,17 @@ public sealed class SendAsyncTests : TwoNodes
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
     [Fact]
+    public async Task A_call_ends_if_the_transport_throws()
+    {
+        Start();
+        A.Circuits.AddPeer("c", new RecordingRef(A.System, _ => throw new IOException("broken")));
+
+        var refusal = await Assert.ThrowsAsync<MessageRefusedException>(() => A.Circuits.SendAsync("c", "hello").AsTask().WaitAsync(Seconds(20)));
+
+        Assert.Contains("IOException, so it may not arrive: broken", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_call_ends_if_its_peer_is_removed_while_the_call_begins()
     {
         Start();

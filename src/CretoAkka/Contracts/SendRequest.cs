@@ -31,9 +31,9 @@ internal sealed class SendRequest(PeerId peer, Action whenOver)
     public void Complete(string? refusal)
     {
         if (refusal is null)
-            _result.SetResult();
+            _result.TrySetResult();
         else
-            _result.SetException(new MessageRefusedException(peer, refusal));
+            _result.TrySetException(new MessageRefusedException(peer, refusal));
     }
 
     public void Refuse(string reason) => Fail(new MessageRefusedException(peer, reason));

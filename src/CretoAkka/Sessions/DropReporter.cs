@@ -58,6 +58,10 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
     /// <summary>The explanation for a message to a peer that was removed.</summary>
     public static string WasRemoved(PeerId peer) => $"Peer '{peer}' was removed.";
 
+    /// <summary>Returns the explanation for a message whose sending has thrown an exception.</summary>
+    public static string TransportThrew(Exception e) =>
+        $"Sending it threw a {e.GetType().Name}, so it may not arrive: {Printable.Line(e.Message)}";
+
     /// <summary>The explanation for a sender that waits for room while the peer's target actor is stuck.</summary>
     public string TargetStuck => $"The queue is full, and the target actor on {Peer} is stuck.";
 
