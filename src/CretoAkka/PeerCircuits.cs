@@ -274,7 +274,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
             HeldMessages = () => _held!.Stats,
             WhyNoAddress = peer => _peers!.WhyNoAddress(peer),
             AddressOf = name => PeerId.IsValid(name) ? _peers!.Find(name)?.Peer.Address : null,
-            ClientsOf = incarnation => _peers!.Successions.ClientsOf(incarnation),
+            FormerNamesOf = peer => _peers!.Successions.FormerNamesOf(peer),
             TryTakeOver = (peer, incarnation) => _peers!.TryTakeOver(peer, incarnation),
             TurnAt = peer => setup.Authenticator is null
                 ? TimeSpan.Zero

@@ -25,6 +25,7 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     private volatile Peer? _successor;
     private volatile bool _hasHandedOver;
     private volatile IReplyTargets? _replyTargets;
+    private volatile bool _hasMoved;
     private long _incarnation;
     private IActorRef? _reference;
     private volatile HealthCheck? _healthCheck;
@@ -92,6 +93,9 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// decides that, because replies may still be in a mailbox.
     /// </summary>
     public bool HasHandedOver { get => _hasHandedOver; set => _hasHandedOver = value; }
+
+    /// <summary>Whether the peer was at another node before.</summary>
+    public bool HasMoved { get => _hasMoved; set => _hasMoved = value; }
 
     /// <summary>The local actors that the peer may reply to. Null until a message needs a reply route.</summary>
     public IReplyTargets? ReplyTargets { get => _replyTargets; set => _replyTargets = value; }

@@ -11,6 +11,7 @@ using CretoAkka.Gates;
 using CretoAkka.Latency;
 using CretoAkka.Metrics;
 using CretoAkka.Sessions;
+using CretoAkka.Transports;
 using CretoAkka.Wire;
 using static CretoAkka.Circuits.CircuitProtocol;
 
@@ -185,8 +186,10 @@ internal sealed class PeerTable
         {
             if (gate.Peer.Address == address)
                 return;
+            if (gate.Peer.Address is { } before
+                && RemoteTransport.Parse(before).Address != RemoteTransport.Parse(address).Address)
+                Successions.OnMoved(gate.Peer);
             gate.Peer.Address = address;
-            Successions.End(gate.Peer);
             Addresses.Put(gate.Peer.Id, address);
             _context.Sensor.Tell(new RemoteSensor.Moved(gate.Peer.Id));
             gate.Peer.Actor.Tell(new ChannelProtocol.AddressChanged(address));

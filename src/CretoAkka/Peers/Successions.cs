@@ -19,16 +19,18 @@ internal sealed class Successions(IEnumerable<CircuitGate> gates)
     private readonly Lock _lock = new();
     private readonly HashSet<Peer> _successors = [];
 
-    /// <summary>Returns the clients whose frames come from one process.</summary>
-    public IReadOnlyList<Peer> ClientsOf(long incarnation) => incarnation == 0
-        ? []
-        : [.. gates.Select(gate => gate.Peer).Where(peer => !peer.TakesMessages && peer.Incarnation == incarnation)];
+    /// <summary>
+    /// Returns the peers under whose names a peer's process may have got messages before: its clients, and the peers
+    /// that have moved to another node. The process may still reply to the senders of those messages.
+    /// </summary>
+    public IEnumerable<Peer> FormerNamesOf(Peer peer) => gates.Select(gate => gate.Peer)
+        .Where(other => other != peer && (other.HasMoved || IsClientOf(other, peer.Incarnation)));
 
     /// <summary>Makes a peer the successor of the clients of the process that has answered at its address.</summary>
     /// <returns>False while such a client still has replies on their way.</returns>
     public bool TryTakeOver(Peer peer, long incarnation)
     {
-        var clients = ClientsOf(incarnation);
+        var clients = gates.Select(gate => gate.Peer).Where(other => IsClientOf(other, incarnation)).ToList();
         lock (_lock)
         {
             foreach (var client in clients.Where(client => client.Successor is null))
@@ -42,6 +44,13 @@ internal sealed class Successions(IEnumerable<CircuitGate> gates)
         return busy.Count == 0;
     }
 
+    /// <summary>Handles a peer whose address now names another node.</summary>
+    public void OnMoved(Peer peer)
+    {
+        peer.HasMoved = true;
+        End(peer);
+    }
+
     /// <summary>Gives the clients of a peer their replies back, because the peer was removed or has moved.</summary>
     public void End(Peer successor)
     {
@@ -53,4 +62,7 @@ internal sealed class Successions(IEnumerable<CircuitGate> gates)
                 gate.Peer.Successor = null;
         }
     }
+
+    private static bool IsClientOf(Peer peer, long incarnation) =>
+        incarnation != 0 && !peer.TakesMessages && peer.Incarnation == incarnation;
 }

@@ -45,8 +45,8 @@ internal sealed record NodeContext(
     /// <summary>Returns the address of the peer with a name, or null if it is unknown or has none.</summary>
     public required Func<string, string?> AddressOf { get; init; }
 
-    /// <summary>Returns the clients whose frames come from one process, given by its incarnation.</summary>
-    public required Func<long, IReadOnlyList<Peer>> ClientsOf { get; init; }
+    /// <summary>Returns the peers under whose names a peer's process may have got messages before.</summary>
+    public required Func<Peer, IEnumerable<Peer>> FormerNamesOf { get; init; }
 
     /// <summary>
     /// Makes a peer the successor of the clients that are the same process, given by its incarnation. Returns false

@@ -21,7 +21,6 @@ internal sealed class TargetDispatcher(
     private readonly InboundSenders _inbound =
         new(gate, node.Codec, isProven: node.Authentication.Authenticator is not null);
     private RefusingRef? _relayed;
-    private (long Incarnation, IReadOnlyList<Peer> Peers) _clients = (0, []);
 
     /// <inheritdoc cref="TargetFinder.Find"/>
     public IActorRef? Find(string path) => targets.Find(path);
@@ -106,23 +105,19 @@ internal sealed class TargetDispatcher(
     // A reply whose recipient is gone is dropped without a warning. That is normal after an Ask has timed out.
     private Dispatched Reply(object message, IActorRef sender, ulong token)
     {
-        if ((gate.Peer.ReplyTargets?.ResolveRecipient(token) ?? ResolveAtClients(token)) is { } recipient)
+        if ((gate.Peer.ReplyTargets?.ResolveRecipient(token) ?? ResolveUnderFormerName(token)) is { } recipient)
             recipient.Tell(AskFailures.Translate(message, recipient, gate.Peer.Id), sender);
         else
             node.MessageLog.Drop(message, DropReporter.RecipientEnded(gate.Peer.Id), gate.Peer.Actor);
         return Dispatched.Elsewhere;
     }
 
-    // The peer's process may have got the token as a client, before the application added it under this name.
-    private IActorRef? ResolveAtClients(ulong token)
-    {
-        if (gate.Peer.Address is null)
-            return null;
-        if (_clients.Incarnation != gate.Peer.Incarnation)
-            _clients = (gate.Peer.Incarnation, node.ClientsOf(gate.Peer.Incarnation));
-        return _clients.Peers.Select(client => client.ReplyTargets?.ResolveRecipient(token))
+    // Without keys, the name of a node changes when the application adds or moves a peer. Only a process that was sent
+    // a token knows it.
+    private IActorRef? ResolveUnderFormerName(ulong token) => node.Authentication.Authenticator is not null
+        ? null
+        : node.FormerNamesOf(gate.Peer).Select(former => former.ReplyTargets?.ResolveRecipient(token))
             .FirstOrDefault(recipient => recipient is not null);
-    }
 }
 
 /// <summary>The result of dispatching a message from a peer.</summary>

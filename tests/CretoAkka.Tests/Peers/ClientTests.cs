@@ -343,6 +343,34 @@ public sealed class ClientTests : RemoteNetworkTest
         Assert.Equal(["during", "after"], session.ReceiveN(2, Wait));
     }
 
+    [Fact]
+    public async Task A_client_stays_handed_over_if_its_successor_only_gets_another_actor_of_the_node()
+    {
+        var client = Client(isNamed: true);
+        await AskAsync(client, 1);
+        _server.Circuits.AddPeer("worker", client.AddressOf("target"));
+        AwaitHandOver();
+
+        _server.Circuits.UpdatePeer("worker", client.AddressOf("other"));
+
+        Assert.Equal("worker", _server.Circuits.Find("client")!.Peer.Successor?.Id.Value);
+    }
+
+    [Fact]
+    public async Task A_node_still_answers_an_Ask_after_its_peer_name_has_moved_to_another_node()
+    {
+        var (first, second) = (Node("first"), Node("second"));
+        var asked = CreateTestProbe(first, "target");
+        _server.Circuits.AddPeer("leader", first.AddressOf("target"));
+        var answer = _server.Circuits.GetActor("leader").Ask<string>("question", Wait);
+        asked.ExpectMsg("question", Wait);
+
+        _server.Circuits.UpdatePeer("leader", second.AddressOf("target"));
+        asked.LastSender.Tell("answer");
+
+        Assert.Equal("answer", await answer);
+    }
+
     private void AwaitHandOver() => AwaitCondition(() => _server.Circuits.Find("client")!.Peer.HasHandedOver, Wait);
 
     // Adds the client as "worker" while the reply "welcome" waits in the mailbox of the client's suspended circuit.
