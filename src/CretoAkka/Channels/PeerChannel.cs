@@ -329,6 +329,8 @@ internal sealed class PeerChannel
             return false;
         Queue.EndAll(PendingOutcome.Removed);
         _session = null;
+        if (_gate.Circuit is { State: not CircuitState.Closed, Mode: CircuitMode.Automatic })
+            _gate.Reset(); // Without a session, nothing would close the circuit.
         _gate.Peer.HasHandedOver = true;
         successor.Actor.Tell(ClientDone.Instance);
         return true;

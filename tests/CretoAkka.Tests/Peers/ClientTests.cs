@@ -371,6 +371,22 @@ public sealed class ClientTests : RemoteNetworkTest
         Assert.Equal("answer", await answer);
     }
 
+    [Fact]
+    public async Task A_client_that_hands_over_while_it_is_cut_off_does_not_stay_cut_off()
+    {
+        var client = Client(isNamed: true);
+        client.Circuits.Send("server", "register");
+        _target.ExpectMsg("register", Wait);
+        while (_server.Circuits.GetStats("client").Trips == 0)
+            _server.Circuits.RecordFailure("client");
+
+        _server.Circuits.AddPeer("worker", client.AddressOf("target"));
+
+        AwaitHandOver();
+        Assert.Equal(Core.Circuits.CircuitState.Closed, _server.Circuits.GetState("client"));
+        Assert.Equal("worker", await AskAsync(client, 1));
+    }
+
     private void AwaitHandOver() => AwaitCondition(() => _server.Circuits.Find("client")!.Peer.HasHandedOver, Wait);
 
     // Adds the client as "worker" while the reply "welcome" waits in the mailbox of the client's suspended circuit.
