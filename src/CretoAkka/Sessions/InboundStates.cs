@@ -22,6 +22,9 @@ internal sealed class InboundState(InboundHandshake? handshake)
     /// <summary>The inbox of the active session. Null before the first frame.</summary>
     public Inbox? Inbox { get; private set; }
 
+    /// <summary>The state that has taken over the last session. Null if none has.</summary>
+    public InboundState? Heir { get; private set; }
+
     public bool IsActive(ulong nonce) => Inbox is not null && nonce == _active;
 
     public bool IsPast(ulong nonce) => _past.Contains(nonce);
@@ -41,13 +44,13 @@ internal sealed class InboundState(InboundHandshake? handshake)
     }
 
     /// <summary>Takes the lock, and gives up the inbox of a session if that session is the active one.</summary>
-    public Inbox? Surrender(ulong nonce)
+    public Inbox? Surrender(ulong nonce, InboundState heir)
     {
         lock (Lock)
         {
             if (!IsActive(nonce))
                 return null;
-            (var inbox, Inbox) = (Inbox, null);
+            (var inbox, Inbox, Heir) = (Inbox, null, heir);
             return inbox;
         }
     }
@@ -63,7 +66,7 @@ internal sealed class InboundState(InboundHandshake? handshake)
         }
         if (_proposed is { } proposed && proposed.Nonce == nonce)
             inbox.SenderIncarnation = proposed.Incarnation;
-        (_active, _proposed, Inbox) = (nonce, null, inbox);
+        (_active, _proposed, Inbox, Heir) = (nonce, null, inbox, null);
     }
 }
 
@@ -110,7 +113,7 @@ internal sealed class InboundStates(int maxRetired)
         lock (_lock)
         {
             var inbox = _entries.Values.Where(entry => entry.State != state && entry.State.IsActive(nonce))
-                .Select(entry => entry.State.Surrender(nonce)).FirstOrDefault();
+                .Select(entry => entry.State.Surrender(nonce, state)).FirstOrDefault();
             lock (state.Lock)
             {
                 if (inbox is not null)

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.TestKit;
 using CretoAkka.Sessions;
 using CretoAkka.Tests.Support;
+using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Tests.Peers;
 
@@ -385,6 +386,25 @@ public sealed class ClientTests : RemoteNetworkTest
         AwaitHandOver();
         Assert.Equal(Core.Circuits.CircuitState.Closed, _server.Circuits.GetState("client"));
         Assert.Equal("worker", await AskAsync(client, 1));
+    }
+
+    [Fact]
+    public void A_confirmation_counts_although_the_client_was_added_after_the_delivery()
+    {
+        var (server, client) = (Node("confirming", processed: true), Node("client"));
+        var target = CreateTestProbe(server, "target");
+        client.Circuits.AddPeer("confirming", server.AddressOf("target"));
+        client.Circuits.Send("confirming", "first");
+        var first = target.ExpectMsg<Delivery>(Wait);
+        var circuit = target.LastSender;
+        server.Circuits.AddPeer("worker", client.AddressOf("target"));
+        client.Circuits.Send("confirming", "second");
+        var second = target.ExpectMsg<Delivery>(Wait);
+
+        circuit.Tell(new Processed(first.Peer, first.Number));
+        target.LastSender.Tell(new Processed(second.Peer, second.Number));
+
+        AwaitCondition(() => client.Circuits.GetMessages("confirming").Ledger.Delivered == 2, Wait / 2);
     }
 
     private void AwaitHandOver() => AwaitCondition(() => _server.Circuits.Find("client")!.Peer.HasHandedOver, Wait);
