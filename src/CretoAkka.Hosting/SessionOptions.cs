@@ -51,6 +51,12 @@ public sealed class SessionOptions
     public TimeSpan? StuckTimeout { get; set; }
 
     /// <summary>
+    /// How long to wait for a target actor, a confirmation, or the next MiB of a large message: 1 ms to 1 day, by
+    /// default 30 s or the open period if that is longer. Key <c>delivery-timeout</c>.
+    /// </summary>
+    public TimeSpan? DeliveryTimeout { get; set; }
+
+    /// <summary>
     /// Assemblies and types that need no serializer, in addition to the application's records: at most 64 names, the
     /// same on every node. An empty list keeps the value from the HOCON settings. Key <c>messages</c>.
     /// </summary>

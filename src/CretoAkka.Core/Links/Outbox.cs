@@ -85,7 +85,8 @@ internal sealed class Outbox<TItem>(
             return;
         _inFlightCheckedAt = now;
         // Messages in flight must expire too, or they would be kept forever if the peer never comes back. While the
-        // circuit is closed they get one more open timeout, because their acknowledgement is probably on its way.
-        transport.Ended(queue.ExpireInFlight(circuit.IsClosed ? now - circuit.OpenTimeout : now));
+        // circuit is closed they get more time, because their acknowledgement is probably on its way.
+        var more = circuit.Policy.Session.DeliveryTimeout ?? circuit.OpenTimeout;
+        transport.Ended(queue.ExpireInFlight(circuit.IsClosed ? now - more : now));
     }
 }

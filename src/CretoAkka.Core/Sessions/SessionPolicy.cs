@@ -122,6 +122,9 @@ public sealed record SessionPolicy
     /// <summary>How long a marker may stay unacknowledged while new messages keep arriving from the peer.</summary>
     internal TimeSpan MaxWaitBehindData { get; init; }
 
+    /// <summary>How long the peer may take to deliver a message that it has. Null means one open timeout.</summary>
+    internal TimeSpan? DeliveryTimeout { get; init; }
+
     // A receiver acknowledges at the latest after a quarter of the window, in messages or in bytes, so that a delayed
     // acknowledgement does not stall the sender.
     internal int AckAfterMessages => Math.Max(1, Math.Min(WindowMessages / 4, AckEvery));

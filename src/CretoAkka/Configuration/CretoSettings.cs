@@ -183,6 +183,8 @@ public sealed record SessionSettings
 
     private const int DefaultMaxMessageSize = 16 * 1024 * 1024;
 
+    private static readonly TimeSpan UsualDeliveryTimeout = TimeSpan.FromSeconds(30);
+
     private readonly TextList _messages = TextList.Empty;
 
     /// <summary>
@@ -238,6 +240,13 @@ public sealed record SessionSettings
     public TimeSpan StuckTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
+    /// How long this node waits for a target actor to be created, for the confirmation of a delivery, and for the next
+    /// MiB of a large message whose memory another peer needs. Null (<c>auto</c> in HOCON) means 30 s, or the peer's
+    /// open period if that is longer. Key <c>delivery-timeout</c>.
+    /// </summary>
+    public TimeSpan? DeliveryTimeout { get; init; }
+
+    /// <summary>
     /// The names of further assemblies and types whose messages need no serializer, in addition to the records of the
     /// application. The name of an assembly stands for all its records. Key <c>messages</c>.
     /// </summary>
@@ -264,6 +273,10 @@ public sealed record SessionSettings
     /// </summary>
     internal int MaxMessageBytesWith(int frameBytes) =>
         MaxMessageSize == DefaultMaxMessageSize ? Math.Max(DefaultMaxMessageSize, frameBytes) : (int)MaxMessageSize;
+
+    /// <summary>Returns the <see cref="DeliveryTimeout"/> in effect for a peer.</summary>
+    internal TimeSpan DeliveryTimeoutFor(PeerSettings peer) =>
+        DeliveryTimeout ?? Core.Times.Max(UsualDeliveryTimeout, peer.Circuit.OpenTimeout);
 }
 
 /// <summary>

@@ -134,8 +134,8 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
     {
         if (ShouldLog(_unread, peer.Value, "", nameof(Unconfirmed), out _))
             _log.Warning(
-                "{Count} messages of {Peer} were not confirmed within creto.circuit-breaker.timeout. The target must "
-                + "answer each Delivery with Processed, also after an exception",
+                "{Count} messages of {Peer} were not confirmed within creto.session.delivery-timeout. The target "
+                + "must answer each Delivery with Processed, also after an exception",
                 count, peer);
     }
 

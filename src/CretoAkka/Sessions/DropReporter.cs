@@ -156,7 +156,7 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
         var refusal = Refuse(message.Message, dialect?.WhyUndelivered(message, status, target) ?? status switch
         {
             DeliveryStatus.Unconfirmed =>
-                $"The target on {Peer} got it, but did not confirm it within creto.circuit-breaker.timeout."
+                $"The target on {Peer} got it, but did not confirm it within creto.session.delivery-timeout."
                 + " It may have thrown an exception.",
             DeliveryStatus.TooLarge =>
                 $"It is larger than {PayloadCodec.MessageSizeKey} on {Peer}. Raise that on all nodes.",
@@ -181,7 +181,7 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
     public void Deferred(Deferral why, string target) => node.MessageLog.Deferred(
         Peer,
         why == Deferral.NoTarget
-            ? $"It has no actor at {target} yet. If none is there within creto.circuit-breaker.timeout, they are"
+            ? $"It has no actor at {target} yet. If none is there within creto.session.delivery-timeout, they are"
                 + " dropped."
             : "It has no room for more unfinished or unconfirmed messages (creto.circuit-breaker.fallback"
                 + ".max-total-bytes there).");

@@ -36,7 +36,7 @@ internal sealed class InboundSession(
     private InboundAuthenticator Authenticator => _authenticator ??= new(gate, node, _state, anomalies);
 
     // How long a message may wait for its target actor to be created, and how long the target has to confirm it.
-    private TimeSpan Timeout => gate.Peer.Settings.Circuit.OpenTimeout;
+    private TimeSpan Timeout => node.Settings.Session.DeliveryTimeoutFor(gate.Peer.Settings);
 
     /// <summary>Handles a message of the peer. Call <see cref="Advance"/> afterwards.</summary>
     /// <returns>What the message shows about the peer, as far as this node can verify it.</returns>

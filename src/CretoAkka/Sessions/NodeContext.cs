@@ -72,7 +72,7 @@ internal sealed record NodeContext(
     /// <summary>The memory budget for partly received large messages, shared by all peers.</summary>
     public ReassemblyBudget Reassemblies { get; } = new(
         Math.Max(Settings.Fallback.ArrivingBytes, (long)Codec.MaxMessageBytes + RouteEnvelope.Characters),
-        Settings.Default.Circuit.OpenTimeout);
+        Settings.Session.DeliveryTimeoutFor(Settings.Default));
 
     /// <summary>The receive state of each peer's sessions.</summary>
     public InboundStates InboundStates { get; } = new(Settings.MaxPeers);

@@ -27,6 +27,7 @@ internal static class SessionPolicies
             FirstMarkers = gate.Peer.Settings.AdaptiveTimeout?.MinSamples ?? 0,
             KeepAlive = session.KeepAlive,
             FrameBytes = Math.Min(SessionPolicy.Default.FrameBytes, node.Codec.MaxFrameBytes),
+            DeliveryTimeout = session.DeliveryTimeoutFor(gate.Peer.Settings),
             MaxWaitBehindData = gate.Peer.Settings.RequestTimeout,
         };
     }

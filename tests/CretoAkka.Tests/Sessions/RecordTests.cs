@@ -93,7 +93,7 @@ public sealed class RecordTests : VirtualNetworkTest
         Assert.Equal(
             [
                 "Messages for b wait: It has no actor at /user/nobody yet. If none is there within"
-                + " creto.circuit-breaker.timeout, they are dropped.",
+                + " creto.session.delivery-timeout, they are dropped.",
                 "A String does not reach b: b has no actor at /user/nobody.",
             ],
             a.Warnings);

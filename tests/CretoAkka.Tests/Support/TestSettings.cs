@@ -46,6 +46,7 @@ internal static class TestSettings
             KeepAlive = TimeSpan.FromSeconds(1),
             ProbeInterval = TimeSpan.FromSeconds(1),
             AcknowledgeProcessed = false,
+            DeliveryTimeout = peer.Circuit.OpenTimeout,
             FailureRate = null,
         },
         Quorum = CretoSettings.Reference.Quorum,
