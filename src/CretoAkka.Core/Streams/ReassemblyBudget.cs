@@ -11,13 +11,13 @@ namespace CretoAkka.Core.Streams;
 /// </para>
 /// <para>
 /// If there is no room, the sender keeps the message and tries again. Senders get room in the order in which they first
-/// asked. While a sender is waiting, reservations older than the timeout are revoked. A peer that never completes its
-/// messages can therefore delay the large messages of other peers, but cannot block them.
+/// asked. While a sender is waiting, a reservation is revoked if its message has not grown by a MiB within the timeout.
+/// A peer that never completes its messages can therefore delay the large messages of other peers, but not block them.
 /// </para>
 /// </remarks>
 /// <param name="maxBytes">The most bytes that all incomplete messages together may reserve.</param>
 /// <param name="timeout">
-/// How long an incomplete message may keep its reserved memory before a waiting message can take it away.
+/// How long an incomplete message may take for a MiB before a waiting message can take its memory.
 /// </param>
 internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
 {
@@ -28,12 +28,15 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
     public const int FreeBytes = 128 * 1024;
 
     private const int Growth = 4;
+    private const int ProgressBytes = 1024 * 1024;
 
     // A waiting sender tries again after each marker, so at least once per keep-alive interval. A sender that is silent
     // for this long loses its position in the waiting list.
     private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
+
+    // The message that has gone longest without progress comes first.
     private readonly List<Reassembly> _holders = [];
     private readonly List<(object Stream, int Bytes, TimeSpan AskedAt)> _waiting = [];
     private long _reserved;
@@ -60,7 +63,7 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
             position = position < 0 ? _waiting.Count - 1 : position;
             _waiting[position] = (stream, total, now);
             var needed = _waiting.Take(position + 1).Sum(other => (long)other.Bytes);
-            while (_reserved + needed > maxBytes && _holders is [var oldest, ..] && now - oldest.BeganAt >= timeout)
+            while (_reserved + needed > maxBytes && _holders is [var oldest, ..] && now - oldest.GrewAt >= timeout)
                 Release(oldest);
             if (_reserved + needed > maxBytes)
                 return null;
@@ -81,11 +84,12 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
     /// <summary>Appends the next chunk to a partly received message.</summary>
     /// <param name="message">The unfinished message.</param>
     /// <param name="chunk">The chunk's data. It must not be longer than the missing part of the message.</param>
+    /// <param name="now">The current monotonic time.</param>
     /// <param name="whole">The message if this chunk completes it; otherwise null.</param>
     /// <returns>
     /// False if the message was discarded, for example because its reserved memory went to a waiting message.
     /// </returns>
-    public bool TryAppend(Reassembly message, ReadOnlySpan<byte> chunk, out byte[]? whole)
+    public bool TryAppend(Reassembly message, ReadOnlySpan<byte> chunk, TimeSpan now, out byte[]? whole)
     {
         whole = null;
         if (message.Buffer is not { } before)
@@ -99,6 +103,8 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
                 return false;
         }
         chunk.CopyTo(buffer.AsSpan(message.Length));
+        if (length / ProgressBytes > message.Length / ProgressBytes)
+            OnProgress(message, now);
         message.Length = length;
         if (length < message.Total)
             return true;
@@ -119,6 +125,16 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
                 _reserved -= message.Total;
         }
     }
+
+    private void OnProgress(Reassembly message, TimeSpan now)
+    {
+        lock (_lock)
+        {
+            message.GrewAt = now;
+            if (_holders.Remove(message))
+                _holders.Add(message);
+        }
+    }
 }
 
 /// <summary>A partly received message. Only its <see cref="ReassemblyBudget"/> may change it.</summary>
@@ -130,7 +146,8 @@ internal sealed class Reassembly(int total, TimeSpan beganAt)
 
     public int Total => total;
 
-    public TimeSpan BeganAt => beganAt;
+    /// <summary>When the message began, or last completed a MiB.</summary>
+    public TimeSpan GrewAt { get; set; } = beganAt;
 
     /// <summary>The number of bytes that have arrived.</summary>
     public int Length { get; set; }

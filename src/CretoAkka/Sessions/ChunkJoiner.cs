@@ -52,7 +52,7 @@ internal sealed class ChunkJoiner(NodeContext node)
         _nextNumber = payload.Number + 1;
         if (isNext && _message is null) // The rest of a message that was refused.
             status = status == DeliveryStatus.TooLarge ? status : DeliveryStatus.Unreadable;
-        else if (!isNext || !TryAppend(payload, chunk, out whole))
+        else if (!isNext || !TryAppend(payload, chunk, arrival.Now, out whole))
             status = Refuse(arrival);
         return true;
     }
@@ -81,12 +81,12 @@ internal sealed class ChunkJoiner(NodeContext node)
         _message = null;
     }
 
-    private bool TryAppend(in Payload payload, Chunk chunk, out Payload? whole)
+    private bool TryAppend(in Payload payload, Chunk chunk, TimeSpan now, out Payload? whole)
     {
         whole = null;
         if (chunk.Total != _message!.Total || chunk.Offset != _message.Length
             || payload.Data.Length > chunk.Total - chunk.Offset
-            || !node.Reassemblies.TryAppend(_message, payload.Data.Span, out var data))
+            || !node.Reassemblies.TryAppend(_message, payload.Data.Span, now, out var data))
             return false;
         if (data is not null)
         {

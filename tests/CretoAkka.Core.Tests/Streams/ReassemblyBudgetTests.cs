@@ -14,7 +14,7 @@ public sealed class ReassemblyBudgetTests
     public void Memory_grows_with_the_received_data_and_not_with_the_announced_size()
     {
         var message = _budget.TryBegin("a", 4 * MiB, default)!;
-        Assert.True(_budget.TryAppend(message, new byte[100], out var whole));
+        Assert.True(_budget.TryAppend(message, new byte[100], TimeSpan.Zero, out var whole));
 
         Assert.Null(whole);
         Assert.InRange(message.Buffer!.Length, 100, 400);
@@ -39,7 +39,7 @@ public sealed class ReassemblyBudgetTests
         var message = _budget.TryBegin("a", data.Length, default)!;
         byte[]? whole = null;
         foreach (var chunk in data.Chunk(10_000))
-            Assert.True(_budget.TryAppend(message, chunk, out whole));
+            Assert.True(_budget.TryAppend(message, chunk, TimeSpan.Zero, out whole));
 
         Assert.Equal(data, whole);
         Assert.Equal(0, _budget.Reserved);
@@ -65,8 +65,26 @@ public sealed class ReassemblyBudgetTests
         Assert.NotNull(_budget.TryBegin("small", ReassemblyBudget.FreeBytes, 4 * Second));
 
         Assert.NotNull(_budget.TryBegin("b", MiB, 5 * Second));
-        Assert.False(_budget.TryAppend(unfinished, new byte[1], out _));
+        Assert.False(_budget.TryAppend(unfinished, new byte[1], TimeSpan.Zero, out _));
         Assert.Equal(MiB, _budget.Reserved);
+    }
+
+    [Theory]
+    [InlineData(1 << 20, true)]
+    [InlineData(1000, false)]
+    public void A_message_keeps_its_memory_only_while_it_grows_by_a_MiB_in_each_timeout(int bytes, bool keeps)
+    {
+        var budget = new ReassemblyBudget(20 << 20, TimeSpan.FromSeconds(30));
+        var (message, waiting) = (budget.TryBegin("first", 16 << 20, TimeSpan.Zero)!, new object());
+        var isKept = true;
+
+        for (var now = TimeSpan.FromSeconds(20); now < TimeSpan.FromMinutes(3) && isKept; now += TimeSpan.FromSeconds(20))
+        {
+            Assert.True(budget.TryAppend(message, new byte[bytes], now, out _));
+            isKept = budget.TryBegin(waiting, 16 << 20, now) is null;
+        }
+
+        Assert.Equal(keeps, isKept);
     }
 
     [Fact]
