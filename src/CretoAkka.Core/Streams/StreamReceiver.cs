@@ -9,10 +9,10 @@ namespace CretoAkka.Core.Streams;
 /// confirmation. It decides when to acknowledge. Not thread-safe.
 /// </summary>
 /// <remarks>
-/// A marker is acknowledged once the target has confirmed every delivery before the marker, or any delivery after it.
-/// An unconfirmed delivery is called overtaken once the target has confirmed a later one. Overtaken deliveries do not
-/// delay markers, because the target is evidently working. They end as unconfirmed if the target has not confirmed them
-/// by their deadline.
+/// A marker that finds unconfirmed deliveries is acknowledged with the target's next confirmation, which shows that the
+/// target is working. That confirmation also restarts the timeout of the deliveries that still wait their turn. An
+/// unconfirmed delivery is called overtaken once the target has confirmed a later one. Overtaken deliveries do not
+/// delay markers, and their timeout no longer restarts.
 /// </remarks>
 internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long incarnation)
 {
@@ -29,7 +29,7 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     private Queue<(long Marker, long Arrived, long LastDelivery)>? _waitingMarkers;
     private SortedDictionary<long, OpenDelivery>? _overtaken;
     private TimeSpan? _overtakenSince;
-    private TimeSpan _lastExpiry;
+    private TimeSpan _timeoutsRestartedAt;
     private long _lastDelivery;
     private long _expired;
 
@@ -108,21 +108,22 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     /// </summary>
     public void Confirm(long delivery, TimeSpan now)
     {
-        if (_overtaken?.Remove(delivery, out var late) == true)
-        {
-            End(late, DeliveryStatus.Delivered, now);
+        if (delivery > _lastDelivery)
             return;
-        }
-        while (delivery <= _lastDelivery && OldestOpen() is { } oldest && oldest.Delivery <= delivery)
+        if (_overtaken?.Remove(delivery, out var late) == true)
+            End(late, DeliveryStatus.Delivered, now);
+        while (OldestOpen() is { } oldest && oldest.Delivery <= delivery)
         {
             this[oldest.Class].Open.Dequeue();
             End(oldest, oldest.Delivery == delivery ? DeliveryStatus.Delivered : DeliveryStatus.Open, now);
             if (oldest.Delivery == delivery)
                 break;
-            (_overtaken ??= []).Add(oldest.Delivery, oldest);
-            _overtakenSince ??= oldest.At;
+            (_overtaken ??= []).Add(oldest.Delivery, oldest with { At = WaitsSince(oldest) });
+            _overtakenSince ??= WaitsSince(oldest);
         }
-        AnswerWaitingMarkers(now);
+        _timeoutsRestartedAt = now;
+        while (_waitingMarkers?.TryDequeue(out var waiting) == true)
+            Answer(waiting.Marker, waiting.Arrived, now);
     }
 
     /// <summary>
@@ -139,7 +140,7 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
         {
             End(this[oldest.Class].Open.Dequeue(), DeliveryStatus.Unconfirmed, now);
             if (++_expired % MaxExpiredPerTimeout == 0)
-                _lastExpiry = now;
+                _timeoutsRestartedAt = now;
         }
         AnswerWaitingMarkers(now);
         return count;
@@ -167,7 +168,7 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     // So after every MaxExpiredPerTimeout expiries, the timeout of the remaining deliveries restarts. A delivery that
     // the sender has given up keeps its original timeout.
     private TimeSpan WaitsSince(in OpenDelivery oldest) =>
-        oldest.Number < this[oldest.Class].Lowest ? oldest.At : Times.Max(oldest.At, _lastExpiry);
+        oldest.Number < this[oldest.Class].Lowest ? oldest.At : Times.Max(oldest.At, _timeoutsRestartedAt);
 
     private int ExpireOvertaken(TimeSpan timeout, TimeSpan now)
     {

@@ -1,0 +1,54 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using static CretoAkka.Circuits.CircuitProtocol;
+
+namespace CretoAkka.Delivery.Tests;
+
+/// <summary>With <c>ack = processed</c>, a target that confirms slowly, partly, or not before it stops.</summary>
+[Trait("Decision", "D18")]
+public sealed class SlowConfirmationTests : TwoNodes
+{
+    private readonly ConcurrentQueue<(long Number, IActorRef Circuit)> _got = [];
+    private IActorRef _worker;
+
+    public SlowConfirmationTests()
+    {
+        Start("creto.session.ack = processed");
+        _worker = CreateWorker();
+        A.Circuits.UpdatePeer("b", VirtualNode.AddressOf("b") + "-worker");
+    }
+
+    [Fact]
+    public void A_steady_target_loses_nothing_and_opens_no_circuit_however_long_its_backlog_takes()
+    {
+        Send(0, 2000);
+
+        for (var i = 0; i < 2000; i++)
+        {
+            Pass(0.04);
+            Confirm(1, static _ => true);
+        }
+        Drain(1);
+
+        Assert.Equal(2000, Stats.Ledger.Delivered);
+        Assert.Empty(A.EventsOf<CircuitOpened>());
+    }
+
+    private IActorRef CreateWorker() => B.System.ActorOf(Props.Create(() => new Worker(_got)), "replica-worker");
+
+    private int Confirm(int max, Func<long, bool> confirms)
+    {
+        var taken = 0;
+        for (; taken < max && _got.TryDequeue(out var next); taken++)
+        {
+            if (confirms(next.Number))
+                next.Circuit.Tell(new Processed("a", next.Number));
+        }
+        return taken;
+    }
+
+    private sealed class Worker(ConcurrentQueue<(long Number, IActorRef Circuit)> got) : UntypedActor
+    {
+        protected override void OnReceive(object message) => got.Enqueue((((Circuits.CircuitProtocol.Delivery)message).Number, Sender));
+    }
+}
