@@ -34,6 +34,22 @@ public sealed class SlowConfirmationTests : TwoNodes
         Assert.Empty(A.EventsOf<CircuitOpened>());
     }
 
+    [Fact]
+    public void Deliveries_end_when_their_target_stops_and_its_successor_gets_the_next()
+    {
+        Send(0, 2100);
+        Pass(0.1);
+        var lost = Confirm(10, static _ => true) + Confirm(int.MaxValue, static _ => false) - 10;
+        B.System.Stop(_worker);
+        Network.Settle();
+        _worker = CreateWorker();
+
+        Pass(2, () => Confirm(int.MaxValue, static _ => true));
+
+        Assert.Equal((2100 - lost, lost), (Stats.Ledger.Delivered, Stats.Ledger.Exhausted));
+        Assert.InRange(lost, 1000, 2090);
+    }
+
     private IActorRef CreateWorker() => B.System.ActorOf(Props.Create(() => new Worker(_got)), "replica-worker");
 
     private int Confirm(int max, Func<long, bool> confirms)

@@ -30,6 +30,7 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     private SortedDictionary<long, OpenDelivery>? _overtaken;
     private TimeSpan? _overtakenSince;
     private TimeSpan _timeoutsRestartedAt;
+    private (long Through, TimeSpan EndAt)? _orphans;
     private long _lastDelivery;
     private long _expired;
 
@@ -127,15 +128,25 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     }
 
     /// <summary>
+    /// Records that the target which got the deliveries so far has stopped. They end in a moment, which leaves time for
+    /// the confirmations that are already on their way.
+    /// </summary>
+    public void OnTargetStopped(TimeSpan now) =>
+        _orphans = (_lastDelivery, _orphans?.EndAt ?? now + (policy.MinTimeout / 4));
+
+    /// <summary>
     /// Returns the next time at which <see cref="Expire"/> must be called. Null if no delivery awaits confirmation.
     /// </summary>
-    public TimeSpan? NextExpiry(TimeSpan timeout) =>
-        Times.Earliest(_overtakenSince, OldestOpen() is { } oldest ? WaitsSince(oldest) : null) + timeout;
+    public TimeSpan? NextExpiry(TimeSpan timeout) => Times.Earliest(
+        _orphans?.EndAt,
+        Times.Earliest(_overtakenSince, OldestOpen() is { } oldest ? WaitsSince(oldest) : null) + timeout);
 
     /// <summary>Ends the deliveries that were not confirmed in time, and returns how many there were.</summary>
     public int Expire(TimeSpan timeout, TimeSpan now)
     {
-        var count = _overtakenSince + timeout <= now ? ExpireOvertaken(timeout, now) : 0;
+        var count = _orphans?.EndAt <= now ? EndOrphans(now) : 0;
+        if (_overtakenSince + timeout <= now)
+            count += EndOvertaken(open => open.At + timeout <= now, now);
         for (; OldestOpen() is { } oldest && WaitsSince(oldest) + timeout <= now; count++)
         {
             End(this[oldest.Class].Open.Dequeue(), DeliveryStatus.Unconfirmed, now);
@@ -170,9 +181,19 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     private TimeSpan WaitsSince(in OpenDelivery oldest) =>
         oldest.Number < this[oldest.Class].Lowest ? oldest.At : Times.Max(oldest.At, _timeoutsRestartedAt);
 
-    private int ExpireOvertaken(TimeSpan timeout, TimeSpan now)
+    private int EndOrphans(TimeSpan now)
     {
-        var expired = _overtaken!.Values.TakeWhile(open => open.At + timeout <= now).ToList();
+        var through = _orphans!.Value.Through;
+        var count = _overtaken is null ? 0 : EndOvertaken(open => open.Delivery <= through, now);
+        for (; OldestOpen() is { } oldest && oldest.Delivery <= through; count++)
+            End(this[oldest.Class].Open.Dequeue(), DeliveryStatus.Unconfirmed, now);
+        _orphans = null;
+        return count;
+    }
+
+    private int EndOvertaken(Func<OpenDelivery, bool> isOver, TimeSpan now)
+    {
+        var expired = _overtaken!.Values.TakeWhile(isOver).ToList();
         foreach (var open in expired)
         {
             _overtaken.Remove(open.Delivery);

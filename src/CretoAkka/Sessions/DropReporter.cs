@@ -157,7 +157,7 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
         {
             DeliveryStatus.Unconfirmed =>
                 $"The target on {Peer} got it, but did not confirm it within creto.session.delivery-timeout."
-                + " It may have thrown an exception.",
+                + " It may have thrown an exception, or stopped.",
             DeliveryStatus.TooLarge =>
                 $"It is larger than {PayloadCodec.MessageSizeKey} on {Peer}. Raise that on all nodes.",
             DeliveryStatus.NoTarget => $"{Peer} has no actor at {target}.",

@@ -1,3 +1,5 @@
+using Akka.Actor;
+using CretoAkka.AkkaInternals;
 using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Core.Streams;
@@ -23,6 +25,7 @@ internal sealed class OrderedInbox : Inbox
     // Watches the target's mailbox. Null if stuck-timeout is off, or if confirmations already show whether the target
     // keeps up.
     private readonly TargetWatch? _watch;
+    private IActorRef? _confirmer; // The target that got the latest delivery to confirm.
     private TimeSpan? _targetMissingSince;
     private long _nextDelivery;
 
@@ -69,6 +72,11 @@ internal sealed class OrderedInbox : Inbox
         _receiver.OnFrame(position);
         var before = _receiver[position.Class].Received;
         var target = dispatcher.Find(frame.Target);
+        if (_confirmer is not null && LiveActor.HasStopped(_confirmer))
+        {
+            _receiver.OnTargetStopped(now);
+            _confirmer = null;
+        }
         if (target is not null)
             _targetMissingSince = null;
         if (!frame.Payloads.IsEmpty && _receiver[position.Class].IsInOrder(position.After))
@@ -152,6 +160,7 @@ internal sealed class OrderedInbox : Inbox
             _receiver.Skip(delivery.Value);
             return DeliveryStatus.Delivered;
         }
+        _confirmer = arrival.Target;
         _receiver.Open(new(delivery.Value, of, message.Number, message.Bytes, arrival.Now));
         return DeliveryStatus.Open;
     }
