@@ -50,6 +50,23 @@ public sealed class SlowConfirmationTests : TwoNodes
         Assert.InRange(lost, 1000, 2090);
     }
 
+    [Fact]
+    public void A_share_of_unconfirmed_deliveries_does_not_slow_the_rest_and_each_gets_its_true_outcome()
+    {
+        var got = 0;
+        for (var i = 0; i < 1000; i++)
+        {
+            Send(i * 40, 40);
+            Pass(0.04, () => got += Confirm(int.MaxValue, static number => number % 10 != 0));
+        }
+        Assert.InRange(got, 39_900, 40_000);
+
+        Pass(35, () => Confirm(int.MaxValue, static number => number % 10 != 0));
+
+        Assert.Equal((36_000, 4000), (Stats.Ledger.Delivered, Stats.Ledger.Exhausted));
+        Assert.Empty(A.EventsOf<CircuitOpened>());
+    }
+
     private IActorRef CreateWorker() => B.System.ActorOf(Props.Create(() => new Worker(_got)), "replica-worker");
 
     private int Confirm(int max, Func<long, bool> confirms)

@@ -53,7 +53,8 @@ internal enum DeliveryStatus
     Delivered = 0,
 
     /// <summary>
-    /// The target has received the message but not confirmed it yet, although it has confirmed a later message.
+    /// The target has received the message but not confirmed it yet, although it has confirmed a later message. Or
+    /// the report has no room for the status, and a later report will give it.
     /// </summary>
     Open = 1,
 

@@ -71,10 +71,12 @@ internal sealed class InboundStream(MessageClass of)
             (_exceptions ??= [])[number] = status;
     }
 
-    /// <summary>
-    /// Creates this stream's part of an acknowledgement. If the undelivered numbers form more ranges than a report can
-    /// hold, the report ends before the first range that does not fit.
-    /// </summary>
+    /// <summary>Creates this stream's part of an acknowledgement.</summary>
+    /// <remarks>
+    /// If the undelivered numbers form more ranges than a report can hold, it reports everything between the oldest and
+    /// the newest ranges as open. The sender has learned of the deliveries in between while they were new, and learns
+    /// the rest when they are old.
+    /// </remarks>
     public StreamReport Report()
     {
         var through = Open.TryPeek(out var oldest) ? Math.Max(oldest.Number, Lowest) - 1 : Received;
@@ -87,12 +89,22 @@ internal sealed class InboundStream(MessageClass of)
                 break;
             if (ranges.Count > 0 && ranges[^1] is var last && last.Last + 1 == number && last.Status == status)
                 ranges[^1] = last with { Last = number };
-            else if (ranges.Count < StreamReport.MaxRanges)
-                ranges.Add(new(number, number, status));
             else
-                through = number - 1;
+                ranges.Add(new(number, number, status));
+            if (ranges.Count == 2 * StreamReport.MaxRanges)
+                MergeMiddle(ranges);
         }
+        if (ranges.Count > StreamReport.MaxRanges)
+            MergeMiddle(ranges);
         return new(of, Received, through, _deferral, ranges.DrainToImmutable());
+    }
+
+    private static void MergeMiddle(ImmutableArray<StatusRange>.Builder ranges)
+    {
+        const int Middle = StreamReport.MaxRanges / 2;
+        var excess = ranges.Count - StreamReport.MaxRanges;
+        ranges[Middle] = new(ranges[Middle].First, ranges[Middle + excess].Last, DeliveryStatus.Open);
+        ranges.RemoveRange(Middle + 1, excess);
     }
 }
 

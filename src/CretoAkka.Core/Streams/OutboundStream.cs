@@ -17,6 +17,11 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     private const int MinRing = 16;
     private const int MaxIdleRing = 256;
 
+    // Overtaken deliveries take no room in the window, so that they do not slow the rest. But the stream keeps their
+    // messages and the receiver their numbers, so those beyond these limits do.
+    private const int MaxFreeOpen = 12_288;
+    private const int MaxFreeOpenBytes = 16 * 1024 * 1024;
+
     // A ring buffer of the segments with the sequence numbers _first to Last.
     private Segment<TItem>[] _ring = [];
     private long _first = 1;
@@ -77,9 +82,9 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     /// </summary>
     public long BytesInLink => PositionOf(_next) - PositionOf(_first);
 
-    public long BytesInFlight => BytesInLink + _openBytes;
+    public long BytesInFlight => BytesInLink + Math.Max(0, _openBytes - MaxFreeOpenBytes);
 
-    public int SegmentsInFlight => (int)(_next - _first) + (_open?.Count ?? 0);
+    public int SegmentsInFlight => (int)(_next - _first) + Math.Max(0, (_open?.Count ?? 0) - MaxFreeOpen);
 
     /// <summary>
     /// The lowest sequence number whose message is still in flight, or the next number to assign if no message is in
@@ -205,7 +210,7 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     /// <param name="settle">
     /// Called in order with each removed segment and its final status, unless the segment's message has already ended.
     /// </param>
-    /// <returns>The number and size of the segments that have left the window.</returns>
+    /// <returns>The number of segments that have left the window or ended, and the bytes that have left.</returns>
     public (int Segments, long Bytes) OnReport(in StreamReport report, Action<Segment<TItem>, DeliveryStatus> settle)
     {
         if (report.Received >= _received)
@@ -214,9 +219,9 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
             (_received, Deferral) = (report.Received, report.Deferral);
             (_next, After) = (Math.Max(_next, _received + 1), Math.Max(After, _received));
         }
-        var (segments, bytes) = (SegmentsInFlight, BytesInFlight);
+        var (first, position) = (_first, PositionOf(_first));
         var exceptions = new StatusCursor(report);
-        SettleOpen(ref exceptions, report.Through, settle);
+        var ended = SettleOpen(ref exceptions, report.Through, settle);
         for (; _first <= report.Through; _first++)
         {
             var segment = this[_first];
@@ -224,10 +229,10 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
             if (!TrySettle(segment, exceptions.StatusOf(_first), settle))
             {
                 (_open ??= []).Add((_first, segment));
-                _openBytes += segment.Bytes;
+                _openBytes += segment.Message.Bytes;
             }
         }
-        return (segments - SegmentsInFlight, bytes - BytesInFlight);
+        return (ended + (int)(_first - first), PositionOf(_first) - position);
     }
 
     /// <summary>
@@ -280,20 +285,22 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
         return status != DeliveryStatus.Open;
     }
 
-    private void SettleOpen(ref StatusCursor exceptions, long through, Action<Segment<TItem>, DeliveryStatus> settle)
+    private int SettleOpen(ref StatusCursor exceptions, long through, Action<Segment<TItem>, DeliveryStatus> settle)
     {
         if (_open is not { Count: > 0 } open)
-            return;
+            return 0;
         var kept = 0;
         for (var i = 0; i < open.Count; i++)
         {
             var (number, segment) = open[i];
             if (TrySettle(segment, number <= through ? exceptions.StatusOf(number) : DeliveryStatus.Open, settle))
-                _openBytes -= segment.Bytes;
+                _openBytes -= segment.Message.Bytes;
             else
                 open[kept++] = open[i];
         }
-        open.RemoveRange(kept, open.Count - kept);
+        var ended = open.Count - kept;
+        open.RemoveRange(kept, ended);
+        return ended;
     }
 
     private long PositionOf(long number) => number <= Last ? this[number].Position : _bytesAdded;
