@@ -27,7 +27,9 @@ public sealed class ClientTests : RemoteNetworkTest
     [InlineData(true)]
     public async Task Two_unnamed_nodes_of_one_system_name_are_two_peers(bool isFirstAdded)
     {
-        RemoteNode[] clients = [Client(isNamed: false), Client(isNamed: false)];
+        List<RemoteNode> clients = [Client(isNamed: false)];
+        AwaitCondition(() => clients[0].Circuits.GetMessages("server").IsEstablished, Wait);
+        clients.Add(Client(isNamed: false));
         if (isFirstAdded)
         {
             _server.Circuits.AddPeer("client", clients[0].AddressOf("target"));
