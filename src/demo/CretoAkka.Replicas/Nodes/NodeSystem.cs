@@ -8,6 +8,7 @@ using CretoAkka.Pbft.Messages;
 using CretoAkka.Prometheus;
 using CretoAkka.Replicas.Actors;
 using CretoAkka.Replicas.Signing;
+using CretoAkka.Sessions;
 
 namespace CretoAkka.Replicas.Nodes;
 
