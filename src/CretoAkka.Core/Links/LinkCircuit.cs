@@ -36,7 +36,7 @@ internal abstract class LinkCircuit(LinkPolicy policy)
 
     public abstract Circuit Circuit { get; }
 
-    /// <summary>The timeout that follows from the peer's latencies, before <see cref="Timeouts"/> corrects it.</summary>
+    /// <summary>The timeout from the peer's latencies, before <see cref="Timeouts"/> corrects it.</summary>
     public abstract TimeSpan AdaptiveTimeout { get; }
 
     public void ForgetHistory()

@@ -119,7 +119,9 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
 
     private void ScheduleRetry()
     {
-        var delay = _hasStandIn ? RoomInterval : _forAnswers.WasReused || _forRelays.WasReused ? Ranking.MaxAge : Interval;
+        var delay = _hasStandIn ? RoomInterval
+            : _forAnswers.WasReused || _forRelays.WasReused ? Ranking.MaxAge
+            : Interval;
         if (_held.IsEmpty)
             Timers.Cancel(Retry.Instance);
         else
