@@ -48,9 +48,11 @@ public sealed class FaultyGroupTests
         var group = new SimulatedGroup(Settings());
         group.Perform(200);
         group.Wipe("node-2");
+        var (replica, last) = (group["node-2"].Replica!, group.Ledger.Last);
 
-        group.AssertConverges(TimeSpan.FromSeconds(1));
-        Assert.Equal(group.Ledger.Last, group["node-2"].Replica!.ExecutedElsewhere);
+        // One peer can supply everything before a second peer has told its status.
+        group.RunUntil(() => replica.Executed == last && replica.ExecutedElsewhere == last, TimeSpan.FromSeconds(1));
+        group.AssertConverges(TimeSpan.Zero);
     }
 
     [Fact]
