@@ -1,82 +1,74 @@
 using CretoAkka.Core.Links;
 using CretoAkka.Core.Sessions;
-using CretoAkka.Simulation.Engine;
 
 namespace CretoAkka.Simulation.Links;
 
-/// <summary>The receiving side of one peer's session.</summary>
+/// <summary>
+/// The receiving side of one peer's sessions. As in the library, a hello only proposes a session, because it may be
+/// old. The active session goes on until the first frame of the proposed session arrives.
+/// </summary>
 internal sealed class Inbound(ILinkHost host, int peer, SessionPolicy policy)
 {
-    private const int MostPast = 16;
+    private const int MaxPast = 16;
 
-    private readonly Queue<ulong> _past = new(MostPast);
-    private SessionReceiver? _receiver;
-    private ulong _nonce;
+    private readonly Queue<ulong> _past = new(MaxPast);
+    private SessionInbox? _active;
+    private ulong? _proposed;
 
-    /// <summary>When an acknowledgement is to leave; null: none is owed.</summary>
-    public TimeSpan? NextDue => _receiver?.AckDueAt;
+    /// <summary>When the next acknowledgement must be sent; null: there is nothing to acknowledge.</summary>
+    public TimeSpan? NextDue => _active?.AckDueAt;
 
-    /// <summary>Takes in what the peer sent.</summary>
-    public void Take(LinkMessage message, TimeSpan now)
+    /// <summary>Handles a hello or a frame of the peer. Call <see cref="Advance"/> afterwards.</summary>
+    /// <returns>Whether it contained a new message or chunk.</returns>
+    public bool Handle(LinkMessage message, TimeSpan now)
     {
         switch (message)
         {
             case LinkMessage.Hello m when !_past.Contains(m.Nonce):
                 Welcome(m);
                 break;
-            case LinkMessage.Frame { Content: var frame }
-                when _receiver is not null && frame.Nonce == _nonce && frame.To == host.Incarnation:
-                Deliver(frame, now);
-                break;
-            case LinkMessage.Frame m:
-                host.Transmit(peer, new LinkMessage.Stranger(m.Content.Nonce, host.Incarnation));
+            case LinkMessage.Frame { Content: var frame } when frame.To == host.Incarnation && Knows(frame.Nonce):
+                return Deliver(frame, now);
+            case LinkMessage.Frame { Content: var frame } when !IsActive(frame.Nonce):
+                host.Transmit(peer, new LinkMessage.UnknownSession(frame.Nonce, host.Incarnation));
                 break;
         }
+        return false;
     }
 
-    /// <summary>Sends the acknowledgement that is owed.</summary>
+    /// <summary>Sends an acknowledgement if one is due.</summary>
     public void Advance(TimeSpan now)
     {
-        if (_receiver?.AckDueAt <= now)
-            host.Transmit(peer, new LinkMessage.Acknowledged(_receiver.TakeAck()));
+        if (_active?.AckDueAt <= now)
+            host.Transmit(peer, new LinkMessage.Acknowledged(_active.CreateAck()));
     }
+
+    private bool IsActive(ulong nonce) => nonce == _active?.Nonce;
+
+    private bool Knows(ulong nonce) => IsActive(nonce) || nonce == _proposed;
 
     private void Welcome(LinkMessage.Hello hello)
     {
-        if (_receiver is null || hello.Nonce != _nonce)
-            Begin(hello.Nonce);
+        if (!IsActive(hello.Nonce))
+            _proposed = hello.Nonce;
         host.Transmit(peer, new LinkMessage.Welcome(hello.Nonce, host.Incarnation, hello.Ping));
     }
 
-    private void Begin(ulong nonce)
+    private bool Deliver(LinkFrame<Parcel> frame, TimeSpan now)
     {
-        if (_receiver is not null)
-        {
-            if (_past.Count == MostPast)
-                _past.Dequeue();
-            _past.Enqueue(_nonce);
-        }
-        _nonce = nonce;
-        _receiver = new SessionReceiver(policy, nonce, host.Incarnation);
+        if (!IsActive(frame.Nonce))
+            Activate(frame.Nonce);
+        return _active!.Deliver(frame, now);
     }
 
-    private void Deliver(LinkFrame<Parcel> frame, TimeSpan now)
+    private void Activate(ulong nonce)
     {
-        _receiver!.Advance(frame.Lowest);
-        foreach (var (number, parcel) in frame.Messages)
+        if (_active is not null)
         {
-            if (_receiver.Accept(number, parcel.Bytes, now) != Reception.New)
-                continue;
-            ViolationException.Unless(
-                parcel.DeliveredIn != _nonce, "D18", $"a session delivered a message twice: {parcel.Message}");
-            parcel.DeliveredIn = _nonce;
-            if (!host.Deliver(peer, parcel))
-                _receiver.Undeliverable(number);
+            if (_past.Count == MaxPast)
+                _past.Dequeue();
+            _past.Enqueue(_active.Nonce);
         }
-        if (frame.Marker != 0)
-            _receiver.Mark(frame.Marker, now);
-        if (frame.IsBulk)
-            _receiver.DueBy(now);
-        Advance(now);
+        (_active, _proposed) = (new(host, peer, policy, nonce), null);
     }
 }

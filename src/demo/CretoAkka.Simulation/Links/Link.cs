@@ -20,18 +20,21 @@ internal sealed class Link : IPeerWay<Parcel>
     private readonly OutboundLink<Parcel, CheckedPermit> _link;
     private readonly string _name;
     private readonly LinkSettings _settings;
+    private readonly SessionPolicy _policy;
     private long _number;
+
+    // The sum of the marker and the sequence numbers that the peer has acknowledged in a session. It only grows.
+    private (ulong Nonce, long Sum) _acknowledged;
 
     /// <summary>Creates the link of one node to a peer.</summary>
     public Link(ILinkHost host, int peer, string name, LinkSettings settings, CheckedGate gate)
     {
-        (_host, _peer, _name, _settings) = (host, peer, name, settings);
+        (_host, _peer, _name, _settings, _policy) = (host, peer, name, settings, settings.Agreed);
         Gate = gate;
         Books = new(name, settings.Queue);
         _queue = new(settings.Queue);
         _pace = new(settings.DrainRate);
-        _link = new(
-            gate.Permits, this, _queue, _pace, new(settings.Session, settings.Queue.Normal, settings.ProbeInterval));
+        _link = new(gate.Permits, this, _queue, _pace, new(_policy, settings.Queue.Normal, settings.ProbeInterval));
     }
 
     /// <summary>The peer's circuit.</summary>
@@ -66,8 +69,15 @@ internal sealed class Link : IPeerWay<Parcel>
         Books.CheckAllEnded();
     }
 
-    /// <summary>The peer itself sent something, so it runs.</summary>
-    public void ConfirmAlive(TimeSpan now) => _link.Hear(now);
+    /// <summary>The peer itself sent something, so it runs. Its acknowledgements may wait behind new data.</summary>
+    public void OnPeerActivity(bool hasNewData, TimeSpan now)
+    {
+        _link.Hear(now);
+        if (!hasNewData)
+            return;
+        _link.OnPeerData(now);
+        Gate.Permits.PostponeMarkers(_policy.MaxWaitBehindData);
+    }
 
     /// <summary>Enough other members report that the peer is back, or that it fails.</summary>
     public void HearOthers(bool isBack, TimeSpan now)
@@ -90,13 +100,17 @@ internal sealed class Link : IPeerWay<Parcel>
         return recovered;
     }
 
-    /// <summary>Checks the queue, the window and the permits once everything that is due has been done.</summary>
+    /// <summary>Checks the queue, the windows and the permits once everything that is due has been done.</summary>
     public void Check(TimeSpan now)
     {
         Books.Check(_queue);
-        ViolationException.Unless(
-            _link.Outstanding <= _settings.Session.WindowMessages, "I4",
-            $"{_link.Outstanding} messages of {_name} are unacknowledged");
+        for (var of = MessageClass.Critical; of <= MessageClass.Bulk; of++)
+        {
+            var inFlight = _queue.Stats(of).InFlight;
+            ViolationException.Unless(
+                inFlight <= _policy.WindowMessages, "I4",
+                $"{inFlight} messages of the class {of} from {_name} are unacknowledged");
+        }
         Gate.Permits.Check(now);
     }
 
@@ -113,12 +127,25 @@ internal sealed class Link : IPeerWay<Parcel>
                 _link.Welcome(m.Ping, m.Incarnation, fits: true, now);
                 break;
             case LinkMessage.Acknowledged m when _link.IsEstablished:
-                _link.Take(m.Acknowledgement, isProven: false, now);
+                if (_link.Take(m.Acknowledgement, isProven: false, now) == AckVerdict.Accepted)
+                    RecordProgress(m.Acknowledgement);
                 break;
-            case LinkMessage.Stranger m when m.Nonce == _link.Nonce && _link.IsEstablished:
+            case LinkMessage.UnknownSession m when m.Nonce == _link.Nonce && _link.IsEstablished:
                 _link.BeginForgotten(m.Incarnation, now);
                 break;
         }
+    }
+
+    // Decides apart from the link whether an acknowledgement says anything new. Only then may markers wait longer.
+    private void RecordProgress(in Acknowledgement acknowledgement)
+    {
+        var sum = acknowledgement.Marker;
+        foreach (var stream in acknowledgement.Streams)
+            sum += stream.Through;
+        if (sum <= (acknowledgement.Nonce == _acknowledged.Nonce ? _acknowledged.Sum : 0))
+            return;
+        _acknowledged = (acknowledgement.Nonce, sum);
+        Gate.Permits.PostponeMarkers(_policy.MaxTimeout);
     }
 
     private bool HandleTransitions(TimeSpan now)
@@ -147,7 +174,12 @@ internal sealed class Link : IPeerWay<Parcel>
     void IPeerWay<Parcel>.SayHello(ulong nonce, long ping, bool resolve) =>
         _host.Transmit(_peer, new LinkMessage.Hello(nonce, _host.Incarnation, ping));
 
-    void IPeerWay<Parcel>.Tell(LinkFrame<Parcel> frame) => _host.Transmit(_peer, new LinkMessage.Frame(frame));
+    void IPeerWay<Parcel>.Tell(LinkFrame<Parcel> frame)
+    {
+        if (frame.Marker != 0)
+            Gate.Permits.OnMarkerSent();
+        _host.Transmit(_peer, new LinkMessage.Frame(frame));
+    }
 
     void IPeerWay<Parcel>.Left()
     {
@@ -179,8 +211,7 @@ internal interface ILinkHost
     void Transmit(int peer, LinkMessage message);
 
     /// <summary>Gives a message of a peer to its target.</summary>
-    /// <returns>Whether the target exists.</returns>
-    bool Deliver(int peer, Parcel parcel);
+    void Deliver(int peer, Parcel parcel);
 }
 
 /// <summary>The messages of a session between two nodes.</summary>
@@ -194,14 +225,14 @@ internal abstract record LinkMessage
     /// <summary>Answers a hello.</summary>
     public sealed record Welcome(ulong Nonce, long Incarnation, long Ping) : LinkMessage;
 
-    /// <summary>Carries messages for one process, and a marker if one is due.</summary>
+    /// <summary>Carries messages or one chunk for one process, and a marker if one is due.</summary>
     public sealed record Frame(LinkFrame<Parcel> Content) : LinkMessage;
 
     /// <summary>Says which messages the receiver has.</summary>
     public sealed record Acknowledged(Acknowledgement Acknowledgement) : LinkMessage;
 
     /// <summary>Answers a frame of a session that the receiver does not know.</summary>
-    public sealed record Stranger(ulong Nonce, long Incarnation) : LinkMessage;
+    public sealed record UnknownSession(ulong Nonce, long Incarnation) : LinkMessage;
 }
 
 /// <summary>

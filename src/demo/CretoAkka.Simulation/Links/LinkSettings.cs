@@ -9,6 +9,9 @@ namespace CretoAkka.Simulation.Links;
 /// <summary>The settings of all links and circuits of a run.</summary>
 internal sealed record LinkSettings
 {
+    // The largest frame that two nodes with default settings agree on.
+    private const int MaxFrameBytes = 76 * 1024;
+
     /// <summary>The settings of the circuit.</summary>
     public CircuitPolicy Circuit { get; init; } = CircuitPolicy.Default with
     {
@@ -31,6 +34,15 @@ internal sealed record LinkSettings
         AckDelay = TimeSpan.FromMilliseconds(100),
     };
 
+    /// <summary>The settings of a session once two nodes have agreed on wire version 4 over Akka.Remote.</summary>
+    public SessionPolicy Agreed => Session with
+    {
+        IsOrdered = true,
+        FrameMaxBytes = MaxFrameBytes,
+        ChunkMaxBytes = MaxFrameBytes,
+        MaxWaitBehindData = Timeout.BaseTimeout,
+    };
+
     /// <summary>The limits of the queue.</summary>
     public OutboundPolicy Queue { get; init; } = new()
     {
@@ -41,7 +53,7 @@ internal sealed record LinkSettings
 
     /// <summary>
     /// The largest message that a link takes, in bytes: what a frame of Akka.Remote holds by default, less what a
-    /// session puts around it.
+    /// session puts around it. Chunks could carry more, but a replica must also reach peers of older releases.
     /// </summary>
     public int LargestMessage { get; init; } = 128_000 - 4096;
 

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using CretoAkka.Calls;
+using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Links;
 using CretoAkka.Gates;
@@ -21,6 +22,7 @@ internal sealed class PermitBooks(CircuitGate gate, ICircuitDoor<Admission> prob
     private readonly List<CheckedPermit> _inUse = [];
     private long _generation = gate.Circuit.Generation;
     private TimeSpan? _halfOpenEnds;
+    private CheckedPermit? _latest;
 
     /// <summary>Asks for a permit for a call; null: refused.</summary>
     public CheckedPermit? AdmitCall(TimeSpan timeout, TimeSpan now) =>
@@ -32,6 +34,23 @@ internal sealed class PermitBooks(CircuitGate gate, ICircuitDoor<Admission> prob
         var before = Settle(permit);
         gate.Complete(permit.Admission, outcome, cause, permit.Deadline);
         CheckIgnored(before);
+    }
+
+    /// <summary>Records that the link has used its latest permit for a marker, and not for a ping.</summary>
+    public void OnMarkerSent() => _latest!.IsMarker = true;
+
+    /// <summary>
+    /// The peer has made progress, so the markers now in flight may wait longer (D18). Pings, calls and later markers
+    /// keep their deadlines.
+    /// </summary>
+    /// <param name="maxWait">The longest time from sending such a marker to its outcome.</param>
+    public void PostponeMarkers(TimeSpan maxWait)
+    {
+        foreach (var permit in _inUse)
+        {
+            if (permit.IsMarker)
+                permit.Deadline = Times.Max(permit.Deadline, permit.GrantedAt + maxWait);
+        }
     }
 
     /// <summary>Checks the permits once everything that is due has been done.</summary>
@@ -57,7 +76,7 @@ internal sealed class PermitBooks(CircuitGate gate, ICircuitDoor<Admission> prob
     private CheckedPermit Add(in Admission admission, TimeSpan timeout, TimeSpan now)
     {
         DropOldGenerations();
-        var permit = new CheckedPermit(admission, now + timeout);
+        var permit = _latest = new CheckedPermit(admission, now, timeout);
         _inUse.Add(permit);
         if (gate.Circuit.State == CircuitState.HalfOpen)
         {
@@ -159,13 +178,19 @@ internal sealed class PermitBooks(CircuitGate gate, ICircuitDoor<Admission> prob
 }
 
 /// <summary>A permit that a gate granted, as <see cref="PermitBooks"/> knows it.</summary>
-internal sealed class CheckedPermit(Admission admission, TimeSpan deadline)
+internal sealed class CheckedPermit(Admission admission, TimeSpan grantedAt, TimeSpan timeout)
 {
     /// <summary>What the gate granted.</summary>
     public Admission Admission => admission;
 
+    /// <summary>When the gate granted it.</summary>
+    public TimeSpan GrantedAt { get; } = grantedAt;
+
     /// <summary>When its use must have ended.</summary>
-    public TimeSpan Deadline => deadline;
+    public TimeSpan Deadline { get; set; } = grantedAt + timeout;
+
+    /// <summary>Whether it was used for a marker.</summary>
+    public bool IsMarker { get; set; }
 
     /// <summary>Whether its use has ended.</summary>
     public bool IsSettled { get; set; }

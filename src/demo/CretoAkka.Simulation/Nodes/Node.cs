@@ -74,11 +74,10 @@ internal sealed class Node : Process, ILinkHost, IEndpoint
     public void Transmit(int peer, LinkMessage message) => Transmit(peer, (object)message);
 
     /// <inheritdoc/>
-    public bool Deliver(int peer, Parcel parcel)
+    public void Deliver(int peer, Parcel parcel)
     {
         parcel.Deliveries++;
         _inbox.Enqueue(parcel.Message);
-        return true;
     }
 
     /// <inheritdoc/>
@@ -93,8 +92,8 @@ internal sealed class Node : Process, ILinkHost, IEndpoint
         switch (message)
         {
             case LinkMessage.Hello or LinkMessage.Frame:
-                _inbounds[from]!.Take((LinkMessage)message, Now);
-                _links[from]!.ConfirmAlive(Now);
+                var hasNewData = _inbounds[from]!.Handle((LinkMessage)message, Now);
+                _links[from]!.OnPeerActivity(hasNewData, Now);
                 _dirty[from] = true;
                 break;
             case LinkMessage answer:

@@ -71,7 +71,9 @@ internal sealed class ReturnMember : Process, IEndpoint, ILinkHost
     public void Transmit(int peer, LinkMessage message) => _world.Send(this, _index, peer, message);
 
     /// <inheritdoc/>
-    public bool Deliver(int peer, Parcel parcel) => true;
+    public void Deliver(int peer, Parcel parcel)
+    {
+    }
 
     /// <inheritdoc/>
     public void Receive(int from, object message) => Run(() => Take(from, message));
@@ -86,8 +88,8 @@ internal sealed class ReturnMember : Process, IEndpoint, ILinkHost
         var side = _sides[from];
         if (message is LinkMessage.Hello or LinkMessage.Frame)
         {
-            side.Inbound.Take((LinkMessage)message, Now);
-            side.Link.ConfirmAlive(Now);
+            var hasNewData = side.Inbound.Handle((LinkMessage)message, Now);
+            side.Link.OnPeerActivity(hasNewData, Now);
         }
         else
             side.Link.Take((LinkMessage)message, Now);
