@@ -31,7 +31,7 @@ public sealed class DeliveryProperties(ITestOutputHelper output)
         var random = new Random((int)(seed % int.MaxValue));
         using var group = new Group(Scenario.Draw(random), new(random.Next()));
         var (traffic, faults) = (new Traffic(group, new(random.Next())), new Faults(group, new(random.Next())));
-        var problems = new List<string>();
+        var (problems, overflows) = (new List<string>(), new OverflowCheck(group));
         for (var tick = 0; tick < 240; tick++)
         {
             traffic.Step();
@@ -39,7 +39,7 @@ public sealed class DeliveryProperties(ITestOutputHelper output)
             if (group.Scenario.IsGentle ? tick % 70 == 20 : random.Next(25) == 0)
                 faults.Start();
             group.Pass(Tick);
-            problems.AddRange(QueuesAboveTheirLimit(group));
+            problems.AddRange(QueuesAboveTheirLimit(group).Concat(overflows.Step()));
         }
         problems.AddRange(Heal(group));
         var last = traffic.SendOneOfEach();
@@ -57,7 +57,7 @@ public sealed class DeliveryProperties(ITestOutputHelper output)
         from link in @group.Links
         let stats = @group[link.From].GetMessages(link.To)
         from queue in new[] { stats.Critical, stats.Normal, stats.Bulk }
-        where queue.WaitingBytes > @group.Scenario.QueueBytes
+        where queue.WaitingBytes > (@group.Scenario.QueueBytes ?? 2 * @group.Scenario.TotalBytes)
         select $"memory: {queue.WaitingBytes} bytes of one class wait at {link.From}";
 
     private static List<string> Heal(Group group)

@@ -16,7 +16,7 @@ internal sealed class Faults(Group group, Random random)
         Count++;
         switch (random.Next(isGentle ? 5 : 11))
         {
-            case 0: Stall(from, to, duration); break;
+            case 0: Stall(from, to, duration * (random.Next(2) == 0 ? 1 : 8)); break;
             case 1: Cut(from, to, duration); break;
             case 2: ChangeLatency(from, to); break;
             case 3: Pause(from, duration); break;

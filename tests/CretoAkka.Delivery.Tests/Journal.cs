@@ -15,6 +15,8 @@ internal sealed class Journal
 
     public int Count => _sent.Count;
 
+    public IEnumerable<Message> Since(int count) => _sent.Skip(count);
+
     /// <summary>Creates a message whose bytes begin with its number.</summary>
     public Message Add(
         string from, string to, int size, MessageTraits traits, bool isRelayed, bool isIgnored, Random random)

@@ -6,16 +6,16 @@ namespace CretoAkka.Delivery.Tests;
 /// <param name="HasKeys">Whether sessions are authenticated.</param>
 /// <param name="Confirms">Whether <c>ack</c> is <c>processed</c>.</param>
 /// <param name="Relays">Whether some messages are relayed.</param>
-/// <param name="IsGentle">Whether all faults are short and keep the processes, so that nothing may be lost.</param>
-/// <param name="QueueBytes">The limit of a queue.</param>
+/// <param name="IsGentle">Whether all faults end within the grace period and keep the processes, so that nothing may be lost.</param>
+/// <param name="QueueBytes">The limit of a queue, if the run sets one.</param>
+/// <param name="TotalBytes">The limit of all queues of a node, if the run sets one.</param>
 internal sealed record Scenario(
-    int Nodes, bool OwnConnections, bool HasKeys, bool Confirms, bool Relays, bool IsGentle, int QueueBytes)
+    int Nodes, bool OwnConnections, bool HasKeys, bool Confirms, bool Relays, bool IsGentle, int? QueueBytes, int? TotalBytes)
 {
-    private const int DefaultQueueBytes = 64 << 20;
-
     public string Hocon => FormattableString.Invariant($"""
         creto.session.ack = {(Confirms ? "processed" : "handed-over")}
-        {(QueueBytes == DefaultQueueBytes ? "" : $"creto.circuit-breaker.fallback.max-queue-bytes = {QueueBytes}")}
+        {(QueueBytes is null ? "" : $"creto.circuit-breaker.fallback.max-queue-bytes = {QueueBytes}")}
+        {(TotalBytes is null ? "" : $"creto.circuit-breaker.fallback.max-total-bytes = {TotalBytes}")}
         """);
 
     public static Scenario Draw(Random random)
@@ -28,6 +28,7 @@ internal sealed record Scenario(
             Confirms: random.Next(3) == 0,
             Relays: nodes > 2 && !isGentle && random.Next(3) == 0,
             isGentle,
-            QueueBytes: isGentle || random.Next(4) > 0 ? DefaultQueueBytes : 5 << 20);
+            QueueBytes: isGentle || random.Next(4) > 0 ? null : 5 << 20,
+            TotalBytes: isGentle || random.Next(3) > 0 ? null : 6 << 20);
     }
 }

@@ -18,10 +18,9 @@ internal sealed class Traffic(Group group, Random random)
         switch (random.Next(100))
         {
             case < 2:
-                // Below the limit of a peer that is cut off, if the run must lose nothing.
-                var (count, of) = (group.Scenario.IsGentle && !IsHealthy(from, to) ? 50 : random.Next(3000), Class());
-                for (var i = 0; i < count; i++)
-                    Send(from, to, random.Next(10, 300), random.Next(20) == 0 ? Traits(of) : new() { Class = of });
+                Burst(from, to);
+                if (random.Next(2) == 0 && !group.Network.Nodes[to].IsPaused)
+                    Burst(to, from);
                 break;
             case < 4:
                 Send(from, to, random.Next(100_000, 4_000_000), Traits(Class()));
@@ -44,7 +43,14 @@ internal sealed class Traffic(Group group, Random random)
         select Send(link.From, link.To, 1000, new() { Class = of }, isPlain: true),
     ];
 
-    private bool IsHealthy(string from, string to) => group[from].GetMessages(to).Queued == 0;
+    // A connection that ends gives only five seconds of grace, so such a run stays below the limit of a peer that is cut off.
+    private void Burst(string from, string to)
+    {
+        var isCareful = group.Scenario is { IsGentle: true, OwnConnections: true } && group[from].GetMessages(to).Queued > 0;
+        var (count, of, maxBytes) = (isCareful ? 50 : random.Next(3000), Class(), random.Next(8) == 0 ? 6000 : 300);
+        for (var i = 0; i < count; i++)
+            Send(from, to, random.Next(10, maxBytes), random.Next(20) == 0 ? Traits(of) : new() { Class = of });
+    }
 
     private MessageClass Class() => random.Next(6) switch
     {
