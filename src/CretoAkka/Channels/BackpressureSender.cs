@@ -46,7 +46,7 @@ internal sealed class BackpressureSender(NodeContext node, NodeClock clock)
             SerializeOnce = new SerializeOnce(node.Codec, message.Payload),
         };
         var credit = gate?.Peer.EnsureCredit();
-        return credit is { IsGranted: true } && !gate!.IsRetired && TryUseCredit(message, credit, gate)
+        return credit is { IsGranted: true } && TryUseCredit(message, credit, gate!)
             ? ValueTask.CompletedTask
             : new(AskForRoomAsync(message, gate, circuit, token));
     }
@@ -65,6 +65,7 @@ internal sealed class BackpressureSender(NodeContext node, NodeClock clock)
         message.Traits is { Substitutable: false } traits
         && !(traits.Expiry <= TimeSpan.Zero)
         && message.SerializeOnce!.TryWrite(isPlain: false, out var written, out _)
+        && !gate.IsRetired
         && credit.TryTell(
             gate.Peer.Actor, message, traits.Class,
             written!.Bytes + RouteEnvelope.SizeFor(message.Route) + FallbackSettings.MessageOverhead,
@@ -87,7 +88,7 @@ internal sealed class BackpressureSender(NodeContext node, NodeClock clock)
                 Timeout.InfiniteTimeSpan);
             if (_isClosed)
                 request.Refuse(DropReporter.Stopped);
-            else
+            else if (gate is not { IsRetired: true })
                 circuit.Tell(message with { Request = request }, ActorRefs.NoSender);
             // Checked after the Tell: a request that is ahead of the removal in the mailbox is answered by the actor.
             if (gate is { IsRetired: true })
