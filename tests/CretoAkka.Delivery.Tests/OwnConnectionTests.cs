@@ -66,6 +66,20 @@ public sealed class OwnConnectionTests : TwoNodes
     }
 
     [Fact]
+    [Trait("Decision", "D15")]
+    public void The_end_of_the_last_connection_gives_only_five_seconds_of_grace()
+    {
+        Connect("ab");
+        A.Circuits.Disconnect("b", _pipes[("a", "b")]);
+        Send(0, 3000);
+        Run(5);
+        Assert.Equal(3000, Stats.Queued);
+
+        Run(0.3);
+        Assert.Equal(1000, Stats.Queued);
+    }
+
+    [Fact]
     public void A_connection_that_is_replaced_at_once_opens_nothing()
     {
         Connect("ab");
