@@ -69,11 +69,13 @@ internal sealed class HeldMessages
     {
         var (message, traits) = (held.Message, held.Message.Traits!);
         var queue = held.Relayed is null ? _forAnswers : _forRelays;
-        if (!TryMeasure(held, out var bytes))
+        var once = message.SerializeOnce ?? new(_node.Codec, message.Payload);
+        if (!TryMeasure(held, once, out var bytes))
             return null;
         // Prefix the key with the addressee's name, so that a newer version supersedes only messages for that peer.
         var label = traits.ToLabel(now);
         label = label with { Key = label.Key is { } key ? $"{message.Peer.Value}\n{key}" : null };
+        held = Compact(held, once);
         (_entering, _enteringEnded) = (held, null);
         var result = queue.Enqueue(held, bytes, label, now);
         PublishStats(now);
@@ -103,11 +105,13 @@ internal sealed class HeldMessages
         // The time that the message has waited here counts toward its expiry.
         var maxWait = _node.Settings.Fallback.MaxQueueTime - (now - message.EnqueuedAt);
         var left = message.ExpiresAt - now;
+        var send = message.Item.Message;
         held = message.Item with
         {
-            Message = message.Item.Message with
+            Message = send with
             {
-                Traits = message.Item.Message.Traits! with { Expiry = left < maxWait ? left : maxWait },
+                Payload = (send.Payload as Outgoing)?.Message ?? send.Payload,
+                Traits = send.Traits! with { Expiry = left < maxWait ? left : maxWait },
             },
         };
         return true;
@@ -139,14 +143,22 @@ internal sealed class HeldMessages
         PublishStats(now);
     }
 
-    private bool TryMeasure(HeldMessage held, out int bytes)
+    // In a backlog, the payload of a held message is its serialized form.
+    private HeldMessage Compact(HeldMessage held, SerializeOnce once) =>
+        _node.Queues.HasBacklog && !held.Message.Receipt && once.TryWrite(isPlain: false, out var written, out _)
+            ? held with
+            {
+                Message = held.Message with { Payload = _node.Compactor.Compact(written!), SerializeOnce = null },
+            }
+            : held;
+
+    private static bool TryMeasure(HeldMessage held, SerializeOnce once, out int bytes)
     {
         bytes = held.Relayed?.Payload.Bytes ?? 0;
         if (held.Relayed is not null)
             return true;
         // The receiving peer is not known yet, so either format may be needed. Try the session format first, and then
         // the plain format (for peers without a session), which supports more message types.
-        var once = held.Message.SerializeOnce ?? new(_node.Codec, held.Message.Payload);
         if (!once.TryWrite(isPlain: false, out var written, out _) && !once.TryWrite(isPlain: true, out written, out _))
             return false;
         bytes = written!.Bytes;

@@ -2,6 +2,7 @@ using CretoAkka.Sessions;
 using Akka.Actor;
 using Akka.Event;
 using CretoAkka.Gates;
+using CretoAkka.Payloads;
 using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Logs;
@@ -90,6 +91,7 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
     }
 
     /// <summary>Publishes a <see cref="Dropped"/> event for a message, unless the rate limit is reached.</summary>
+    /// <remarks>The message may be an <see cref="Outgoing"/>, which is then read only if it gets an event.</remarks>
     public void Drop(object message, string reason, IActorRef circuit)
     {
         long more;
@@ -108,6 +110,7 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
         }
         if (more > 0)
             reason = FormattableString.Invariant($"{reason} Before it, {more} were dropped without an event.");
+        message = (message as Outgoing)?.Message ?? message;
         // Akka adds the full stop.
         system.EventStream.Publish(new Dropped(message, reason.TrimEnd('.'), system.DeadLetters, circuit));
     }

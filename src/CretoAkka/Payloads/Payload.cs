@@ -26,6 +26,16 @@ internal readonly record struct Payload(long Number, int Serializer, string Mani
 /// </param>
 internal record Outgoing(int Serializer, string Manifest, ReadOnlyMemory<byte> Data, object Message)
 {
+    // The original object, or the codec that can read it from Data.
+    private object _message = Message;
+
+    /// <summary>The original message object, or a copy of it after <see cref="WithoutObject"/>.</summary>
+    public object Message
+    {
+        get => _message is PayloadCodec codec ? codec.Read(new(0, Serializer, Manifest, Data)) ?? Manifest : _message;
+        init => _message = value;
+    }
+
     /// <summary>The size of the message in bytes, as counted toward the limits of queues, windows and frames.</summary>
     public int Bytes { get; protected init; } = Data.Length + Manifest.Length;
 
@@ -39,6 +49,9 @@ internal record Outgoing(int Serializer, string Manifest, ReadOnlyMemory<byte> D
     /// node.
     /// </summary>
     public static Outgoing Unserialized(object payload, int size) => new(0, "", default, payload) { Bytes = size };
+
+    /// <summary>Returns this message without the original object. The codec must be able to read it.</summary>
+    public Outgoing WithoutObject(PayloadCodec codec) => this with { _message = codec };
 }
 
 /// <summary>Marks the library's own messages, which neither the application nor a peer may send as a payload.</summary>

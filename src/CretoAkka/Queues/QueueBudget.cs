@@ -18,8 +18,14 @@ namespace CretoAkka.Queues;
 /// <param name="waitAtBytes">The size of all messages at which <c>SendAsync</c> waits.</param>
 internal sealed class QueueBudget(long maxBytes, long waitAtBytes)
 {
+    private const int BacklogBytes = 2 * 1024 * 1024;
+
     private readonly Lock _lock = new();
     private QueueUsage _sum;
+    private volatile bool _hasBacklog;
+
+    /// <summary>Whether so much waits that new messages should keep only their bytes.</summary>
+    public bool HasBacklog => _hasBacklog;
 
     /// <summary>The sum over all queues.</summary>
     public QueueUsage Sum
@@ -43,6 +49,7 @@ internal sealed class QueueBudget(long maxBytes, long waitAtBytes)
                 _sum.Queues + after.Queues - before.Queues,
                 _sum.ClosedQueues + after.ClosedQueues - before.ClosedQueues,
                 _sum.CutOffQueues + after.CutOffQueues - before.CutOffQueues);
+            _hasBacklog = _sum.Droppable + _sum.Reserved > BacklogBytes;
         }
     }
 

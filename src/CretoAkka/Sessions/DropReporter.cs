@@ -97,10 +97,10 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
     public void Ended(Outgoing message, PendingOutcome outcome)
     {
         if (outcome is PendingOutcome.Removed or PendingOutcome.ShutDown) // EndedTogether logs these.
-            node.MessageLog.Drop(message.Message, WhyLost(outcome), Circuit);
+            node.MessageLog.Drop(message, WhyLost(outcome), Circuit);
         else if (outcome is PendingOutcome.Overflowed or PendingOutcome.Expired or PendingOutcome.Exhausted
             && !ReferenceEquals(message, _undelivered))
-            node.MessageLog.GaveUp(Peer, message.Message, WhyLost(outcome), Circuit);
+            node.MessageLog.GaveUp(Peer, message, WhyLost(outcome), Circuit);
         _undelivered = null;
     }
 

@@ -74,6 +74,9 @@ internal sealed record NodeContext(
         Math.Max(Settings.Fallback.ArrivingBytes, (long)Codec.MaxMessageBytes + RouteEnvelope.Characters),
         Settings.Session.DeliveryTimeoutFor(Settings.Default));
 
+    /// <summary>Keeps the memory of a backlog close to its counted bytes.</summary>
+    public BacklogCompactor Compactor { get; } = new(Codec);
+
     /// <summary>The receive state of each peer's sessions.</summary>
     public InboundStates InboundStates { get; } = new(Settings.MaxPeers);
 }

@@ -1,0 +1,58 @@
+using Akka.Event;
+
+namespace CretoAkka.Delivery.Tests;
+
+[Trait("Decision", "D15")]
+public sealed class BacklogMemoryTests : TwoNodes
+{
+    private const int Count = 900;
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_backlog_keeps_the_bytes_of_its_messages_but_not_their_objects(bool isSubstitutable)
+    {
+        Start();
+        A.Circuits.ReportEvidence("b", Quorums.EvidenceKind.Equivocation);
+
+        var objects = SendBatches(new() { Substitutable = isSubstitutable });
+        GC.Collect();
+        Assert.InRange(objects.Count(batch => batch.IsAlive), 0, Count / 4);
+
+        A.Circuits.ReleaseQuarantine("b");
+        Pass(10);
+        Assert.Equal(Enumerable.Range(0, Count), B.Received.Messages.Cast<Batch>().Select(batch => batch.Number).Order());
+    }
+
+    [Fact]
+    public void The_event_for_a_dropped_message_of_a_backlog_has_a_copy_of_it()
+    {
+        Start();
+        A.Circuits.ReportEvidence("b", Quorums.EvidenceKind.Equivocation);
+        SendBatches(null);
+        var dropped = new RecordingRef(A.System);
+        A.System.EventStream.Subscribe(dropped, typeof(Dropped));
+
+        A.Circuits.Send("b", new Batch(7, "late"), new() { Expiry = Seconds(1) });
+        Pass(2);
+
+        Assert.Equal(new Batch(7, "late"), Assert.IsType<Dropped>(Assert.Single(dropped.Messages)).Message);
+    }
+
+    private List<WeakReference> SendBatches(MessageTraits? traits)
+    {
+        A.Circuits.RegisterMessage<Batch>();
+        B.Circuits.RegisterMessage<Batch>();
+        List<WeakReference> objects = [];
+        for (var i = 0; i < Count; i++)
+        {
+            var batch = new Batch(i, new('x', 20_000));
+            objects.Add(new(batch));
+            A.Circuits.Send("b", batch, traits);
+        }
+        Network.Settle();
+        return objects;
+    }
+
+    public sealed record Batch(int Number, string Text);
+}
