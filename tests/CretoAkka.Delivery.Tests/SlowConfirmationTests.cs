@@ -67,6 +67,33 @@ public sealed class SlowConfirmationTests : TwoNodes
         Assert.Empty(A.EventsOf<CircuitOpened>());
     }
 
+    [Theory]
+    [InlineData(2)]
+    [InlineData(100)]
+    public void A_slow_worker_beside_a_quick_one_still_slows_the_sender_and_loses_nothing(int quickEvery)
+    {
+        var (slow, maxBacklog) = (new Queue<(long Number, IActorRef Circuit)>(), 0);
+        Send(0, 30_000);
+
+        Pass(90, () =>
+        {
+            while (_got.TryDequeue(out var next))
+            {
+                if (next.Number % quickEvery == 0)
+                    next.Circuit.Tell(new Processed("a", next.Number));
+                else
+                    slow.Enqueue(next);
+            }
+            maxBacklog = Math.Max(maxBacklog, slow.Count);
+            if (Network.Now.Milliseconds % 20 == 0 && slow.TryDequeue(out var done))
+                done.Circuit.Tell(new Processed("a", done.Number));
+        });
+
+        Assert.InRange(maxBacklog, 1000, 3 * 2048);
+        Assert.Equal(0, Stats.Ledger.Exhausted);
+        Assert.InRange(Stats.Ledger.Delivered, 4000, 30_000);
+    }
+
     private IActorRef CreateWorker() => B.System.ActorOf(Props.Create(() => new Worker(_got)), "replica-worker");
 
     private int Confirm(int max, Func<long, bool> confirms)

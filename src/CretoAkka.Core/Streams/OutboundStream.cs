@@ -17,11 +17,6 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     private const int MinRing = 16;
     private const int MaxIdleRing = 256;
 
-    // Overtaken deliveries take no room in the window, so that they do not slow the rest. But the stream keeps their
-    // messages and the receiver their numbers, so those beyond these limits do.
-    private const int MaxFreeOpen = 12_288;
-    private const int MaxFreeOpenBytes = 16 * 1024 * 1024;
-
     // A ring buffer of the segments with the sequence numbers _first to Last.
     private Segment<TItem>[] _ring = [];
     private long _first = 1;
@@ -32,7 +27,7 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
 
     // Segments below _first that the target has not confirmed yet, in order.
     private List<(long Number, Segment<TItem> Segment)>? _open;
-    private long _openBytes;
+    private OvertakenRoom _openRoom;
 
     // For each class, the latest sequence number of a reply to an actor. The stream may carry those of other classes.
     private readonly long[] _lastToActor = new long[3];
@@ -82,9 +77,9 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     /// </summary>
     public long BytesInLink => PositionOf(_next) - PositionOf(_first);
 
-    public long BytesInFlight => BytesInLink + Math.Max(0, _openBytes - MaxFreeOpenBytes);
+    public long BytesInFlight => BytesInLink + _openRoom.Bytes;
 
-    public int SegmentsInFlight => (int)(_next - _first) + Math.Max(0, (_open?.Count ?? 0) - MaxFreeOpen);
+    public int SegmentsInFlight => (int)(_next - _first) + _openRoom.Segments;
 
     /// <summary>
     /// The lowest sequence number whose message is still in flight, or the next number to assign if no message is in
@@ -210,7 +205,7 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     /// <param name="settle">
     /// Called in order with each removed segment and its final status, unless the segment's message has already ended.
     /// </param>
-    /// <returns>The number of segments that have left the window or ended, and the bytes that have left.</returns>
+    /// <returns>The number and size of the segments that have ended.</returns>
     public (int Segments, long Bytes) OnReport(in StreamReport report, Action<Segment<TItem>, DeliveryStatus> settle)
     {
         if (report.Received >= _received)
@@ -219,7 +214,6 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
             (_received, Deferral) = (report.Received, report.Deferral);
             (_next, After) = (Math.Max(_next, _received + 1), Math.Max(After, _received));
         }
-        var (first, position) = (_first, PositionOf(_first));
         var exceptions = new StatusCursor(report);
         var ended = SettleOpen(ref exceptions, report.Through, settle);
         for (; _first <= report.Through; _first++)
@@ -227,12 +221,13 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
             var segment = this[_first];
             this[_first] = default;
             if (!TrySettle(segment, exceptions.StatusOf(_first), settle))
-            {
                 (_open ??= []).Add((_first, segment));
-                _openBytes += segment.Message.Bytes;
-            }
+            else
+                ended = (ended.Segments + 1, ended.Bytes + segment.Bytes);
         }
-        return (ended + (int)(_first - first), PositionOf(_first) - position);
+        if (_open is not null)
+            _openRoom.Update(_open, _first);
+        return ended;
     }
 
     /// <summary>
@@ -285,22 +280,26 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
         return status != DeliveryStatus.Open;
     }
 
-    private int SettleOpen(ref StatusCursor exceptions, long through, Action<Segment<TItem>, DeliveryStatus> settle)
+    private (int Segments, long Bytes) SettleOpen(
+        ref StatusCursor exceptions, long through, Action<Segment<TItem>, DeliveryStatus> settle)
     {
         if (_open is not { Count: > 0 } open)
-            return 0;
-        var kept = 0;
+            return default;
+        var (kept, bytes) = (0, 0L);
         for (var i = 0; i < open.Count; i++)
         {
             var (number, segment) = open[i];
-            if (TrySettle(segment, number <= through ? exceptions.StatusOf(number) : DeliveryStatus.Open, settle))
-                _openBytes -= segment.Message.Bytes;
+            var status = number <= through ? exceptions.StatusOf(number) : DeliveryStatus.Open;
+            if (status == DeliveryStatus.Delivered)
+                _openRoom.OnConfirmed(number, _first);
+            if (TrySettle(segment, status, settle))
+                bytes += segment.Bytes;
             else
                 open[kept++] = open[i];
         }
         var ended = open.Count - kept;
         open.RemoveRange(kept, ended);
-        return ended;
+        return (ended, bytes);
     }
 
     private long PositionOf(long number) => number <= Last ? this[number].Position : _bytesAdded;

@@ -12,7 +12,7 @@ namespace CretoAkka.Core.Streams;
 /// A marker that finds unconfirmed deliveries is acknowledged with the target's next confirmation, which shows that the
 /// target is working. That confirmation also restarts the timeout of the deliveries that still wait their turn. An
 /// unconfirmed delivery is called overtaken once the target has confirmed a later one. Overtaken deliveries do not
-/// delay markers, and their timeout no longer restarts.
+/// delay markers, and only a late confirmation restarts their timeout.
 /// </remarks>
 internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long incarnation)
 {
@@ -27,8 +27,7 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
         [new(MessageClass.Critical), new(MessageClass.Normal), new(MessageClass.Bulk)];
 
     private Queue<(long Marker, long Arrived, long LastDelivery)>? _waitingMarkers;
-    private SortedDictionary<long, OpenDelivery>? _overtaken;
-    private TimeSpan? _overtakenSince;
+    private OvertakenDeliveries? _overtaken;
     private TimeSpan _timeoutsRestartedAt;
     private (long Through, TimeSpan EndAt)? _orphans;
     private long _lastDelivery;
@@ -111,7 +110,7 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     {
         if (delivery > _lastDelivery)
             return;
-        if (_overtaken?.Remove(delivery, out var late) == true)
+        if (_overtaken?.Confirm(delivery, now) is { } late)
             End(late, DeliveryStatus.Delivered, now);
         while (OldestOpen() is { } oldest && oldest.Delivery <= delivery)
         {
@@ -119,8 +118,7 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
             End(oldest, oldest.Delivery == delivery ? DeliveryStatus.Delivered : DeliveryStatus.Open, now);
             if (oldest.Delivery == delivery)
                 break;
-            (_overtaken ??= []).Add(oldest.Delivery, oldest with { At = WaitsSince(oldest) });
-            _overtakenSince ??= WaitsSince(oldest);
+            (_overtaken ??= new()).Add(oldest with { At = WaitsSince(oldest) });
         }
         _timeoutsRestartedAt = now;
         while (_waitingMarkers?.TryDequeue(out var waiting) == true)
@@ -139,14 +137,14 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     /// </summary>
     public TimeSpan? NextExpiry(TimeSpan timeout) => Times.Earliest(
         _orphans?.EndAt,
-        Times.Earliest(_overtakenSince, OldestOpen() is { } oldest ? WaitsSince(oldest) : null) + timeout);
+        Times.Earliest(_overtaken?.Oldest?.At, OldestOpen() is { } oldest ? WaitsSince(oldest) : null) + timeout);
 
     /// <summary>Ends the deliveries that were not confirmed in time, and returns how many there were.</summary>
     public int Expire(TimeSpan timeout, TimeSpan now)
     {
         var count = _orphans?.EndAt <= now ? EndOrphans(now) : 0;
-        if (_overtakenSince + timeout <= now)
-            count += EndOvertaken(open => open.At + timeout <= now, now);
+        for (; _overtaken?.Oldest?.At + timeout <= now; count++)
+            End(_overtaken!.RemoveOldest(), DeliveryStatus.Unconfirmed, now);
         for (; OldestOpen() is { } oldest && WaitsSince(oldest) + timeout <= now; count++)
         {
             End(this[oldest.Class].Open.Dequeue(), DeliveryStatus.Unconfirmed, now);
@@ -184,23 +182,13 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     private int EndOrphans(TimeSpan now)
     {
         var through = _orphans!.Value.Through;
-        var count = _overtaken is null ? 0 : EndOvertaken(open => open.Delivery <= through, now);
+        var count = 0;
+        for (; _overtaken?.Oldest?.Delivery <= through; count++)
+            End(_overtaken!.RemoveOldest(), DeliveryStatus.Unconfirmed, now);
         for (; OldestOpen() is { } oldest && oldest.Delivery <= through; count++)
             End(this[oldest.Class].Open.Dequeue(), DeliveryStatus.Unconfirmed, now);
         _orphans = null;
         return count;
-    }
-
-    private int EndOvertaken(Func<OpenDelivery, bool> isOver, TimeSpan now)
-    {
-        var expired = _overtaken!.Values.TakeWhile(isOver).ToList();
-        foreach (var open in expired)
-        {
-            _overtaken.Remove(open.Delivery);
-            End(open, DeliveryStatus.Unconfirmed, now);
-        }
-        _overtakenSince = _overtaken.Count > 0 ? _overtaken.First().Value.At : null;
-        return expired.Count;
     }
 
     private OpenDelivery? OldestOpen()
