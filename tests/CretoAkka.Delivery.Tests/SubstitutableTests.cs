@@ -8,6 +8,19 @@ public sealed class SubstitutableTests : TwoNodes
     private IEnumerable<int> AtStandIn => Network.Nodes["c"].Received.Messages.OfType<int>().Order();
 
     [Fact]
+    public void Messages_get_the_grace_period_of_their_peer_while_no_peer_is_healthy()
+    {
+        Start();
+        CutUntilOpen();
+        Send(0, 3000, AnyPeer);
+        Pass(119);
+        Assert.Equal(3000, A.Circuits.GetHeldMessages().Queued);
+
+        Pass(2.1);
+        Assert.Equal(1000, A.Circuits.GetHeldMessages().Queued);
+    }
+
+    [Fact]
     public void A_burst_reaches_a_healthy_stand_in_whole()
     {
         Start(nodes: "abc");

@@ -69,6 +69,8 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
             return;
         }
         var isFirst = _held.IsEmpty || (message.IsBacklog && !_hasStandIn);
+        if (_held.IsEmpty)
+            _held.BeginGrace(message.Gate.Circuit, _clock.Now);
         if (isFirst)
             ChooseLimits();
         // No peer can take the message now, so it is held. In two cases it goes back to the addressee's circuit

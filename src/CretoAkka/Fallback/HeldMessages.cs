@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using CretoAkka.Channels;
+using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
@@ -28,8 +29,8 @@ internal sealed class HeldMessages
     private HeldMessage? _entering;
     private PendingOutcome? _enteringEnded;
 
-    // The stand-in that the waiting messages have had may have been cut off by mistake, so they get a grace period.
-    private TimeSpan? _graceEnds;
+    // The grace period begins with the first held message, and again whenever a stand-in is healthy.
+    private TimeSpan _graceEnds;
     private volatile MessageStats _stats = MessageStats.Nothing;
 
     /// <summary>Creates an empty queue.</summary>
@@ -49,14 +50,24 @@ internal sealed class HeldMessages
     /// <summary>Whether no message waits.</summary>
     public bool IsEmpty => _forAnswers.Count + _forRelays.Count == 0;
 
+    /// <summary>Whether a message waits for a peer to answer it, rather than to relay it.</summary>
+    public bool AwaitsStandIn => _forAnswers.Count > 0;
+
+    /// <summary>Begins the grace period of a circuit. Call it before the first message is held.</summary>
+    public void BeginGrace(Circuit addressee, TimeSpan now) => _graceEnds = addressee.OpenedBy == OutcomeSource.Session
+        ? now + _node.Settings.Fallback.GraceFor(addressee.LastFailure == FailureCause.Disconnected)
+        : now;
+
     /// <summary>Chooses the limits. Call it before the first message is held, and then periodically.</summary>
     public void ChooseLimits(bool hasStandIn, TimeSpan now)
     {
         var settings = _node.Settings.Fallback;
-        _graceEnds = hasStandIn ? now + settings.GracePeriod : IsEmpty ? null : _graceEnds;
+        if (hasStandIn && AwaitsStandIn)
+            _graceEnds = now + settings.GracePeriod;
         if (_account.IsCutOff == hasStandIn)
             _account.Switch([]);
-        _forAnswers.Limit(settings.BoundsOf(isCutOff: !hasStandIn, isGraceOver: !(now < _graceEnds)), now);
+        _forAnswers.Limit(settings.BoundsOf(isCutOff: !hasStandIn, now >= _graceEnds), now);
+        _forRelays.Limit(settings.BoundsOf(isCutOff: true, now >= _graceEnds), now);
     }
 
     /// <summary>Adds a message.</summary>
