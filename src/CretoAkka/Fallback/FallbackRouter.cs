@@ -18,7 +18,8 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
     // retries the held messages at this interval.
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    // Nor is it notified when a healthy peer's queue has room again.
+    // Nor is it notified when a healthy peer's queue has room again. Relayed messages keep the slow pace, because
+    // the relaying peer refuses a large backlog.
     private static readonly TimeSpan RoomInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly Alternatives _peers;
@@ -121,7 +122,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
 
     private void ScheduleRetry()
     {
-        var delay = _hasStandIn ? RoomInterval
+        var delay = _hasStandIn && _held.AwaitsStandIn ? RoomInterval
             : _forAnswers.WasReused || _forRelays.WasReused ? Ranking.MaxAge
             : Interval;
         if (_held.IsEmpty)
