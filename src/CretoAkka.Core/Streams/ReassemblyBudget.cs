@@ -11,8 +11,9 @@ namespace CretoAkka.Core.Streams;
 /// </para>
 /// <para>
 /// If there is no room, the sender keeps the message and tries again. Senders get room in the order in which they first
-/// asked. While a sender is waiting, a reservation is revoked if its message has not grown by a MiB within the timeout.
-/// A peer that never completes its messages can therefore delay the large messages of other peers, but not block them.
+/// asked. While a sender is waiting, a reservation is revoked if its message has not grown by a MiB within the timeout,
+/// or is older than eight timeouts, which by default is before the waiting message expires. A peer that never completes
+/// its messages can therefore delay the large messages of other peers, but not block them.
 /// </para>
 /// </remarks>
 /// <param name="maxBytes">The most bytes that all incomplete messages together may reserve.</param>
@@ -28,6 +29,7 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
     public const int FreeBytes = 128 * 1024;
 
     private const int Growth = 4;
+    private const int MaxTimeouts = 8;
     private const int ProgressBytes = 1024 * 1024;
 
     // A waiting sender tries again after each marker, so at least once per keep-alive interval. A sender that is silent
@@ -35,8 +37,6 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
     private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
-
-    // The message that has gone longest without progress comes first.
     private readonly List<Reassembly> _holders = [];
     private readonly List<(object Stream, int Bytes, TimeSpan AskedAt)> _waiting = [];
     private long _reserved;
@@ -63,8 +63,8 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
             position = position < 0 ? _waiting.Count - 1 : position;
             _waiting[position] = (stream, total, now);
             var needed = _waiting.Take(position + 1).Sum(other => (long)other.Bytes);
-            while (_reserved + needed > maxBytes && _holders is [var oldest, ..] && now - oldest.GrewAt >= timeout)
-                Release(oldest);
+            while (_reserved + needed > maxBytes && _holders.Find(holder => IsOverdue(holder, now)) is { } overdue)
+                Release(overdue);
             if (_reserved + needed > maxBytes)
                 return null;
             _waiting.RemoveAt(position);
@@ -104,7 +104,10 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
         }
         chunk.CopyTo(buffer.AsSpan(message.Length));
         if (length / ProgressBytes > message.Length / ProgressBytes)
-            OnProgress(message, now);
+        {
+            lock (_lock)
+                message.GrewAt = now;
+        }
         message.Length = length;
         if (length < message.Total)
             return true;
@@ -126,15 +129,8 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
         }
     }
 
-    private void OnProgress(Reassembly message, TimeSpan now)
-    {
-        lock (_lock)
-        {
-            message.GrewAt = now;
-            if (_holders.Remove(message))
-                _holders.Add(message);
-        }
-    }
+    private bool IsOverdue(Reassembly message, TimeSpan now) =>
+        now - message.GrewAt >= timeout || now - message.BeganAt >= timeout * MaxTimeouts;
 }
 
 /// <summary>A partly received message. Only its <see cref="ReassemblyBudget"/> may change it.</summary>
@@ -145,6 +141,8 @@ internal sealed class Reassembly(int total, TimeSpan beganAt)
     internal byte[]? Buffer = [];
 
     public int Total => total;
+
+    public TimeSpan BeganAt { get; } = beganAt;
 
     /// <summary>When the message began, or last completed a MiB.</summary>
     public TimeSpan GrewAt { get; set; } = beganAt;

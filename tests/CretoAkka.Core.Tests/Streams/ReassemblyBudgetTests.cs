@@ -70,15 +70,16 @@ public sealed class ReassemblyBudgetTests
     }
 
     [Theory]
-    [InlineData(1 << 20, true)]
-    [InlineData(1000, false)]
-    public void A_message_keeps_its_memory_only_while_it_grows_by_a_MiB_in_each_timeout(int bytes, bool keeps)
+    [InlineData(1 << 20, 240, true)]
+    [InlineData(1 << 20, 241, false)]
+    [InlineData(1000, 41, false)]
+    public void A_message_keeps_its_memory_for_eight_timeouts_if_it_grows_by_a_MiB_in_each(int bytes, int seconds, bool keeps)
     {
         var budget = new ReassemblyBudget(20 << 20, TimeSpan.FromSeconds(30));
         var (message, waiting) = (budget.TryBegin("first", 16 << 20, TimeSpan.Zero)!, new object());
         var isKept = true;
 
-        for (var now = TimeSpan.FromSeconds(20); now < TimeSpan.FromMinutes(3) && isKept; now += TimeSpan.FromSeconds(20))
+        for (var now = TimeSpan.FromSeconds(20); now < TimeSpan.FromSeconds(seconds) && isKept; now += TimeSpan.FromSeconds(20))
         {
             Assert.True(budget.TryAppend(message, new byte[bytes], now, out _));
             isKept = budget.TryBegin(waiting, 16 << 20, now) is null;
