@@ -6,6 +6,23 @@ namespace CretoAkka.Delivery.Tests;
 public sealed class OrderTests : TwoNodes
 {
     [Fact]
+    public void A_message_that_is_sent_just_before_its_peer_is_removed_still_leaves()
+    {
+        Start();
+        var circuit = A.Circuits.GetActor("b");
+        A.Circuits.DeclareTraits<int>(_ =>
+        {
+            A.Circuits.RemovePeer("b");
+            return MessageTraits.Default;
+        });
+
+        circuit.Tell(7, null);
+        Pass(0.1);
+
+        Assert.Equal([7], Numbers);
+    }
+
+    [Fact]
     public void Messages_behind_a_gap_wait_for_the_lost_ones()
     {
         Start();

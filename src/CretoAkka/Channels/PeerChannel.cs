@@ -273,11 +273,19 @@ internal sealed class PeerChannel
     /// <summary>Ends all pending messages and cancels the timers, because the peer was removed.</summary>
     public void Remove()
     {
-        Queue.EndAll(PendingOutcome.Removed);
-        Queue.ReplyTargets?.Clear();
-        _inbound?.Retire();
-        _inbound = null;
-        Detach();
+        try
+        {
+            if (_isFlushScheduled) // The messages that were sent just before the removal still leave.
+                Sender?.Advance(_gate.Now);
+        }
+        finally
+        {
+            Queue.EndAll(PendingOutcome.Removed);
+            Queue.ReplyTargets?.Clear();
+            _inbound?.Retire();
+            _inbound = null;
+            Detach();
+        }
     }
 
     private InboundSession CreateInbound()
