@@ -259,7 +259,7 @@ internal sealed class PeerChannel
     /// </summary>
     public void CheckShutdown()
     {
-        if (_shutdown is not { IsRunning: true })
+        if (_shutdown is not { IsRunning: true } || _owner.AwaitsAddress) // Replies to a client take that way.
             return;
         if (Queue.Messages.Ledger is { Pending: not 0 } ledger)
         {

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.TestKit;
+using CretoAkka.Channels;
 using CretoAkka.Sessions;
 using CretoAkka.Tests.Support;
 using static CretoAkka.Circuits.CircuitProtocol;
@@ -407,6 +408,25 @@ public sealed class ClientTests : RemoteNetworkTest
         target.LastSender.Tell(new Processed(second.Peer, second.Number));
 
         AwaitCondition(() => client.Circuits.GetMessages("confirming").Ledger.Delivered == 2, Wait / 2);
+    }
+
+    [Fact]
+    public async Task A_node_that_stops_sends_its_last_replies_to_a_client()
+    {
+        var client = Client(isNamed: true);
+        var worker = CreateTestProbe(client.System);
+        client.Circuits.GetActor("server").Tell("stop", worker);
+        _target.ExpectMsg("stop", Wait);
+        var circuit = (IInternalActorRef)_server.Circuits.Find("client")!.Peer.Actor;
+
+        circuit.Suspend();
+        _target.LastSender.Tell("stopping");
+        var done = circuit.Ask<ShutdownFlush.Done>(new ShutdownFlush.Begin(Wait), Wait);
+        circuit.Resume();
+        await done;
+
+        Assert.Equal(1, _server.Circuits.GetMessages("client").Ledger.Delivered);
+        worker.ExpectMsg("stopping", Wait);
     }
 
     private void AwaitHandOver() => AwaitCondition(() => _server.Circuits.Find("client")!.Peer.HasHandedOver, Wait);
