@@ -20,7 +20,7 @@ namespace CretoAkka.Circuits;
 /// </summary>
 /// <remarks>
 /// The queues take turns. A turn lasts one message or one millisecond, whichever is longer. The application's queue
-/// gets no turn while a change is waiting: a message that was sent after <c>UpdatePeer</c> or <c>ForceOpen</c> must be
+/// gets no turn while a change is waiting: a message that was sent after <c>Connect</c> or <c>ForceOpen</c> must be
 /// handled after that change too.
 /// </remarks>
 /// <param name="time">Measures the turns.</param>
@@ -84,11 +84,11 @@ internal sealed class CircuitMailbox(TimeProvider time) : IMessageQueue
     private static bool IsOfLink(object wrapped, out bool isChange)
     {
         var message = TimerMessages.Unwrap(wrapped);
-        isChange = message is IGateNotice or ActorAttached or AddressChanged or ConnectionChanged
+        isChange = message is IGateNotice or ActorAttached or ConnectionChanged
             || Subscriptions.Concern(message); // A subscription must keep its place among the transitions.
         return isChange || message switch
         {
-            ShutdownFlush.Begin or SuccessorWaits => false, // These must stay behind earlier sends.
+            ShutdownFlush.Begin or AddressChanged or SuccessorWaits => false, // These must stay behind earlier sends.
             SessionProtocol.IInbound or SessionProtocol.IAnswer or IChannelMessage or Processed => true,
             _ => TimerMessages.IsOfFsm(message),
         };

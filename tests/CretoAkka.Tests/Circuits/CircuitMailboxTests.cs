@@ -37,7 +37,7 @@ public sealed class CircuitMailboxTests
     {
         object[] messages =
         [
-            new Send("b", 1), new GetStats("b"), new Send("b", 2), ChannelProtocol.SuccessorWaits.Instance,
+            new Send("b", 1), new GetStats("b"), new ChannelProtocol.AddressChanged("there"), new Send("b", 2), ChannelProtocol.SuccessorWaits.Instance,
             new ShutdownFlush.Begin(TimeSpan.FromSeconds(1)), CircuitActor.Leave.Instance,
         ];
         Enqueue(messages);
@@ -46,11 +46,11 @@ public sealed class CircuitMailboxTests
     }
 
     [Fact]
-    public void A_send_never_passes_an_earlier_change_of_the_circuit_or_its_address()
+    public void A_send_never_passes_an_earlier_change_of_the_circuit_or_its_connection()
     {
         object[] messages =
         [
-            new Processed("b", 1), new ChannelProtocol.AddressChanged("there"), new Processed("b", 2),
+            new Processed("b", 1), ChannelProtocol.ConnectionChanged.Instance, new Processed("b", 2),
             new TripsForgotten("b"), new Send("b", 1),
         ];
         Enqueue(messages);
