@@ -46,6 +46,7 @@ internal sealed class InboundSession(
         {
             if (_state.Handshake is not null)
                 return HandleAuthenticated(message, sender, now);
+            _state.HasMoved = gate.Peer.HasMoved;
             if (message is not Frame frame || _state.IsActive(frame.Nonce) || frame.To != node.Incarnation)
                 return HandleUnauthenticated(message, sender, now);
         }

@@ -13,6 +13,7 @@ internal sealed class InboundState(InboundHandshake? handshake)
     private readonly Queue<ulong> _past = [];
     private ulong _active;
     private (ulong Nonce, long Incarnation)? _proposed;
+    private (ulong Nonce, Inbox Inbox)? _displaced;
 
     public Lock Lock { get; } = new();
 
@@ -25,9 +26,15 @@ internal sealed class InboundState(InboundHandshake? handshake)
     /// <summary>The state that has taken over the last session. Null if none has.</summary>
     public InboundState? Heir { get; private set; }
 
+    /// <summary>
+    /// Whether the peer has moved to another node. The old node may then go on with its session under another name, so
+    /// the last session that was displaced is kept.
+    /// </summary>
+    public bool HasMoved { get; set; }
+
     public bool IsActive(ulong nonce) => Inbox is not null && nonce == _active;
 
-    public bool IsPast(ulong nonce) => _past.Contains(nonce);
+    public bool IsPast(ulong nonce) => _past.Contains(nonce) && !IsActive(nonce);
 
     /// <summary>Returns whether a session is active or proposed.</summary>
     public bool Knows(ulong nonce) => IsActive(nonce) || nonce == _proposed?.Nonce;
@@ -43,12 +50,17 @@ internal sealed class InboundState(InboundHandshake? handshake)
             _proposed = (nonce, incarnation);
     }
 
-    /// <summary>Takes the lock, and gives up the inbox of a session if that session is the active one.</summary>
+    /// <summary>Takes the lock, and gives up the inbox of a session if this state has it.</summary>
     public Inbox? Surrender(ulong nonce, InboundState heir)
     {
         lock (Lock)
         {
-            if (!IsActive(nonce))
+            if (_displaced is { } displaced && displaced.Nonce == nonce)
+            {
+                _displaced = null;
+                return displaced.Inbox;
+            }
+            if (!IsActive(nonce) || heir == this)
                 return null;
             (var inbox, Inbox, Heir) = (Inbox, null, heir);
             return inbox;
@@ -62,11 +74,19 @@ internal sealed class InboundState(InboundHandshake? handshake)
             if (_past.Count == MaxPast)
                 _past.Dequeue();
             _past.Enqueue(_active);
-            Inbox.Close();
+            (HasMoved ? _displaced?.Inbox : Inbox)?.Close();
+            _displaced = HasMoved ? (_active, Inbox) : null;
         }
         if (_proposed is { } proposed && proposed.Nonce == nonce)
             inbox.SenderIncarnation = proposed.Incarnation;
         (_active, _proposed, Inbox, Heir) = (nonce, null, inbox, null);
+    }
+
+    /// <summary>Releases the memory that the sessions have reserved.</summary>
+    public void Close()
+    {
+        Inbox?.Close();
+        _displaced?.Inbox.Close();
     }
 }
 
@@ -112,8 +132,8 @@ internal sealed class InboundStates(int maxRetired)
     {
         lock (_lock)
         {
-            var inbox = _entries.Values.Where(entry => entry.State != state && entry.State.IsActive(nonce))
-                .Select(entry => entry.State.Surrender(nonce, state)).FirstOrDefault();
+            var inbox = _entries.Values.Select(entry => entry.State.Surrender(nonce, state))
+                .FirstOrDefault(found => found is not null);
             lock (state.Lock)
             {
                 if (inbox is not null)
@@ -135,7 +155,7 @@ internal sealed class InboundStates(int maxRetired)
             {
                 _retired.RemoveFirst();
                 _entries.Remove(oldest, out var removed);
-                removed!.State.Inbox?.Close();
+                removed!.State.Close();
             }
         }
     }
@@ -149,7 +169,7 @@ internal sealed class InboundStates(int maxRetired)
         {
             if (state.Handshake?.IsStillValid() != false)
                 return true;
-            state.Inbox?.Close();
+            state.Close();
             return false;
         }
     }

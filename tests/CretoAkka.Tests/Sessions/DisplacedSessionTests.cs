@@ -1,0 +1,43 @@
+using CretoAkka.Core.Queues;
+using CretoAkka.Core.Sessions;
+using CretoAkka.Tests.Support;
+using static CretoAkka.Sessions.SessionProtocol;
+
+namespace CretoAkka.Tests.Sessions;
+
+/// <summary>A peer moves between two running nodes, over real Akka.Remote on loopback.</summary>
+[Trait("Decision", "D19")]
+public sealed class DisplacedSessionTests : RemoteNetworkTest
+{
+    private static readonly TimeSpan Wait = TimeSpan.FromSeconds(30);
+
+    [Fact]
+    public void The_old_node_goes_on_with_its_session_although_the_new_node_has_begun_one()
+    {
+        var (server, first, second) = (Node("server"), Node("first"), Node("second"));
+        var (atFirst, atSecond) = (CreateTestProbe(first.System), CreateTestProbe(second.System));
+        var entry = $"{server.Root}/user/creto";
+        server.Circuits.AddPeer("leader", first.AddressOf("target"));
+        var oldFrame = Begin(first, entry, atFirst, nonce: 1);
+
+        server.Circuits.UpdatePeer("leader", second.AddressOf("target"));
+        Begin(second, entry, atSecond, nonce: 2);
+        first.System.ActorSelection(entry).Tell(oldFrame with { Marker = 2 }, atFirst);
+
+        Assert.Equal(2, atFirst.ExpectMsg<Acknowledged>(Wait).Acknowledgement.Marker);
+    }
+
+    // Opens a session by hand, and returns its first frame.
+    private static Frame Begin(RemoteNode node, string entry, Akka.TestKit.TestProbe probe, ulong nonce)
+    {
+        var name = node.Circuits.Self.Value;
+        node.System.ActorSelection(entry).Tell(new Hello(name, nonce, Incarnation: (long)nonce, Ping: 1, 1, 4), probe);
+        var frame = new Frame(name, nonce, probe.ExpectMsg<Welcome>(Wait).Incarnation, 0, 1, "/user/target", [])
+        {
+            Position = new StreamPosition(MessageClass.Normal, 0, new(1, 1, 1)),
+        };
+        node.System.ActorSelection(entry).Tell(frame, probe);
+        probe.ExpectMsg<Acknowledged>(Wait);
+        return frame;
+    }
+}
