@@ -446,8 +446,8 @@ public sealed class OutboundLink<TItem, TPermit>
             SendFrames(session, now);
     }
 
-    // Pings the peer, because an answer makes the circuit half-open. Sends only critical messages and the newest
-    // message of each key, in at most four frames per second after a first burst of four.
+    // Pings the peer, because an answer makes the circuit half-open. Sends the most important messages first and
+    // no bulk messages, in at most four frames per second after a first burst of four.
     private void AdvanceOpen(TimeSpan now)
     {
         _pings.PingOpenPeer(Nonce, IsEstablished, now);
