@@ -47,6 +47,7 @@ public sealed class PlainProtocolTests : RemoteNetworkTest
         Assert.Equal(new Elected(1), await replicas[0].Ask<Elected>(new Campaign(), Wait));
         foreach (var (i, command) in commands[..10].Index())
             Assert.Equal(new Committed(i + 1), await replicas[0].Ask<Committed>(new Submit(command), Wait));
+        await AwaitLogAsync(replicas[1], commands[..10]);
         await AwaitLogAsync(replicas[2], commands[..10]);
         await SetAsync(nodes[2], nodes[..2], Blackhole.Instance);
         // The follower forwards these to the leader, and the leader's reply must find the client.
