@@ -21,6 +21,7 @@ internal sealed class SimulatedNetwork
     private readonly IEndpoint?[] _twins;
     private readonly LinkCondition[,] _conditions;
     private readonly bool[,] _usesTwin;
+    private readonly Dictionary<(int From, int To), Queue<object>> _inTransit = [];
 
     /// <summary>Creates a network of healthy connections.</summary>
     public SimulatedNetwork(Agenda agenda, Dice dice, int addresses)
@@ -37,6 +38,12 @@ internal sealed class SimulatedNetwork
 
     /// <summary>The number of addresses.</summary>
     public int Addresses => _endpoints.Length;
+
+    /// <summary>
+    /// Whether the messages of one direction of a connection arrive in the order of sending, as on TCP. Even then, the
+    /// second copy of a duplicated message may arrive at any position.
+    /// </summary>
+    public bool KeepsOrder { get; init; }
 
     /// <summary>Messages that were sent.</summary>
     public long Sent { get; private set; }
@@ -67,21 +74,40 @@ internal sealed class SimulatedNetwork
         ref readonly var condition = ref _conditions[from, to];
         if (condition.IsCut || _dice.Chance(condition.Loss) || EndpointOf(from, to) != sender)
             return;
-        Carry(condition, from, to, message);
+        if (KeepsOrder)
+            CarryInOrder(condition, from, to, message);
+        else
+            Carry(condition, from, to, message);
         if (_dice.Chance(condition.Duplication))
             Carry(condition, from, to, message);
     }
 
-    private void Carry(in LinkCondition condition, int from, int to, object message) => _agenda.At(
-        _agenda.Now + _dice.Between(condition.Least, condition.Most),
-        () => EndpointOf(to, from)?.Receive(from, message));
+    private void Carry(in LinkCondition condition, int from, int to, object message) =>
+        _agenda.At(NextArrival(condition), () => Deliver(from, to, message));
+
+    // Each message draws a time of arrival, and the oldest message in transit arrives at that time. This keeps the
+    // limits and the mean of the delay. Making each message wait for those before it would keep the order too, but
+    // would raise nearly every delay of a busy connection to the longest.
+    private void CarryInOrder(in LinkCondition condition, int from, int to, object message)
+    {
+        if (!_inTransit.TryGetValue((from, to), out var inTransit))
+            _inTransit[(from, to)] = inTransit = new();
+        inTransit.Enqueue(message);
+        _agenda.At(NextArrival(condition), () => Deliver(from, to, inTransit.Dequeue()));
+    }
+
+    private TimeSpan NextArrival(in LinkCondition condition) =>
+        _agenda.Now + _dice.Between(condition.Least, condition.Most);
+
+    private void Deliver(int from, int to, object message) => EndpointOf(to, from)?.Receive(from, message);
 
     private IEndpoint? EndpointOf(int address, int with) =>
         _usesTwin[address, with] ? _twins[address] ?? _endpoints[address] : _endpoints[address];
 }
 
 /// <summary>
-/// The condition of a connection in one direction. Messages with different delays change their order.
+/// The condition of a connection in one direction. Messages with different delays change their order, unless the
+/// network <see cref="SimulatedNetwork.KeepsOrder"/>.
 /// </summary>
 /// <param name="IsCut">Whether all messages are lost.</param>
 /// <param name="Loss">The probability that a message is lost.</param>

@@ -31,6 +31,9 @@ internal sealed record RunSettings
     /// <summary>How long the run lasts in virtual time.</summary>
     public TimeSpan Duration { get; init; } = TimeSpan.FromMinutes(10);
 
+    /// <summary>Whether connections keep the order of their messages, as TCP does, or delays reorder them.</summary>
+    public bool KeepsOrder { get; init; }
+
     /// <summary>The settings of the clients.</summary>
     public ClientSettings Clients { get; init; } = ClientSettings.Default;
 
@@ -79,6 +82,9 @@ internal static class SeedSettings
         {
             Clients = dice.Chance(LargeValues) ? clients with { ValueBytes = LargeBytes } : clients,
             Replica = settings.Replica with { ViewTimeout = view, StatusInterval = view / 2 },
+            // Safety must hold in any order. But a session discards every frame that overtakes another, so the bound
+            // on the time of progress assumes a network that keeps the order.
+            KeepsOrder = mode == RunMode.Liveness,
         };
     }
 

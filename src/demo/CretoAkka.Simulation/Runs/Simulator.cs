@@ -28,7 +28,10 @@ internal sealed class Simulator
         dice.Fork(); // The schedule's.
         _log = new EventLog(() => _agenda.Now, settings.KeepsLines);
         var group = new ReplicaGroup(Enumerable.Range(0, settings.Replicas).Select(ScheduleText.NameOf));
-        var network = new SimulatedNetwork(_agenda, dice.Fork(), settings.Replicas + settings.Clients.Gateways);
+        var network = new SimulatedNetwork(_agenda, dice.Fork(), settings.Replicas + settings.Clients.Gateways)
+        {
+            KeepsOrder = settings.KeepsOrder,
+        };
         _world = new(_agenda, network, group, settings.Links, settings.Replica, new AgreementLedger(), _log);
         _nodes = [.. Enumerable.Range(0, settings.Replicas).Select(i => new Node(_world, i, dice.Fork()))];
         _gateways = [.. Enumerable.Range(settings.Replicas, settings.Clients.Gateways).Select(address => new Gateway(

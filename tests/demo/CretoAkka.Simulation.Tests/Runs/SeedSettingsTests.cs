@@ -35,5 +35,12 @@ public sealed class SeedSettingsTests
             settings.Replica.ViewTimeout, settings.Replica.StatusInterval * 2));
     }
 
+    [Fact]
+    public void Delays_reorder_frames_in_runs_of_safety_but_not_in_runs_of_liveness()
+    {
+        Assert.False(SeedSettings.Of(1, replicas: 4, RunMode.Safety).KeepsOrder);
+        Assert.True(SeedSettings.Of(1, replicas: 4, RunMode.Liveness).KeepsOrder);
+    }
+
     private static IEnumerable<double> Different(Func<RunSettings, double> of) => All.Select(of).Distinct().Order();
 }

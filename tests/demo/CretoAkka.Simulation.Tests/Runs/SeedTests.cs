@@ -56,6 +56,17 @@ public sealed class SeedTests(ITestOutputHelper output)
         Assert.Null(Simulator.Run(settings, Misled(settings)).Violation);
     }
 
+    // Each message of these runs may take 5 s. They miss the bound if the delays also reorder the frames.
+    [Theory]
+    [InlineData(1389)]
+    [InlineData(1686)]
+    public void A_group_goes_on_over_slow_connections_that_keep_the_order(ulong seed)
+    {
+        var settings = SeedSettings.Of(seed, replicas: 4, RunMode.Liveness);
+
+        Assert.Null(Simulator.Run(settings, Simulator.ScheduleOf(settings)).Violation);
+    }
+
     private void RunOthers(RunMode mode) => Run(mode, FirstSeed, ofFour: 120, ofSeven: 15);
 
     private static IReadOnlyList<FaultEvent> Misled(RunSettings settings) => ScheduleMaker.Misled(
