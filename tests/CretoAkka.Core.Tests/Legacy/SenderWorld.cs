@@ -1,6 +1,6 @@
 using CretoAkka.Core.Sessions;
 
-namespace CretoAkka.Core.Tests.Sessions;
+namespace CretoAkka.Core.Tests.Legacy;
 
 /// <summary>A sender whose messages are their own numbers, of ten bytes each, and a hand to acknowledge them.</summary>
 public abstract class SenderWorld

@@ -1,7 +1,7 @@
 using CretoAkka.Core.Sessions;
 using CsCheck;
 
-namespace CretoAkka.Core.Tests.Sessions;
+namespace CretoAkka.Core.Tests.Legacy;
 
 /// <summary>
 /// The dumb twin keeps every number it ever saw in a set and counts through them for an acknowledgement.

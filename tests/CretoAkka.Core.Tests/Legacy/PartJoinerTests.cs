@@ -1,7 +1,7 @@
 using CretoAkka.Core.Sessions;
 using CsCheck;
 
-namespace CretoAkka.Core.Tests.Sessions;
+namespace CretoAkka.Core.Tests.Legacy;
 
 /// <summary>Parts of messages, from honest senders and from others.</summary>
 [Trait("Decision", "D15")]

@@ -2,8 +2,9 @@ using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Links;
 using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
+using CretoAkka.Core.Tests.Links;
 
-namespace CretoAkka.Core.Tests.Links;
+namespace CretoAkka.Core.Tests.Legacy;
 
 /// <summary>A bulk message that is too large for one frame is sent in parts, but has a single outcome.</summary>
 [Trait("Decision", "D15")]

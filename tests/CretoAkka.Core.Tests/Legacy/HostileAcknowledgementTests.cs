@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using CretoAkka.Core.Sessions;
 using CsCheck;
 
-namespace CretoAkka.Core.Tests.Sessions;
+namespace CretoAkka.Core.Tests.Legacy;
 
 [Trait("Decision", "D18")]
 public class HostileAcknowledgementTests

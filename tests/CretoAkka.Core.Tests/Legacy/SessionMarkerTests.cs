@@ -1,6 +1,6 @@
 using CretoAkka.Core.Sessions;
 
-namespace CretoAkka.Core.Tests.Sessions;
+namespace CretoAkka.Core.Tests.Legacy;
 
 [Trait("Decision", "D18")]
 public class SessionMarkerTests : SenderWorld

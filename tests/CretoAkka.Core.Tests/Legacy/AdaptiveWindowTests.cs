@@ -1,6 +1,6 @@
 using CretoAkka.Core.Sessions;
 
-namespace CretoAkka.Core.Tests.Sessions;
+namespace CretoAkka.Core.Tests.Legacy;
 
 /// <summary>The size of the window, on a link with a given speed and round trip. Time moves by milliseconds.</summary>
 [Trait("Decision", "D15")]

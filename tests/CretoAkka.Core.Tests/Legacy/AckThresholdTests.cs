@@ -1,6 +1,6 @@
 using CretoAkka.Core.Sessions;
 
-namespace CretoAkka.Core.Tests.Sessions;
+namespace CretoAkka.Core.Tests.Legacy;
 
 /// <summary>When a receiver acknowledges before its delay is over: before the sender's window is full.</summary>
 [Trait("Decision", "D18")]

@@ -1,6 +1,6 @@
 using CretoAkka.Core.Sessions;
 
-namespace CretoAkka.Core.Tests.Sessions;
+namespace CretoAkka.Core.Tests.Legacy;
 
 /// <summary>
 /// Both sides of a session over a link that may lose, repeat, delay and reorder, in virtual time that leaps from one

@@ -1,7 +1,7 @@
 using CretoAkka.Core.Sessions;
 using CsCheck;
 
-namespace CretoAkka.Core.Tests.Sessions;
+namespace CretoAkka.Core.Tests.Legacy;
 
 /// <summary>
 /// The dumb twin writes a diary of everything that was sent, line by line, and reads it from the start at every

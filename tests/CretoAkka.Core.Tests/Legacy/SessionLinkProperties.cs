@@ -1,7 +1,7 @@
 using CretoAkka.Core.Sessions;
 using CsCheck;
 
-namespace CretoAkka.Core.Tests.Sessions;
+namespace CretoAkka.Core.Tests.Legacy;
 
 [Trait("Decision", "D18")]
 public class SessionLinkProperties
