@@ -1,13 +1,12 @@
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
-using CretoAkka.Core.Tests.Links;
 
 namespace CretoAkka.Core.Tests.Legacy;
 
 /// <summary>A bulk message that is lost or expires in flight does not disturb later messages.</summary>
 [Trait("Decision", "D15")]
-public sealed class InterruptedBulkTests : LinkWorld
+public sealed class InterruptedBulkTests : UnorderedLinkWorld
 {
     public InterruptedBulkTests()
     {

@@ -2,13 +2,12 @@ using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Links;
 using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
-using CretoAkka.Core.Tests.Links;
 
 namespace CretoAkka.Core.Tests.Legacy;
 
 /// <summary>A bulk message that is too large for one frame is sent in parts, but has a single outcome.</summary>
 [Trait("Decision", "D15")]
-public sealed class TransferTests : LinkWorld
+public sealed class TransferTests : UnorderedLinkWorld
 {
     private const int Most = 16 * 1024;
     private const int Large = (2 * Most) + 1;

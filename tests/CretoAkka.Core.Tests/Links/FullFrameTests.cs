@@ -4,7 +4,7 @@ namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>A nearly full window sends only full frames, and this never blocks a message forever.</summary>
 [Trait("Decision", "D18")]
-public sealed class FullFrameTests() : LinkWorld(windowBytes: Window)
+public abstract class FullFrameTests(LinkPeer peer) : LinkWorld(peer, windowBytes: Window)
 {
     private const int Window = 128 * 1024;
     private const int Kilobyte = 1024;
@@ -14,23 +14,23 @@ public sealed class FullFrameTests() : LinkWorld(windowBytes: Window)
     public void A_frame_that_does_not_fit_into_the_window_waits_for_room()
     {
         Open();
-        Send(Many(200), Kilobyte);
-        Assert.All(Frames, frame => Assert.Equal(MaxInFrame, frame.Messages.Length));
+        SendEach(Many(200), Kilobyte);
         var full = Link.Outstanding;
+        Frames.Clear();
 
-        Acknowledge(highest: MaxInFrame - 1); // room for one less than a frame
+        AcknowledgeFrames(MaxInFrame - 1); // room for one less than a frame
         Assert.Equal(full - MaxInFrame + 1, Link.Outstanding);
-        Acknowledge(highest: MaxInFrame);
+        AcknowledgeFrames(1);
         Assert.Equal(full, Link.Outstanding);
-        Assert.All(Frames, frame => Assert.Equal(MaxInFrame, frame.Messages.Length));
+        Assert.Equal(MaxInFrame, Assert.Single(Frames).Messages.Length);
     }
 
     [Fact]
     public void A_message_that_fits_into_the_window_is_sent_at_once()
     {
         Open();
-        Send(Many(128), Kilobyte);
-        Acknowledge(highest: 10);
+        SendEach(Many(128), Kilobyte);
+        AcknowledgeFrames(10);
         Send("alone", Kilobyte);
 
         Assert.Equal("alone", Sent.Last());
@@ -60,9 +60,9 @@ public sealed class FullFrameTests() : LinkWorld(windowBytes: Window)
     public void A_critical_message_does_not_wait_for_a_full_frame()
     {
         Open();
-        Send(Many(200), Kilobyte);
-        Acknowledge(highest: 1);
-        Assert.NotEqual("critical", Sent.Last());
+        SendEach(Many(200), Kilobyte);
+        AcknowledgeFrames(1);
+        Assert.Equal("128", Sent.Last());
         Send("critical", Kilobyte, MessageClass.Critical);
 
         Assert.Equal("critical", Sent.Last());
@@ -73,9 +73,9 @@ public sealed class FullFrameTests() : LinkWorld(windowBytes: Window)
     {
         Open();
         string[] all = [.. Many(500)];
-        Send(all, Kilobyte);
-        for (var acknowledged = 7; Link.Outstanding > 0; acknowledged = Math.Min(acknowledged + 7, Sent.Count()))
-            Acknowledge(acknowledged);
+        SendEach(all, Kilobyte);
+        while (InTransit.Count > 0)
+            AcknowledgeFrames(7);
 
         Assert.Equal(all, Sent);
         Assert.Equal(500, Ends.Count);
@@ -95,10 +95,13 @@ public sealed class FullFrameTests() : LinkWorld(windowBytes: Window)
     {
         Advance();
         Welcome();
+        Arrive();
         Frames.Clear();
         Pass(T / 100);
     }
 
     private static IEnumerable<string> Many(int count) =>
         Enumerable.Range(1, count).Select(i => string.Create(null, $"{i}"));
+
+    public sealed class Ordered() : FullFrameTests(new OrderedPeer());
 }

@@ -5,7 +5,8 @@ namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>Frames that hold 4 messages at first and 10 at most, in a window that holds 16 at first.</summary>
 [Trait("Decision", "D18")]
-public sealed class GrowingFrameTests() : LinkWorld(
+public abstract class GrowingFrameTests(LinkPeer peer) : LinkWorld(
+    peer,
     windowBytes: 160,
     session: SessionPolicy.Default with { WindowMaxBytes = 640, FrameBytes = 40, FrameMaxBytes = 100 })
 {
@@ -43,7 +44,7 @@ public sealed class GrowingFrameTests() : LinkWorld(
         Deliver(windows: 4);
         Frames.Clear();
 
-        Send(["one", "two"], bytes: 300);
+        Send(["one", "two"], bytes: 100);
 
         Assert.Equal([false, false], Frames.Select(frame => frame.IsFollowed));
     }
@@ -53,7 +54,7 @@ public sealed class GrowingFrameTests() : LinkWorld(
     {
         Deliver(windows: 4);
         Pass(T / 2);
-        Acknowledge(Highest);
+        Acknowledge();
 
         Assert.Equal(4, SendWindow());
     }
@@ -78,7 +79,7 @@ public sealed class GrowingFrameTests() : LinkWorld(
         for (var i = 0; i < windows; i++)
         {
             SendWindow();
-            Acknowledge(Highest);
+            Acknowledge();
         }
     }
 
@@ -89,4 +90,6 @@ public sealed class GrowingFrameTests() : LinkWorld(
         Send(Enumerable.Range(0, 16).Select(_ => $"{++_sent}"));
         return Frames[before].Messages.Length;
     }
+
+    public sealed class Ordered() : GrowingFrameTests(new OrderedPeer());
 }

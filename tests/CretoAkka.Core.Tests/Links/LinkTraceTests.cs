@@ -5,11 +5,12 @@ using CretoAkka.Core.Sessions;
 namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>
-/// Golden traces of everything that a link does in typical scenarios, in order and to the millisecond. After an
-/// intended change of the rules, copy the new trace from the output of the failed test.
+/// Golden traces of everything that a link does in typical scenarios, in order and to the millisecond. These
+/// traces are the same for every wire version. After an intended change of the rules, copy the new trace from the output
+/// of the failed test.
 /// </summary>
 [Trait("Decision", "D18")]
-public sealed class LinkTraceTests : LinkWorld
+public abstract class LinkTraceTests(LinkPeer peer) : LinkWorld(peer)
 {
     [Fact]
     public void A_busy_session_sends_five_markers_per_timeout_and_an_idle_session_one_per_second()
@@ -31,9 +32,9 @@ public sealed class LinkTraceTests : LinkWorld
             0.58 frame [] from 1 with marker 4
             """);
 
-        Acknowledge(highest: 3);
+        Acknowledge();
         Pass(1.1 * T);
-        Acknowledge(highest: 3);
+        Acknowledge();
         Pass(T);
         AssertTrace(
             """
@@ -90,51 +91,6 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void A_recovering_peer_gets_no_new_messages_until_it_reports_which_messages_arrived()
-    {
-        Send("a");
-        Welcome();
-        Trip();
-        Send(["b", "c"]);
-        Pass(1.5 * T);
-        Trace();
-        Answer();
-        Send("d");
-        Pass(T / 10);
-        Answer();
-        Pass(T / 10);
-        AssertTrace(
-            """
-            3.14 late after 0.5 s
-            3.14 answer in generation 1
-            3.14 the circuit is HalfOpen
-            3.14 ping 3 of session 101, resolved
-            3.24 success after 0.1 s
-            3.24 frame [] from 1 with marker 13
-            """);
-
-        Acknowledge(highest: 0);
-        Pass(T / 4);
-        Acknowledge(Highest);
-        Pass(T / 4);
-        AssertTrace(
-            """
-            3.34 late
-            3.34 success after 0.1 s
-            3.34 the circuit is Closed
-            3.34 frame [a b c d] from 1
-            3.4 frame [] from 1 with marker 14
-            3.56 frame [] from 1 with marker 15
-            3.59 a ended: Delivered
-            3.59 b ended: Delivered
-            3.59 c ended: Delivered
-            3.59 d ended: Delivered
-            3.59 success
-            3.59 success after 0.03 s
-            """);
-    }
-
-    [Fact]
     public void Each_kind_of_hint_brings_one_ping_forward()
     {
         Send("a");
@@ -155,67 +111,6 @@ public sealed class LinkTraceTests : LinkWorld
             1.64 ping 2 of session 101
             1.64 ping 3 of session 101
             1.64 ping 4 of session 101
-            """);
-    }
-
-    [Fact]
-    public void A_circuit_that_is_forced_open_sends_at_a_limited_rate_with_markers()
-    {
-        Send("a");
-        Welcome();
-        Acknowledge(1);
-        Trace();
-        Command(CircuitInput.ForceOpen());
-        Send("b");
-        Send(["c", "d", "e"], bytes: 20_000);
-        Pass(T / 10);
-        Acknowledge(Highest);
-        Pass(T / 2);
-        Send("critical", of: MessageClass.Critical);
-        Pass(3 * T);
-        AssertTrace(
-            """
-            0 the circuit is Open
-            0 frame [b] from 2 with marker 2
-            0 frame [c] from 2 with marker 3
-            0 frame [d] from 2 with marker 4
-            0 frame [e] from 2 with marker 5
-            0.1 b ended: Delivered
-            0.1 c ended: Delivered
-            0.1 d ended: Delivered
-            0.1 e ended: Delivered
-            0.1 late
-            0.1 late after 0.1 s
-            0.6 frame [critical] from 6 with marker 6
-            1.1 woken for nothing
-            1.6 frame [] from 6 with marker 7
-            2.1 woken for nothing
-            2.6 frame [] from 6 with marker 8
-            3.1 woken for nothing
-            """);
-    }
-
-    [Fact]
-    public void A_circuit_that_is_forced_open_resends_messages_that_were_lost_in_flight()
-    {
-        Send("a");
-        Welcome();
-        Send("b");
-        Trace();
-        Command(CircuitInput.ForceOpen());
-        Pass(2 * T);
-        Acknowledge(highest: 2, missing: new NumberRange(2, 2));
-        Pass(T);
-        AssertTrace(
-            """
-            0 the circuit is Open
-            1 frame [] from 1 with marker 2
-            2 frame [] from 1 with marker 3
-            2 a ended: Delivered
-            2 late
-            2 late after 0 s
-            2 frame [b] from 2 with marker 4
-            3 frame [] from 2 with marker 5
             """);
     }
 
@@ -254,7 +149,7 @@ public sealed class LinkTraceTests : LinkWorld
         Welcome();
         Pass(T / 10);
         Trace();
-        Acknowledge(0, process: 6);
+        AcknowledgeAs(6);
         Welcome(6);
         Pass(T / 10);
         AssertTrace(
@@ -267,7 +162,7 @@ public sealed class LinkTraceTests : LinkWorld
             0.1 frame [a] from 1 with marker 1
             """);
 
-        Acknowledge(0, process: 7);
+        AcknowledgeAs(7);
         Pass(T / 4);
         Welcome(7);
         Pass(T / 10);
@@ -282,7 +177,7 @@ public sealed class LinkTraceTests : LinkWorld
             0.45 frame [a] from 1 with marker 1
             """);
 
-        Acknowledge(1, process: 7);
+        Acknowledge();
         Pass(T / 4);
         AssertTrace(
             """
@@ -319,7 +214,7 @@ public sealed class LinkTraceTests : LinkWorld
             """);
 
         Pass(T / 4);
-        Acknowledge(1);
+        Acknowledge();
         Link.BeginForgotten(Process, Now);
         Advance();
         AssertTrace(
@@ -353,7 +248,7 @@ public sealed class LinkTraceTests : LinkWorld
         Pass(T / 4);
         StandStill(T / 2);
         Advance();
-        Link.Take(new(Link.Nonce, Process, 2, 1, [], []), isProven: false, Now);
+        Link.Take(PeersAck(frames: 3), isProven: false, Now);
         AssertTrace(
             """
             3.25 success after 0 s
@@ -364,85 +259,6 @@ public sealed class LinkTraceTests : LinkWorld
             4 no outcome
             4 frame [] from 1 with marker 3
             4 a ended: Delivered
-            """);
-    }
-
-    [Fact]
-    public void A_message_that_is_lost_repeatedly_is_given_up_after_the_maximum_retries()
-    {
-        Send("a");
-        Welcome();
-        Trace();
-        for (var i = 0; i < 6; i++)
-        {
-            Pass(T / 5);
-            Acknowledge(highest: 0);
-        }
-        AssertTrace(
-            """
-            0.16 frame [] from 1 with marker 2
-            0.2 loss
-            0.2 success after 0.04 s
-            0.2 frame [a] from 1
-            0.32 frame [] from 1 with marker 3
-            0.4 loss after 0.08 s
-            0.4 frame [a] from 1
-            0.48 frame [] from 1 with marker 4
-            0.6 loss after 0.12 s
-            0.6 frame [a] from 1
-            0.64 frame [] from 1 with marker 5
-            0.8 frame [] from 1 with marker 6
-            0.8 loss
-            0.8 success after 0 s
-            0.8 a ended: Exhausted
-            """);
-    }
-
-    [Fact]
-    public void An_undeliverable_message_is_reported_with_its_reason()
-    {
-        Send(["a", "b", "c", "d"]);
-        Welcome();
-        Trace();
-        Link.Take(
-            new(Link.Nonce, Process, 1, 4, [], [new(1, 3)]) { Unreadable = [new(2, 3)] }, isProven: false, Now);
-        Advance();
-        AssertTrace(
-            """
-            0 d ended: Delivered
-            0 a had no target
-            0 a ended: Exhausted
-            0 b was not readable
-            0 b ended: Exhausted
-            0 c was not readable
-            0 c ended: Exhausted
-            0 success after 0 s
-            """);
-    }
-
-    [Fact]
-    public void A_half_open_circuit_sends_at_a_limited_rate_while_calls_hold_all_permits()
-    {
-        Send("a");
-        Welcome();
-        Acknowledge(1);
-        Trip();
-        Pass(1.1 * T);
-        Answer();
-        Trace();
-        Command(CircuitInput.Admit(T));
-        Command(CircuitInput.Admit(T));
-        Answer();
-        Pass(T / 2);
-        Send("d");
-        Pass(T / 4);
-        AssertTrace(
-            """
-            3.74 success after 0 s
-            3.74 frame [] from 2 with marker 13
-            3.9 no permit
-            4.24 frame [d] from 2 with marker 14
-            4.38 no permit
             """);
     }
 
@@ -491,38 +307,6 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void A_bulk_message_gets_its_own_frame_and_its_loss_is_counted_separately()
-    {
-        Advance();
-        Welcome();
-        Trace();
-        Send("bulk", 100, MessageClass.Bulk);
-        Send(["a", "b"]);
-        Pass(T / 4);
-        Acknowledge(Highest, missing: new NumberRange(1, 1));
-        Pass(T / 4);
-        Acknowledge(Highest);
-        AssertTrace(
-            """
-            0 frame [bulk] from 1
-            0 frame [a b] from 1
-            0.16 frame [] from 1 with marker 2
-            0.25 a ended: Delivered
-            0.25 b ended: Delivered
-            0.25 bulk lost
-            0.25 success
-            0.25 success after 0.09 s
-            0.25 frame [bulk] from 1
-            0.32 frame [] from 1 with marker 3
-            0.48 frame [] from 1 with marker 4
-            0.5 bulk ended: Delivered
-            0.5 bulk arrived
-            0.5 success
-            0.5 success after 0.02 s
-            """);
-    }
-
-    [Fact]
     public void Abandoning_a_session_resends_its_messages_in_a_new_session()
     {
         Send("a");
@@ -555,34 +339,6 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void New_timeouts_apply_at_once_but_a_half_open_probe_still_gets_one_second()
-    {
-        Advance();
-        Link.Follow(SessionPolicy.Default with { MinTimeout = T / 2, MaxTimeout = T / 2 });
-        Pass(T / 4);
-        Answer();
-        Link.Follow(SessionPolicy.Default with { MinTimeout = T / 4, MaxTimeout = T / 4 });
-        Pass(T / 2);
-        Trip();
-        Pass(1.1 * T);
-        Trace();
-        Answer();
-        Pass(1.1 * T);
-        AssertTrace(
-            """
-            1.85 late after 0.19 s
-            1.85 answer in generation 1
-            1.85 the circuit is HalfOpen
-            1.85 ping 5 of session 101, resolved
-            1.89 ping 6 of session 101
-            1.93 ping 7 of session 101
-            1.97 no permit
-            2.85 silence after 1 s
-            2.85 the circuit is Open
-            """);
-    }
-
-    [Fact]
     public void The_link_sends_nothing_until_it_is_told_of_a_state_change()
     {
         Send("a");
@@ -593,24 +349,6 @@ public sealed class LinkTraceTests : LinkWorld
         StandStill(T / 5);
         Link.Advance(Now);
         Assert.Equal("", Trace());
-        Assert.False(Link.HasRoomForAll);
-    }
-
-    [Fact]
-    public void A_probe_carries_as_many_messages_as_one_acknowledgement_covers()
-    {
-        Advance();
-        Welcome();
-        Acknowledge(0);
-        Trip();
-        Pass(1.1 * T);
-        Answer();
-        Send(Enumerable.Range(0, 100).Select(i => $"{i}"));
-        Frames.Clear();
-        Answer();
-
-        Assert.Equal([32], Frames.Select(frame => frame.Messages.Length));
-        Assert.Equal(32, Link.Trickled);
         Assert.False(Link.HasRoomForAll);
     }
 
@@ -667,71 +405,19 @@ public sealed class LinkTraceTests : LinkWorld
     {
         Send("a");
         Welcome();
-        Acknowledge(1);
+        Acknowledge();
         Trip();
         Trace();
-        Link.Take(new(Link.Nonce, Process, 1, 1, [], []), isProven: true, Now);
+        Link.Take(PeersAck(frames: 0), isProven: true, Now);
         Advance();
         Assert.Equal("", Trace());
 
-        Link.Take(new(Link.Nonce, Process, 2, 1, [], []), isProven: true, Now);
+        Link.Take(PeersAck(frames: 1), isProven: true, Now);
         Advance();
         AssertTrace(
             """
             2.64 late after 1.64 s
             2.64 ping 2 of session 101
-            """);
-    }
-
-    [Fact]
-    public void Without_a_free_permit_a_contradiction_fails_a_marker_in_flight()
-    {
-        Advance();
-        Welcome();
-        Acknowledge(0);
-        Trip();
-        Pass(1.1 * T);
-        Answer();
-        Command(CircuitInput.Admit(T));
-        Command(CircuitInput.Admit(T));
-        Answer();
-        Trace();
-        Acknowledge(99);
-        AssertTrace(
-            """
-            3.74 no permit
-            3.74 loss
-            3.74 session over
-            3.74 the circuit is Open
-            """);
-    }
-
-    [Fact]
-    public void A_lost_message_that_has_expired_is_not_sent_again()
-    {
-        Send("a", 10, new MessageLabel { ExpiresAt = T / 2 });
-        Send("b");
-        Welcome();
-        Pass(T / 2);
-        Trace();
-        Acknowledge(0);
-        AssertTrace(
-            """
-            0.5 loss
-            0.5 success
-            0.5 success after 0.02 s
-            0.5 a ended: Expired
-            0.5 frame [b] from 2
-            """);
-
-        StandStill(QueuePolicy.Default.MaxAge - (T / 2));
-        Advance();
-        Trace();
-        Acknowledge(0);
-        AssertTrace(
-            """
-            300 loss after 0 s
-            300 b ended: Expired
             """);
     }
 
@@ -770,7 +456,7 @@ public sealed class LinkTraceTests : LinkWorld
         Welcome();
         Trace();
         StandStill(1.1 * T);
-        Link.Take(new(Link.Nonce, Process, 1, 1, [], []), isProven: false, Now);
+        Link.Take(PeersAck(), isProven: false, Now);
         AssertTrace(
             """
             1.1 silence after 1 s
@@ -785,11 +471,11 @@ public sealed class LinkTraceTests : LinkWorld
         StandStill(20 * T);
         Advance();
         Welcome();
-        Acknowledge(0, process: 6);
+        AcknowledgeAs(6);
         Welcome(6);
         Pass(T / 10);
         Trace();
-        Acknowledge(0, process: 7);
+        AcknowledgeAs(7);
         AssertTrace(
             """
             20.1 no outcome
@@ -802,7 +488,7 @@ public sealed class LinkTraceTests : LinkWorld
         Advance();
         Welcome(7);
         Trace();
-        Acknowledge(0, process: 8);
+        AcknowledgeAs(8);
         AssertTrace(
             """
             50.1 no outcome
@@ -813,49 +499,12 @@ public sealed class LinkTraceTests : LinkWorld
     }
 
     [Fact]
-    public void A_lost_rate_limited_batch_earns_no_new_token()
-    {
-        Advance();
-        Welcome();
-        Command(CircuitInput.ForceOpen());
-        Trace();
-        Send(["a", "b", "c", "d", "e", "f"], bytes: 30_000);
-        Pass(T / 10);
-        Acknowledge(3);
-        Pass(T);
-        AssertTrace(
-            """
-            0 frame [a] from 1 with marker 2
-            0 frame [b] from 1 with marker 3
-            0 frame [c] from 1 with marker 4
-            0 frame [d] from 1 with marker 5
-            0.1 a ended: Delivered
-            0.1 b ended: Delivered
-            0.1 c ended: Delivered
-            0.1 late
-            0.1 late after 0.1 s
-            1 frame [d] from 4 with marker 6
-            1.1 woken for nothing
-            """);
-
-        Acknowledge(Highest);
-        Pass(T);
-        AssertTrace(
-            """
-            1.1 d ended: Delivered
-            1.1 late after 0.1 s
-            1.25 frame [e] from 5 with marker 7
-            2.1 woken for nothing
-            """);
-    }
-
-    [Fact]
     public void An_idle_session_applies_a_new_keep_alive_interval()
     {
         Advance();
         Welcome();
-        Acknowledge(0);
-        Link.Follow(SessionPolicy.Default with { MinTimeout = T, KeepAlive = 3 * T });
+        Acknowledge();
+        ApplySettings(SessionPolicy.Default with { MinTimeout = T, KeepAlive = 3 * T });
         Trace();
         Pass(3.5 * T);
         AssertTrace(
@@ -864,33 +513,6 @@ public sealed class LinkTraceTests : LinkWorld
             3.16 frame [] from 1 with marker 3
             3.32 frame [] from 1 with marker 4
             3.48 frame [] from 1 with marker 5
-            """);
-    }
-
-    [Fact]
-    public void Retransmissions_respect_the_frame_size_limit()
-    {
-        Send(["a", "b", "c"], bytes: 15_000);
-        Send("d", 100, MessageClass.Bulk);
-        Welcome();
-        Pass(T / 5);
-        Acknowledge(0);
-        AssertTrace(
-            """
-            0 ping 1 of session 101
-            0 success after 0 s
-            0 markers every 0.16 s
-            0 frame [a b] from 1
-            0 frame [c] from 1
-            0 frame [d] from 1
-            0 frame [] from 1 with marker 1
-            0.16 frame [] from 1 with marker 2
-            0.2 bulk lost
-            0.2 loss
-            0.2 success after 0.04 s
-            0.2 frame [a b] from 1
-            0.2 frame [c] from 1
-            0.2 frame [d] from 1
             """);
     }
 
@@ -912,8 +534,9 @@ public sealed class LinkTraceTests : LinkWorld
         StandStill(200 * T);
         Send("a");
         Welcome();
+        Lose();
         Pass(T / 5);
-        Acknowledge(0);
+        Acknowledge();
 
         Assert.Equal(["a", "a"], Sent);
     }
@@ -927,52 +550,5 @@ public sealed class LinkTraceTests : LinkWorld
         Assert.Equal([false, true, true], new[] { last - 32, last - 31, last }.Select(Link.Knows));
     }
 
-    [Fact]
-    public void A_contradiction_counts_no_failure_without_a_permit_or_a_marker_in_flight()
-    {
-        Advance();
-        Welcome();
-        Acknowledge(0);
-        Trip();
-        Pass(1.1 * T);
-        Answer();
-        Link.Welcome(Hellos[^1].Ping, Process, fits: true, Now);
-        for (var i = 0; i < 3; i++)
-            Assert.Equal(CircuitReply.Admitted, Step(CircuitInput.Admit(T)));
-        Link.FailAndBegin(Now);
-
-        Assert.Equal(CircuitState.HalfOpen, Circuit.State);
-    }
-
-    [Fact]
-    public void A_lost_bulk_message_that_has_expired_is_not_sent_again()
-    {
-        Advance();
-        Welcome();
-        Send("bulk", 100, new MessageLabel { Class = MessageClass.Bulk, ExpiresAt = T / 4 });
-        Pass(T / 2);
-        Frames.RemoveAll(frame => frame.Marker == 0);
-        Acknowledge(1, missing: new NumberRange(1, 1));
-
-        Assert.Equal(PendingOutcome.Expired, Ends["bulk"]);
-        Assert.All(Frames, frame => Assert.Empty(frame.Messages));
-    }
-
-    [Fact]
-    public void A_stale_acknowledgement_does_not_release_new_messages_while_half_open()
-    {
-        Send("a");
-        Welcome();
-        Trip();
-        Pass(1.1 * T);
-        Answer();
-        Send("b");
-        Answer();
-        Link.Take(new(Link.Nonce, Process, 0, 0, [], []), isProven: false, Now);
-        Frames.Clear();
-        Pass(T / 5);
-
-        Assert.Empty(Sent);
-        Assert.NotEmpty(Frames);
-    }
+    public sealed class Ordered() : LinkTraceTests(new OrderedPeer());
 }

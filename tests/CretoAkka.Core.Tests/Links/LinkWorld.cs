@@ -7,7 +7,8 @@ using CretoAkka.Core.Sessions;
 namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>
-/// Runs a link against a plain circuit value and records what the link sends. A permit is the circuit's generation.
+/// Runs a link against a plain circuit value and a peer, and records what the link sends. Frames stay in transit until
+/// the test lets them arrive or loses them. A permit is the circuit's generation.
 /// </summary>
 public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
 {
@@ -16,33 +17,35 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
 
     private static readonly CircuitPolicy Rules = CircuitPolicy.Default;
 
-    private readonly OutboundQueue<string> _queue = new(OutboundPolicy.Default);
+    private readonly OutboundQueue<string> _queue;
     private readonly DrainPace _pace = new(1000);
+    private readonly Queue<CircuitState> _transitions = [];
+    private readonly LinkPeer _peer;
     private readonly List<string> _trace = [];
     private string? _lastNote;
     private int _notes;
     private ulong _nonces = 100;
     private TimeSpan _markersEvery;
-    private CircuitState _followed = CircuitState.Closed;
 
     protected LinkWorld(
+        LinkPeer peer,
         int windowMessages = 2048,
         int windowBytes = 128 * 1024,
         TimeSpan? probeInterval = null,
-        SessionPolicy? session = null)
+        SessionPolicy? session = null,
+        QueuePolicy? bounds = null)
     {
-        var policy = new LinkPolicy(
-            (session ?? SessionPolicy.Default) with
-            {
-                MinTimeout = T,
-                MaxTimeout = T,
-                MarkersPerTimeout = Rules.FailureThreshold,
-                WindowMessages = windowMessages,
-                WindowBytes = windowBytes,
-            },
-            QueuePolicy.Default,
-            ProbeInterval: probeInterval ?? T);
-        Link = new(this, this, _queue, _pace, policy);
+        bounds ??= QueuePolicy.Default;
+        (_peer, _queue) = (peer, new(new() { Critical = bounds, Normal = bounds, Bulk = bounds }));
+        Policy = peer.Agreed((session ?? SessionPolicy.Default) with
+        {
+            MinTimeout = T,
+            MaxTimeout = T,
+            MarkersPerTimeout = Rules.FailureThreshold,
+            WindowMessages = windowMessages,
+            WindowBytes = windowBytes,
+        });
+        Link = new(this, this, _queue, _pace, new(Policy, bounds, ProbeInterval: probeInterval ?? T));
     }
 
     public Circuit Circuit { get; private set; } = Circuit.Create(Rules, seed: 1, TimeSpan.Zero);
@@ -53,11 +56,16 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
 
     protected OutboundLink<string, long> Link { get; }
 
+    protected SessionPolicy Policy { get; private set; }
+
     protected TimeSpan Now { get; private set; }
 
     protected List<(ulong Nonce, long Ping)> Hellos { get; } = [];
 
     protected List<LinkFrame<string>> Frames { get; } = [];
+
+    /// <summary>The frames that have neither arrived nor been lost.</summary>
+    protected List<LinkFrame<string>> InTransit { get; } = [];
 
     protected Dictionary<string, PendingOutcome> Ends { get; } = [];
 
@@ -84,7 +92,7 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
     /// <summary>Sends a message with a label.</summary>
     protected void Send(string message, int bytes, in MessageLabel label)
     {
-        _queue.Enqueue(message, bytes, label, Now);
+        Enqueue(message, bytes, label);
         Advance();
     }
 
@@ -92,9 +100,28 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
     protected void Send(IEnumerable<string> messages, int bytes = 10, MessageClass of = MessageClass.Normal)
     {
         foreach (var message in messages)
-            _queue.Enqueue(message, bytes, new() { Class = of }, Now);
+            Enqueue(message, bytes, new() { Class = of });
         Advance();
     }
+
+    /// <summary>Sends each message by itself, so that those which fit into the window get a frame each.</summary>
+    protected void SendEach(IEnumerable<string> messages, int bytes = 10)
+    {
+        foreach (var message in messages)
+            Send(message, bytes);
+    }
+
+    /// <summary>Queues a message without advancing the link.</summary>
+    protected void Enqueue(string message, int bytes, in MessageLabel label)
+    {
+        var result = _queue.Enqueue(message, bytes, label, Now);
+        _peer.Messages[message] = result.Message!;
+        ((IPeerWay<string>)this).Ended(result.Ended);
+    }
+
+    protected void AdvanceWatermark(string lane, long instance) => ((IPeerWay<string>)this).Ended(_queue.AdvanceWatermark(lane, instance));
+
+    protected void ApplySettings(SessionPolicy changed) => Link.Follow(Policy = _peer.Agreed(changed));
 
     /// <summary>Advances the time, and wakes the link at each time that it asks for.</summary>
     protected void Pass(TimeSpan length)
@@ -123,7 +150,11 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
         return trace;
     }
 
-    protected void AssertTrace(string expected) => Assert.Equal(expected, Trace());
+    protected void AssertTrace(string expected)
+    {
+        var actual = Trace();
+        Assert.True(expected == actual, $"The trace is:\n{actual}\n\nbut should be:\n{expected}");
+    }
 
     /// <summary>Advances the time without any answer until the circuit opens.</summary>
     protected void Trip()
@@ -161,16 +192,49 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
         Advance();
     }
 
-    protected AckVerdict Acknowledge(long highest, long process = Process, params ReadOnlySpan<NumberRange> missing)
+    /// <summary>Loses the frames in transit that carry a message, or all of them if no message is named.</summary>
+    protected void Lose(string? message = null) =>
+        Assert.NotEqual(0, InTransit.RemoveAll(frame => message is null || frame.Messages.Any(m => m.Item == message)));
+
+    /// <summary>Lets the first frames in transit arrive. The peer discards those of earlier sessions.</summary>
+    protected void Arrive(int frames = int.MaxValue)
     {
-        var marker = Frames.Max(frame => frame.Marker);
-        var verdict = Link.Take(new(Link.Nonce, process, marker, highest, [.. missing], []), isProven: false, Now);
+        if (_peer.Nonce != Link.Nonce)
+            _peer.Open(Policy, Link.Nonce, Link.Incarnation!.Value);
+        frames = Math.Min(frames, InTransit.Count);
+        foreach (var frame in InTransit.Take(frames).Where(frame => frame.Nonce == _peer.Nonce))
+            _peer.Receive(frame, Now);
+        InTransit.RemoveRange(0, frames);
+    }
+
+    /// <summary>Lets the first frames in transit arrive, and returns the peer's acknowledgement without passing it to the link.</summary>
+    protected Acknowledgement PeersAck(int frames = int.MaxValue)
+    {
+        Arrive(frames);
+        return _peer.CreateAck();
+    }
+
+    /// <summary>Lets all frames in transit arrive, and passes the peer's acknowledgement to the link.</summary>
+    protected AckVerdict Acknowledge() => Take(PeersAck());
+
+    protected AckVerdict AcknowledgeFrames(int count) => Take(PeersAck(count));
+
+    /// <summary>Passes an acknowledgement from another process of the peer to the link.</summary>
+    protected AckVerdict AcknowledgeAs(long process) => Take(PeersAck(frames: 0) with { Incarnation = process });
+
+    /// <summary>Lets the peer claim 99 messages, which is more than were sent.</summary>
+    protected AckVerdict AcknowledgeUnsent()
+    {
+        Arrive();
+        return Take(_peer.Claim(99));
+    }
+
+    protected AckVerdict Take(in Acknowledgement acknowledgement)
+    {
+        var verdict = Link.Take(acknowledgement, isProven: false, Now);
         Advance();
         return verdict;
     }
-
-    /// <summary>The highest sequence number that was sent.</summary>
-    protected long Highest => Frames.SelectMany(frame => frame.Messages).Select(m => m.Number).DefaultIfEmpty().Max();
 
     /// <summary>Answers the last ping.</summary>
     protected void Answer()
@@ -187,7 +251,7 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
             Answer();
             Pass(T / 5);
             if (Link.IsEstablished && Circuit.State == CircuitState.HalfOpen)
-                Acknowledge(Highest);
+                Acknowledge();
         }
     }
 
@@ -271,8 +335,13 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
     void IPeerWay<string>.Tell(LinkFrame<string> frame)
     {
         var messages = string.Join(' ', frame.Messages.Select(message => message.Item));
-        Note($"frame [{messages}] from {frame.Lowest}{(frame.Marker > 0 ? $" with marker {frame.Marker}" : "")}");
+        var of = frame.Position?.Class ?? MessageClass.Normal;
+        var stream = of switch { MessageClass.Critical => "critical ", MessageClass.Bulk => "bulk ", _ => "" };
+        var chunk = frame.Position?.Chunk is { } piece ? $" {piece.Offset}+{piece.Length}" : "";
+        var marker = frame.Marker > 0 ? $" with marker {frame.Marker}" : "";
+        Note($"{stream}frame [{messages}{chunk}] from {frame.Position?.Lowest[of] ?? frame.Lowest}{marker}");
         Frames.Add(frame);
+        InTransit.Add(frame);
     }
 
     void IPeerWay<string>.Left() => Note($"session over");
@@ -281,6 +350,8 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
 
     void IPeerWay<string>.NotTaken(Pending<string> message, bool isUnreadable) =>
         Note($"{message.Item} {(isUnreadable ? "was not readable" : "had no target")}");
+
+    void IPeerWay<string>.Deferred(Deferral why) => Note($"deferred: {why}");
 
     void IPeerWay<string>.Ended(Pending<string> message, PendingOutcome outcome)
     {
@@ -313,17 +384,26 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
     /// <summary>Applies an input to the circuit without telling the link.</summary>
     protected CircuitReply Step(in CircuitInput input)
     {
+        Become(Circuit.Elapse(Now, Rules));
         var step = Circuit.Step(input, Now, Rules);
-        Circuit = step.Next;
+        Become(step.Next);
         return step.Reply;
+    }
+
+    private void Become(Circuit next)
+    {
+        if (next.State != Circuit.State)
+            _transitions.Enqueue(next.State);
+        Circuit = next;
     }
 
     private void Follow()
     {
-        Circuit = Circuit.Elapse(Now, Rules);
-        if (Circuit.State == _followed)
-            return;
-        Note($"the circuit is {Circuit.State}");
-        Link.Entered(_followed = Circuit.State, Now);
+        Become(Circuit.Elapse(Now, Rules));
+        while (_transitions.TryDequeue(out var state))
+        {
+            Note($"the circuit is {state}");
+            Link.Entered(state, Now);
+        }
     }
 }

@@ -4,7 +4,7 @@ namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>Pings whose first interval is the longest, because it equals the open timeout.</summary>
 [Trait("Decision", "D4")]
-public sealed class LongestIntervalTests() : LinkWorld(probeInterval: CircuitPolicy.Default.OpenTimeout)
+public abstract class LongestIntervalTests(LinkPeer peer) : LinkWorld(peer, probeInterval: CircuitPolicy.Default.OpenTimeout)
 {
     [Fact]
     public void Activity_brings_no_ping_forward_for_a_peer_that_fails_again_right_after_closing()
@@ -36,4 +36,6 @@ public sealed class LongestIntervalTests() : LinkWorld(probeInterval: CircuitPol
 
         Assert.Equal(pings + 1, Hellos.Count);
     }
+
+    public sealed class Ordered() : LongestIntervalTests(new OrderedPeer());
 }

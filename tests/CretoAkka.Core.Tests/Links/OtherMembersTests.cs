@@ -5,7 +5,7 @@ namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>What a link does when enough other members report its peer.</summary>
 [Trait("Decision", "D24")]
-public sealed class OtherMembersTests : LinkWorld
+public abstract class OtherMembersTests(LinkPeer peer) : LinkWorld(peer)
 {
     [Fact]
     public void An_idle_peer_that_other_members_report_as_failing_gets_a_marker_at_once()
@@ -24,7 +24,7 @@ public sealed class OtherMembersTests : LinkWorld
         {
             Link.HearOfFailure(Now);
             Advance();
-            Acknowledge(Highest);
+            Acknowledge();
             Pass(T / 100);
         }
         Assert.InRange(Frames.Count, 4, 7);
@@ -63,7 +63,7 @@ public sealed class OtherMembersTests : LinkWorld
             Link.HearOfFailure(Now);
             Link.HearOfReturn(Now);
             Advance();
-            Acknowledge(Highest);
+            Acknowledge();
             Pass(T / 20);
         }
         Assert.Equal(CircuitState.Closed, Circuit.State);
@@ -192,7 +192,7 @@ public sealed class OtherMembersTests : LinkWorld
     {
         Send("a");
         Welcome();
-        Acknowledge(1);
+        Acknowledge();
         Pass(T * 0.3);
         Trace();
     }
@@ -204,4 +204,6 @@ public sealed class OtherMembersTests : LinkWorld
         Trip();
         Trace();
     }
+
+    public sealed class Ordered() : OtherMembersTests(new OrderedPeer());
 }

@@ -6,7 +6,7 @@ namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>What a link sends and when, without an actor, a wire or a clock.</summary>
 [Trait("Decision", "D18")]
-public sealed class OutboundLinkTests : LinkWorld
+public abstract class OutboundLinkTests(LinkPeer peer) : LinkWorld(peer)
 {
     [Fact]
     public void No_frame_is_sent_before_a_ping_has_opened_the_session()
@@ -28,7 +28,7 @@ public sealed class OutboundLinkTests : LinkWorld
         Send("a");
         Welcome();
 
-        Assert.Equal(AckVerdict.Accepted, Acknowledge(highest: 1));
+        Assert.Equal(AckVerdict.Accepted, Acknowledge());
         Assert.Equal(PendingOutcome.Delivered, Ends["a"]);
         Assert.Equal(0, Link.Outstanding);
     }
@@ -63,7 +63,7 @@ public sealed class OutboundLinkTests : LinkWorld
         Send("a");
         Welcome();
         var nonce = Link.Nonce;
-        Assert.Equal(AckVerdict.OtherIncarnation, Acknowledge(highest: 0, process: Process + 1));
+        Assert.Equal(AckVerdict.OtherIncarnation, AcknowledgeAs(Process + 1));
         Assert.NotEqual(nonce, Link.Nonce);
 
         Welcome(Process + 1);
@@ -76,7 +76,7 @@ public sealed class OutboundLinkTests : LinkWorld
     {
         Send("a");
         Welcome();
-        Assert.Equal(AckVerdict.Malformed, Acknowledge(highest: 99));
+        Assert.Equal(AckVerdict.Malformed, AcknowledgeUnsent());
         Assert.False(Link.IsEstablished);
         Assert.Equal(1, Circuit.FailureRuns.Session);
 
@@ -84,4 +84,6 @@ public sealed class OutboundLinkTests : LinkWorld
         Assert.True(Link.IsEstablished);
         Assert.Equal(1, Circuit.FailureRuns.Session);
     }
+
+    public sealed class Ordered() : OutboundLinkTests(new OrderedPeer());
 }

@@ -6,30 +6,15 @@ namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>A link whose connection, session or peer goes away and comes back.</summary>
 [Trait("Decision", "D18")]
-public sealed class ReconnectionTests : LinkWorld
+public abstract class ReconnectionTests : LinkWorld
 {
-    public ReconnectionTests()
+    protected ReconnectionTests(LinkPeer peer)
+        : base(peer)
     {
         Advance();
         Welcome();
-        Acknowledge(0);
+        Acknowledge();
         Trace();
-    }
-
-    [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    public void After_a_reconnect_lost_messages_are_detected_and_resent_before_new_messages(int connections)
-    {
-        Send("lost");
-        for (var i = 0; i < connections; i++)
-            Link.Reconnected(Now);
-        Send("next");
-        Assert.Equal(["lost"], Sent);
-        Assert.Equal(2, Frames[^1].Marker);
-
-        Acknowledge(0);
-        Assert.Equal(["lost", "lost", "next"], Sent);
     }
 
     [Fact]
@@ -86,22 +71,6 @@ public sealed class ReconnectionTests : LinkWorld
     }
 
     [Fact]
-    public void A_backlog_does_not_wake_a_link_that_awaits_a_loss_report()
-    {
-        IsUp = false;
-        Send(Enumerable.Range(0, 500).Select(i => $"{i}"));
-        BeginPace();
-        IsUp = true;
-        Advance();
-        Pass(T / 20);
-        Assert.InRange(Sent.Count(), 1, 499);
-        Link.Reconnected(Now);
-        Advance();
-
-        Assert.True(Link.NextDue(Now) - Now > T / 10);
-    }
-
-    [Fact]
     public void Only_the_ping_after_the_first_trip_is_staggered()
     {
         Turn = T / 5;
@@ -118,25 +87,12 @@ public sealed class ReconnectionTests : LinkWorld
     [Fact]
     public void A_wake_up_that_is_250_ms_late_is_not_a_pause_even_with_frequent_markers()
     {
-        Link.Follow(new SessionPolicy { MinTimeout = T, MaxTimeout = T, MarkersPerTimeout = 20 });
+        ApplySettings(new SessionPolicy { MinTimeout = T, MaxTimeout = T, MarkersPerTimeout = 20 });
         Pass(T);
         StandStill(Link.NextDue(Now)!.Value - Now + (T / 4));
         Advance();
 
         Assert.Equal(0, Ignored);
-    }
-
-    [Fact]
-    public void A_lost_part_of_a_bulk_message_is_no_failure_of_the_session()
-    {
-        JoinsParts = true;
-        Send("state", bytes: 30_000, MessageClass.Bulk);
-        Acknowledge(1);
-        Pass(T / 5);
-        Acknowledge(1);
-
-        Assert.Contains("bulk lost", Trace(), StringComparison.Ordinal);
-        Assert.Equal(0, Circuit.FailureRuns.Longest);
     }
 
     [Fact]
@@ -151,11 +107,11 @@ public sealed class ReconnectionTests : LinkWorld
     [Fact]
     public void A_recovered_peer_gets_markers_as_often_as_a_new_peer()
     {
-        Link.Follow(new SessionPolicy { MinTimeout = T, MaxTimeout = T, FirstMarkers = 2 });
+        ApplySettings(new SessionPolicy { MinTimeout = T, MaxTimeout = T, FirstMarkers = 2 });
         Trip();
         Command(CircuitInput.Reset());
         Pass(T / 5);
-        Acknowledge(0);
+        Acknowledge();
 
         Assert.InRange(Link.NextDue(Now)!.Value - Now, TimeSpan.Zero, T / 5);
     }
@@ -189,9 +145,11 @@ public sealed class ReconnectionTests : LinkWorld
         Pass(T);
         Answer();
         Assert.Equal(CircuitState.HalfOpen, Circuit.State);
+        var probes = Circuit.ProbesInFlight;
+        Assert.NotEqual(0, probes);
         Link.Welcome(Hellos[^1].Ping, Process, fits: false, Now);
 
-        Assert.Equal((1, 0), (Ignored, Circuit.ProbesInFlight));
+        Assert.Equal((probes, 0), (Ignored, Circuit.ProbesInFlight));
     }
 
     [Fact]
@@ -214,4 +172,6 @@ public sealed class ReconnectionTests : LinkWorld
 
         Assert.Equal(["vote"], Sent);
     }
+
+    public sealed class Ordered() : ReconnectionTests(new OrderedPeer());
 }
