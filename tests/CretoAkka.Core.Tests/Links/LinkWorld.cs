@@ -15,6 +15,9 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
     protected const long Process = 5;
     protected static readonly TimeSpan T = TimeSpan.FromSeconds(1);
 
+    // A broken link must fail a test that waits for it, and not hang it.
+    private const int MaxSteps = 100_000;
+
     private static readonly CircuitPolicy Rules = CircuitPolicy.Default;
 
     private readonly OutboundQueue<string> _queue;
@@ -24,6 +27,7 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
     private readonly List<string> _trace = [];
     private string? _lastNote;
     private int _notes;
+    private int _steps;
     private ulong _nonces = 100;
     private TimeSpan _markersEvery;
 
@@ -126,6 +130,7 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
     /// <summary>Advances the time, and wakes the link at each time that it asks for.</summary>
     protected void Pass(TimeSpan length)
     {
+        CountStep();
         var end = Now + length;
         while (Link.NextDue(Now) is { } due && due <= end)
         {
@@ -179,6 +184,7 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
 
     protected void Advance()
     {
+        CountStep();
         Link.Elapse(Now);
         Follow();
         Link.Advance(Now);
@@ -353,19 +359,18 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
 
     void IPeerWay<string>.Deferred(Deferral why) => Note($"deferred: {why}");
 
-    void IPeerWay<string>.Ended(Pending<string> message, PendingOutcome outcome)
-    {
-        Note($"{message.Item} ended: {outcome}");
-        Ends.Add(message.Item, outcome);
-    }
+    void IPeerWay<string>.Ended(Pending<string> message, PendingOutcome outcome) => OnEnded(message.Item, outcome);
 
     void IPeerWay<string>.Ended(IReadOnlyList<Ended<string>> messages)
     {
         foreach (var (message, outcome) in messages)
-        {
-            Note($"{message.Item} ended: {outcome}");
-            Ends.Add(message.Item, outcome);
-        }
+            OnEnded(message.Item, outcome);
+    }
+
+    protected virtual void OnEnded(string message, PendingOutcome outcome)
+    {
+        Note($"{message} ended: {outcome}");
+        Ends.Add(message, outcome);
     }
 
     private static string After(TimeSpan? time) =>
@@ -389,6 +394,8 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
         Become(step.Next);
         return step.Reply;
     }
+
+    private void CountStep() => Assert.True(++_steps < MaxSteps, "the test does not end");
 
     private void Become(Circuit next)
     {

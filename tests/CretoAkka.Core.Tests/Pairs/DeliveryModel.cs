@@ -1,0 +1,93 @@
+using CretoAkka.Core.Queues;
+using CretoAkka.Core.Sessions;
+
+namespace CretoAkka.Core.Tests.Pairs;
+
+/// <summary>
+/// The dumb twin of a session is a list of the accepted messages, on which it ticks off what arrives. It knows nothing of sequence numbers, windows,
+/// frames or markers.
+/// </summary>
+internal sealed class DeliveryModel(bool hasFewRetries)
+{
+    private readonly List<Entry> _accepted = [];
+    private readonly Dictionary<string, Entry> _byName = [];
+    private int _session;
+
+    /// <summary>The highest instance that the application no longer needs.</summary>
+    public long Watermark { get; set; } = -1;
+
+    public IEnumerable<string> Unfinished => _accepted.Where(entry => entry.Outcome is null).Select(entry => entry.Name);
+
+    public IEnumerable<string> Accepted(MessageClass of) => _accepted.Where(entry => entry.Label.Class == of).Select(entry => entry.Name);
+
+    public void Accept(string name, MessageLabel label) => _accepted.Add(_byName[name] = new(name, label, _accepted.Count));
+
+    /// <summary>A new session may repeat the messages that the previous one had not acknowledged.</summary>
+    public void BeginSession() => _session++;
+
+    /// <summary>Checks a message that the peer has handed to its recipient, or has refused.</summary>
+    public void Handle(string name, DeliveryStatus status)
+    {
+        var message = _byName[name];
+        if (status != DeliveryStatus.Delivered)
+        {
+            // If a target appears between two chunks, the later chunk is unreadable, because the earlier chunk was refused.
+            Check(status == DeliveryStatus.NoTarget || message.RefusedIn == _session, message, "has chunks that do not fit together");
+            message.RefusedIn = _session;
+            return;
+        }
+        // An Ask ignores a second reply, and a message with a key takes the position of an older version.
+        Check(message.ArrivedIn != _session || message.Label.Reply == ReplyKind.ToAsk, message, "arrived twice");
+        message.ArrivedIn = _session;
+        if (message.Label is { Reply: not ReplyKind.ToAsk, Key: null })
+            CheckOrder(message);
+    }
+
+    /// <summary>Checks that an outcome has a reason.</summary>
+    public void End(string name, PendingOutcome outcome, TimeSpan now)
+    {
+        var message = _byName[name];
+        Check(message.Outcome is null, message, "ended twice");
+        message.Outcome = outcome;
+        var hasReason = outcome switch
+        {
+            PendingOutcome.Delivered => message.ArrivedIn is not null,
+            PendingOutcome.Expired => message.Label.ExpiresAt <= now,
+            PendingOutcome.Superseded => IsObsolete(message.Label),
+            PendingOutcome.Exhausted => hasFewRetries || message.RefusedIn is not null,
+            _ => false,
+        };
+        Check(hasReason, message, $"ended as {outcome} without a reason");
+    }
+
+    private void CheckOrder(Entry message)
+    {
+        foreach (var other in _accepted)
+        {
+            if (other.Label.Class != message.Label.Class || other.Label.Reply != message.Label.Reply || other.Label.Key is not null)
+                continue;
+            if (other.Index < message.Index && other.Outcome is null && other.ArrivedIn != _session && other.RefusedIn != _session)
+                Check(false, message, $"arrived before {other.Name}");
+            if (other.Index > message.Index && other.ArrivedIn == _session)
+                Check(false, message, $"arrived after {other.Name}");
+        }
+    }
+
+    private bool IsObsolete(MessageLabel label) => (label.Lane is not null && label.Instance <= Watermark)
+        || (label.Key is not null && _accepted.Exists(other => other.Label.Key == label.Key && other.Label.Version > label.Version));
+
+    private static void Check(bool holds, Entry message, string otherwise)
+    {
+        if (!holds)
+            Assert.Fail($"{message.Name} ({message.Label.Class}, reply: {message.Label.Reply}) {otherwise}.");
+    }
+
+    private sealed record Entry(string Name, MessageLabel Label, int Index)
+    {
+        public int? ArrivedIn { get; set; }
+
+        public int? RefusedIn { get; set; }
+
+        public PendingOutcome? Outcome { get; set; }
+    }
+}
