@@ -54,13 +54,19 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
 
     public Circuit Circuit { get; private set; } = Circuit.Create(Rules, seed: 1, TimeSpan.Zero);
 
-    TimeSpan ICircuitDoor<long>.Timeout => T;
+    TimeSpan ICircuitDoor<long>.Timeout => AdaptiveTimeout;
 
     TimeSpan ICircuitDoor<long>.OpenTimeout => Rules.OpenTimeout;
 
     protected OutboundLink<string, long> Link { get; }
 
     protected SessionPolicy Policy { get; private set; }
+
+    /// <summary>The timeout that the circuit proposes. It has an effect only after a test has widened the bounds in the settings.</summary>
+    protected TimeSpan AdaptiveTimeout { get; set; } = T;
+
+    /// <summary>How long the link gave the peer to answer the last ping or marker for which it asked a permit.</summary>
+    protected TimeSpan Timeout { get; private set; }
 
     protected TimeSpan Now { get; private set; }
 
@@ -263,7 +269,7 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
 
     bool ICircuitDoor<long>.TryAdmit(TimeSpan now, TimeSpan timeout, [MaybeNullWhen(false)] out long permit)
     {
-        var reply = Step(CircuitInput.Admit(timeout));
+        var reply = Step(CircuitInput.Admit(Timeout = timeout));
         if (reply != CircuitReply.Admitted)
             Note($"no permit");
         permit = Circuit.Generation;
@@ -286,6 +292,12 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
     {
         Note($"loss{After(latency)}");
         Step(CircuitInput.Fail(permit, FailureCause.Loss, OutcomeSource.Session));
+    }
+
+    void ICircuitDoor<long>.FailByStuckTarget(long permit, TimeSpan? latency, TimeSpan now)
+    {
+        Note($"stuck{After(latency)}");
+        Step(CircuitInput.Fail(permit, FailureCause.Stuck, OutcomeSource.Session));
     }
 
     void ICircuitDoor<long>.FailBySilence(long permit, TimeSpan waited, TimeSpan now)

@@ -1,3 +1,4 @@
+using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
 
@@ -37,6 +38,17 @@ public abstract class OrderedLinkWorld : LinkWorld
             Peer.ReadMailbox(Now);
             Acknowledge();
         }
+    }
+
+    /// <summary>Stops the target with a message in its mailbox, and waits until that has opened the circuit.</summary>
+    protected void TripByTarget()
+    {
+        Peer.Target.IsPaused = true;
+        Send("blocks the target");
+        while (Circuit.State != CircuitState.Open)
+            Exchange(T / 10);
+        Frames.Clear();
+        Trace();
     }
 
     /// <summary>Returns the messages that were sent in the stream of a class.</summary>

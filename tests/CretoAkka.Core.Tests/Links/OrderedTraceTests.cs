@@ -448,9 +448,6 @@ public sealed class OrderedTraceTests : OrderedLinkWorld
     {
         Peer.Target.IsPaused = true;
         Send("a");
-        while (!Link.IsTargetStuck)
-            Exchange(T / 10);
-        Trace();
         while (Circuit.State == CircuitState.Closed)
             Exchange(T / 10);
         Trace();
@@ -463,20 +460,20 @@ public sealed class OrderedTraceTests : OrderedLinkWorld
         Answer();
         AssertTrace(
             """
-            14.2 critical frame [urgent] from 1 with marker 18
-            15.2 ping 2 of session 101
-            15.2 frame [] from 2 with marker 19
-            15.2 late after 0 s
-            15.3 urgent ended: Delivered
-            15.3 late
-            15.3 late after 0.1 s
-            15.3 ping 3 of session 101
-            15.3 frame [waits] from 2 with marker 20
-            15.3 late after 0 s
-            15.3 answer in generation 1
-            15.3 the circuit is HalfOpen
-            15.3 ping 4 of session 101, resolved
-            15.3 frame [] from 2 with marker 21
+            10.2 critical frame [urgent] from 1 with marker 14
+            11.2 ping 2 of session 101
+            11.2 frame [] from 2 with marker 15
+            11.2 late after 0 s
+            11.3 urgent ended: Delivered
+            11.3 late
+            11.3 late after 0.1 s
+            11.3 ping 3 of session 101
+            11.3 frame [waits] from 2 with marker 16
+            11.3 late after 0 s
+            11.3 answer in generation 1
+            11.3 the circuit is HalfOpen
+            11.3 ping 4 of session 101, resolved
+            11.3 frame [] from 2 with marker 17
             """);
     }
 }

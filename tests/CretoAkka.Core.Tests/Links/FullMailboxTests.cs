@@ -1,0 +1,92 @@
+using CretoAkka.Core.Circuits;
+using CretoAkka.Core.Queues;
+
+namespace CretoAkka.Core.Tests.Links;
+
+/// <summary>A link to a target whose mailbox holds a whole window of messages.</summary>
+[Trait("Decision", "D18")]
+public sealed class FullMailboxTests : OrderedLinkWorld
+{
+    private static readonly MessageLabel Keyed = new() { Key = "vote" };
+
+    public FullMailboxTests()
+    {
+        Open();
+        Peer.Target.IsPaused = true;
+        Send(Many(128), Kilobyte);
+        Exchange(T / 5);
+        Frames.Clear();
+    }
+
+    [Fact]
+    public void A_message_with_a_key_waits_until_the_mailbox_has_room()
+    {
+        Send("keyed", 10, Keyed);
+        Exchange(T);
+        Assert.Empty(Sent);
+
+        Peer.Process(128, Now);
+        Exchange(T / 10);
+        Assert.Equal(["keyed"], Sent);
+    }
+
+    [Fact]
+    public void Any_other_message_leaves_at_once_and_takes_the_earlier_ones_along()
+    {
+        Send("keyed", 10, Keyed);
+        Send("plain");
+
+        Assert.Equal(["keyed", "plain"], Sent);
+    }
+
+    [Theory]
+    [InlineData(CircuitMode.Off)]
+    [InlineData(CircuitMode.ObserveOnly)]
+    public void No_message_is_held_back_while_the_circuit_only_watches(CircuitMode mode)
+    {
+        Command(CircuitInput.SetMode(mode));
+        Send("keyed", 10, Keyed);
+
+        Assert.Equal(["keyed"], Sent);
+    }
+
+    [Fact]
+    public void A_circuit_that_is_forced_open_learns_by_markers_that_the_mailbox_has_room()
+    {
+        Command(CircuitInput.ForceOpen());
+        Send("keyed", 10, Keyed);
+        Exchange(T);
+        Assert.Empty(Sent);
+        Assert.NotEmpty(Frames);
+
+        Peer.Process(128, Now);
+        Exchange(T / 2);
+        Assert.Equal(["keyed"], Sent);
+    }
+
+    [Fact]
+    public void An_acknowledgement_that_was_overtaken_does_not_make_the_mailbox_full_again()
+    {
+        var old = PeersAck();
+        Peer.Process(128, Now);
+        Exchange(2 * T);
+        Take(old);
+        Send("keyed", 10, Keyed);
+
+        Assert.Equal(["keyed"], Sent);
+    }
+
+    [Fact]
+    public void Markers_fail_as_stuck_and_pings_count_for_nothing_while_the_target_is_stuck()
+    {
+        while (Circuit.State != CircuitState.Open)
+            Exchange(T / 10);
+        Assert.Contains("stuck after", Trace(), StringComparison.Ordinal);
+        while (Circuit.State != CircuitState.HalfOpen)
+            Exchange(T / 10);
+        Trace();
+        Answer();
+
+        Assert.Contains("heard after", Trace(), StringComparison.Ordinal);
+    }
+}

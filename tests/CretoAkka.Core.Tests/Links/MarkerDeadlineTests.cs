@@ -1,0 +1,92 @@
+namespace CretoAkka.Core.Tests.Links;
+
+/// <summary>A peer that makes progress is alive. The timeout is one second, and the first marker under test leaves at the start of each test.</summary>
+[Trait("Decision", "D18")]
+public sealed class MarkerDeadlineTests : OrderedLinkWorld
+{
+    private TimeSpan _start;
+
+    [Theory]
+    [InlineData(0.1, 1.7)]
+    [InlineData(0.9, 1.3)]
+    public void A_marker_fails_one_timeout_after_the_peer_sent_its_last_progress(double roundTrip, double expected)
+    {
+        Begin(roundTrip, messages: 1);
+        Pass(0.8 * T);
+        AcknowledgeFrames(1);
+
+        Assert.Equal(expected, UntilFailure(), 0.011);
+    }
+
+    [Fact]
+    public void An_acknowledgement_without_news_does_not_postpone_a_marker()
+    {
+        Begin(roundTrip: 0.1, messages: 1);
+        Pass(0.8 * T);
+        AcknowledgeFrames(0);
+
+        Assert.Equal(1, UntilFailure(), 0.011);
+    }
+
+    [Fact]
+    public void Progress_postpones_a_marker_for_at_most_the_longest_timeout()
+    {
+        Begin(roundTrip: 0.1, messages: 10);
+
+        Assert.Equal(4, UntilFailure(everyHalfSecond: () => AcknowledgeFrames(1)), 0.011);
+    }
+
+    [Fact]
+    public void Messages_of_the_peer_postpone_a_marker_for_at_most_the_request_timeout()
+    {
+        Begin(roundTrip: 0.1, messages: 0);
+
+        Assert.Equal(2, UntilFailure(everyHalfSecond: () => Link.OnPeerData(Now)), 0.011);
+    }
+
+    [Fact]
+    public void A_late_answer_to_one_marker_postpones_the_later_ones()
+    {
+        Begin(roundTrip: 0.1, messages: 0);
+        Pass(1.1 * T);
+        AcknowledgeFrames(1);
+        Pass(0.4 * T);
+
+        Assert.Equal(1, Circuit.FailureRuns.Session);
+    }
+
+    [Fact]
+    public void A_timely_answer_to_one_marker_does_not_postpone_the_later_ones()
+    {
+        Begin(roundTrip: 0.1, messages: 0);
+        Pass(0.9 * T);
+        AcknowledgeFrames(1);
+
+        Assert.InRange(UntilFailure(), 1.05, 1.2);
+    }
+
+    // Measures the round trip, sends messages in a frame each, and then a marker.
+    private void Begin(double roundTrip, int messages)
+    {
+        ApplySettings(Policy with { MaxTimeout = 4 * T, MaxWaitBehindData = 2 * T });
+        Advance();
+        Welcome();
+        StandStill(roundTrip * T);
+        Acknowledge();
+        SendEach(Many(messages));
+        Link.Reconnected(Now);
+        Advance();
+        _start = Now;
+    }
+
+    private double UntilFailure(Action? everyHalfSecond = null)
+    {
+        for (var step = 1; Circuit.FailureRuns.Session == 0; step++)
+        {
+            Pass(T / 100);
+            if (step % 50 == 0)
+                everyHalfSecond?.Invoke();
+        }
+        return (Now - _start).TotalSeconds;
+    }
+}

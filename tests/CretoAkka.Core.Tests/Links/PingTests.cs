@@ -1,0 +1,73 @@
+using CretoAkka.Core.Circuits;
+
+namespace CretoAkka.Core.Tests.Links;
+
+/// <summary>What the owner of a link can do with a ping other than accept its answer. The first ping has just left.</summary>
+[Trait("Decision", "D19")]
+public sealed class PingTests : OrderedLinkWorld
+{
+    public PingTests()
+    {
+        Advance();
+        Trace();
+    }
+
+    [Fact]
+    public void A_ping_that_another_node_answers_fails_once()
+    {
+        Link.FailPing(1, Now);
+        Link.FailPing(1, Now);
+
+        Assert.Equal((1, false), (Circuit.FailureRuns.Session, Link.Knows(1)));
+    }
+
+    [Fact]
+    public void A_ping_without_a_permit_has_no_outcome_whoever_answers_it()
+    {
+        Command(CircuitInput.ForceOpen());
+        Pass(2 * T);
+        Trace();
+        Link.FailPing(2, Now);
+        Link.PostponeSession(3, Now);
+        Link.ForgetPings(Now);
+
+        AssertTrace("");
+    }
+
+    [Fact]
+    public void Forgotten_pings_give_their_permits_back_and_open_no_session()
+    {
+        Link.ForgetPings(Now);
+
+        Assert.Equal((1, false), (Ignored, Link.Welcome(1, Process, fits: true, Now)));
+    }
+
+    [Theory]
+    [InlineData(0.1, 1.1)]
+    [InlineData(0.4, 2)]
+    public void A_postponed_session_waits_for_a_keep_alive_interval_or_four_round_trips(double roundTrip, double nextPing)
+    {
+        StandStill(roundTrip * T);
+        Link.PostponeSession(1, Now);
+
+        AssertTrace(FormattableString.Invariant($"{roundTrip} heard after {roundTrip} s"));
+        Assert.Equal((false, nextPing * T), (Link.IsEstablished, Link.NextDue(Now)));
+    }
+
+    [Fact]
+    public void An_unknown_ping_postpones_nothing()
+    {
+        Link.PostponeSession(2, Now);
+
+        Assert.Equal(0.16 * T, Link.NextDue(Now));
+    }
+
+    [Fact]
+    public void The_owner_can_make_the_next_ping_due_at_once()
+    {
+        Link.PingNow(Now);
+        Advance();
+
+        AssertTrace("0 ping 2 of session 101");
+    }
+}
