@@ -89,4 +89,21 @@ public sealed class FullMailboxTests : OrderedLinkWorld
 
         Assert.Contains("heard after", Trace(), StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void A_target_that_goes_on_again_is_pinged_at_once()
+    {
+        while (Circuit.State != CircuitState.Open)
+            Exchange(T / 10);
+        Link.Hear(Now); // Uses up the early ping for a sign of life.
+        Advance();
+        var pings = Hellos.Count;
+        Acknowledge();
+        Assert.Equal(pings, Hellos.Count);
+
+        Peer.Process(1, Now);
+        Peer.ReadMailbox(Now);
+        Acknowledge();
+        Assert.Equal(pings + 1, Hellos.Count);
+    }
 }

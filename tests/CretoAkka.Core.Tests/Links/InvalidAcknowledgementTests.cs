@@ -104,4 +104,23 @@ public sealed class InvalidAcknowledgementTests : OrderedLinkWorld
         Assert.Equal(CircuitState.HalfOpen, Circuit.State);
         Assert.Empty(Frames);
     }
+
+    [Theory]
+    [InlineData(0.0, 2, "success")]
+    [InlineData(1.1, 2, "heard")]
+    [InlineData(0.0, 0, "heard")]
+    public void Only_a_marker_that_succeeds_makes_the_pings_of_a_peer_count_again_after_a_contradiction(double latency, long arrived, string outcome)
+    {
+        AcknowledgeUnsent();
+        Welcome();
+        var acknowledgement = PeersAck() with { Arrived = arrived };
+        Pass(latency * T);
+        Take(acknowledgement);
+        Link.Abandon(Now);
+        Advance();
+        Trace();
+        Welcome();
+
+        Assert.Contains($"{outcome} after 0 s", Trace(), StringComparison.Ordinal);
+    }
 }

@@ -1,6 +1,8 @@
+using CretoAkka.Core.Queues;
+
 namespace CretoAkka.Core.Tests.Links;
 
-/// <summary>A peer that makes progress is alive. The timeout is one second, and the first marker under test leaves at the start of each test.</summary>
+/// <summary>A peer that makes progress is alive. The timeout is one second. Times count from the last call of Mark.</summary>
 [Trait("Decision", "D18")]
 public sealed class MarkerDeadlineTests : OrderedLinkWorld
 {
@@ -11,7 +13,8 @@ public sealed class MarkerDeadlineTests : OrderedLinkWorld
     [InlineData(0.9, 1.3)]
     public void A_marker_fails_one_timeout_after_the_peer_sent_its_last_progress(double roundTrip, double expected)
     {
-        Begin(roundTrip, messages: 1);
+        Open(roundTrip);
+        Mark(messages: 1);
         Pass(0.8 * T);
         AcknowledgeFrames(1);
 
@@ -21,7 +24,8 @@ public sealed class MarkerDeadlineTests : OrderedLinkWorld
     [Fact]
     public void An_acknowledgement_without_news_does_not_postpone_a_marker()
     {
-        Begin(roundTrip: 0.1, messages: 1);
+        Open(roundTrip: 0.1);
+        Mark(messages: 1);
         Pass(0.8 * T);
         AcknowledgeFrames(0);
 
@@ -31,7 +35,8 @@ public sealed class MarkerDeadlineTests : OrderedLinkWorld
     [Fact]
     public void Progress_postpones_a_marker_for_at_most_the_longest_timeout()
     {
-        Begin(roundTrip: 0.1, messages: 10);
+        Open(roundTrip: 0.1);
+        Mark(messages: 10);
 
         Assert.Equal(4, UntilFailure(everyHalfSecond: () => AcknowledgeFrames(1)), 0.011);
     }
@@ -39,7 +44,8 @@ public sealed class MarkerDeadlineTests : OrderedLinkWorld
     [Fact]
     public void Messages_of_the_peer_postpone_a_marker_for_at_most_the_request_timeout()
     {
-        Begin(roundTrip: 0.1, messages: 0);
+        Open(roundTrip: 0.1);
+        Mark(messages: 0);
 
         Assert.Equal(2, UntilFailure(everyHalfSecond: () => Link.OnPeerData(Now)), 0.011);
     }
@@ -47,7 +53,8 @@ public sealed class MarkerDeadlineTests : OrderedLinkWorld
     [Fact]
     public void A_late_answer_to_one_marker_postpones_the_later_ones()
     {
-        Begin(roundTrip: 0.1, messages: 0);
+        Open(roundTrip: 0.1);
+        Mark(messages: 0);
         Pass(1.1 * T);
         AcknowledgeFrames(1);
         Pass(0.4 * T);
@@ -58,21 +65,58 @@ public sealed class MarkerDeadlineTests : OrderedLinkWorld
     [Fact]
     public void A_timely_answer_to_one_marker_does_not_postpone_the_later_ones()
     {
-        Begin(roundTrip: 0.1, messages: 0);
+        Open(roundTrip: 0.1);
+        Mark(messages: 0);
         Pass(0.9 * T);
         AcknowledgeFrames(1);
 
         Assert.InRange(UntilFailure(), 1.05, 1.2);
     }
 
-    // Measures the round trip, sends messages in a frame each, and then a marker.
-    private void Begin(double roundTrip, int messages)
+    [Theory]
+    [InlineData(2 * Kilobyte, 1.4)]
+    [InlineData((2 * Kilobyte) + 1, 1.7)]
+    public void Only_a_marker_with_at_most_4_KiB_ahead_of_it_shows_that_the_round_trip_has_grown(int bytes, double expected)
+    {
+        Open(roundTrip: 0.1);
+        Send("urgent", 2 * Kilobyte, MessageClass.Critical);
+        Send("vote", bytes);
+        Mark(messages: 0);
+        StandStill(0.4 * T);
+        Acknowledge();
+        Mark(messages: 0); // Otherwise the next message would carry a marker.
+        Lose();
+        Mark(messages: 1);
+        Pass(0.8 * T);
+        AcknowledgeFrames(1);
+
+        Assert.Equal(expected, UntilFailure(), 0.011);
+    }
+
+    [Fact]
+    public void Progress_in_two_streams_postpones_a_marker_like_progress_in_one()
+    {
+        Open(roundTrip: 0.1);
+        Send("urgent", of: MessageClass.Critical);
+        Mark(messages: 1);
+        Pass(0.8 * T);
+        AcknowledgeFrames(2);
+
+        Assert.Equal(1.7, UntilFailure(), 0.011);
+    }
+
+    private void Open(double roundTrip)
     {
         ApplySettings(Policy with { MaxTimeout = 4 * T, MaxWaitBehindData = 2 * T });
         Advance();
         Welcome();
         StandStill(roundTrip * T);
         Acknowledge();
+    }
+
+    // Sends messages in a frame each, and then a marker.
+    private void Mark(int messages)
+    {
         SendEach(Many(messages));
         Link.Reconnected(Now);
         Advance();

@@ -1,5 +1,6 @@
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
+using CretoAkka.Core.Sessions;
 
 namespace CretoAkka.Core.Tests.Links;
 
@@ -191,6 +192,81 @@ public sealed class MessagePickerTests : OrderedLinkWorld
         Send("first", 10, new MessageLabel { Key = "a", Lane = "log", Instance = 1 });
 
         Assert.Equal(["first", "second"], Sent);
+    }
+
+    [Theory]
+    [InlineData(40 * Kilobyte, true, true, true)]
+    [InlineData(40 * Kilobyte, true, false, false)]
+    [InlineData(40 * Kilobyte, false, true, false)]
+    [InlineData(10, true, true, false)]
+    public void A_reply_to_an_actor_changes_streams_only_for_a_stuck_target_and_only_if_it_could_not_arrive_twice(
+        int bytes, bool isReply, bool isStuck, bool changes)
+    {
+        Send("bulk", bytes, (isReply ? ToActor : default) with { Class = MessageClass.Bulk });
+        Lose();
+        Command(CircuitInput.ForceOpen());
+        Take(PeersAck() with { Mailbox = isStuck ? MailboxState.Stuck : MailboxState.Normal });
+
+        Assert.Equal((changes, 1), (SentAs(MessageClass.Critical).Any(), Link.Outstanding));
+    }
+
+    [Fact]
+    public void A_reply_to_an_actor_returns_to_its_own_stream_only_when_the_earlier_ones_have_arrived()
+    {
+        TripByTarget();
+        Send("first", 10, ToActor);
+        Command(CircuitInput.Reset());
+        Peer.Process(1, Now);
+        Send("second", 10, ToActor);
+        Assert.Equal(["first"], Sent);
+
+        Acknowledge();
+        Assert.Equal(["second"], SentAs(MessageClass.Normal));
+    }
+
+    [Fact]
+    public void The_lowest_stream_does_not_make_way_before_a_marker_has_followed_its_frames()
+    {
+        Peer.Target.Exists = false;
+        foreach (var of in Enum.GetValues<MessageClass>())
+            Send($"{of}", of: of);
+        Enqueue("to ask", 10, ToAsk);
+        Link.Take(PeersAck(), isProven: false, Now);
+
+        Assert.Equal((3, 1), (Ledger.InFlight, Ledger.Queued));
+    }
+
+    [Fact]
+    public void A_reply_to_an_Ask_passes_a_large_message_whose_next_chunk_waits_for_confirmations()
+    {
+        (Peer.NeedsConfirmation, Peer.Target.IsPaused) = (true, true);
+        Send("unconfirmed");
+        Send("large", 200 * Kilobyte);
+        Acknowledge();
+        Send("to ask", 10, ToAsk);
+
+        Assert.Equal(["to ask"], SentAs(MessageClass.Critical));
+    }
+
+    [Fact]
+    public void A_reply_that_is_larger_than_the_usual_frame_reaches_a_stuck_target_at_once()
+    {
+        ApplySettings(Policy with { WindowBytes = 1024 * Kilobyte, FrameMaxBytes = 76 * Kilobyte });
+        TripByTarget();
+        foreach (var reply in Many(6))
+            Send(reply, 50 * Kilobyte, ToActor);
+
+        Assert.Equal(Many(6), Sent);
+    }
+
+    [Fact]
+    public void Other_messages_for_a_target_that_confirms_nothing_keep_the_rate_limit()
+    {
+        Peer.NeedsConfirmation = true;
+        TripByTarget();
+        Send(Many(6), 20 * Kilobyte);
+
+        Assert.Equal(Many(4), Sent);
     }
 
     // Sends one message of each class to a missing target, and waits until the link knows that they are deferred.

@@ -80,9 +80,8 @@ public sealed class OrderedFrameBuilderTests : OrderedLinkWorld
     [Fact]
     public void Bulk_chunks_grow_with_their_window_up_to_the_largest_frame()
     {
-        ApplySettings(Policy with { WindowMaxBytes = 1024 * Kilobyte, FrameMaxBytes = 40 * Kilobyte });
+        Link.Follow(Policy with { WindowMaxBytes = 1024 * Kilobyte, FrameMaxBytes = 40 * Kilobyte, ChunkMaxBytes = 76 * Kilobyte });
         Send("state", 1000 * Kilobyte, MessageClass.Bulk);
-        Send("more", 0, MessageClass.Bulk);
         while (!Ends.ContainsKey("state"))
             Acknowledge();
 
@@ -279,5 +278,25 @@ public sealed class OrderedFrameBuilderTests : OrderedLinkWorld
         Advance();
 
         Assert.Equal(["large", "large", "large", "large"], Sent);
+    }
+
+    [Fact]
+    public void Chunks_may_exceed_the_frame_size_on_a_transport_whose_other_frames_do_not_grow()
+    {
+        Link.Follow(Policy with { WindowBytes = 1024 * Kilobyte, ChunkMaxBytes = 76 * Kilobyte });
+        Send("large", 100 * Kilobyte);
+
+        Assert.Equal([76 * Kilobyte, 24 * Kilobyte], Frames.Select(frame => frame.Position!.Chunk!.Value.Length));
+    }
+
+    [Fact]
+    public void Retransmissions_fill_a_frame_to_the_last_byte()
+    {
+        Send(["a", "b"], 16 * Kilobyte);
+        Lose();
+        Pass(T / 5);
+        Acknowledge();
+
+        Assert.Equal(2, Frames[^1].Messages.Length);
     }
 }

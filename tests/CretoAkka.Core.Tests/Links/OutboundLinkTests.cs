@@ -85,5 +85,33 @@ public abstract class OutboundLinkTests(LinkPeer peer) : LinkWorld(peer)
         Assert.Equal(1, Circuit.FailureRuns.Session);
     }
 
+    [Fact]
+    public void After_a_pause_of_this_process_an_open_peer_is_pinged_at_once()
+    {
+        Trip();
+        Pass(T);
+        Link.NextDue(Now, besides: Now);
+        var pings = Hellos.Count;
+        StandStill(T / 2);
+        Advance();
+
+        Assert.Equal(pings + 1, Hellos.Count);
+    }
+
+    [Fact]
+    public void Each_probe_that_fails_doubles_the_interval_between_pings_up_to_the_open_timeout()
+    {
+        Trip();
+        List<double> intervals = [];
+        for (var i = 0; i < 6; i++)
+        {
+            Command(CircuitInput.Answer(Circuit.Generation));
+            Command(CircuitInput.ReportFailure());
+            intervals.Add((Link.NextDue(Now)!.Value - Now).TotalSeconds);
+        }
+
+        Assert.Equal([2, 4, 8, 16, 30, 30], intervals);
+    }
+
     public sealed class Ordered() : OutboundLinkTests(new OrderedPeer());
 }

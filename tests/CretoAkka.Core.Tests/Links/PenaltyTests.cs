@@ -34,6 +34,25 @@ public abstract class PenaltyTests(LinkPeer peer) : LinkWorld(peer)
         Assert.InRange(Cycle(closed: 60, open: 0), 0, 1);
     }
 
+    [Fact]
+    public void A_circuit_that_an_operator_opens_earns_no_penalty()
+    {
+        for (var i = 0; i < 5; i++)
+        {
+            Command(CircuitInput.ForceOpen());
+            StandStill(2 * T);
+            Command(CircuitInput.Reset());
+        }
+        Assert.Equal(0, Cycle(closed: 1, open: 0));
+    }
+
+    [Fact]
+    public void A_long_healthy_past_does_not_hide_that_a_peer_has_begun_to_flap()
+    {
+        Cycle(closed: 600, open: 2);
+        Assert.InRange(Cycle(closed: 4, open: 2), 1.5, 2);
+    }
+
     // Returns the seconds from the trip to the next ping.
     private double Cycle(double closed, double open)
     {

@@ -43,14 +43,17 @@ public sealed class PingTests : OrderedLinkWorld
     }
 
     [Theory]
-    [InlineData(0.1, 1.1)]
-    [InlineData(0.4, 2)]
+    [InlineData(0.1, 1.26)]
+    [InlineData(0.4, 2.16)]
     public void A_postponed_session_waits_for_a_keep_alive_interval_or_four_round_trips(double roundTrip, double nextPing)
     {
+        Pass(0.16 * T);
+        Trace();
         StandStill(roundTrip * T);
-        Link.PostponeSession(1, Now);
+        Link.PostponeSession(2, Now);
 
-        AssertTrace(FormattableString.Invariant($"{roundTrip} heard after {roundTrip} s"));
+        Assert.EndsWith(FormattableString.Invariant($" heard after {roundTrip} s"), Trace(), StringComparison.Ordinal);
+        Link.ForgetPings(Now);
         Assert.Equal((false, nextPing * T), (Link.IsEstablished, Link.NextDue(Now)));
     }
 
@@ -66,6 +69,15 @@ public sealed class PingTests : OrderedLinkWorld
     public void The_owner_can_make_the_next_ping_due_at_once()
     {
         Link.PingNow(Now);
+        Advance();
+
+        AssertTrace("0 ping 2 of session 101");
+    }
+
+    [Fact]
+    public void A_new_connection_brings_the_next_ping_of_an_unopened_session_forward()
+    {
+        Link.Reconnected(Now);
         Advance();
 
         AssertTrace("0 ping 2 of session 101");

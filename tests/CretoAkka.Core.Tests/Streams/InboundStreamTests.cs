@@ -67,9 +67,9 @@ public sealed class InboundStreamTests
     [Fact]
     public void Neighbouring_numbers_with_the_same_status_share_a_range()
     {
-        Receive(NoTarget, NoTarget, Unreadable, Delivered, Unreadable);
+        Receive(NoTarget, NoTarget, NoTarget, Unreadable, Delivered, Unreadable);
 
-        Assert.Equal([new(1, 2, NoTarget), new(3, 3, Unreadable), new StatusRange(5, 5, Unreadable)], _stream.Report().Exceptions.ToList());
+        Assert.Equal([new(1, 3, NoTarget), new(4, 4, Unreadable), new StatusRange(6, 6, Unreadable)], _stream.Report().Exceptions.ToList());
     }
 
     [Fact]

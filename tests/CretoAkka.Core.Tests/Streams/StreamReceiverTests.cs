@@ -103,11 +103,12 @@ public sealed class StreamReceiverTests
     {
         Deliver(1);
         Deliver(2);
-        _receiver.Confirm(2, Now);
-        Assert.True(Report is { Through: 2, Exceptions: [{ First: 1, Last: 1, Status: DeliveryStatus.Open }] });
+        Deliver(3);
+        _receiver.Confirm(3, Now);
+        Assert.True(Report is { Through: 3, Exceptions: [{ First: 1, Last: 2, Status: DeliveryStatus.Open }] });
 
         _receiver.Confirm(1, Now);
-        Assert.True(Report is { Through: 2, Exceptions: [] });
+        Assert.True(Report is { Through: 3, Exceptions: [{ First: 2, Last: 2, Status: DeliveryStatus.Open }] });
     }
 
     [Fact]
