@@ -123,4 +123,27 @@ public sealed class InvalidAcknowledgementTests : OrderedLinkWorld
 
         Assert.Contains($"{outcome} after 0 s", Trace(), StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void A_peer_that_has_contradicted_itself_and_then_falls_silent_still_gets_an_early_ping()
+    {
+        AcknowledgeUnsent();
+        Trip();
+        var pings = Hellos.Count;
+        Link.Hear(Now);
+        Advance();
+
+        Assert.Equal(pings + 1, Hellos.Count);
+    }
+
+    [Fact]
+    public void A_new_process_that_does_not_know_the_session_has_not_forgotten_it()
+    {
+        Link.BeginForgotten(Process, Now);
+        Advance();
+        Welcome();
+        Link.BeginForgotten(Process + 1, Now);
+
+        Assert.Equal(0, Circuit.FailureRuns.Session);
+    }
 }

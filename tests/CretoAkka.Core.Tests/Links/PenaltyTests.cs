@@ -53,6 +53,28 @@ public abstract class PenaltyTests(LinkPeer peer) : LinkWorld(peer)
         Assert.InRange(Cycle(closed: 4, open: 2), 1.5, 2);
     }
 
+    [Fact]
+    public void A_short_loss_of_the_connection_counts_only_for_as_long_as_it_lasts()
+    {
+        StandStill(600 * T);
+        while (Circuit.State == CircuitState.Closed)
+            Command(CircuitInput.Fail(Circuit.Generation, FailureCause.Disconnected));
+        StandStill(T / 10);
+        Assert.InRange(Cycle(closed: 0, open: 0), 0.1, 0.2);
+    }
+
+    [Fact]
+    public void A_peer_that_is_forced_open_is_pinged_for_a_session_whatever_its_penalty()
+    {
+        for (var i = 0; i < 5; i++)
+            Cycle(closed: 2.5, open: 2);
+        Command(CircuitInput.Answer(Circuit.Generation));
+        var pings = Hellos.Count;
+        Command(CircuitInput.ForceOpen());
+        Pass(2 * T);
+        Assert.Equal(pings + 1, Hellos.Count);
+    }
+
     // Returns the seconds from the trip to the next ping.
     private double Cycle(double closed, double open)
     {

@@ -82,4 +82,17 @@ public sealed class PingTests : OrderedLinkWorld
 
         AssertTrace("0 ping 2 of session 101");
     }
+
+    [Fact]
+    public void A_ping_fails_on_time_although_a_later_ping_with_a_shorter_timeout_has_failed_before()
+    {
+        ApplySettings(Policy with { MinTimeout = T / 10, MaxTimeout = T / 10 });
+        Link.PingNow(Now);
+        Advance();
+        StandStill(T / 10);
+        Link.PingNow(Now + (10 * T));
+        Advance();
+
+        Assert.Equal((1, T), (Circuit.FailureRuns.Session, Link.NextDue(Now)));
+    }
 }
