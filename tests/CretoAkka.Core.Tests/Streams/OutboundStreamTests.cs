@@ -284,11 +284,11 @@ public sealed class OutboundStreamTests
             _stream.Add(Message(bytes), bytes);
             _stream.Send(marker: 1);
         }
-        Assert.Equal((count, count * bytes), Report(count, exceptions: [new(1, count, DeliveryStatus.Open)]));
+        Assert.Equal((0, 0), Report(count, exceptions: [new(1, count, DeliveryStatus.Open)]));
         Assert.Equal((segments, bytesInFlight), (_stream.SegmentsInFlight, _stream.BytesInFlight));
 
-        Assert.Equal((1, 0), Report(count, exceptions: [new(2, count, DeliveryStatus.Open)]));
-        Assert.Equal(0, _stream.BytesInFlight);
+        Assert.Equal((1, bytes), Report(count, exceptions: [new(2, count, DeliveryStatus.Open)]));
+        Assert.Equal((count - 1L) * bytes, _stream.BytesInFlight);
     }
 
     [Fact]
@@ -311,6 +311,47 @@ public sealed class OutboundStreamTests
         Send(1);
 
         Assert.Equal(25, _stream.NextBytes(Message(25), chunkBytes: 100));
+    }
+
+    [Theory]
+    [InlineData(9, 2, 20)]
+    [InlineData(7, 6, 60)]
+    [InlineData(1, 8, 80)]
+    public void Overtaken_messages_take_room_up_to_twice_as_far_back_as_a_late_confirmation(int late, int segments, int bytes)
+    {
+        Send(10);
+        Report(10, exceptions: [new(1, 9, DeliveryStatus.Open)]);
+        StatusRange[] rest = [new(1, late - 1, DeliveryStatus.Open), new(late + 1, 9, DeliveryStatus.Open)];
+
+        Assert.Equal((1, 10), Report(10, exceptions: [.. rest.Where(range => range.First <= range.Last)]));
+
+        Assert.Equal((segments, bytes), (_stream.SegmentsInFlight, _stream.BytesInFlight));
+    }
+
+    [Theory]
+    [InlineData(4, 1)]
+    [InlineData(5, 0)]
+    public void A_late_confirmation_is_forgotten_when_the_window_has_moved_on_by_twice_its_distance(int more, int segments)
+    {
+        Send(2);
+        Report(2, exceptions: [new(1, 1, DeliveryStatus.Open)]);
+        Report(2);
+        Send(more);
+
+        Report(2 + more, exceptions: [new(1 + more, 1 + more, DeliveryStatus.Open)]);
+
+        Assert.Equal(segments, _stream.SegmentsInFlight);
+    }
+
+    [Fact]
+    public void A_confirmation_that_is_less_late_does_not_shorten_the_reach_of_an_earlier_one()
+    {
+        Send(10);
+        Report(10, exceptions: [new(1, 9, DeliveryStatus.Open)]);
+
+        Report(10, exceptions: [new(2, 8, DeliveryStatus.Open)]);
+
+        Assert.Equal(7, _stream.SegmentsInFlight);
     }
 
     private Pending<int> Message(int bytes, MessageLabel label = default) =>
