@@ -1,4 +1,5 @@
 using Akka.Event;
+using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Delivery.Tests;
 
@@ -8,14 +9,16 @@ public sealed class BacklogMemoryTests : TwoNodes
     private const int Count = 900;
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_backlog_keeps_the_bytes_of_its_messages_but_not_their_objects(bool isSubstitutable)
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public void A_backlog_keeps_the_bytes_of_its_messages_but_not_their_objects(bool isSubstitutable, bool hasReceipts)
     {
         Start();
         A.Circuits.ReportEvidence("b", Quorums.EvidenceKind.Equivocation);
 
-        var objects = SendBatches(new() { Substitutable = isSubstitutable });
+        var objects = SendBatches(new() { Substitutable = isSubstitutable }, hasReceipts);
         GC.Collect();
         Assert.InRange(objects.Count(batch => batch.IsAlive), 0, Count / 4);
 
@@ -39,16 +42,31 @@ public sealed class BacklogMemoryTests : TwoNodes
         Assert.Equal(new Batch(7, "late"), Assert.IsType<Dropped>(Assert.Single(dropped.Messages)).Message);
     }
 
-    private List<WeakReference> SendBatches(MessageTraits? traits)
+    [Fact]
+    public void The_receipt_for_a_message_of_a_backlog_names_the_very_object_that_its_sender_has_kept()
+    {
+        Start();
+        A.Circuits.ReportEvidence("b", Quorums.EvidenceKind.Equivocation);
+        SendBatches(null);
+        var (kept, receipts) = (new Batch(7, "late"), new RecordingRef(A.System));
+
+        A.Circuits.GetActor("b").Tell(new Send("b", kept, new() { Expiry = Seconds(1) }, Receipt: true), receipts);
+        Pass(2);
+
+        Assert.Same(kept, Assert.Single(receipts.Messages.OfType<MessageEnded>()).Payload);
+    }
+
+    private List<WeakReference> SendBatches(MessageTraits? traits, bool hasReceipts = false)
     {
         A.Circuits.RegisterMessage<Batch>();
         B.Circuits.RegisterMessage<Batch>();
         List<WeakReference> objects = [];
+        var receipts = hasReceipts ? new RecordingRef(A.System) : null;
         for (var i = 0; i < Count; i++)
         {
             var batch = new Batch(i, new('x', 20_000));
             objects.Add(new(batch));
-            A.Circuits.Send("b", batch, traits);
+            A.Circuits.GetActor("b").Tell(new Send("b", batch, traits, hasReceipts), receipts);
         }
         Network.Settle();
         return objects;

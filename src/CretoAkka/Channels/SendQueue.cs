@@ -84,8 +84,8 @@ internal sealed class SendQueue
         var leavesPlain = Sender is { PassesThrough: true } && !PayloadCodec.IsControlMessage(message.Payload);
         if (!TryPrepare(message, traits, leavesPlain, out var outgoing, out var refusal))
             return Refuse(message.Payload, traits, refusal);
-        if (_node.Queues.HasBacklog && Sender!.HasSession && !message.Receipt) // A receipt names the very object.
-            outgoing = _node.Compactor.Compact(outgoing);
+        if (_node.Queues.HasBacklog && Sender!.HasSession)
+            outgoing = _node.Compactor.Compact(outgoing, message.Receipt);
         outgoing = WithRoute(outgoing, message.Route, localTarget);
         var result = Enqueue(outgoing, traits, message.Route);
         if (result.Message is null) // The queue has already counted this refusal.

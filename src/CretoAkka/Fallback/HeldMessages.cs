@@ -155,13 +155,13 @@ internal sealed class HeldMessages
     }
 
     // In a backlog, the payload of a held message is its serialized form.
-    private HeldMessage Compact(HeldMessage held, SerializeOnce once) =>
-        _node.Queues.HasBacklog && !held.Message.Receipt && once.TryWrite(isPlain: false, out var written, out _)
-            ? held with
-            {
-                Message = held.Message with { Payload = _node.Compactor.Compact(written!), SerializeOnce = null },
-            }
-            : held;
+    private HeldMessage Compact(HeldMessage held, SerializeOnce once)
+    {
+        if (!_node.Queues.HasBacklog || !once.TryWrite(isPlain: false, out var written, out _))
+            return held;
+        var compact = _node.Compactor.Compact(written!, held.Message.Receipt);
+        return held with { Message = held.Message with { Payload = compact, SerializeOnce = null } };
+    }
 
     private static bool TryMeasure(HeldMessage held, SerializeOnce once, out int bytes)
     {
@@ -185,7 +185,10 @@ internal sealed class HeldMessages
         if (ReferenceEquals(held, _entering))
             _enteringEnded = outcome;
         else if (message.Receipt && held.Sender.AcceptsSeveralReplies())
-            held.Sender.Tell(new MessageEnded(message.Peer, message.Payload, outcome), held.Reference);
+        {
+            var payload = (message.Payload as Outgoing)?.Message ?? message.Payload;
+            held.Sender.Tell(new MessageEnded(message.Peer, payload, outcome), held.Reference);
+        }
         if (outcome is PendingOutcome.Overflowed or PendingOutcome.Expired)
             _node.MessageLog.GaveUp(
                 message.Peer, message.Payload, DropReporter.WhyNotForwarded(outcome), held.Gate.Peer.Actor);

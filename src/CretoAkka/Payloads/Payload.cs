@@ -26,15 +26,14 @@ internal readonly record struct Payload(long Number, int Serializer, string Mani
 /// </param>
 internal record Outgoing(int Serializer, string Manifest, ReadOnlyMemory<byte> Data, object Message)
 {
-    // The original object, or the codec that can read it from Data.
+    // The original object, or the codec that can read it from Data, or a WeakMessage with both.
     private object _message = Message;
 
-    /// <summary>The original message object, or a copy of it after <see cref="WithoutObject"/>.</summary>
-    public object Message
-    {
-        get => _message is PayloadCodec codec ? codec.Read(new(0, Serializer, Manifest, Data)) ?? Manifest : _message;
-        init => _message = value;
-    }
+    /// <summary>The object for a report: the result of <see cref="Restore"/>, or else the manifest.</summary>
+    public object Message { get => Restore() ?? Manifest; init => _message = value; }
+
+    /// <summary>Whether this is a result of <see cref="WithoutObject"/>.</summary>
+    public bool IsCompact => _message is PayloadCodec or WeakMessage;
 
     /// <summary>The size of the message in bytes, as counted toward the limits of queues, windows and frames.</summary>
     public int Bytes { get; protected init; } = Data.Length + Manifest.Length;
@@ -51,7 +50,20 @@ internal record Outgoing(int Serializer, string Manifest, ReadOnlyMemory<byte> D
     public static Outgoing Unserialized(object payload, int size) => new(0, "", default, payload) { Bytes = size };
 
     /// <summary>Returns this message without the original object. The codec must be able to read it.</summary>
-    public Outgoing WithoutObject(PayloadCodec codec) => this with { _message = codec };
+    /// <param name="codec">Reads a copy of the object.</param>
+    /// <param name="keepsIdentity">Whether to restore the original object while anybody else still has it.</param>
+    public Outgoing WithoutObject(PayloadCodec codec, bool keepsIdentity) =>
+        this with { _message = keepsIdentity ? new WeakMessage(new(_message), codec) : codec };
+
+    /// <summary>Returns the original object, or a copy of it. Returns null if the copy cannot be read.</summary>
+    public object? Restore() => _message switch
+    {
+        PayloadCodec codec => codec.Read(new(0, Serializer, Manifest, Data)),
+        WeakMessage weak => weak.Original.Target ?? weak.Codec.Read(new(0, Serializer, Manifest, Data)),
+        _ => _message,
+    };
+
+    private sealed record WeakMessage(WeakReference Original, PayloadCodec Codec);
 }
 
 /// <summary>Marks the library's own messages, which neither the application nor a peer may send as a payload.</summary>

@@ -14,11 +14,13 @@ internal sealed class BacklogCompactor(PayloadCodec codec)
     private readonly ConcurrentDictionary<Type, bool> _isReadable = new();
 
     /// <summary>Returns a serialized message without its object, unless this node cannot read its type.</summary>
-    public Outgoing Compact(Outgoing message)
+    /// <param name="message">The message.</param>
+    /// <param name="hasReceipt">Whether a receipt names the object, which its sender may know by its identity.</param>
+    public Outgoing Compact(Outgoing message, bool hasReceipt)
     {
-        var (type, compact) = (message.Message.GetType(), message.WithoutObject(codec));
+        var type = message.Message.GetType();
         if (!_isReadable.TryGetValue(type, out var isReadable))
-            _isReadable[type] = isReadable = compact.Message.GetType() == type;
-        return isReadable ? compact : message;
+            _isReadable[type] = isReadable = message.WithoutObject(codec, false).Restore()?.GetType() == type;
+        return isReadable ? message.WithoutObject(codec, hasReceipt) : message;
     }
 }
