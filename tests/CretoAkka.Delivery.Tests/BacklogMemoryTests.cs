@@ -56,6 +56,23 @@ public sealed class BacklogMemoryTests : TwoNodes
         Assert.Same(kept, Assert.Single(receipts.Messages.OfType<MessageEnded>()).Payload);
     }
 
+    [Fact]
+    public void A_backlog_that_is_redirected_is_read_back_only_as_its_stand_in_has_room()
+    {
+        Start(nodes: "abc");
+        Network.Nodes["c"].Circuits.RegisterMessage<Batch>();
+        Network.Freeze("b");
+        SendBatches(new() { Substitutable = true });
+        var (sent, made) = (Stats.Outstanding, Batch.Made);
+
+        A.Circuits.ForceOpen("b");
+        Network.Settle();
+        Assert.InRange(Batch.Made - made, 0, Count / 4); // The first messages still had their objects, and are serialized anew.
+
+        Pass(10);
+        Assert.Equal(Enumerable.Range(sent, Count - sent), Network.Nodes["c"].Received.Messages.Cast<Batch>().Select(batch => batch.Number));
+    }
+
     private List<WeakReference> SendBatches(MessageTraits? traits, bool hasReceipts = false)
     {
         A.Circuits.RegisterMessage<Batch>();
@@ -72,5 +89,20 @@ public sealed class BacklogMemoryTests : TwoNodes
         return objects;
     }
 
-    public sealed record Batch(int Number, string Text);
+    public sealed record Batch
+    {
+        private static int _made;
+
+        public Batch(int number, string text)
+        {
+            (Number, Text) = (number, text);
+            Interlocked.Increment(ref _made);
+        }
+
+        public static int Made => Volatile.Read(ref _made);
+
+        public int Number { get; }
+
+        public string Text { get; }
+    }
 }

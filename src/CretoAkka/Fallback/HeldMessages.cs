@@ -111,17 +111,20 @@ internal sealed class HeldMessages
         held = null;
         if (!queue.TryDequeue(out var message))
             return false;
-        queue.End(message, PendingOutcome.Forwarded);
+        var send = message.Item.Message;
+        var payload = send.Payload is Outgoing compact ? compact.Restore() : send.Payload;
+        queue.End(message, payload is null ? PendingOutcome.Exhausted : PendingOutcome.Forwarded);
         PublishStats(now);
+        if (payload is null)
+            return false;
         // The time that the message has waited here counts toward its expiry.
         var maxWait = _node.Settings.Fallback.MaxQueueTime - (now - message.EnqueuedAt);
         var left = message.ExpiresAt - now;
-        var send = message.Item.Message;
         held = message.Item with
         {
             Message = send with
             {
-                Payload = (send.Payload as Outgoing)?.Message ?? send.Payload,
+                Payload = payload,
                 Traits = send.Traits! with { Expiry = left < maxWait ? left : maxWait },
             },
         };
@@ -157,7 +160,8 @@ internal sealed class HeldMessages
     // In a backlog, the payload of a held message is its serialized form.
     private HeldMessage Compact(HeldMessage held, SerializeOnce once)
     {
-        if (!_node.Queues.HasBacklog || !once.TryWrite(isPlain: false, out var written, out _))
+        if (!_node.Queues.HasBacklog || held.Message.Payload is Outgoing
+            || !once.TryWrite(isPlain: false, out var written, out _))
             return held;
         var compact = _node.Compactor.Compact(written!, held.Message.Receipt);
         return held with { Message = held.Message with { Payload = compact, SerializeOnce = null } };
@@ -165,8 +169,8 @@ internal sealed class HeldMessages
 
     private static bool TryMeasure(HeldMessage held, SerializeOnce once, out int bytes)
     {
-        bytes = held.Relayed?.Payload.Bytes ?? 0;
-        if (held.Relayed is not null)
+        bytes = held.Relayed?.Payload.Bytes ?? (held.Message.Payload as Outgoing)?.Bytes ?? 0;
+        if (held.Relayed is not null || held.Message.Payload is Outgoing)
             return true;
         // The receiving peer is not known yet, so either format may be needed. Try the session format first, and then
         // the plain format (for peers without a session), which supports more message types.
@@ -189,7 +193,7 @@ internal sealed class HeldMessages
             var payload = (message.Payload as Outgoing)?.Message ?? message.Payload;
             held.Sender.Tell(new MessageEnded(message.Peer, payload, outcome), held.Reference);
         }
-        if (outcome is PendingOutcome.Overflowed or PendingOutcome.Expired)
+        if (outcome is PendingOutcome.Overflowed or PendingOutcome.Expired or PendingOutcome.Exhausted)
             _node.MessageLog.GaveUp(
                 message.Peer, message.Payload, DropReporter.WhyNotForwarded(outcome), held.Gate.Peer.Actor);
         else if (outcome != PendingOutcome.Superseded)

@@ -140,6 +140,8 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
             + " creto.circuit-breaker.fallback.max-queue-time.",
         PendingOutcome.Overflowed => "No healthy peer could take it, and the queue was full (see"
             + " creto.circuit-breaker.fallback), so the oldest message was dropped.",
+        PendingOutcome.Exhausted => "It waited for a healthy peer in its serialized form, and its serializer could not"
+            + " read that. Make the serializer read all that it writes.",
         _ => "This node stopped before a healthy peer could take it.",
     };
 
