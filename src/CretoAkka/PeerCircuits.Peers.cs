@@ -58,7 +58,7 @@ public sealed partial class PeerCircuits
         ArgumentNullException.ThrowIfNull(address);
         var known = _peers.Known(peer).Peer;
         if (known.Address == address)
-            known.Actor.Tell(new ChannelProtocol.AddressChanged(address), ActorRefs.NoSender);
+            known.Actor.Tell(new ChannelProtocol.AddressChanged(address, known.HasSession), ActorRefs.NoSender);
         else
             AddPeer(peer, address);
     }

@@ -84,7 +84,7 @@ internal sealed class CircuitMailbox(TimeProvider time) : IMessageQueue
     private static bool IsOfLink(object wrapped, out bool isChange)
     {
         var message = TimerMessages.Unwrap(wrapped);
-        isChange = message is IGateNotice or ActorAttached or ConnectionChanged
+        isChange = message is IGateNotice or ActorAttached or ConnectionChanged or AddressChanged { HasSession: true }
             || Subscriptions.Concern(message); // A subscription must keep its place among the transitions.
         return isChange || message switch
         {

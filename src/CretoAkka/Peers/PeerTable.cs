@@ -192,7 +192,7 @@ internal sealed class PeerTable
             gate.Peer.Address = address;
             Addresses.Put(gate.Peer.Id, address);
             _context.Sensor.Tell(new RemoteSensor.Moved(gate.Peer.Id));
-            gate.Peer.Actor.Tell(new ChannelProtocol.AddressChanged(address));
+            gate.Peer.Actor.Tell(new ChannelProtocol.AddressChanged(address, gate.Peer.HasSession));
         }
     }
 

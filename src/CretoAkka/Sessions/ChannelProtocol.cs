@@ -18,7 +18,12 @@ internal static class ChannelProtocol
     internal sealed record AssociationChanged(bool IsConnected) : IChannelMessage;
 
     /// <summary>The address of the peer has changed, or the application has confirmed it.</summary>
-    internal sealed record AddressChanged(string Address) : IChannelMessage;
+    /// <param name="Address">The new address.</param>
+    /// <param name="HasSession">
+    /// Whether the peer has a session. That must leave the old node at once, or it would disturb another circuit's
+    /// session there. Without a session, the messages that were sent earlier still go to the old address.
+    /// </param>
+    internal sealed record AddressChanged(string Address, bool HasSession) : IChannelMessage;
 
     /// <summary>
     /// The application has replaced the peer's connection, or the local actor that represents the peer.

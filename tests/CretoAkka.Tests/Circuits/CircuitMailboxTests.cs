@@ -37,7 +37,7 @@ public sealed class CircuitMailboxTests
     {
         object[] messages =
         [
-            new Send("b", 1), new GetStats("b"), new ChannelProtocol.AddressChanged("there"), new Send("b", 2), ChannelProtocol.SuccessorWaits.Instance,
+            new Send("b", 1), new GetStats("b"), new ChannelProtocol.AddressChanged("there", HasSession: false), new Send("b", 2), ChannelProtocol.SuccessorWaits.Instance,
             new ShutdownFlush.Begin(TimeSpan.FromSeconds(1)), CircuitActor.Leave.Instance,
         ];
         Enqueue(messages);
@@ -58,6 +58,15 @@ public sealed class CircuitMailboxTests
         Assert.Equal(5, _mailbox.Count);
         Assert.Equal(messages, Drain(10_000));
         Assert.False(_mailbox.HasMessages);
+    }
+
+    [Fact]
+    public void A_session_moves_to_its_new_address_without_waiting_for_a_burst()
+    {
+        var moved = new ChannelProtocol.AddressChanged("there", HasSession: true);
+        Enqueue([new Send("b", 1), new Send("b", 2), moved]);
+
+        Assert.Same(moved, Drain(0)[0]);
     }
 
     private void Enqueue(object[] messages)
