@@ -46,7 +46,8 @@ internal sealed class InboundSession(
         {
             if (_state.Handshake is not null)
                 return HandleAuthenticated(message, sender, now);
-            _state.HasMoved = gate.Peer.HasMoved;
+            if (gate.Peer.HasMoved)
+                _state.HasMoved = true;
             if (message is not Frame frame || _state.IsActive(frame.Nonce) || frame.To != node.Incarnation)
                 return HandleUnauthenticated(message, sender, now);
         }

@@ -27,14 +27,14 @@ internal sealed class InboundState(InboundHandshake? handshake)
     public InboundState? Heir { get; private set; }
 
     /// <summary>
-    /// Whether the peer has moved to another node. The old node may then go on with its session under another name, so
-    /// the last session that was displaced is kept.
+    /// Whether the peer has moved to another node, or was removed and added again. The old node may then go on with its
+    /// session, so the last session that another process has displaced is kept.
     /// </summary>
     public bool HasMoved { get; set; }
 
     public bool IsActive(ulong nonce) => Inbox is not null && nonce == _active;
 
-    public bool IsPast(ulong nonce) => _past.Contains(nonce) && !IsActive(nonce);
+    public bool IsPast(ulong nonce) => _past.Contains(nonce) && !IsActive(nonce) && nonce != _displaced?.Nonce;
 
     /// <summary>Returns whether a session is active or proposed.</summary>
     public bool Knows(ulong nonce) => IsActive(nonce) || nonce == _proposed?.Nonce;
@@ -69,16 +69,19 @@ internal sealed class InboundState(InboundHandshake? handshake)
 
     public void Activate(ulong nonce, Inbox inbox)
     {
+        if (_proposed is { } proposed && proposed.Nonce == nonce)
+            inbox.SenderIncarnation = proposed.Incarnation;
         if (Inbox is not null)
         {
             if (_past.Count == MaxPast)
                 _past.Dequeue();
             _past.Enqueue(_active);
-            (HasMoved ? _displaced?.Inbox : Inbox)?.Close();
-            _displaced = HasMoved ? (_active, Inbox) : null;
+            var mayGoOn = HasMoved && Inbox.SenderIncarnation != inbox.SenderIncarnation;
+            _displaced?.Inbox.Close();
+            _displaced = mayGoOn ? (_active, Inbox) : null;
+            if (!mayGoOn)
+                Inbox.Close();
         }
-        if (_proposed is { } proposed && proposed.Nonce == nonce)
-            inbox.SenderIncarnation = proposed.Incarnation;
         (_active, _proposed, Inbox, Heir) = (nonce, null, inbox, null);
     }
 
@@ -118,6 +121,8 @@ internal sealed class InboundStates(int maxRetired)
                 entry.State = Create(peer, node);
             if (entry.Retired is { } retired)
                 _retired.Remove(retired);
+            if (entry.Users > 0 || entry.Retired is not null)
+                entry.State.HasMoved = true;
             (entry.Users, entry.Retired) = (entry.Users + 1, null);
             return entry.State;
         }

@@ -11,8 +11,10 @@ public sealed class DisplacedSessionTests : RemoteNetworkTest
 {
     private static readonly TimeSpan Wait = TimeSpan.FromSeconds(30);
 
-    [Fact]
-    public void The_old_node_goes_on_with_its_session_although_the_new_node_has_begun_one()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_old_node_goes_on_with_its_session_although_the_new_node_has_begun_one(bool isRemovedFirst)
     {
         var (server, first, second) = (Node("server"), Node("first"), Node("second"));
         var (atFirst, atSecond) = (CreateTestProbe(first.System), CreateTestProbe(second.System));
@@ -20,11 +22,29 @@ public sealed class DisplacedSessionTests : RemoteNetworkTest
         server.Circuits.AddPeer("leader", first.AddressOf("target"));
         var oldFrame = Begin(first, entry, atFirst, nonce: 1);
 
-        server.Circuits.UpdatePeer("leader", second.AddressOf("target"));
+        if (isRemovedFirst)
+            server.Circuits.RemovePeer("leader");
+        server.Circuits.AddPeer("leader", second.AddressOf("target"));
         Begin(second, entry, atSecond, nonce: 2);
         first.System.ActorSelection(entry).Tell(oldFrame with { Marker = 2 }, atFirst);
 
         Assert.Equal(2, atFirst.ExpectMsg<Acknowledged>(Wait).Acknowledgement.Marker);
+    }
+
+    [Fact]
+    public void The_pings_of_the_old_node_are_answered_when_the_peer_has_moved_back()
+    {
+        var (server, first, second) = (Node("server"), Node("first"), Node("second"));
+        var (atFirst, entry) = (CreateTestProbe(first.System), $"{server.Root}/user/creto");
+        server.Circuits.AddPeer("leader", first.AddressOf("target"));
+        Begin(first, entry, atFirst, nonce: 1);
+        server.Circuits.UpdatePeer("leader", second.AddressOf("target"));
+        Begin(second, entry, CreateTestProbe(second.System), nonce: 2);
+
+        server.Circuits.UpdatePeer("leader", first.AddressOf("target"));
+
+        Begin(first, entry, atFirst, nonce: 1);
+        Assert.Null(server.Circuits.FindPeer("first"));
     }
 
     // Opens a session by hand, and returns its first frame.
