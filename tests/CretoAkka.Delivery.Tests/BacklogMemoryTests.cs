@@ -18,7 +18,7 @@ public sealed class BacklogMemoryTests : TwoNodes
         Start();
         A.Circuits.ReportEvidence("b", Quorums.EvidenceKind.Equivocation);
 
-        var objects = SendBatches(new() { Substitutable = isSubstitutable }, hasReceipts);
+        var objects = SendBatches(new() { Substitutable = isSubstitutable }, hasReceipts ? new(A.System) : null);
         GC.Collect();
         Assert.InRange(objects.Count(batch => batch.IsAlive), 0, Count / 4);
 
@@ -73,17 +73,37 @@ public sealed class BacklogMemoryTests : TwoNodes
         Assert.Equal(Enumerable.Range(sent, Count - sent), Network.Nodes["c"].Received.Messages.Cast<Batch>().Select(batch => batch.Number));
     }
 
-    private List<WeakReference> SendBatches(MessageTraits? traits, bool hasReceipts = false)
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_receipts_of_a_backlog_that_ends_at_once_are_read_back_only_when_they_are_used(bool isSubstitutable)
+    {
+        Start();
+        A.Circuits.ReportEvidence("b", Quorums.EvidenceKind.Equivocation);
+        var receipts = new RecordingRef(A.System);
+        SendBatches(new() { Substitutable = isSubstitutable, Lane = "slot" }, receipts);
+        GC.Collect();
+        var made = Batch.Made;
+
+        A.Circuits.AdvanceWatermark("slot", 1);
+        Network.Settle();
+
+        Assert.Equal(made, Batch.Made);
+        var ended = receipts.Messages.OfType<MessageEnded>().ToList();
+        Assert.Equal(Enumerable.Range(0, Count), ended.Select(receipt => ((Batch)receipt.Payload).Number));
+        Assert.Equal(new("b", new Batch(Count - 1, new('x', 20_000)), Core.Queues.PendingOutcome.Superseded), ended[^1]);
+    }
+
+    private List<WeakReference> SendBatches(MessageTraits? traits, RecordingRef? receipts = null)
     {
         A.Circuits.RegisterMessage<Batch>();
         B.Circuits.RegisterMessage<Batch>();
         List<WeakReference> objects = [];
-        var receipts = hasReceipts ? new RecordingRef(A.System) : null;
         for (var i = 0; i < Count; i++)
         {
             var batch = new Batch(i, new('x', 20_000));
             objects.Add(new(batch));
-            A.Circuits.GetActor("b").Tell(new Send("b", batch, traits, hasReceipts), receipts);
+            A.Circuits.GetActor("b").Tell(new Send("b", batch, traits, receipts is not null), receipts);
         }
         Network.Settle();
         return objects;

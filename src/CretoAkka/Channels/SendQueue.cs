@@ -279,7 +279,10 @@ internal sealed class SendQueue
     private void OnEnded(Pending<Outgoing> message, PendingOutcome outcome)
     {
         if (_receipts?.Remove(message, out var sender) == true)
-            sender.Tell(new MessageEnded(_gate.Peer.Id, message.Item.Message, outcome), PeerRef.Of(_gate, _node.Codec));
+        {
+            var receipt = new MessageEnded(_gate.Peer.Id, message.Item.ObjectOrSelf, outcome);
+            sender.Tell(receipt, PeerRef.Of(_gate, _node.Codec));
+        }
         _drops.Ended(message.Item, outcome);
     }
 }

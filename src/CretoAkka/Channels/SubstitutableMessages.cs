@@ -51,7 +51,7 @@ internal sealed class SubstitutableMessages(CircuitGate gate, NodeContext node, 
                 continue;
             queue.End(message, PendingOutcome.Forwarded);
             var route = (message.Item as RoutedMessage)?.Route;
-            var payload = message.Item.IsCompact ? message.Item : message.Item.Message; // The router reads it later.
+            var payload = message.Item.ObjectOrSelf; // The router reads it later.
             taken.Add(new(gate.Peer.Id, payload, traits with { Expiry = left }) { Route = route });
         }
         return taken;

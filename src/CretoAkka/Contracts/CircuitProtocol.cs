@@ -399,7 +399,33 @@ public static class CircuitProtocol
     /// <param name="Peer">The peer that the message was for.</param>
     /// <param name="Payload">The message.</param>
     /// <param name="Outcome">How the message ended.</param>
-    public sealed record MessageEnded(PeerId Peer, object Payload, PendingOutcome Outcome) : IReply;
+    public sealed record MessageEnded(PeerId Peer, object Payload, PendingOutcome Outcome) : IReply
+    {
+        // A message of a backlog stays serialized until it is read, because a whole backlog may end at once.
+        private object _payload = Payload;
+
+        /// <summary>
+        /// The message. If it has waited in a backlog, this is a copy that is read from its serialized form, unless the
+        /// message is of a class and you have kept the original.
+        /// </summary>
+        public object Payload
+        {
+            get
+            {
+                if (_payload is Outgoing compact)
+                    Interlocked.CompareExchange(ref _payload, compact.Message, compact);
+                return _payload;
+            }
+            init => _payload = value;
+        }
+
+        /// <summary>Returns whether two reports have the same peer, message and outcome.</summary>
+        public bool Equals(MessageEnded? other) =>
+            other is not null && Peer == other.Peer && Outcome == other.Outcome && Equals(Payload, other.Payload);
+
+        /// <inheritdoc/>
+        public override int GetHashCode() => HashCode.Combine(Peer, Payload, Outcome);
+    }
 
     /// <summary>
     /// A message cannot reach its peer, and waiting will not help. Published for the first message of each type and

@@ -189,10 +189,7 @@ internal sealed class HeldMessages
         if (ReferenceEquals(held, _entering))
             _enteringEnded = outcome;
         else if (message.Receipt && held.Sender.AcceptsSeveralReplies())
-        {
-            var payload = (message.Payload as Outgoing)?.Message ?? message.Payload;
-            held.Sender.Tell(new MessageEnded(message.Peer, payload, outcome), held.Reference);
-        }
+            held.Sender.Tell(new MessageEnded(message.Peer, message.Payload, outcome), held.Reference);
         if (outcome is PendingOutcome.Overflowed or PendingOutcome.Expired or PendingOutcome.Exhausted)
             _node.MessageLog.GaveUp(
                 message.Peer, message.Payload, DropReporter.WhyNotForwarded(outcome), held.Gate.Peer.Actor);

@@ -32,8 +32,8 @@ internal record Outgoing(int Serializer, string Manifest, ReadOnlyMemory<byte> D
     /// <summary>The object for a report: the result of <see cref="Restore"/>, or else the manifest.</summary>
     public object Message { get => Restore() ?? Manifest; init => _message = value; }
 
-    /// <summary>Whether this is a result of <see cref="WithoutObject"/>.</summary>
-    public bool IsCompact => _message is PayloadCodec or WeakMessage;
+    /// <summary>The original object if this message has it, and otherwise this message, to restore later.</summary>
+    public object ObjectOrSelf => _message is PayloadCodec or WeakMessage ? this : _message;
 
     /// <summary>The size of the message in bytes, as counted toward the limits of queues, windows and frames.</summary>
     public int Bytes { get; protected init; } = Data.Length + Manifest.Length;
