@@ -94,6 +94,22 @@ public sealed class BacklogMemoryTests : TwoNodes
         Assert.Equal(new("b", new Batch(Count - 1, new('x', 20_000)), Core.Queues.PendingOutcome.Superseded), ended[^1]);
     }
 
+    [Fact]
+    public void A_local_actor_gets_the_very_objects_that_were_held_for_it()
+    {
+        Start();
+        A.Circuits.RemovePeer("b");
+        var local = new RecordingRef(A.System);
+        A.Circuits.AddPeer("b", local);
+        A.Circuits.ForceOpen("b");
+        var objects = SendBatches(new() { Substitutable = true });
+
+        A.Circuits.Reset("b");
+        Pass(5);
+
+        Assert.True(local.Messages.ToHashSet(ReferenceEqualityComparer.Instance).SetEquals(objects.Select(batch => batch.Target!)));
+    }
+
     private List<WeakReference> SendBatches(MessageTraits? traits, RecordingRef? receipts = null)
     {
         A.Circuits.RegisterMessage<Batch>();

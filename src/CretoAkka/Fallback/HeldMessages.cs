@@ -160,7 +160,7 @@ internal sealed class HeldMessages
     // In a backlog, the payload of a held message is its serialized form.
     private HeldMessage Compact(HeldMessage held, SerializeOnce once)
     {
-        if (!_node.Queues.HasBacklog || held.Message.Payload is Outgoing
+        if (!_node.Queues.HasBacklog || !held.Gate.Peer.HasSession || held.Message.Payload is Outgoing
             || !once.TryWrite(isPlain: false, out var written, out _))
             return held;
         var compact = _node.Compactor.Compact(written!, held.Message.Receipt);
