@@ -37,7 +37,8 @@ public sealed class CircuitMailboxTests
     {
         object[] messages =
         [
-            new Send("b", 1), new GetStats("b"), new ChannelProtocol.AddressChanged("there", HasSession: false), new Send("b", 2), ChannelProtocol.SuccessorWaits.Instance,
+            new Send("b", 1), new GetStats("b"), new ChannelProtocol.AddressChanged("there", HasSession: false),
+            new Send("b", 2), ChannelProtocol.SuccessorWaits.Instance,
             new ShutdownFlush.Begin(TimeSpan.FromSeconds(1)), CircuitActor.Leave.Instance,
         ];
         Enqueue(messages);
