@@ -45,6 +45,10 @@ internal sealed class FrameWriter(CircuitGate gate, NodeContext node, IPeerTrans
 
     public void SayHello(ulong nonce, long ping, bool resolve)
     {
+        // A removed peer's circuit may still be working through a burst. A new session would end that of the next
+        // circuit to the same node.
+        if (gate.IsRetired)
+            return;
         if (resolve)
             transport.Resolve();
         var hello = new Hello(node.Name, nonce, node.Incarnation, ping, LowestVersion, node.HighestVersion)

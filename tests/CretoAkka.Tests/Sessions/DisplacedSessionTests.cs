@@ -47,6 +47,33 @@ public sealed class DisplacedSessionTests : RemoteNetworkTest
         Assert.Null(server.Circuits.FindPeer("first"));
     }
 
+    [Fact]
+    public void A_removed_circuit_that_is_still_busy_does_not_disturb_the_next_circuit_to_its_node()
+    {
+        var (server, worker) = (Node("server"), Node("worker"));
+        var target = CreateTestProbe(worker, "target");
+        using var isDone = new ManualResetEventSlim();
+        server.Circuits.DeclareTraits<string>(_ => isDone.Wait(Wait / 3000) ? MessageTraits.Default : new());
+        server.Circuits.AddPeer("worker", worker.AddressOf("target"));
+        for (var i = 0; i < 3000; i++)
+            server.Circuits.Send("worker", $"old {i}");
+        target.ExpectMsg("old 0", Wait);
+
+        server.Circuits.RemovePeer("worker");
+        server.Circuits.AddPeer("worker", worker.AddressOf("target"));
+        List<object> got = [];
+        for (var i = 0; i < 200; i++)
+        {
+            server.Circuits.Send("worker", i);
+            do
+                got.Add(target.ExpectMsg<object>(Wait));
+            while (!got[^1].Equals(i));
+        }
+        isDone.Set();
+
+        Assert.Equal(got.Distinct(), got);
+    }
+
     // Opens a session by hand, and returns its first frame.
     private static Frame Begin(RemoteNode node, string entry, Akka.TestKit.TestProbe probe, ulong nonce)
     {
