@@ -353,6 +353,7 @@ internal sealed class PeerChannel
         else
         {
             Sender.Transport.MoveTo(moved.Address);
+            _targets?.Forget(); // The node at the new address may not know the local target actor.
             _session?.OnMoved(moved.Address, now);
         }
     }

@@ -429,6 +429,23 @@ public sealed class ClientTests : RemoteNetworkTest
         worker.ExpectMsg("stopping", Wait);
     }
 
+    [Fact]
+    public async Task The_new_node_of_a_moved_peer_can_reply_to_the_target_actor_without_having_added_it()
+    {
+        var (first, second) = (Client(isNamed: true), Node("second"));
+        var asked = CreateTestProbe(second, "target");
+        _server.Circuits.AddPeer("leader", first.AddressOf("target"));
+        await AskAsync(first, 1);
+        var target = await _server.System.ActorSelection("/user/target").ResolveOne(Wait);
+
+        _server.Circuits.UpdatePeer("leader", second.AddressOf("target"));
+        _server.Circuits.GetActor("leader").Tell("question", target);
+        asked.ExpectMsg("question", Wait);
+        asked.LastSender.Tell("answer");
+
+        _target.ExpectMsg("answer", Wait);
+    }
+
     private void AwaitHandOver() => AwaitCondition(() => _server.Circuits.Find("client")!.Peer.HasHandedOver, Wait);
 
     // Adds the client as "worker" while the reply "welcome" waits in the mailbox of the client's suspended circuit.
