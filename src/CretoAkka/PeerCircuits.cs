@@ -258,7 +258,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
                 MaxMessageBytes = settings.Session.MaxMessageBytesWith(frame),
             },
             new TraitsTable(setup.Traits),
-            new QueueBudget(settings.Fallback.MaxTotalBytes, settings.Fallback.SendAsyncBytes),
+            new QueueBudget(settings.Fallback),
             address => setup.Connect?.Invoke(system, address)
                 ?? new RemoteTransport(system, address, SupervisorName.Of(Instance)),
             () => BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))),

@@ -50,6 +50,9 @@ internal sealed class ClassQueue<TItem>(
     /// <summary>The part of <see cref="Footprint"/> that belongs to reserved messages.</summary>
     public long ReservedFootprint => _reservedBytes + ((long)_reserved.Count * outbound.MessageOverhead);
 
+    /// <summary>The number of waiting messages that may be dropped.</summary>
+    public int Droppable => Waiting - _reserved.Count;
+
     /// <summary>The limits that apply now.</summary>
     public QueueBounds Bounds { get; set; } = QueueBounds.BytesAndCount;
 
@@ -228,7 +231,7 @@ internal sealed class ClassQueue<TItem>(
         message.Lane?.IsSuperseded(message.Label.Instance) == true || _keys.IsSuperseded(message.Label);
 
     // Reserved messages do not count, because their senders have waited for room and must not displace other messages.
-    private bool IsOverfull() => Waiting - _reserved.Count is > 1 and var count && Bounds switch
+    private bool IsOverfull() => Droppable is > 1 and var count && Bounds switch
     {
         QueueBounds.None => false,
         QueueBounds.BytesAndCount when count > policy.MaxCount => true,

@@ -121,6 +121,9 @@ public sealed class OutboundQueue<TItem>
     internal long ReservedFootprint =>
         _critical.ReservedFootprint + _normal.ReservedFootprint + _bulk.ReservedFootprint;
 
+    /// <inheritdoc cref="ClassQueue{TItem}.Droppable"/>
+    internal int Droppable => _critical.Droppable + _normal.Droppable + _bulk.Droppable;
+
     /// <inheritdoc cref="ClassQueue{TItem}.WaitingChanged"/>
     internal Action<TItem, bool>? WaitingChanged
     {

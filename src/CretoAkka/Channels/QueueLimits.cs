@@ -68,7 +68,7 @@ internal sealed class QueueLimits(
     }
 
     /// <summary>Updates this queue's contribution to the total bytes of all queues.</summary>
-    public void Count() => account.Update(queue.Footprint, queue.ReservedFootprint);
+    public void Count() => account.Update(queue.Footprint, queue.ReservedFootprint, queue.Droppable);
 
     /// <summary>Returns how many messages and bytes <c>SendAsync</c> may still add to a message class.</summary>
     /// <remarks>

@@ -207,7 +207,9 @@ internal sealed class HeldMessages
     }
 
     private void Count() => _account.Update(
-        _forAnswers.Footprint + _forRelays.Footprint, _forAnswers.ReservedFootprint + _forRelays.ReservedFootprint);
+        _forAnswers.Footprint + _forRelays.Footprint,
+        _forAnswers.ReservedFootprint + _forRelays.ReservedFootprint,
+        _forAnswers.Droppable + _forRelays.Droppable);
 }
 
 /// <summary>A message that any peer may answer or relay while the circuit of its addressee is open.</summary>

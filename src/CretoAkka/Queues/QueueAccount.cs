@@ -1,4 +1,3 @@
-using CretoAkka.Configuration;
 using CretoAkka.Payloads;
 
 namespace CretoAkka.Queues;
@@ -21,8 +20,7 @@ internal sealed class QueueAccount(QueueBudget budget)
     public bool HasDroppable => _droppable > 0;
 
     /// <summary>Whether the queue must drop a message. Call <see cref="Update"/> first.</summary>
-    // The overhead of one message is left out, so that a single message of the maximum size fits.
-    public bool IsExceeded => budget.IsExceededBy(_droppable - FallbackSettings.MessageOverhead, IsCutOff);
+    public bool IsExceeded => budget.IsExceededBy(_droppable, _reported.Messages, IsCutOff);
 
     /// <summary>Records that a droppable message has entered or left the queue.</summary>
     public void Share(Outgoing message, bool isWaiting)
@@ -49,7 +47,8 @@ internal sealed class QueueAccount(QueueBudget budget)
     /// <summary>Reports the size of the queue to the budget.</summary>
     /// <param name="footprint">The bytes of all waiting messages, with their overhead.</param>
     /// <param name="reserved">The part of them that belongs to <c>SendAsync</c>.</param>
-    public void Update(long footprint, long reserved)
+    /// <param name="messages">The number of messages that may be dropped.</param>
+    public void Update(long footprint, long reserved, int messages)
     {
         _droppable = footprint - reserved;
         var usage = new QueueUsage(
@@ -58,7 +57,9 @@ internal sealed class QueueAccount(QueueBudget budget)
             reserved,
             Queues: footprint > 0 ? 1 : 0,
             ClosedQueues: HasDroppable && !IsCutOff ? 1 : 0,
-            CutOffQueues: HasDroppable && IsCutOff ? 1 : 0);
+            CutOffQueues: HasDroppable && IsCutOff ? 1 : 0,
+            messages,
+            ClosedMessages: IsCutOff ? 0 : messages);
         if (usage != _reported)
             budget.Change(_reported, usage);
         _reported = usage;

@@ -1,3 +1,5 @@
+using CretoAkka.Configuration;
+
 namespace CretoAkka.Queues;
 
 /// <summary>
@@ -14,9 +16,7 @@ namespace CretoAkka.Queues;
 /// The total can be exceeded for a moment, because a queue drops messages only when its own actor checks the limit.
 /// </para>
 /// </remarks>
-/// <param name="maxBytes">The limit of the messages that may be dropped.</param>
-/// <param name="waitAtBytes">The size of all messages at which <c>SendAsync</c> waits.</param>
-internal sealed class QueueBudget(long maxBytes, long waitAtBytes)
+internal sealed class QueueBudget(FallbackSettings limits)
 {
     private const int BacklogBytes = 2 * 1024 * 1024;
 
@@ -48,15 +48,26 @@ internal sealed class QueueBudget(long maxBytes, long waitAtBytes)
                 _sum.Reserved + after.Reserved - before.Reserved,
                 _sum.Queues + after.Queues - before.Queues,
                 _sum.ClosedQueues + after.ClosedQueues - before.ClosedQueues,
-                _sum.CutOffQueues + after.CutOffQueues - before.CutOffQueues);
+                _sum.CutOffQueues + after.CutOffQueues - before.CutOffQueues,
+                _sum.Messages + after.Messages - before.Messages,
+                _sum.ClosedMessages + after.ClosedMessages - before.ClosedMessages);
             _hasBacklog = _sum.Droppable + _sum.Reserved > BacklogBytes;
         }
     }
 
-    /// <summary>Returns whether a queue with so many droppable bytes must drop a message.</summary>
-    public bool IsExceededBy(long queue, bool isCutOff) => queue > 0 && Sum is var sum && (isCutOff
-        ? sum.Droppable > maxBytes && queue > (maxBytes - sum.Closed) / Math.Max(1, sum.CutOffQueues)
-        : sum.Closed > maxBytes && queue > maxBytes / Math.Max(1, sum.ClosedQueues));
+    /// <summary>Returns whether a queue with so many droppable bytes and messages must drop a message.</summary>
+    public bool IsExceededBy(long bytes, int messages, bool isCutOff)
+    {
+        if (messages == 0)
+            return false;
+        var (sum, max, extra) = (Sum, limits.MaxTotalBytes, (long)limits.ExtraOverhead);
+        var (all, closed) = (sum.Droppable + (sum.Messages * extra), sum.Closed + (sum.ClosedMessages * extra));
+        // The overhead of one message is left out, so that a single message of the maximum size fits.
+        var queue = bytes + ((messages - 1) * extra) - FallbackSettings.MessageOverhead;
+        return isCutOff
+            ? all > max && queue > (max - closed) / Math.Max(1, sum.CutOffQueues)
+            : closed > max && queue > max / Math.Max(1, sum.ClosedQueues);
+    }
 
     /// <summary>
     /// Returns how many bytes <c>SendAsync</c> may add to a queue of so many bytes: what is left over all queues, or
@@ -64,7 +75,7 @@ internal sealed class QueueBudget(long maxBytes, long waitAtBytes)
     /// </summary>
     public long RoomFor(long queue)
     {
-        var sum = Sum;
+        var (sum, waitAtBytes) = (Sum, limits.SendAsyncBytes);
         var share = waitAtBytes / Math.Max(1, sum.Queues + (queue == 0 ? 1 : 0));
         return Math.Max(waitAtBytes - sum.Droppable - sum.Reserved, share - queue);
     }
@@ -77,5 +88,8 @@ internal sealed class QueueBudget(long maxBytes, long waitAtBytes)
 /// <param name="Queues">The number of queues with any message.</param>
 /// <param name="ClosedQueues">The number of queues with droppable messages whose peer is not cut off.</param>
 /// <param name="CutOffQueues">The number of queues with droppable messages whose peer is cut off.</param>
+/// <param name="Messages">The number of messages that may be dropped. A broadcast counts in each queue.</param>
+/// <param name="ClosedMessages">The same, for the peers that are not cut off.</param>
 internal readonly record struct QueueUsage(
-    long Droppable, long Closed, long Reserved, int Queues, int ClosedQueues, int CutOffQueues);
+    long Droppable, long Closed, long Reserved, int Queues, int ClosedQueues, int CutOffQueues,
+    int Messages, int ClosedMessages);

@@ -31,7 +31,7 @@ public sealed class DeclaredTraitsTests : VirtualNetworkTest
     public void What_the_setup_declares_holds_from_the_start_and_a_later_declaration_replaces_it()
     {
         var setup = new PeerCircuitsSetup().DeclareTraits<Alarm>(_ => new MessageTraits { Class = MessageClass.Bulk });
-        var table = new Queues.TraitsTable(setup.Traits);
+        var table = new CretoAkka.Queues.TraitsTable(setup.Traits);
         setup.DeclareTraits<Alarm>(_ => MessageTraits.Default);
         Assert.Equal(MessageClass.Bulk, table.Of(new LoudAlarm()).Class);
         table.Declare<LoudAlarm>(_ => new MessageTraits { Class = MessageClass.Critical });
