@@ -334,11 +334,11 @@ public sealed record FallbackSettings
     /// <summary>The value of <see cref="MaxTotalBytes"/> that the user has set. Null for <c>auto</c>.</summary>
     internal long? GivenTotalBytes { get; init; }
 
-    /// <summary>
-    /// The bytes that each message counts toward the total beyond <see cref="MessageOverhead"/>. The automatic total
-    /// protects the heap, so it allows for messages with traits or a sender of their own, which take much more.
-    /// </summary>
-    internal int ExtraOverhead => GivenTotalBytes is null ? 768 - MessageOverhead : 0;
+    /// <summary>The memory that the queues may take, with the largest overhead for each message.</summary>
+    internal long HeapBytes => Math.Max(MaxTotalBytes, AutomaticTotal);
+
+    /// <summary>The bytes that closed peers may always queue, whatever their messages really take.</summary>
+    internal long AssuredBytes => GivenTotalBytes ?? DefaultBytes;
 
     /// <summary>Whether <see cref="MaxQueueBytes"/> also applies to a peer that is not cut off.</summary>
     internal bool BoundsClosedPeers => MaxQueueBytes != DefaultBytes;

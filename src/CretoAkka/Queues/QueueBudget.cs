@@ -13,11 +13,16 @@ namespace CretoAkka.Queues;
 /// drops any. Messages of <c>SendAsync</c> are never dropped, and do not count toward the total.
 /// </para>
 /// <para>
+/// A small message with traits or a sender of its own takes several times the usual overhead. So the queues are also
+/// counted with that larger overhead, to protect the heap. That count never takes the assured room of closed peers.
+/// </para>
+/// <para>
 /// The total can be exceeded for a moment, because a queue drops messages only when its own actor checks the limit.
 /// </para>
 /// </remarks>
 internal sealed class QueueBudget(FallbackSettings limits)
 {
+    private const int MaxOverhead = 768;
     private const int BacklogBytes = 2 * 1024 * 1024;
 
     private readonly Lock _lock = new();
@@ -60,13 +65,21 @@ internal sealed class QueueBudget(FallbackSettings limits)
     {
         if (messages == 0)
             return false;
-        var (sum, max, extra) = (Sum, limits.MaxTotalBytes, (long)limits.ExtraOverhead);
-        var (all, closed) = (sum.Droppable + (sum.Messages * extra), sum.Closed + (sum.ClosedMessages * extra));
-        // The overhead of one message is left out, so that a single message of the maximum size fits.
-        var queue = bytes + ((messages - 1) * extra) - FallbackSettings.MessageOverhead;
+        var sum = Sum;
+        var fillsHeap = Exceeds(limits.HeapBytes, MaxOverhead - FallbackSettings.MessageOverhead);
         return isCutOff
-            ? all > max && queue > (max - closed) / Math.Max(1, sum.CutOffQueues)
-            : closed > max && queue > max / Math.Max(1, sum.ClosedQueues);
+            ? fillsHeap || Exceeds(limits.MaxTotalBytes, extra: 0)
+            : Exceeds(limits.AssuredBytes, extra: 0) && (fillsHeap || limits.GivenTotalBytes is not null);
+
+        bool Exceeds(long max, long extra)
+        {
+            var (all, closed) = (sum.Droppable + (sum.Messages * extra), sum.Closed + (sum.ClosedMessages * extra));
+            // The overhead of one message is left out, so that a single message of the maximum size fits.
+            var queue = bytes + ((messages - 1) * extra) - FallbackSettings.MessageOverhead;
+            return isCutOff
+                ? all > max && queue > (max - closed) / Math.Max(1, sum.CutOffQueues)
+                : closed > max && queue > max / Math.Max(1, sum.ClosedQueues);
+        }
     }
 
     /// <summary>

@@ -3,27 +3,39 @@ using CretoAkka.Queues;
 
 namespace CretoAkka.Tests.Queues;
 
+/// <summary>How many empty messages fit. The automatic total depends on the machine.</summary>
 [Trait("Decision", "D15")]
 public sealed class QueueBudgetTests
 {
-    [Theory]
-    [InlineData(true, 768, false)]
-    [InlineData(true, 768, true)]
-    [InlineData(false, 128, false)]
-    [InlineData(false, 128, true)]
-    public void A_message_counts_more_overhead_toward_the_automatic_total_than_toward_a_chosen_one(bool isAutomatic, int overhead, bool isCutOff)
+    private static readonly FallbackSettings Automatic = CretoConfiguration.Reference.ToSettings().Fallback;
+    private static readonly long Quarter = Automatic.MaxTotalBytes;
+
+    [Fact]
+    public void A_peer_that_is_cut_off_is_counted_with_the_larger_overhead_whatever_total_is_set()
     {
-        var limits = CretoConfiguration.Reference.ToSettings().Fallback;
-        limits = isAutomatic ? limits : limits with { MaxTotalBytes = 1 << 20 };
+        AssertFits(Quarter / 768, Automatic, isCutOff: true);
+        AssertFits(Quarter / 768, Automatic with { MaxTotalBytes = Quarter / 2 }, isCutOff: true);
+        AssertFits(1000, Automatic with { MaxTotalBytes = 128_000 }, isCutOff: true);
+    }
+
+    [Fact]
+    public void A_closed_peer_gets_the_total_that_is_set_by_the_usual_count() =>
+        AssertFits(Quarter / 2 / 128, Automatic with { MaxTotalBytes = Quarter / 2 }, isCutOff: false);
+
+    [Fact]
+    public void A_closed_peer_gets_a_quarter_of_the_memory_with_the_larger_overhead_and_at_least_64_MiB_by_the_usual_count() =>
+        AssertFits(Math.Max(Quarter / 768, (64 << 20) / 128), Automatic, isCutOff: false);
+
+    private static void AssertFits(long messages, FallbackSettings limits, bool isCutOff)
+    {
         var account = new QueueAccount(new(limits));
         if (isCutOff)
             account.Switch([]);
-        var fitting = (int)(limits.MaxTotalBytes / overhead);
 
-        account.Update(fitting * 128L, reserved: 0, fitting);
+        account.Update(messages * 128, reserved: 0, (int)messages);
         Assert.False(account.IsExceeded);
 
-        account.Update((fitting + 2) * 128L, reserved: 0, fitting + 2);
+        account.Update((messages + 2) * 128, reserved: 0, (int)messages + 2);
         Assert.True(account.IsExceeded);
     }
 }
