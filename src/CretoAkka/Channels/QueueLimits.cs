@@ -63,7 +63,7 @@ internal sealed class QueueLimits(
     {
         Choose(isStoppedActor, now);
         Count();
-        while (account.IsExceeded && queue.DropOldest(now) is not null)
+        while (account.IsExceeded(now - _openedAt ?? TimeSpan.MaxValue) && queue.DropOldest(now) is not null)
             Count();
     }
 

@@ -31,6 +31,7 @@ internal sealed class HeldMessages
 
     // The grace period begins with the first held message, and again whenever a stand-in is healthy.
     private TimeSpan _graceEnds;
+    private TimeSpan _heldSince;
     private volatile MessageStats _stats = MessageStats.Nothing;
 
     /// <summary>Creates an empty queue.</summary>
@@ -87,6 +88,8 @@ internal sealed class HeldMessages
         var label = traits.ToLabel(now);
         label = label with { Key = label.Key is { } key ? $"{message.Peer.Value}\n{key}" : null };
         held = Compact(held, once);
+        if (IsEmpty)
+            _heldSince = now;
         (_entering, _enteringEnded) = (held, null);
         var result = queue.Enqueue(held, bytes, label, now);
         PublishStats(now);
@@ -200,7 +203,8 @@ internal sealed class HeldMessages
     private void PublishStats(TimeSpan now)
     {
         Count();
-        while (_account.IsExceeded && (_forAnswers.DropOldest(now) ?? _forRelays.DropOldest(now)) is not null)
+        while (_account.IsExceeded(now - _heldSince)
+            && (_forAnswers.DropOldest(now) ?? _forRelays.DropOldest(now)) is not null)
             Count();
         var ledger = _forAnswers.Ledger + _forRelays.Ledger;
         _stats = new(_forAnswers.Count + _forRelays.Count, _forAnswers.Bytes + _forRelays.Bytes, 0, false, 0, ledger);

@@ -19,8 +19,10 @@ internal sealed class QueueAccount(QueueBudget budget)
     /// <summary>Whether the queue has messages that may be dropped.</summary>
     public bool HasDroppable => _droppable > 0;
 
-    /// <summary>Whether the queue must drop a message. Call <see cref="Update"/> first.</summary>
-    public bool IsExceeded => budget.IsExceededBy(_droppable, _reported.Messages, IsCutOff);
+    /// <summary>Returns whether the queue must drop a message. Call <see cref="Update"/> first.</summary>
+    /// <param name="cutOffFor">How long the peer has been cut off. Ignored if it is not.</param>
+    public bool IsExceeded(TimeSpan cutOffFor) =>
+        budget.IsExceededBy(_droppable, _reported.Messages, IsCutOff ? cutOffFor : null);
 
     /// <summary>Records that a droppable message has entered or left the queue.</summary>
     public void Share(Outgoing message, bool isWaiting)

@@ -14,7 +14,8 @@ namespace CretoAkka.Queues;
 /// </para>
 /// <para>
 /// A small message with traits or a sender of its own takes several times the usual overhead. So the queues are also
-/// counted with that larger overhead, to protect the heap. That count never takes the assured room of closed peers.
+/// counted with that larger overhead, to protect the heap. That count never takes the assured room of closed peers,
+/// and costs no message in a short pause.
 /// </para>
 /// <para>
 /// The total can be exceeded for a moment, because a queue drops messages only when its own actor checks the limit.
@@ -22,8 +23,10 @@ namespace CretoAkka.Queues;
 /// </remarks>
 internal sealed class QueueBudget(FallbackSettings limits)
 {
-    private const int MaxOverhead = 768;
+    private const long ExtraOverhead = 768 - FallbackSettings.MessageOverhead;
     private const int BacklogBytes = 2 * 1024 * 1024;
+
+    private static readonly TimeSpan ShortPause = TimeSpan.FromSeconds(5);
 
     private readonly Lock _lock = new();
     private QueueUsage _sum;
@@ -61,25 +64,28 @@ internal sealed class QueueBudget(FallbackSettings limits)
     }
 
     /// <summary>Returns whether a queue with so many droppable bytes and messages must drop a message.</summary>
-    public bool IsExceededBy(long bytes, int messages, bool isCutOff)
+    /// <param name="bytes">The droppable bytes of the queue, with the usual overhead.</param>
+    /// <param name="messages">The number of its droppable messages.</param>
+    /// <param name="cutOffFor">How long its peer has been cut off. Null if it is not cut off.</param>
+    public bool IsExceededBy(long bytes, int messages, TimeSpan? cutOffFor)
     {
         if (messages == 0)
             return false;
-        var sum = Sum;
-        var fillsHeap = Exceeds(limits.HeapBytes, MaxOverhead - FallbackSettings.MessageOverhead);
-        return isCutOff
-            ? fillsHeap || Exceeds(limits.MaxTotalBytes, extra: 0)
-            : Exceeds(limits.AssuredBytes, extra: 0) && (fillsHeap || limits.GivenTotalBytes is not null);
-
-        bool Exceeds(long max, long extra)
+        // The overhead of one message is left out, so that a single message of the maximum size fits.
+        var (sum, queue) = (Sum, bytes - FallbackSettings.MessageOverhead);
+        var heavyQueue = queue + ((messages - 1) * ExtraOverhead);
+        if (cutOffFor is null)
         {
-            var (all, closed) = (sum.Droppable + (sum.Messages * extra), sum.Closed + (sum.ClosedMessages * extra));
-            // The overhead of one message is left out, so that a single message of the maximum size fits.
-            var queue = bytes + ((messages - 1) * extra) - FallbackSettings.MessageOverhead;
-            return isCutOff
-                ? all > max && queue > (max - closed) / Math.Max(1, sum.CutOffQueues)
-                : closed > max && queue > max / Math.Max(1, sum.ClosedQueues);
+            var heavy = sum.Closed + (sum.ClosedMessages * ExtraOverhead);
+            return IsAboveShare(queue, sum.Closed, limits.AssuredBytes, sum.ClosedQueues)
+                && (limits.GivenTotalBytes is not null
+                    || IsAboveShare(heavyQueue, heavy, limits.HeapBytes, sum.ClosedQueues));
         }
+        var cutOff = sum.Droppable - sum.Closed;
+        var heavyCutOff = cutOff + ((sum.Messages - sum.ClosedMessages) * ExtraOverhead);
+        return IsAboveShare(queue, cutOff, limits.MaxTotalBytes - sum.Closed, sum.CutOffQueues)
+            || (cutOffFor >= ShortPause
+                && IsAboveShare(heavyQueue, heavyCutOff, limits.HeapBytes - sum.Closed, sum.CutOffQueues));
     }
 
     /// <summary>
@@ -92,6 +98,9 @@ internal sealed class QueueBudget(FallbackSettings limits)
         var share = waitAtBytes / Math.Max(1, sum.Queues + (queue == 0 ? 1 : 0));
         return Math.Max(waitAtBytes - sum.Droppable - sum.Reserved, share - queue);
     }
+
+    private static bool IsAboveShare(long queue, long all, long max, int queues) =>
+        all > max && queue > max / Math.Max(1, queues);
 }
 
 /// <summary>What one queue, or all queues together, take of a <see cref="QueueBudget"/>.</summary>

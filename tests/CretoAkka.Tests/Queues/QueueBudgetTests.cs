@@ -26,16 +26,32 @@ public sealed class QueueBudgetTests
     public void A_closed_peer_gets_a_quarter_of_the_memory_with_the_larger_overhead_and_at_least_64_MiB_by_the_usual_count() =>
         AssertFits(Math.Max(Quarter / 768, (64 << 20) / 128), Automatic, isCutOff: false);
 
-    private static void AssertFits(long messages, FallbackSettings limits, bool isCutOff)
+    [Fact]
+    public void A_short_pause_is_counted_with_the_usual_overhead() => AssertFits(Quarter / 128, Automatic, isCutOff: true, seconds: 4.9);
+
+    [Fact]
+    public void Many_small_messages_for_closed_peers_leave_room_for_a_peer_that_is_cut_off()
+    {
+        var budget = new QueueBudget(Automatic);
+        var (closed, cutOff, many) = (new QueueAccount(budget), new QueueAccount(budget), (int)(Quarter / 512));
+        cutOff.Switch([]);
+
+        closed.Update(many * 128L, reserved: 0, many);
+        cutOff.Update(5000 * 128, reserved: 0, 5000);
+
+        Assert.False(cutOff.IsExceeded(TimeSpan.FromMinutes(1)));
+    }
+
+    private static void AssertFits(long messages, FallbackSettings limits, bool isCutOff, double seconds = 5)
     {
         var account = new QueueAccount(new(limits));
         if (isCutOff)
             account.Switch([]);
 
         account.Update(messages * 128, reserved: 0, (int)messages);
-        Assert.False(account.IsExceeded);
+        Assert.False(account.IsExceeded(TimeSpan.FromSeconds(seconds)));
 
         account.Update((messages + 2) * 128, reserved: 0, (int)messages + 2);
-        Assert.True(account.IsExceeded);
+        Assert.True(account.IsExceeded(TimeSpan.FromSeconds(seconds)));
     }
 }
