@@ -337,7 +337,7 @@ public sealed record FallbackSettings
     /// <summary>The memory that the queues may take, with the largest overhead for each message.</summary>
     internal long HeapBytes => Math.Max(MaxTotalBytes, AutomaticTotal);
 
-    /// <summary>The bytes that closed peers may always queue, whatever their messages really take.</summary>
+    /// <summary>The bytes that closed or briefly paused peers may queue, whatever their messages take.</summary>
     internal long AssuredBytes => GivenTotalBytes ?? DefaultBytes;
 
     /// <summary>Whether <see cref="MaxQueueBytes"/> also applies to a peer that is not cut off.</summary>

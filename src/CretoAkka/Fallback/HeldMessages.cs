@@ -64,7 +64,7 @@ internal sealed class HeldMessages
     {
         var settings = _node.Settings.Fallback;
         if (hasStandIn && AwaitsStandIn)
-            _graceEnds = now + settings.GracePeriod;
+            (_graceEnds, _heldSince) = (now + settings.GracePeriod, now);
         if (_account.IsCutOff == hasStandIn)
             _account.Switch([]);
         _forAnswers.Limit(settings.BoundsOf(isCutOff: !hasStandIn, now >= _graceEnds), now);

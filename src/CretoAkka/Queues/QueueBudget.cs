@@ -15,7 +15,7 @@ namespace CretoAkka.Queues;
 /// <para>
 /// A small message with traits or a sender of its own takes several times the usual overhead. So the queues are also
 /// counted with that larger overhead, to protect the heap. That count never takes the assured room of closed peers,
-/// and costs no message in a short pause.
+/// or of a peer in a short pause.
 /// </para>
 /// <para>
 /// The total can be exceeded for a moment, because a queue drops messages only when its own actor checks the limit.
@@ -83,9 +83,10 @@ internal sealed class QueueBudget(FallbackSettings limits)
         }
         var cutOff = sum.Droppable - sum.Closed;
         var heavyCutOff = cutOff + ((sum.Messages - sum.ClosedMessages) * ExtraOverhead);
+        var isAssured = cutOffFor < ShortPause
+            && !IsAboveShare(queue, cutOff, limits.AssuredBytes - sum.Closed, sum.CutOffQueues);
         return IsAboveShare(queue, cutOff, limits.MaxTotalBytes - sum.Closed, sum.CutOffQueues)
-            || (cutOffFor >= ShortPause
-                && IsAboveShare(heavyQueue, heavyCutOff, limits.HeapBytes - sum.Closed, sum.CutOffQueues));
+            || (!isAssured && IsAboveShare(heavyQueue, heavyCutOff, limits.HeapBytes - sum.Closed, sum.CutOffQueues));
     }
 
     /// <summary>

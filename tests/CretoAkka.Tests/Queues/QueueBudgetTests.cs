@@ -27,7 +27,8 @@ public sealed class QueueBudgetTests
         AssertFits(Math.Max(Quarter / 768, (64 << 20) / 128), Automatic, isCutOff: false);
 
     [Fact]
-    public void A_short_pause_is_counted_with_the_usual_overhead() => AssertFits(Quarter / 128, Automatic, isCutOff: true, seconds: 4.9);
+    public void A_peer_in_a_short_pause_has_the_room_of_a_closed_peer() =>
+        AssertFits(Math.Max(Quarter / 768, (64 << 20) / 128), Automatic, isCutOff: true, seconds: 4.9);
 
     [Fact]
     public void Many_small_messages_for_closed_peers_leave_room_for_a_peer_that_is_cut_off()
