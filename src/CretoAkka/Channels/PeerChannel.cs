@@ -259,7 +259,8 @@ internal sealed class PeerChannel
     /// </summary>
     public void CheckShutdown()
     {
-        if (_shutdown is not { IsRunning: true } || _owner.AwaitsAddress) // Replies to a client take that way.
+        // Replies to a client pass through the supervisor's mailbox, and are not in the queue yet.
+        if (_shutdown is not { IsRunning: true } || _owner.AwaitsAddress)
             return;
         if (Queue.Messages.Ledger is { Pending: not 0 } ledger)
         {

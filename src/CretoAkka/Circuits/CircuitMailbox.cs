@@ -114,7 +114,7 @@ internal sealed class CircuitMailbox(TimeProvider time) : IMessageQueue
         }
     }
 
-    /// <summary>Creates the mailboxes. They share the processor, so they use real time even in a test.</summary>
+    /// <summary>Creates the mailboxes. A turn divides processor time, so it uses the real clock.</summary>
     [SuppressMessage("Performance", "CA1812", Justification = "Akka creates it from the configuration.")]
     internal sealed class Factory(Settings settings, Config config) : MailboxType(settings, config)
     {

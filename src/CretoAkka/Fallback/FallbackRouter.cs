@@ -18,8 +18,8 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
     // retries the held messages at this interval.
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    // Nor is it notified when a healthy peer's queue has room again. Relayed messages keep the slow pace, because
-    // the relaying peer refuses a large backlog.
+    // The router polls a healthy stand-in for room at this interval. It retries relayed messages at the slower
+    // interval, because a relaying peer refuses a large backlog.
     private static readonly TimeSpan RoomInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly Alternatives _peers;

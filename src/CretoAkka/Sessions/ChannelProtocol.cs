@@ -20,8 +20,8 @@ internal static class ChannelProtocol
     /// <summary>The address of the peer has changed, or the application has confirmed it.</summary>
     /// <param name="Address">The new address.</param>
     /// <param name="HasSession">
-    /// Whether the peer has a session. That must leave the old node at once, or it would disturb another circuit's
-    /// session there. Without a session, the messages that were sent earlier still go to the old address.
+    /// Whether the peer has a session. A session moves at once, because it could otherwise end another circuit's
+    /// session with the old node. Without a session, earlier messages still go to the old address.
     /// </param>
     internal sealed record AddressChanged(string Address, bool HasSession) : IChannelMessage;
 

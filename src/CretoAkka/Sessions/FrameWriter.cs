@@ -45,8 +45,8 @@ internal sealed class FrameWriter(CircuitGate gate, NodeContext node, IPeerTrans
 
     public void SayHello(ulong nonce, long ping, bool resolve)
     {
-        // A removed peer's circuit may still be working through a burst. A new session would end that of the next
-        // circuit to the same node.
+        // A removed peer's circuit may still be working through a burst. If it opened a session now, it would end
+        // the session of the next circuit to the same node.
         if (gate.IsRetired)
             return;
         if (resolve)
