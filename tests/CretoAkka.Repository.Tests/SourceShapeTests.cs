@@ -40,7 +40,7 @@ public sealed class SourceShapeTests
         from source in Sources
         where source.Path.StartsWith("tests/", StringComparison.Ordinal)
             || source.Project is "CretoAkka.Core" or "CretoAkka.Pbft"
-        where Path.GetFileName(source.Path) is not ("Await.cs" or "IdleCases.cs")
+        where Path.GetFileName(source.Path) is not ("Await.cs" or "IdleCases.cs" or "RoundGroup.cs") // Benchmarks of a pace need pauses.
         select source));
 
     [Theory]

@@ -5,6 +5,11 @@ internal static class RatioCases
 {
     public static readonly CaseGroup[] All =
     [
+        new(["round"], () =>
+        {
+            var cases = new RoundCases();
+            return Task.FromResult(new StartedCases(cases.All(), cases));
+        }),
         CaseGroup.OfNode(["call"], node => new CallCases(node).All()),
         CaseGroup.OfNode(["async-call"], node => new YieldingCases(node).All()),
         CaseGroup.OfNode(["refusal"], node => new RefusalCases(node).All()),

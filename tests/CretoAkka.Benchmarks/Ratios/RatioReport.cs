@@ -41,7 +41,7 @@ internal static class RatioReport
     };
 
     private static string Row(params string[] cells) => string.Format(
-        CultureInfo.InvariantCulture, "{0,-24} {1,8} {2,-18} {3,-10} {4,14} {5,14} {6,7} {7,7}  {8}", cells);
+        CultureInfo.InvariantCulture, "{0,-30} {1,8} {2,-18} {3,-10} {4,14} {5,14} {6,7} {7,7}  {8}", cells);
 
     private static string Number(double value) => value.ToString("0.0####", CultureInfo.InvariantCulture);
 

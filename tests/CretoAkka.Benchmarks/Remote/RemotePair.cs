@@ -7,7 +7,7 @@ namespace CretoAkka.Benchmarks.Remote;
 /// <summary>Two actor systems that reach each other through sockets, and an actor of the second that counts.</summary>
 internal sealed class RemotePair : IAsyncDisposable
 {
-    private const string Quiet =
+    public const string Quiet =
         """
         akka.loglevel = ERROR
         akka.stdout-loglevel = ERROR
@@ -15,7 +15,7 @@ internal sealed class RemotePair : IAsyncDisposable
         akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
         """;
 
-    private const string Serializer =
+    public const string Serializer =
         """
         akka.actor.serializers.proposal = "CretoAkka.Benchmarks.Remote.ProposalSerializer, CretoAkka.Benchmarks"
         akka.actor.serializers.batch = "CretoAkka.Benchmarks.Remote.BatchSerializer, CretoAkka.Benchmarks"

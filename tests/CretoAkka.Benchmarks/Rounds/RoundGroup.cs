@@ -1,0 +1,96 @@
+using Akka.Actor;
+using Akka.Configuration;
+using CretoAkka.Benchmarks.Ratios;
+using CretoAkka.Benchmarks.Remote;
+
+namespace CretoAkka.Benchmarks.Rounds;
+
+/// <summary>The nodes of one shape. They reach each other through Akka.Remote and sockets.</summary>
+internal sealed class RoundGroup(RoundShape shape, RoundCarrier carrier) : IAsyncDisposable
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+
+    // The acknowledgements that follow the last round belong to its cost.
+    private static readonly TimeSpan LastAcks = TimeSpan.FromMilliseconds(60);
+
+    private readonly List<ActorSystem> _systems = [];
+    private readonly List<IActorRef> _replicas = [];
+    private IActorRef _asked = ActorRefs.Nobody;
+
+    public RoundShape Shape => shape;
+
+    public async Task Start()
+    {
+        var serializer = carrier == RoundCarrier.DefaultSerializer ? "" : RemotePair.Serializer;
+        var config = ConfigurationFactory.ParseString(string.Join('\n', RemotePair.Quiet, serializer, FrameCounter.Hocon));
+        for (var node = 0; node < shape.Nodes; node++)
+        {
+            _systems.Add(ActorSystem.Create($"node-{node}", config));
+            _replicas.Add(_systems[node].ActorOf(RoundReplica.Props(), "replica"));
+            if (carrier == RoundCarrier.Circuits)
+                PeerCircuits.Get(_systems[node]);
+        }
+        for (var node = 0; node < shape.Nodes; node++)
+        {
+            var peers = await Task.WhenAll(PeersOf(node).Select(peer => Reach(node, peer)));
+            await _replicas[node].Ask(new RoundReplica.Join(shape, peers, IsTimed: node == 0), Patience);
+            _asked = node == 0 ? peers[0] : _asked;
+        }
+    }
+
+    /// <summary>Runs rounds for a while, and returns the cost of one.</summary>
+    public async Task<RoundCost> Run(TimeSpan length)
+    {
+        var (cpu, bytes, frames) = (Environment.CpuUsage.TotalTime, GC.GetTotalAllocatedBytes(precise: true), FrameCounter.Frames);
+        var senders = shape.Pattern == RoundPattern.AllToAll ? shape.Nodes : 1;
+        var turn = new RoundTurn(length, senders);
+        await (shape.Pattern == RoundPattern.Ask ? Ask(turn) : Tell(turn, senders));
+        await Task.Delay(LastAcks);
+        double rounds = turn.Durations.Count;
+        return new(
+            Spread.Of(turn.Durations.Select(duration => duration.TotalMicroseconds)).Median,
+            (Environment.CpuUsage.TotalTime - cpu).TotalMicroseconds / rounds,
+            (GC.GetTotalAllocatedBytes(precise: true) - bytes) / rounds,
+            (FrameCounter.Frames - frames) / rounds);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var system in _systems)
+            system.EventStream.SetLogLevel((Akka.Event.LogLevel)int.MaxValue); // Akka logs the end of a connection as an error.
+        await Task.WhenAll(_systems.Select(system => system.Terminate()));
+    }
+
+    private async Task Ask(RoundTurn turn)
+    {
+        for (var round = 0; !turn.IsOver; round++)
+        {
+            turn.BeginRound();
+            await _asked.Ask<Proposal>(RoundReplica.Request(round), Patience);
+            turn.EndRound();
+            await Task.Delay(shape.Pause);
+        }
+    }
+
+    private Task Tell(RoundTurn turn, int senders)
+    {
+        foreach (var replica in _replicas.Take(senders))
+            replica.Tell(turn);
+        return turn.Ended.WaitAsync(Patience);
+    }
+
+    private IEnumerable<int> PeersOf(int node) => node == 0 || shape.Pattern == RoundPattern.AllToAll
+        ? Enumerable.Range(0, shape.Nodes).Where(peer => peer != node)
+        : [0];
+
+    private async Task<IActorRef> Reach(int node, int peer)
+    {
+        var path = _replicas[peer].Path.ToStringWithAddress(((ExtendedActorSystem)_systems[peer]).Provider.DefaultAddress);
+        var remote = await _systems[node].ActorSelection(path).ResolveOne(Patience);
+        if (carrier != RoundCarrier.Circuits)
+            return remote;
+        var circuits = PeerCircuits.Get(_systems[node]);
+        circuits.AddPeer(_systems[peer].Name, path);
+        return circuits.GetActor(_systems[peer].Name);
+    }
+}

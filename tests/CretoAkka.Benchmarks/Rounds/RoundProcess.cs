@@ -1,0 +1,64 @@
+using System.Diagnostics;
+using System.Text.Json;
+
+namespace CretoAkka.Benchmarks.Rounds;
+
+/// <summary>
+/// Runs the rounds of one carrier in a process of its own, so that its processor time and its allocations include nothing of the others.
+/// The process reads the name of a shape, runs one turn, and writes the cost.
+/// </summary>
+internal sealed class RoundProcess(RoundCarrier carrier) : IAsyncDisposable
+{
+    public const string Command = "round-worker";
+
+    private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(400);
+    private static readonly TimeSpan FirstWarmUp = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(4);
+
+    private readonly Process _process = Process.Start(
+        new ProcessStartInfo("dotnet", [typeof(RoundProcess).Assembly.Location, Command, $"{carrier}"])
+        {
+            UseShellExecute = false,
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            Environment = { ["DOTNET_gcConcurrent"] = "1" }, // The runtime's default, which the other benchmarks turn off.
+        })!;
+
+    /// <summary>The main loop of the process.</summary>
+    public static async Task Serve(RoundCarrier carrier)
+    {
+        var answers = Console.Out;
+        Console.SetOut(Console.Error); // For Akka's log.
+        RoundGroup? group = null;
+        while (await Console.In.ReadLineAsync() is { } name)
+        {
+            if (group?.Shape.Name != name)
+                group = await Replace(group, RoundShape.All.Single(shape => shape.Name == name), carrier);
+            await answers.WriteLineAsync(JsonSerializer.Serialize(await group.Run(Turn + (2 * group.Shape.Pause))));
+        }
+    }
+
+    public async Task<RoundCost> Run(RoundShape shape)
+    {
+        await _process.StandardInput.WriteLineAsync(shape.Name);
+        return JsonSerializer.Deserialize<RoundCost>(
+            await _process.StandardOutput.ReadLineAsync() ?? throw new InvalidOperationException($"The process for {carrier} has ended."))!;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _process.StandardInput.Close();
+        await _process.WaitForExitAsync();
+        _process.Dispose();
+    }
+
+    private static async Task<RoundGroup> Replace(RoundGroup? before, RoundShape shape, RoundCarrier carrier)
+    {
+        if (before is not null)
+            await before.DisposeAsync();
+        var group = new RoundGroup(shape, carrier);
+        await group.Start();
+        await group.Run(before is null ? FirstWarmUp : WarmUp);
+        return group;
+    }
+}

@@ -1,0 +1,81 @@
+using Akka.Actor;
+using CretoAkka.Benchmarks.Remote;
+
+namespace CretoAkka.Benchmarks.Rounds;
+
+/// <summary>One node's part in the rounds. It is the same actor with and without circuits.</summary>
+internal sealed class RoundReplica : UntypedActor
+{
+    private const string RequestLane = "request";
+    private const string VoteLane = "vote";
+
+    private static readonly Proposal Template = Proposal.Of(100);
+
+    private readonly Dictionary<long, int> _votes = [];
+    private Join _group = null!;
+    private RoundTurn _turn = null!;
+    private long _round;
+    private bool _isRunning;
+
+    public static Props Props() => Akka.Actor.Props.Create<RoundReplica>();
+
+    public static Proposal Request(long round) => Template with { Number = round, Lane = RequestLane };
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case Proposal { Lane: RequestLane } request:
+                Sender.Tell(request with { Lane = VoteLane });
+                break;
+            case Proposal vote:
+                Count(vote.Number);
+                break;
+            case Join group:
+                _group = group;
+                Sender.Tell(Akka.Done.Instance);
+                break;
+            case RoundTurn turn:
+                (_turn, _isRunning) = (turn, true);
+                Begin();
+                Proceed();
+                break;
+        }
+    }
+
+    private void Begin()
+    {
+        var message = Request(++_round);
+        if (_group.Shape.Pattern == RoundPattern.AllToAll)
+            message = message with { Lane = VoteLane };
+        foreach (var peer in _group.Peers)
+            peer.Tell(message);
+    }
+
+    private void Count(long round)
+    {
+        _votes[round] = _votes.GetValueOrDefault(round) + 1;
+        Proceed();
+    }
+
+    // The last round waits for all votes, so that no work of this turn is left for the next.
+    private void Proceed()
+    {
+        while (_isRunning && _votes.GetValueOrDefault(_round) is var votes && votes >= _group.Shape.Quorum)
+        {
+            if (_turn.HasRoundAfter(_round, _group.IsTimed))
+                Begin();
+            else if (votes < _group.Peers.Length)
+                return;
+            else
+            {
+                _isRunning = false;
+                _votes.Clear();
+                _turn.Leave();
+            }
+        }
+    }
+
+    /// <summary>Introduces the other replicas. The rounds of one replica are timed.</summary>
+    internal sealed record Join(RoundShape Shape, IActorRef[] Peers, bool IsTimed);
+}

@@ -1,0 +1,56 @@
+namespace CretoAkka.Benchmarks.Rounds;
+
+/// <summary>Who sends to whom in a quorum round.</summary>
+/// <param name="Name">The beginning of the names of its rows.</param>
+/// <param name="What">The round, in words.</param>
+/// <param name="Nodes">The number of nodes, each an actor system.</param>
+/// <param name="Pattern">How the nodes talk.</param>
+internal sealed record RoundShape(string Name, string What, int Nodes, RoundPattern Pattern)
+{
+    public static readonly RoundShape[] All =
+    [
+        new("ask", "one Ask at a time", 2, RoundPattern.Ask),
+        new("leader-4", "one leader, 4 nodes", 4, RoundPattern.Leader),
+        new("leader-16", "one leader, 16 nodes", 16, RoundPattern.Leader),
+        new("all-16", "all to all, 16 nodes", 16, RoundPattern.AllToAll),
+        new("paced", "five requests a second", 2, RoundPattern.Ask) { Pause = TimeSpan.FromMilliseconds(200) },
+    ];
+
+    /// <summary>How long the nodes rest after each round.</summary>
+    public TimeSpan Pause { get; init; }
+
+    /// <summary>The number of other nodes that a node must hear from: with itself, 2 f + 1 of 3 f + 1.</summary>
+    public int Quorum => 2 * ((Nodes - 1) / 3);
+}
+
+internal enum RoundPattern
+{
+    /// <summary>The first node asks the second.</summary>
+    Ask,
+
+    /// <summary>The first node sends to all others, and waits for a quorum of replies.</summary>
+    Leader,
+
+    /// <summary>Each node sends its vote to all others, and waits for a quorum of theirs.</summary>
+    AllToAll,
+}
+
+/// <summary>How the messages of a round travel.</summary>
+internal enum RoundCarrier
+{
+    /// <summary>Through circuits, with a serializer of their own.</summary>
+    Circuits,
+
+    /// <summary>By plain Tell, with the same serializer.</summary>
+    SameSerializer,
+
+    /// <summary>By plain Tell, with Akka's default serializer.</summary>
+    DefaultSerializer,
+}
+
+/// <summary>The cost of one round, for all nodes together.</summary>
+/// <param name="Time">The median duration, in microseconds.</param>
+/// <param name="Cpu">The mean processor time, in microseconds.</param>
+/// <param name="Bytes">The mean number of allocated bytes.</param>
+/// <param name="Frames">The mean number of Akka.Remote's frames.</param>
+internal sealed record RoundCost(double Time, double Cpu, double Bytes, double Frames);
