@@ -13,42 +13,19 @@ namespace CretoAkka.Channels;
 internal sealed class MessageStatsPublisher(
     Peer peer, NodeContext node, OutboundQueue<Outgoing> queue, AnomalyLog anomalies)
 {
-    private MessageStats _published = MessageStats.Nothing;
+    private bool _wasBusy;
 
-    /// <summary>Publishes the counters if any of them has changed.</summary>
+    /// <summary>Publishes the counters. Allocates nothing.</summary>
     public void Publish(SessionCounts session)
     {
-        if (IsCurrent(session))
-            return;
-        var wasBusy = _published.IsBusy;
-        peer.Counters.MessageStats = _published = Snapshot(session);
-        if (_published.IsBusy != wasBusy)
-            node.Publish(new PeerBusy(peer.Id, _published.IsBusy));
+        peer.Counters.Publish(new(
+            queue.Stats(MessageClass.Critical),
+            queue.Stats(MessageClass.Normal),
+            queue.Stats(MessageClass.Bulk),
+            session,
+            anomalies.Counts,
+            queue.IsBusy));
+        if (queue.IsBusy != _wasBusy)
+            node.Publish(new PeerBusy(peer.Id, _wasBusy = queue.IsBusy));
     }
-
-    // Avoids allocating a snapshot after events that change no counter, such as received frames. The totals are not
-    // compared, because they are the sums of the three classes.
-    private bool IsCurrent(SessionCounts session) =>
-        session == new SessionCounts(_published.IsEstablished, _published.Outstanding, _published.Trickled)
-        && _published.Normal == queue.Stats(MessageClass.Normal)
-        && _published.Critical == queue.Stats(MessageClass.Critical)
-        && _published.Bulk == queue.Stats(MessageClass.Bulk)
-        && _published.Anomalies.Sum == anomalies.Counts.Sum;
-
-    private MessageStats Snapshot(SessionCounts session) => new(
-        queue.Count,
-        queue.Bytes,
-        session.Outstanding,
-        session.IsEstablished,
-        anomalies.Ignored,
-        queue.Ledger)
-    {
-        Unauthenticated = anomalies.Unauthenticated,
-        Anomalies = anomalies.Counts,
-        Trickled = session.SentWhileOpen,
-        IsBusy = queue.IsBusy,
-        Critical = queue.Stats(MessageClass.Critical),
-        Normal = queue.Stats(MessageClass.Normal),
-        Bulk = queue.Stats(MessageClass.Bulk),
-    };
 }

@@ -23,9 +23,9 @@ internal sealed class PeerCounters
     private Counts<TransitionKind> _transitions;
     private Counts<EvidenceKind> _evidence;
     private Counts<IsolationRefusal> _refusals;
-    private volatile MessageStats _link = MessageStats.Nothing;
 
-    // The next two arrays are created on first use, because few peers need them.
+    // The next three are created on first use, because few peers need them.
+    private volatile PublishedMessageStats? _messages;
     private long[]? _passed;
     private long[]? _fallbacks;
 
@@ -35,9 +35,15 @@ internal sealed class PeerCounters
     /// </summary>
     public MessageStats MessageStats
     {
-        get => Volatile.Read(ref _passed) is { } passed ? _link.WithPassed(passed) : _link;
-        set => _link = value;
+        get
+        {
+            var published = _messages?.Read() ?? MessageStats.Nothing;
+            return Volatile.Read(ref _passed) is { } passed ? published.WithPassed(passed) : published;
+        }
     }
+
+    /// <summary>Replaces the message statistics. Only the circuit's actor may call this method.</summary>
+    public void Publish(in MessageCounts counts) => (_messages ??= new()).Write(counts);
 
     /// <summary>Counts a message that bypassed the queue. Only the circuit's actor may call this method.</summary>
     public void Passed(MessageClass of)

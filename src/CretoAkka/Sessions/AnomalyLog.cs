@@ -11,15 +11,6 @@ internal sealed class AnomalyLog
     /// <summary>The number of unexpected messages of each kind.</summary>
     public Counts<SessionAnomaly> Counts { get; private set; }
 
-    /// <summary>
-    /// The number of messages that were ignored or broke the protocol, not counting failed authentications and
-    /// unreadable payloads.
-    /// </summary>
-    public long Ignored => Counts.Sum - Unauthenticated - Counts[SessionAnomaly.UnreadablePayload];
-
-    /// <summary>The number of messages that failed authentication.</summary>
-    public long Unauthenticated => Counts[SessionAnomaly.Unauthenticated];
-
     /// <summary>Counts one message.</summary>
     public void Increment(SessionAnomaly kind) => Counts = Counts.Plus(kind);
 }

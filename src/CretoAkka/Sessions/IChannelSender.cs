@@ -1,5 +1,6 @@
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
+using CretoAkka.Gates;
 using CretoAkka.Wire;
 
 namespace CretoAkka.Sessions;
@@ -51,9 +52,3 @@ internal interface IChannelSender
     {
     }
 }
-
-/// <summary>The counters of the session with one peer.</summary>
-/// <param name="IsEstablished">Whether the peer has accepted the session.</param>
-/// <param name="Outstanding">The number of messages that were sent but not acknowledged.</param>
-/// <param name="SentWhileOpen">The number of messages that were sent while the circuit was not closed.</param>
-internal readonly record struct SessionCounts(bool IsEstablished, int Outstanding, long SentWhileOpen);

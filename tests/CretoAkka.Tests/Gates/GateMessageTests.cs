@@ -40,10 +40,26 @@ public sealed class GateMessageTests
 
     [Fact]
     [Trait("Decision", "D22")]
+    public void Publishing_message_statistics_allocates_nothing_and_a_reader_sees_the_latest()
+    {
+        var counters = new GateWorld()["n1"].Peer.Counters;
+        counters.Publish(default);
+        var first = counters.MessageStats;
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        for (var outstanding = 1; outstanding <= 100; outstanding++)
+            counters.Publish(new() { Session = new() { Outstanding = outstanding } });
+
+        Assert.Equal(before, GC.GetAllocatedBytesForCurrentThread());
+        Assert.Equal((0, 100), (first.Outstanding, counters.MessageStats.Outstanding));
+    }
+
+    [Fact]
+    [Trait("Decision", "D22")]
     public void Messages_that_skip_the_queue_or_pass_an_open_circuit_are_counted()
     {
         var gate = new GateWorld()["n1"];
-        gate.Peer.Counters.MessageStats = gate.Peer.Counters.MessageStats with { Trickled = 5 };
+        gate.Peer.Counters.Publish(new() { Session = new() { SentWhileOpen = 5 } });
 
         gate.Peer.Counters.Passed(MessageClass.Bulk);
         gate.Peer.Counters.Passed(MessageClass.Bulk);
