@@ -117,7 +117,8 @@ internal sealed class UnorderedFrameBuilder<TItem> : FrameBuilder<TItem>
             Outbox.Requeue([_transfer.Message!], now);
     }
 
-    protected override long AddMarker(TimeSpan timeout, TimeSpan now) => _sender.Mark(now, timeout);
+    protected override LinkFrame<TItem> AddMarker(LinkFrame<TItem> frame, TimeSpan timeout, TimeSpan now) =>
+        frame with { Marker = _sender.Mark(now, timeout) };
 
     protected override LinkFrame<TItem> EmptyFrame() => Frame([], isBulk: false);
 

@@ -115,11 +115,10 @@ internal abstract class FrameBuilder<TItem>(Outbox<TItem> outbox, long incarnati
     /// <summary>Adds a marker to the last frame, or to a new empty frame, and returns the marker's number.</summary>
     public long Mark(List<LinkFrame<TItem>> frames, TimeSpan timeout, TimeSpan now)
     {
-        var number = AddMarker(timeout, now);
         if (frames.Count == 0 || frames[^1].IsBulk)
             frames.Add(EmptyFrame()); // The marker must arrive even if the bulk message is lost.
-        frames[^1] = frames[^1] with { Marker = number };
-        return number;
+        frames[^1] = AddMarker(frames[^1], timeout, now);
+        return frames[^1].Marker;
     }
 
     /// <summary>
@@ -144,7 +143,7 @@ internal abstract class FrameBuilder<TItem>(Outbox<TItem> outbox, long incarnati
     /// <summary>Returns all unacknowledged messages to the queue, because the session has ended.</summary>
     public abstract void Requeue(TimeSpan now);
 
-    protected abstract long AddMarker(TimeSpan timeout, TimeSpan now);
+    protected abstract LinkFrame<TItem> AddMarker(LinkFrame<TItem> frame, TimeSpan timeout, TimeSpan now);
 
     protected abstract LinkFrame<TItem> EmptyFrame();
 

@@ -171,7 +171,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     public override void Requeue(TimeSpan now) => Outbox.Requeue(_streams.SelectMany(s => s.Messages()), now);
 
-    protected override long AddMarker(TimeSpan timeout, TimeSpan now)
+    protected override LinkFrame<TItem> AddMarker(LinkFrame<TItem> frame, TimeSpan timeout, TimeSpan now)
     {
         var number = Markers.Mark(Policy, timeout, HasUnacknowledged, through: 0, now);
         if (IsDrained || _streams.Sum(static stream => stream.BytesInLink) <= QuietBytes)
@@ -180,7 +180,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
             EndDrain(now);
         foreach (var stream in _streams)
             stream.Trim(); // Not on every ack: a busy stream is often briefly empty, and would reallocate its ring.
-        return number;
+        return frame with { Marker = number };
     }
 
     protected override LinkFrame<TItem> EmptyFrame() => Frame([], new(MessageClass.Normal, 0, Lowest));

@@ -54,6 +54,18 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
         _arrived += Math.Clamp(position.Weight, 0, policy.FrameMessages);
     }
 
+    /// <summary>Schedules the acknowledgement that a frame asks for, after its messages have been handled.</summary>
+    /// <param name="position">The frame's position.</param>
+    /// <param name="marker">The frame's marker, or 0.</param>
+    /// <param name="now">The current monotonic time.</param>
+    public void OnFrameHandled(StreamPosition position, long marker, TimeSpan now)
+    {
+        if (marker > 0)
+            OnMarker(marker, now);
+        if (position.Class == MessageClass.Bulk)
+            DueBy(now); // The bulk window may hold only one frame.
+    }
+
     /// <summary>
     /// Returns whether a stream has room to keep track of one more unconfirmed or undelivered message.
     /// </summary>

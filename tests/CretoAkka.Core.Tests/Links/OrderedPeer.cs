@@ -82,10 +82,7 @@ internal sealed class OrderedPeer : LinkPeer
             if (_receiver[of].Received >= _joining[of.Index].Next)
                 _joining[of.Index].Message = null;
         }
-        if (frame.Marker > 0)
-            _receiver.OnMarker(frame.Marker, now);
-        if (position.Class == MessageClass.Bulk)
-            _receiver.DueBy(now);
+        _receiver.OnFrameHandled(position, frame.Marker, now);
         if (!Target.IsPaused)
             Process(int.MaxValue, now);
     }

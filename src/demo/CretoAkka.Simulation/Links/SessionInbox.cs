@@ -45,10 +45,7 @@ internal sealed class SessionInbox(ILinkHost host, int peer, SessionPolicy polic
             DeliverAll(frame, position, now);
         for (var of = MessageClass.Critical; of <= MessageClass.Bulk; of++)
             _joiners[of.Index].ReleaseIfPassed(_receiver[of].Received);
-        if (frame.Marker > 0)
-            _receiver.OnMarker(frame.Marker, now);
-        if (position.Class == MessageClass.Bulk)
-            _receiver.DueBy(now); // Acknowledge at once: the bulk window may hold only one frame.
+        _receiver.OnFrameHandled(position, frame.Marker, now);
         return stream.Received > before;
     }
 
