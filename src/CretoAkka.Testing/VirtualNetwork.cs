@@ -287,6 +287,8 @@ internal sealed class VirtualTransport(VirtualNetwork network, string from, stri
 
     public bool PrefersFragments => true; // Behave like the Akka.Remote transport.
 
+    public bool LeadsTo(IActorRef sender) => sender.Path.Address.System == _target.Address.System;
+
     public void Tell(SessionProtocol.IInbound message, IActorRef sender) =>
         network.Send(from, _target.Address.System, message, sender);
 

@@ -6,9 +6,9 @@ using CretoAkka.Core.Streams;
 namespace CretoAkka.Core.Links;
 
 /// <summary>
-/// Builds the frames of wire version 4. Each message class is a stream with its own sequence numbers and window, so a
-/// gap or a full window in one class never blocks a higher class. A large message is sent as consecutive chunks in its
-/// stream.
+/// Builds the frames of wire versions 4 and 5. Each message class is a stream with its own sequence numbers and window,
+/// so a gap or a full window in one class never blocks a higher class. A large message is sent as consecutive chunks
+/// in its stream.
 /// </summary>
 internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
 {
@@ -173,7 +173,10 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     protected override LinkFrame<TItem> AddMarker(LinkFrame<TItem> frame, TimeSpan timeout, TimeSpan now)
     {
-        var number = Markers.Mark(Policy, timeout, HasUnacknowledged, through: 0, now);
+        if (IsDrained)
+            frame = frame with { Position = frame.Position! with { Ack = Request(isUrgent: true) } };
+        var ackDelay = frame.Position!.Ack == AckRequest.Delayed ? SessionPolicy.MaxAckDelay : TimeSpan.Zero;
+        var number = Markers.Mark(Policy, timeout, HasUnacknowledged, through: 0, now, ackDelay);
         if (IsDrained || _streams.Sum(static stream => stream.BytesInLink) <= QuietBytes)
             _roundTrip.MeasureWith(number);
         if (IsDrained)
@@ -183,7 +186,8 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         return frame with { Marker = number };
     }
 
-    protected override LinkFrame<TItem> EmptyFrame() => Frame([], new(MessageClass.Normal, 0, Lowest));
+    protected override LinkFrame<TItem> EmptyFrame() =>
+        Frame([], new(MessageClass.Normal, 0, Lowest) { Ack = Request(isUrgent: true) });
 
     // Sending.
 
@@ -261,8 +265,14 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         var fresh = (int)Math.Min(_messages.Count, stream.Last - last);
         var weight = stream.Class == MessageClass.Bulk ? 0 : Math.Min(_messages.Count, fresh + 1);
         Markers.CountSend(weight);
-        return Frame([.. _messages], new(stream.Class, after, Lowest) { Chunk = chunk, Weight = weight });
+        var ack = Request(isUrgent: stream.IsNearlyFull(Policy));
+        return Frame([.. _messages], new(stream.Class, after, Lowest) { Chunk = chunk, Weight = weight, Ack = ack });
     }
+
+    // A recovery and a shutdown wait for each acknowledgement.
+    private AckRequest Request(bool isUrgent) => !Policy.DelaysAcks ? AckRequest.Unstated
+        : isUrgent || !IsClosed || Outbox.Circuit.IsStopping ? AckRequest.Immediate
+        : AckRequest.Delayed;
 
     // Selects the stream's next segment, a retransmission before a new segment, and returns whether it may be sent.
     private bool TryPrepareNext(OutboundStream<TItem> stream, int room, bool mayBeChunk, TimeSpan now)
@@ -349,7 +359,8 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     {
         Markers.Log.CountArrived(acknowledgement.Marker, Math.Max(0, acknowledgement.Arrived - _arrived));
         _arrived = acknowledgement.Arrived;
-        var markers = Markers.Log.Settle(acknowledgement.Marker, now, Policy, judged: null);
+        var delay = Policy.DelaysAcks ? Times.Min(acknowledgement.Delay, SessionPolicy.MaxAckDelay) : TimeSpan.Zero;
+        var markers = Markers.Log.Settle(acknowledgement.Marker, now, Policy, judged: null, delay);
         if (markers is [.., var latest])
             _roundTrip.OnSettled(latest, now);
         return markers;

@@ -389,7 +389,10 @@ public sealed class OutboundLink<TItem, TPermit>
         return true;
     }
 
-    /// <summary>Records that this node is stopping. From now on, no message waits for the peer's target.</summary>
+    /// <summary>
+    /// Records that this node is stopping. From now on, no message waits for the peer's target, and each frame asks for
+    /// an immediate acknowledgement.
+    /// </summary>
     internal void BeginShutdown() => _circuit.IsStopping = true;
 
     /// <summary>Forgets the unanswered pings, because they went to an address that the peer no longer has.</summary>
@@ -504,8 +507,12 @@ public sealed class OutboundLink<TItem, TPermit>
         var frames = session.Build(_circuit.IsClosed ? int.MaxValue : isMarked ? 1 : 0, now);
         if (!_circuit.IsClosed)
             _whileOpen.Count(frames);
-        if (frames is not null && !isMarked) // Sending on an idle link can make a marker due, so check again.
-            isMarked = _markers.TryAdmit(session.MarkerDueAt(_circuit.Timeout), now, out permit);
+        if (frames is [.., var last] && !isMarked)
+        {
+            // Sending on an idle link can make a marker due, and a marker that is nearly due leaves with a message.
+            var lead = last.IsBulk ? TimeSpan.Zero : _circuit.Policy.Session.MarkerLead;
+            isMarked = _markers.TryAdmit(session.MarkerDueAt(_circuit.Timeout) - lead, now, out permit);
+        }
         if (isMarked)
             _markers.Add(session.Mark(frames ??= new(1), _circuit.Timeout, now), permit!);
         if (frames is not null)

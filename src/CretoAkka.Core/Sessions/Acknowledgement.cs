@@ -60,6 +60,11 @@ public readonly record struct Acknowledgement(
     internal MailboxState Mailbox { get; init; }
 
     /// <summary>
+    /// How long the receiver says it has held back the answer to <see cref="Marker"/>. Used from wire version 5 on.
+    /// </summary>
+    internal TimeSpan Delay { get; init; }
+
+    /// <summary>
     /// Returns whether the content is valid. The lengths of the lists are checked first, so an oversized list is never
     /// scanned.
     /// </summary>

@@ -131,7 +131,9 @@ internal sealed class MarkerLog
     /// Overrides the check for loss: true fails all these markers because of loss, and false fails none of them. If
     /// null, each marker is judged by its own count of missing messages.
     /// </param>
-    public IReadOnlyList<SettledMarker> Settle(long marker, TimeSpan now, SessionPolicy policy, bool? judged)
+    /// <param name="ackDelay">How long the peer has delayed the acknowledgement. It does not count as latency.</param>
+    public IReadOnlyList<SettledMarker> Settle(
+        long marker, TimeSpan now, SessionPolicy policy, bool? judged, TimeSpan ackDelay = default)
     {
         AnsweredThrough = Through(marker);
         LastAnswered = Math.Max(LastAnswered, marker);
@@ -143,7 +145,7 @@ internal sealed class MarkerLog
 
         var settled = new SettledMarker[count];
         for (var i = 0; i < count; i++)
-            settled[i] = _entries[i].Settle(marker, now, policy, judged);
+            settled[i] = _entries[i].Settle(marker, now - ackDelay, policy, judged);
         _entries.RemoveRange(0, count);
         Recount();
         return settled;
@@ -186,11 +188,11 @@ internal sealed class MarkerLog
         public long Missing { get; set; }
         public bool Expired { get; set; }
 
-        public SettledMarker Settle(long answered, TimeSpan now, SessionPolicy policy, bool? judged) => new(
+        public SettledMarker Settle(long answered, TimeSpan at, SessionPolicy policy, bool? judged) => new(
             number,
             Expired ? MarkerOutcome.Late
                 : judged ?? policy.IsLoss(Missing, sends) ? MarkerOutcome.Loss
                 : MarkerOutcome.Success,
-            number == answered ? now - sentAt : null);
+            number == answered ? Times.Max(at - sentAt, TimeSpan.Zero) : null);
     }
 }

@@ -7,7 +7,8 @@ internal sealed class MarkerSchedule
 
     // The next marker is due one interval after this time. It is normally the time at which the last marker was due,
     // not the time at which it was sent, so that one late wake-up does not shift all later markers. If the last marker
-    // was sent early, or at least a whole interval late, the time of sending is used instead.
+    // was sent outside its interval, which begins SessionPolicy.MarkerLead before it is due, the time of sending is
+    // used instead.
     private TimeSpan _scheduledFrom;
 
     // The number of the last marker at the time of RestartMeasurement, or 0. The next SessionPolicy.FirstMarkers
@@ -43,8 +44,8 @@ internal sealed class MarkerSchedule
             return _scheduledFrom + policy.MarkerInterval(Times.Min(timeout, policy.MinTimeout));
 
         // An expired marker also makes the session count as busy, so an idle peer that falls silent is checked as often
-        // as a busy peer.
-        var isBusy = _sendsSinceMarker > 0 || hasOutstanding || Log.Last > Log.LastAnswered;
+        // as a busy peer. From wire version 5 on, no marker follows messages that are already acknowledged.
+        var isBusy = hasOutstanding || Log.Last > Log.LastAnswered || (_sendsSinceMarker > 0 && !policy.DelaysAcks);
         return _scheduledFrom + (isBusy ? policy.MarkerInterval(timeout) : policy.KeepAlive);
     }
 
@@ -54,12 +55,17 @@ internal sealed class MarkerSchedule
     /// <param name="hasOutstanding">Whether any message is unacknowledged.</param>
     /// <param name="through">The highest sequence number sent so far.</param>
     /// <param name="now">The current monotonic time.</param>
-    public long Mark(SessionPolicy policy, TimeSpan timeout, bool hasOutstanding, long through, TimeSpan now)
+    /// <param name="ackDelay">How long the peer may delay the acknowledgement. It is added to the timeout.</param>
+    public long Mark(
+        SessionPolicy policy, TimeSpan timeout, bool hasOutstanding, long through, TimeSpan now,
+        TimeSpan ackDelay = default)
     {
-        var late = now - DueAt(policy, timeout, hasOutstanding);
-        var isOffSchedule = late < TimeSpan.Zero || late >= policy.MarkerInterval(timeout) || Log.Last == 0;
-        _scheduledFrom = isOffSchedule ? now : now - late;
-        var number = Log.Add(now, now + timeout, _sendsSinceMarker, through);
+        var due = DueAt(policy, timeout, hasOutstanding);
+        var intoInterval = now - due + policy.MarkerLead;
+        var isOffSchedule =
+            intoInterval < TimeSpan.Zero || intoInterval >= policy.MarkerInterval(timeout) || Log.Last == 0;
+        _scheduledFrom = isOffSchedule ? now : due;
+        var number = Log.Add(now, now + timeout + ackDelay, _sendsSinceMarker, through);
         _sendsSinceMarker = 0;
         return number;
     }

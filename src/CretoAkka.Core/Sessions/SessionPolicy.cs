@@ -9,7 +9,16 @@ public sealed record SessionPolicy
     /// <summary>The default settings.</summary>
     public static readonly SessionPolicy Default = new();
 
+    /// <summary>
+    /// How long an acknowledgement of wire version 5 may wait for a frame to ride on. It is part of the wire format,
+    /// and equals QUIC's default (RFC 9000, section 13.2).
+    /// </summary>
+    internal static readonly TimeSpan MaxAckDelay = TimeSpan.FromMilliseconds(25);
+
     private const double MarkedShare = 0.8;
+
+    // Akka's timers fire up to this late.
+    private static readonly TimeSpan TimerTick = TimeSpan.FromMilliseconds(10);
 
     /// <summary>
     /// The number of messages that may be unacknowledged. At least 1. A session can track twice as many sequence
@@ -104,8 +113,13 @@ public sealed record SessionPolicy
     /// </summary>
     public TimeSpan AckWithin => AckDelay < MinTimeout / 4 ? AckDelay : MinTimeout / 4;
 
-    /// <summary>Whether the peer speaks wire version 4, in which each class is an ordered stream.</summary>
+    /// <summary>Whether each class is an ordered stream, as it is from wire version 4 on.</summary>
     internal bool IsOrdered { get; init; }
+
+    /// <summary>
+    /// Whether the peer speaks wire version 5, in which it may delay the acknowledgement of a marker too.
+    /// </summary>
+    internal bool DelaysAcks { get; init; }
 
     /// <summary>
     /// Whether the number of messages that a stream may leave unacknowledged grows in proportion to its window in
@@ -130,6 +144,12 @@ public sealed record SessionPolicy
     internal int AckAfterMessages => Math.Max(1, Math.Min(WindowMessages / 4, AckEvery));
 
     internal int AckAfterBytes => Math.Min(WindowBytes / 4, FrameBytes);
+
+    /// <summary>How long before it is due a marker may leave on a message, to save a frame of its own.</summary>
+    /// <remarks>
+    /// Such a marker has <see cref="MaxAckDelay"/> more for its answer, so it fails no sooner than a punctual one.
+    /// </remarks>
+    internal TimeSpan MarkerLead => DelaysAcks ? Times.Min(MaxAckDelay, MarkerInterval(MinTimeout) / 2) : TimeSpan.Zero;
 
     /// <summary>
     /// The largest distance between two sequence numbers that the sender or the receiver can track at once: twice
@@ -158,6 +178,10 @@ public sealed record SessionPolicy
         var interval = timeout * MarkedShare / MarkersPerTimeout;
         return interval < KeepAlive ? interval : KeepAlive;
     }
+
+    /// <summary>Returns the time after which a receiver sends the acknowledgement of a frame by itself.</summary>
+    internal TimeSpan AckWithinFor(AckRequest request) =>
+        request == AckRequest.Unstated ? AckWithin : Times.Min(AckWithin, MaxAckDelay - TimerTick);
 
     /// <summary>Returns the frame size limit for a given window size, in bytes.</summary>
     internal int FrameBytesFor(int windowBytes) => (int)Math.Max(

@@ -126,6 +126,24 @@ internal sealed record StreamPosition(MessageClass Class, long After, PerClass<l
     /// rate. A bulk frame has the weight 0.
     /// </summary>
     public int Weight { get; init; }
+
+    /// <summary>How soon the sender needs the frame's acknowledgement.</summary>
+    public AckRequest Ack { get; init; }
+}
+
+/// <summary>How soon a frame must be acknowledged. The values are part of the wire format.</summary>
+internal enum AckRequest
+{
+    /// <summary>The sender speaks wire version 4. It expects markers to be acknowledged at once, and alone.</summary>
+    Unstated = 0,
+
+    /// <summary>
+    /// The acknowledgement may wait for a frame to ride on, for up to <see cref="SessionPolicy.MaxAckDelay"/>.
+    /// </summary>
+    Delayed = 1,
+
+    /// <summary>The sender is waiting for the acknowledgement.</summary>
+    Immediate = 2,
 }
 
 /// <summary>A piece of a large message. Each chunk has a sequence number and a frame of its own.</summary>

@@ -117,6 +117,10 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
         && (SegmentsInFlight == 0
             || (BytesInFlight + bytes <= Window.Bytes(policy) && SegmentsInFlight < Window.Messages(policy)));
 
+    /// <summary>Returns whether less than a quarter of the window is free.</summary>
+    public bool IsNearlyFull(SessionPolicy policy) =>
+        4 * BytesInFlight > 3L * Window.Bytes(policy) || 4L * SegmentsInFlight > 3L * Window.Messages(policy);
+
     /// <summary>Returns whether the receiver still lacks a reply to an actor, of a class, from this stream.</summary>
     public bool CarriesReplyToActor(MessageClass ofReply)
     {

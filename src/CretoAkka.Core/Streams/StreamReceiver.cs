@@ -5,8 +5,8 @@ using CretoAkka.Core.Sessions;
 namespace CretoAkka.Core.Streams;
 
 /// <summary>
-/// The receiving side of a session of wire version 4: its streams, its markers, and the deliveries that wait for a
-/// confirmation. It decides when to acknowledge. Not thread-safe.
+/// The receiving side of a session of wire version 4 or 5: its streams, its markers, and the deliveries that wait for
+/// a confirmation. It decides when to acknowledge. Not thread-safe.
 /// </summary>
 /// <remarks>
 /// A marker that finds unconfirmed deliveries is acknowledged with the target's next confirmation, which shows that the
@@ -26,7 +26,7 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     private readonly InboundStream[] _streams =
         [new(MessageClass.Critical), new(MessageClass.Normal), new(MessageClass.Bulk)];
 
-    private Queue<(long Marker, long Arrived, long LastDelivery)>? _waitingMarkers;
+    private Queue<(ArrivedMarker Marker, long LastDelivery)>? _waitingMarkers;
     private OvertakenDeliveries? _overtaken;
     private TimeSpan _timeoutsRestartedAt;
     private (long Through, TimeSpan EndAt)? _orphans;
@@ -36,13 +36,20 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     // The total weight of the frames that have arrived, in order or not. The sender compares it with the weight that it
     // sent to get the loss rate.
     private long _arrived;
-    private (long Number, long Arrived) _marker;
+    private ArrivedMarker _marker;
+    private TimeSpan _markerAnsweredAt;
+    private AckRequest _request;
     private (int Messages, long Bytes) _unacknowledged;
 
     /// <summary>
     /// The time by which the next acknowledgement must be sent. Null if there is nothing to acknowledge.
     /// </summary>
     public TimeSpan? AckDueAt { get; private set; }
+
+    /// <summary>Whether the sender looks for acknowledgements in the frames that it receives.</summary>
+    public bool MayRide => _request != AckRequest.Unstated;
+
+    private TimeSpan AckWithin => policy.AckWithinFor(_request);
 
     public InboundStream this[MessageClass of] => _streams[of.Index];
 
@@ -52,6 +59,7 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
         for (var of = MessageClass.Critical; of <= MessageClass.Bulk; of++)
             this[of].Advance(position.Lowest[of]);
         _arrived += Math.Clamp(position.Weight, 0, policy.FrameMessages);
+        _request = position.Ack;
     }
 
     /// <summary>Schedules the acknowledgement that a frame asks for, after its messages have been handled.</summary>
@@ -60,8 +68,11 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     /// <param name="now">The current monotonic time.</param>
     public void OnFrameHandled(StreamPosition position, long marker, TimeSpan now)
     {
+        // After a gap, the sender resends only when it has the answer to a marker.
         if (marker > 0)
-            OnMarker(marker, now);
+            OnMarker(marker, now, position.Ack == AckRequest.Delayed && this[position.Class].IsInOrder(position.After));
+        else if (position.Ack == AckRequest.Immediate)
+            DueBy(now);
         if (position.Class == MessageClass.Bulk)
             DueBy(now); // The bulk window may hold only one frame.
     }
@@ -79,21 +90,22 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
         _unacknowledged = (_unacknowledged.Messages + 1, _unacknowledged.Bytes + bytes);
         var isMuch = _unacknowledged.Messages >= policy.AckAfterMessages
             || _unacknowledged.Bytes >= policy.AckAfterBytes;
-        DueBy(isMuch ? now : now + policy.AckWithin);
+        DueBy(isMuch ? now : now + AckWithin);
     }
 
     public void DueBy(TimeSpan at) => AckDueAt = Times.Earliest(AckDueAt, at);
 
-    public void OnMarker(long marker, TimeSpan now)
+    public void OnMarker(long number, TimeSpan now, bool mayDelay = false)
     {
+        var marker = new ArrivedMarker(number, _arrived, mayDelay);
         if (OldestOpen() is null)
         {
-            Answer(marker, _arrived, now);
+            Answer(marker, now);
             return;
         }
         if ((_waitingMarkers ??= []).Count == MaxWaitingMarkers)
             _waitingMarkers.Dequeue();
-        _waitingMarkers.Enqueue((marker, _arrived, _lastDelivery));
+        _waitingMarkers.Enqueue((marker, _lastDelivery));
     }
 
     /// <summary>Records that the target got a message which it must confirm.</summary>
@@ -105,7 +117,7 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     {
         this[delivery.Class].Open.Enqueue(delivery);
         _lastDelivery = delivery.Delivery;
-        DueBy(delivery.At + policy.AckWithin);
+        DueBy(delivery.At + AckWithin);
     }
 
     /// <summary>
@@ -134,7 +146,7 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
         }
         _timeoutsRestartedAt = now;
         while (_waitingMarkers?.TryDequeue(out var waiting) == true)
-            Answer(waiting.Marker, waiting.Arrived, now);
+            Answer(waiting.Marker, now);
     }
 
     /// <summary>
@@ -168,7 +180,7 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     }
 
     /// <summary>Creates an acknowledgement of everything that has arrived, and clears <see cref="AckDueAt"/>.</summary>
-    public Acknowledgement CreateAck()
+    public Acknowledgement CreateAck(TimeSpan now)
     {
         (AckDueAt, _unacknowledged) = (null, default);
         var reports = ImmutableArray.CreateBuilder<StreamReport>(_streams.Count(static stream => stream.HasReport));
@@ -181,6 +193,7 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
         {
             Streams = reports.MoveToImmutable(),
             Arrived = _marker.Arrived,
+            Delay = _marker.MayDelay ? now - _markerAnsweredAt : TimeSpan.Zero,
         };
     }
 
@@ -223,13 +236,16 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     private void AnswerWaitingMarkers(TimeSpan now)
     {
         while (_waitingMarkers?.TryPeek(out var next) == true && !(OldestOpen()?.Delivery <= next.LastDelivery))
-            Answer(_waitingMarkers.Dequeue().Marker, next.Arrived, now);
+            Answer(_waitingMarkers.Dequeue().Marker, now);
     }
 
-    private void Answer(long marker, long arrived, TimeSpan now)
+    private void Answer(ArrivedMarker marker, TimeSpan now)
     {
-        if (marker > _marker.Number)
-            _marker = (marker, arrived);
-        DueBy(now);
+        if (marker.Number > _marker.Number)
+            (_marker, _markerAnsweredAt) = (marker, now);
+        DueBy(marker.MayDelay ? now + AckWithin : now);
     }
+
+    // Arrived is the weight of the frames up to the marker's own.
+    private readonly record struct ArrivedMarker(long Number, long Arrived, bool MayDelay);
 }

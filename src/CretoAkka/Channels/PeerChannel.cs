@@ -161,6 +161,8 @@ internal sealed class PeerChannel
         {
             case IInbound inbound:
                 _gate.Peer.Liveness.OnHeard(now);
+                if (inbound.Ack is { } ack && !_node.OpenSessions.TryPass(ack, except: _gate.Peer))
+                    _session?.OnAnswer(ack, now);
                 if (inbound is Hello)
                     _targets?.Forget(); // A new session may have another target, or none.
                 var activity = (_inbound ??= CreateInbound()).Handle(inbound, sender, now);
@@ -217,6 +219,7 @@ internal sealed class PeerChannel
         finally
         {
             Queue.Advance(now);
+            _inbound?.SendAck(now, isLeaving: _shutdown is not null); // Last, because it may ride on a frame.
         }
         if (_hasSuccessor)
             _hasSuccessor = !TryHandOver();
@@ -278,6 +281,7 @@ internal sealed class PeerChannel
         {
             if (_isFlushScheduled) // The messages that were sent just before the removal still leave.
                 Sender?.Advance(_gate.Now);
+            _inbound?.SendAck(_gate.Now, isLeaving: true);
         }
         finally
         {
@@ -384,7 +388,10 @@ internal sealed class PeerChannel
         var rate = settings.Fallback.DrainRate;
         _pace = new(rate > 0 || hasSession ? rate : DefaultPlainDrainRate);
         if (hasSession)
-            _session = new(_gate, _node, policy, transport, Queue.Messages, _pace, OnRestart, Drops, _anomalies);
+        {
+            _session = new(
+                _gate, _node, policy, transport, Queue.Messages, _pace, OnRestart, Drops, _anomalies, () => _inbound);
+        }
         else
             Plain = new(_gate, _node.Codec, transport, Queue.Messages, _pace, () => _owner.State);
         if (_owner.State != CircuitState.Closed)

@@ -176,17 +176,26 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
             return;
         if (_peers.Find(peer) is { } known)
             known.Peer.Actor.Forward(message);
-        else if (peer.Value == _node.Name)
+        else if (TryAddInbound(peer))
+            HandleInbound(message); // Again, so that the new peer learns where the message came from.
+        else if (message.Ack is { } ack)
+            _node.OpenSessions.TryPass(ack);
+    }
+
+    private bool TryAddInbound(PeerId peer)
+    {
+        if (peer.Value == _node.Name)
             _node.MessageLog.DuplicateNodeName(peer, Sender.Path.Address, known: null);
         else if (!_node.Authentication.Knows(peer))
             _node.Authentication.Drop(peer, AuthenticationFailure.NoKey);
         else if (_peers.TryGetOrAddInbound(peer) is not null)
-            HandleInbound(message); // Again, so that the new peer learns where the message came from.
+            return true;
         else if (_loggedUnknownPeers.Count < MaxLoggedUnknownPeers && _loggedUnknownPeers.Add(peer))
             _log.Warning(
                 "Messages from {Peer} are dropped: it is no member, and the limit on unknown peers is reached. Add "
                 + "it as a peer, or raise creto.quorum.max-unknown-peers or creto.circuit-breaker.max-peers",
                 peer);
+        return false;
     }
 
     private void Announce(IsolationChanged changed)

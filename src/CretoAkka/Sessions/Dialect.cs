@@ -11,12 +11,13 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Sessions;
 
 /// <summary>
-/// Everything about sending that depends on the peer's wire version. This class is the current version, and
+/// Everything about sending that depends on the peer's wire version. This class is versions 4 and 5, and
 /// <see cref="LegacyDialect"/> overrides it for older ones. A session chooses its dialect when it opens. Immutable.
 /// </summary>
-internal class Dialect
+internal class Dialect(int version)
 {
-    private static readonly Dialect Current = new();
+    /// <summary>The wire version.</summary>
+    protected int Version => version;
 
     /// <summary>Whether the peer's circuit may grant credit to <c>SendAsync</c>, which then skips its checks.</summary>
     public virtual bool AllowsCredit => true;
@@ -26,7 +27,7 @@ internal class Dialect
 
     /// <summary>Returns the dialect of a wire version.</summary>
     public static Dialect Of(int version, PeerId peer, NodeContext node) =>
-        version >= StreamsVersion ? Current : new LegacyDialect(version, peer, node);
+        version >= StreamsVersion ? new Dialect(version) : new LegacyDialect(version, peer, node);
 
     /// <summary>Returns the policy with frame and chunk sizes that both nodes support.</summary>
     /// <remarks>
@@ -38,7 +39,13 @@ internal class Dialect
     public virtual SessionPolicy Agree(SessionPolicy own, int largest)
     {
         largest = largest > 0 ? Math.Max(largest, Math.Min(own.FrameBytes, StreamWindow.MinBulkBytes)) : own.FrameBytes;
-        return own with { IsOrdered = true, ChunkMaxBytes = largest, FrameBytes = Math.Min(own.FrameBytes, largest) };
+        return own with
+        {
+            IsOrdered = true,
+            DelaysAcks = version >= DelayedAcksVersion,
+            ChunkMaxBytes = largest,
+            FrameBytes = Math.Min(own.FrameBytes, largest),
+        };
     }
 
     /// <summary>Returns whether the waiting messages of a class leave at once if the window has room.</summary>

@@ -13,14 +13,21 @@ namespace CretoAkka.Sessions;
 /// Turns the pings and frames of one peer's link into wire messages, signs them, and gives them to the transport. Used
 /// only by the actor of the peer's circuit.
 /// </summary>
-internal sealed class FrameWriter(CircuitGate gate, NodeContext node, IPeerTransport transport, DropReporter drops)
+internal sealed class FrameWriter(
+    CircuitGate gate, NodeContext node, IPeerTransport transport, DropReporter drops, Func<InboundSession?> inbound)
     : IPeerWay<Outgoing>
 {
     private int _connection = transport.Connection;
     private long _reports;
+    private ulong? _nonce;
 
     /// <summary>The dialect of the current session. Null until the peer has answered.</summary>
-    public Dialect? Dialect { get; set; }
+    public Dialect? Dialect { get; private set; }
+
+    /// <summary>
+    /// The size up to which an acknowledgement may fill a frame. 0 if the peer does not look for one in frames.
+    /// </summary>
+    public int MaxBytesWithAck { get; set; }
 
     /// <summary>
     /// The handshake of the current session. Null before the first ping, or if the node has no authenticator.
@@ -37,6 +44,13 @@ internal sealed class FrameWriter(CircuitGate gate, NodeContext node, IPeerTrans
     public bool JoinsParts => Dialect?.JoinsParts == true;
 
     public TimeSpan Turn => node.TurnAt(gate.Peer.Id);
+
+    /// <summary>Records that the peer has accepted a session.</summary>
+    public void Open(ulong nonce, Dialect dialect)
+    {
+        (_nonce, Dialect) = (nonce, dialect);
+        node.OpenSessions.Add(nonce, gate.Peer);
+    }
 
     /// <summary>Allows frames on the transport's current connection.</summary>
     public void UseNewConnection() => _connection = transport.Connection;
@@ -76,7 +90,9 @@ internal sealed class FrameWriter(CircuitGate gate, NodeContext node, IPeerTrans
     public void Left()
     {
         Handshake?.Dispose();
-        (Handshake, Dialect) = (null, null);
+        if (_nonce is { } nonce)
+            node.OpenSessions.Remove(nonce);
+        (Handshake, Dialect, _nonce) = (null, null, null);
     }
 
     // The callbacks Taken and Ended are empty, because the SendQueue already counts and reports these events.
@@ -102,7 +118,7 @@ internal sealed class FrameWriter(CircuitGate gate, NodeContext node, IPeerTrans
 
     private Frame Write(LinkFrame<Outgoing> frame)
     {
-        var position = frame.Position;
+        var (position, room) = (frame.Position, MaxBytesWithAck);
         var payloads = ImmutableArray.CreateBuilder<Payload>(frame.Messages.Length);
         foreach (var (number, item) in frame.Messages)
         {
@@ -115,6 +131,7 @@ internal sealed class FrameWriter(CircuitGate gate, NodeContext node, IPeerTrans
             }
             else
                 payloads.Add(new(number, serializer, manifest, frame.Part?.Of(item.Data) ?? item.Data));
+            room -= payloads[^1].Bytes;
         }
         return new(
             node.Name, frame.Nonce, frame.To, frame.Lowest, frame.Marker, transport.Target, payloads.MoveToImmutable())
@@ -124,6 +141,7 @@ internal sealed class FrameWriter(CircuitGate gate, NodeContext node, IPeerTrans
             Abandoned = frame.Abandoned,
             IsFollowed = frame.IsFollowed,
             Position = position,
+            Ack = inbound()?.TakeAck(transport, room, gate.Now),
             Key = Handshake?.Keys?.Frames,
         };
     }

@@ -6,6 +6,7 @@ using CretoAkka.Gates;
 using CretoAkka.Metrics;
 using CretoAkka.Sessions.Legacy;
 using CretoAkka.Transports;
+using CretoAkka.Wire;
 using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Sessions;
@@ -22,13 +23,17 @@ internal sealed class InboundSession(
     private InboundAuthenticator? _authenticator;
     private ReportThrottle? _reports;
     private IActorRef _sender = ActorRefs.Nobody;
+    private TimeSpan? _nextWork;
+    private TimeSpan? _nextAck;
 
     // Set when the same authenticated frames arrive from two senders. One sender is the peer and the other replays the
     // peer's frames. This node cannot tell them apart, so both get the acknowledgements.
     private IActorRef _secondSender = ActorRefs.Nobody;
 
-    /// <summary>When <see cref="Advance"/> must be called next. Null if nothing is scheduled.</summary>
-    public TimeSpan? NextDue { get; private set; }
+    /// <summary>
+    /// When <see cref="Advance"/> and <see cref="SendAck"/> must be called next. Null if nothing is scheduled.
+    /// </summary>
+    public TimeSpan? NextDue => Times.Earliest(_nextWork, _nextAck);
 
     /// <summary>The address of the node that sends the frames. Null before the first frame.</summary>
     public Address? Address => _sender.IsNobody() ? null : _sender.Path.Address;
@@ -70,23 +75,58 @@ internal sealed class InboundSession(
     }
 
     /// <summary>
-    /// Does the work that is due: expires unconfirmed deliveries, sends an acknowledgement, and forwards a rate-limited
-    /// report.
+    /// Expires unconfirmed deliveries, reads the target's mailbox, and forwards a rate-limited report, if that is due.
+    /// Call <see cref="SendAck"/> afterwards.
     /// </summary>
     public void Advance(TimeSpan now)
     {
         _reports?.Advance(now);
         lock (_state.Lock)
         {
-            NextDue = _reports?.NextDue;
+            _nextWork = _reports?.NextDue;
             if (_state.Inbox is not { } inbox)
                 return;
             if (inbox.NextExpiry(Timeout) <= now && inbox.Expire(Timeout, now) is > 0 and var count)
                 dispatcher.ReportUnconfirmed(count);
-            NextDue = Times.Earliest(NextDue, inbox.CheckMailbox(now));
-            if (inbox.AckDueAt <= now)
-                SendAck(inbox.CreateAck());
-            NextDue = Times.Earliest(NextDue, Times.Earliest(inbox.AckDueAt, inbox.NextExpiry(Timeout)));
+            _nextWork = Times.Earliest(_nextWork, Times.Earliest(inbox.CheckMailbox(now), inbox.NextExpiry(Timeout)));
+        }
+    }
+
+    /// <summary>Sends the pending acknowledgement by itself, if it is due.</summary>
+    /// <param name="now">The current time.</param>
+    /// <param name="isLeaving">Whether this circuit is about to end, so that no acknowledgement may wait.</param>
+    public void SendAck(TimeSpan now, bool isLeaving = false)
+    {
+        lock (_state.Lock)
+        {
+            _nextAck = _state.Inbox?.AckDueAt;
+            if (_nextAck <= (isLeaving ? TimeSpan.MaxValue : now))
+                Send(CreateAck(now));
+        }
+    }
+
+    /// <summary>Returns the pending acknowledgement, if it may ride on a frame that is about to leave.</summary>
+    /// <remarks>
+    /// An acknowledgement that finds no room leaves at once by itself, ahead of the frame. So does one that is due and
+    /// must go another way.
+    /// </remarks>
+    /// <param name="transport">The transport of the frame.</param>
+    /// <param name="room">The bytes that the frame has to spare.</param>
+    /// <param name="now">The current time.</param>
+    public Acknowledged? TakeAck(IPeerTransport transport, int room, TimeSpan now)
+    {
+        lock (_state.Lock)
+        {
+            if (_state.Inbox is not { AckDueAt: { } due } inbox)
+                return null;
+            var mayRide = inbox.AcksMayRide && _secondSender.IsNobody() && transport.LeadsTo(_sender);
+            if (!mayRide && due > now)
+                return null;
+            var ack = CreateAck(now);
+            if (mayRide && WireMapping.MaxSizeOf(ack) <= room)
+                return ack;
+            Send(ack);
+            return null;
         }
     }
 
@@ -99,10 +139,14 @@ internal sealed class InboundSession(
     private PeerActivity HandleFirstFrame(Frame frame, IActorRef sender, TimeSpan now) =>
         node.InboundStates.WithSession(frame.Nonce, _state, () => HandleUnauthenticated(frame, sender, now));
 
-    private void SendAck(in Acknowledgement acknowledgement)
+    private Acknowledged CreateAck(TimeSpan now)
     {
-        var key = _state.Handshake?.Keys?.Acknowledgements;
-        var acknowledged = new Acknowledged(node.Name, acknowledgement) { Key = key };
+        _nextAck = null;
+        return new(node.Name, _state.Inbox!.CreateAck(now)) { Key = _state.Handshake?.Keys?.Acknowledgements };
+    }
+
+    private void Send(Acknowledged acknowledged)
+    {
         _sender.Tell(acknowledged, gate.Peer.Actor);
         if (!_secondSender.IsNobody())
             _secondSender.Tell(acknowledged, gate.Peer.Actor);

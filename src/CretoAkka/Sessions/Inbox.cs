@@ -25,6 +25,9 @@ internal abstract class Inbox(NodeContext node, SessionPolicy policy)
     /// </summary>
     public abstract long NextDelivery { get; }
 
+    /// <summary>Whether the sender looks for acknowledgements in the frames that it receives.</summary>
+    public virtual bool AcksMayRide => false;
+
     /// <summary>Whether the target actor must confirm each message by answering with <c>Processed</c>.</summary>
     protected bool NeedsConfirmation { get; } = node.Settings.Session.AcknowledgeProcessed;
 
@@ -42,7 +45,7 @@ internal abstract class Inbox(NodeContext node, SessionPolicy policy)
     public bool Deliver(Frame frame, TargetDispatcher dispatcher, TimeSpan timeout, TimeSpan now)
     {
         var mayWait = frame is { IsFollowed: true, Marker: 0, IsBulk: false } && !NeedsConfirmation;
-        _heldUntil = mayWait ? AckDueAt ?? now + policy.AckWithin : null;
+        _heldUntil = mayWait ? AckDueAt ?? now + policy.AckWithinFor(frame.Position?.Ack ?? default) : null;
         return OnFrame(frame, dispatcher, timeout, now);
     }
 
@@ -60,10 +63,10 @@ internal abstract class Inbox(NodeContext node, SessionPolicy policy)
     public virtual TimeSpan? CheckMailbox(TimeSpan now) => null;
 
     /// <summary>Creates an acknowledgement of everything that has arrived, and clears <see cref="AckDueAt"/>.</summary>
-    public Acknowledgement CreateAck()
+    public Acknowledgement CreateAck(TimeSpan now)
     {
         _heldUntil = null;
-        return OnAckDue();
+        return OnAckDue(now);
     }
 
     /// <summary>
@@ -75,7 +78,7 @@ internal abstract class Inbox(NodeContext node, SessionPolicy policy)
 
     protected abstract bool OnFrame(Frame frame, TargetDispatcher dispatcher, TimeSpan timeout, TimeSpan now);
 
-    protected abstract Acknowledgement OnAckDue();
+    protected abstract Acknowledgement OnAckDue(TimeSpan now);
 }
 
 /// <summary>The target and the arrival time of the messages in one frame.</summary>

@@ -77,6 +77,9 @@ internal sealed record NodeContext(
     /// <summary>Keeps the memory of a backlog close to its counted bytes.</summary>
     public BacklogCompactor Compactor { get; } = new(Codec);
 
+    /// <summary>The sessions that this node has opened.</summary>
+    public OpenSessions OpenSessions { get; } = new();
+
     /// <summary>The receive state of each peer's sessions.</summary>
     public InboundStates InboundStates { get; } = new(Settings.MaxPeers);
 }

@@ -10,9 +10,9 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Sessions;
 
 /// <summary>
-/// Receives the frames of wire version 4, and delivers the messages of each class in order. This inbox discards a
-/// message if an earlier message is missing, if the target actor does not exist yet, or if this node has no room. The
-/// sender still has the discarded message, and retransmits it.
+/// Receives the frames of wire versions 4 and 5, and delivers the messages of each class in order. This inbox discards
+/// a message if an earlier message is missing, if the target actor does not exist yet, or if this node has no room.
+/// The sender still has the discarded message, and retransmits it.
 /// </summary>
 internal sealed class OrderedInbox : Inbox
 {
@@ -37,6 +37,8 @@ internal sealed class OrderedInbox : Inbox
     }
 
     public override long NextDelivery => _nextDelivery;
+
+    public override bool AcksMayRide => _receiver.MayRide;
 
     protected override TimeSpan? ReceiverDueAt => _receiver.AckDueAt;
 
@@ -63,8 +65,8 @@ internal sealed class OrderedInbox : Inbox
             joiner?.Close();
     }
 
-    protected override Acknowledgement OnAckDue() =>
-        _receiver.CreateAck() with { Mailbox = _watch?.State ?? MailboxState.Normal };
+    protected override Acknowledgement OnAckDue(TimeSpan now) =>
+        _receiver.CreateAck(now) with { Mailbox = _watch?.State ?? MailboxState.Normal };
 
     protected override bool OnFrame(Frame frame, TargetDispatcher dispatcher, TimeSpan timeout, TimeSpan now)
     {

@@ -43,11 +43,12 @@ internal sealed class OutboundSession : IChannelSender
         DrainPace pace,
         Action newIncarnation,
         DropReporter drops,
-        AnomalyLog anomalies)
+        AnomalyLog anomalies,
+        Func<InboundSession?> inbound)
     {
         (_gate, _node, _anomalies, _policy, Transport) = (gate, node, anomalies, policy.Session, transport);
         _queue = queue;
-        _writer = new(gate, node, transport, drops);
+        _writer = new(gate, node, transport, drops, inbound);
         _link = new(new ProbeReporter(gate, newIncarnation), _writer, queue, pace, policy);
         _watch = new(gate, transport);
         _names = new(gate.Peer, node);
@@ -81,7 +82,12 @@ internal sealed class OutboundSession : IChannelSender
     public bool LeavesAtOnce(MessageClass of) => _link.HasRoomForAll && Dialect!.LeavesAtOnce(of, _queue);
 
     /// <summary>Applies a changed session policy, without resetting the current size of the send window.</summary>
-    public void ApplyPolicy(SessionPolicy changed) => _link.Follow(Agreed(_policy = changed));
+    public void ApplyPolicy(SessionPolicy changed)
+    {
+        var agreed = Agreed(_policy = changed);
+        _link.Follow(agreed);
+        _writer.MaxBytesWithAck = agreed.DelaysAcks ? agreed.FrameBytes : 0; // A larger frame would delay it.
+    }
 
     /// <summary>Sends the waiting messages for which the window has room. Checks no deadline.</summary>
     public void SendWaiting(TimeSpan now) => _link.SendWaiting(now);
@@ -220,7 +226,8 @@ internal sealed class OutboundSession : IChannelSender
         var fits = !IsEstablished || (_writer.Handshake?.Fits(m) ?? true);
         if (!IsEstablished && _link.Knows(m.Ping))
         {
-            (_writer.Dialect, _peerFrameBytes) = (Dialect.Of(m.Version, _gate.Peer.Id, _node), m.MaxBytes);
+            _writer.Open(_link.Nonce, Dialect.Of(m.Version, _gate.Peer.Id, _node));
+            _peerFrameBytes = m.MaxBytes;
             ApplyPolicy(_policy);
         }
         if (!_link.Welcome(m.Ping, m.Incarnation, fits, now))

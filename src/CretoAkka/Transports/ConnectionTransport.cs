@@ -87,6 +87,9 @@ internal sealed class ConnectionTransport : IPeerTransport
     }
 
     /// <inheritdoc/>
+    public bool LeadsTo(IActorRef sender) => ReferenceEquals(sender, _answers);
+
+    /// <inheritdoc/>
     public void Tell(IInbound message, IActorRef sender) => Send(message);
 
     /// <inheritdoc/>

@@ -38,6 +38,9 @@ internal sealed class RemoteTransport : IPeerTransport
     public bool PrefersFragments => true;
 
     /// <inheritdoc/>
+    public bool LeadsTo(IActorRef sender) => sender.Path.Address == _target.Address;
+
+    /// <inheritdoc/>
     public void Tell(SessionProtocol.IInbound message, IActorRef sender) => _node.Tell(message, sender);
 
     /// <inheritdoc/>

@@ -99,7 +99,8 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
     private byte[] Encode(Frame frame, int room)
     {
         var extra = IsNext ? NextVersion.Field : [];
-        return Finish(FrameCodec.Write(frame, room, TrailerSize(extra, frame.Key)), room, extra, frame.Key);
+        var ack = frame.Ack is null ? null : ToBinary(frame.Ack);
+        return Finish(FrameCodec.Write(frame, room, TrailerSize(extra, frame.Key), ack), room, extra, frame.Key);
     }
 
     private byte[] Encode(IMessage message, int room, SessionKey? key = null)
@@ -130,18 +131,30 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
         WelcomeManifest => WireMapping.FromWire(Proto.Welcome.Parser.ParseFrom(bytes)),
         UnknownSessionManifest => WireMapping.FromWire(Proto.UnknownSession.Parser.ParseFrom(bytes)),
         RelayManifest => WireMapping.FromWire(Proto.Relay.Parser.ParseFrom(bytes)),
-        AuthenticatedFrameManifest =>
-            Unverified(bytes, static (from, nonce, all) => new AuthenticatedFrame(from, nonce, all)),
-        AuthenticatedAcknowledgedManifest =>
-            Unverified(bytes, static (from, nonce, all) => new AuthenticatedAcknowledged(from, nonce, all)),
-        AuthenticatedPrimaryReportManifest =>
-            Unverified(bytes, static (from, nonce, all) => new AuthenticatedPrimaryReport(from, nonce, all)),
+        AuthenticatedFrameManifest => UnverifiedFrame(bytes),
+        AuthenticatedAcknowledgedManifest => UnverifiedAck(bytes),
+        AuthenticatedPrimaryReportManifest => UnverifiedReport(bytes),
         _ => new Unknown(Proto.Header.Parser.ParseFrom(bytes).From), // A kind of message that only newer nodes know.
     };
 
-    private static ISessionMessage Unverified(byte[] bytes, Func<string, ulong, byte[], ISessionMessage> make)
+    private static AuthenticatedFrame UnverifiedFrame(byte[] bytes)
     {
-        var (from, nonce) = Mac.Header(bytes);
-        return make(from, nonce, bytes);
+        var header = Mac.Header(bytes);
+        return new(header.From, header.Nonce, bytes)
+        {
+            Ack = header.Ack.IsEmpty ? null : UnverifiedAck(header.Ack.Memory),
+        };
+    }
+
+    private static AuthenticatedAcknowledged UnverifiedAck(ReadOnlyMemory<byte> bytes)
+    {
+        var header = Mac.Header(bytes.Span);
+        return new(header.From, header.Nonce, bytes);
+    }
+
+    private static AuthenticatedPrimaryReport UnverifiedReport(byte[] bytes)
+    {
+        var header = Mac.Header(bytes);
+        return new(header.From, header.Nonce, bytes);
     }
 }

@@ -22,11 +22,12 @@ internal static class FrameCodec
 
     /// <summary>
     /// Serializes a frame. The result has <paramref name="before"/> spare bytes at the start and
-    /// <paramref name="after"/> at the end, which the caller must fill.
+    /// <paramref name="after"/> at the end, which the caller must fill. <paramref name="ack"/> is the frame's
+    /// acknowledgement, already serialized.
     /// </summary>
-    public static byte[] Write(Frame frame, int before, int after)
+    public static byte[] Write(Frame frame, int before, int after, ReadOnlyMemory<byte> ack = default)
     {
-        var (head, tail) = WireMapping.AroundPayloads(frame);
+        var (head, tail) = WireMapping.AroundPayloads(frame, ack);
         var at = before + head.CalculateSize();
         var size = at + tail.CalculateSize() + after;
         foreach (ref readonly var payload in frame.Payloads.AsSpan())
@@ -90,7 +91,14 @@ internal static class FrameCodec
                 return null;
             payloads.Add(last);
         }
-        return WireMapping.FromWire(others, payloads.MoveToImmutable());
+        try
+        {
+            return WireMapping.FromWire(others, payloads.MoveToImmutable());
+        }
+        catch (InvalidProtocolBufferException)
+        {
+            return null;
+        }
     }
 
     private static Proto.Frame? ReadOtherFields(ReadOnlySpan<byte> bytes, out int payloads)

@@ -26,6 +26,10 @@ internal interface IPeerTransport
     /// <summary>The number of the current connection. It increases with each new connection.</summary>
     int Connection => 0;
 
+    /// <summary>Returns whether a message on this transport goes the same way as an answer to a sender.</summary>
+    /// <param name="sender">The sender of a frame that has arrived.</param>
+    bool LeadsTo(IActorRef sender) => false;
+
     /// <summary>Sends a session message to the circuits of the peer.</summary>
     void Tell(SessionProtocol.IInbound message, IActorRef sender);
 

@@ -29,16 +29,16 @@ internal static class Mac
     }
 
     /// <summary>
-    /// Reads only the sender's name and the session's nonce, which together identify the key for the MAC.
+    /// Reads only the sender's name and the session's nonce, which together identify the key for the MAC, and the bytes
+    /// of an acknowledgement that rides on the message.
     /// </summary>
     /// <exception cref="SerializationException">The message does not end with a MAC.</exception>
     /// <exception cref="InvalidProtocolBufferException">The message cannot be decoded.</exception>
-    public static (string From, ulong Nonce) Header(byte[] bytes)
+    public static Proto.AuthenticatedHeader Header(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length < Trailer || bytes[^Trailer] != Field || bytes[^(Trailer - 1)] != SessionKey.CodeLength)
             throw new SerializationException("The authentication code at the end of the message is missing.");
-        var header = Headers.ParseFrom(bytes);
-        return (header.From, header.Nonce);
+        return Headers.ParseFrom(bytes);
     }
 
     /// <summary>Returns whether the MAC at the end of a message is valid.</summary>

@@ -54,6 +54,9 @@ internal sealed class NextVersionTransport(IPeerTransport transport, string node
     public int Connection => transport.Connection;
 
     /// <inheritdoc/>
+    public bool LeadsTo(IActorRef sender) => transport.LeadsTo(sender);
+
+    /// <inheritdoc/>
     public void Tell(SessionProtocol.IInbound message, IActorRef sender)
     {
         transport.Tell(message, sender);

@@ -17,12 +17,15 @@ internal static class SessionProtocol
     /// <summary>
     /// The highest wire version that this node supports. Version 2 adds JSON messages, reports of unreadable messages,
     /// and bulk messages in parts. Version 3 adds fragments. Version 4 makes each class of messages an ordered stream,
-    /// in which large messages travel as chunks.
+    /// in which large messages travel as chunks. Version 5 lets acknowledgements ride on frames.
     /// </summary>
-    public const int WireVersion = 4;
+    public const int WireVersion = 5;
 
     /// <summary>The first wire version with ordered streams.</summary>
     public const int StreamsVersion = 4;
+
+    /// <summary>The first wire version in which acknowledgements wait for a frame to ride on.</summary>
+    public const int DelayedAcksVersion = 5;
 
     /// <summary>Returns the highest wire version that this node has in common with another.</summary>
     /// <param name="lowest">The lowest version that the other node supports.</param>
@@ -45,10 +48,23 @@ internal static class SessionProtocol
     /// A message to a node's entry point, which passes it to the circuit for the sending peer. The sender does not know
     /// the path of that circuit.
     /// </summary>
-    public interface IInbound : ISessionMessage;
+    public interface IInbound : ISessionMessage
+    {
+        /// <summary>
+        /// The acknowledgement that rides on this message, or null. It belongs to a session in the other direction.
+        /// </summary>
+        IAck? Ack => null;
+    }
 
     /// <summary>An answer, sent directly to the circuit that asked.</summary>
     public interface IAnswer : ISessionMessage;
+
+    /// <summary>An acknowledgement, with or without an authentication code.</summary>
+    public interface IAck : IAnswer
+    {
+        /// <summary>The nonce of the session whose messages it acknowledges.</summary>
+        ulong Nonce { get; }
+    }
 
     /// <summary>Opens a session, or checks whether the receiver is alive.</summary>
     public sealed record Hello(
@@ -123,17 +139,26 @@ internal static class SessionProtocol
 
         /// <summary>The position of the frame in its stream. Null before wire version 4.</summary>
         public StreamPosition? Position { get; init; }
+
+        /// <inheritdoc/>
+        public IAck? Ack { get; init; }
     }
 
     /// <summary>The position of a fragment in its message, and the size of that message, in bytes.</summary>
     public sealed record Fragment(int Offset, int Total);
 
     /// <summary>A frame with an authentication code. Only the fields that identify its key are decoded.</summary>
-    public sealed record AuthenticatedFrame(string From, ulong Nonce, ReadOnlyMemory<byte> Bytes) : IInbound;
+    public sealed record AuthenticatedFrame(string From, ulong Nonce, ReadOnlyMemory<byte> Bytes) : IInbound
+    {
+        /// <inheritdoc/>
+        public IAck? Ack { get; init; }
+    }
 
     /// <summary>Acknowledges messages.</summary>
-    public sealed record Acknowledged(string From, Acknowledgement Acknowledgement) : IAnswer
+    public sealed record Acknowledged(string From, Acknowledgement Acknowledgement) : IAck
     {
+        ulong IAck.Nonce => Acknowledgement.Nonce;
+
         /// <summary>
         /// The key with which the serializer computes the acknowledgement's MAC. Null if the session is not
         /// authenticated, and in a received acknowledgement.
@@ -145,7 +170,7 @@ internal static class SessionProtocol
     /// A received acknowledgement with a MAC that is not verified yet. Only the fields that identify its key are
     /// decoded.
     /// </summary>
-    public sealed record AuthenticatedAcknowledged(string From, ulong Nonce, ReadOnlyMemory<byte> Bytes) : IAnswer;
+    public sealed record AuthenticatedAcknowledged(string From, ulong Nonce, ReadOnlyMemory<byte> Bytes) : IAck;
 
     /// <summary>
     /// Reports which peers the sender cannot reach, and whether the sender suspects the primary of a view. Every report

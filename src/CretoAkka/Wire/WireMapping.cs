@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text;
 using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Payloads;
@@ -44,7 +45,10 @@ internal static class WireMapping
     };
 
     /// <summary>Returns the fields of a frame that come before its payloads, and those that come after.</summary>
-    public static (Proto.Frame Head, Proto.Frame Tail) AroundPayloads(SessionProtocol.Frame m) => (
+    /// <param name="m">The frame.</param>
+    /// <param name="ack">The bytes of the acknowledgement that rides on the frame. Empty if there is none.</param>
+    public static (Proto.Frame Head, Proto.Frame Tail) AroundPayloads(
+        SessionProtocol.Frame m, ReadOnlyMemory<byte> ack) => (
         new()
         {
             Version = Version,
@@ -63,6 +67,7 @@ internal static class WireMapping
             Abandoned = m.Abandoned,
             Followed = m.IsFollowed,
             Fragment = m.Fragment is var (offset, total) ? new() { Offset = offset, Total = total } : null,
+            Ack = ack.IsEmpty ? ByteString.Empty : UnsafeByteOperations.UnsafeWrap(ack),
         });
 
     private static Proto.Position ToWire(StreamPosition m) => new()
@@ -75,6 +80,7 @@ internal static class WireMapping
         Offset = m.Chunk?.Offset ?? 0,
         Total = m.Chunk?.Total ?? 0,
         Weight = m.Weight,
+        Ack = (int)m.Ack,
     };
 
     private static Proto.StreamReport ToWire(in StreamReport m)
@@ -121,6 +127,7 @@ internal static class WireMapping
             Highest = ack.Highest,
             Arrived = ack.Arrived,
             Mailbox = (int)ack.Mailbox,
+            Delay = (uint)Math.Clamp(ack.Delay.Ticks / TimeSpan.TicksPerMicrosecond, 0, uint.MaxValue),
         };
         foreach (var report in ack.Streams)
             wire.Streams.Add(ToWire(report));
@@ -128,6 +135,17 @@ internal static class WireMapping
         Add(ack.Undeliverable, wire.Undeliverable);
         Add(ack.Unreadable, wire.Unreadable);
         return wire;
+    }
+
+    /// <summary>Returns an upper bound for the size of an acknowledgement of wire version 5, with its code.</summary>
+    public static int MaxSizeOf(SessionProtocol.Acknowledged m)
+    {
+        const int Fields = 128;
+        const int Entry = 32;
+        var size = Fields + Encoding.UTF8.GetMaxByteCount(m.From.Length);
+        foreach (var report in m.Acknowledgement.Streams)
+            size += Entry * (1 + report.Exceptions.Length);
+        return size;
     }
 
     public static Proto.PrimaryReport ToWire(SessionProtocol.PrimaryReport m) => new()
@@ -175,6 +193,7 @@ internal static class WireMapping
         IsFollowed = m.Followed,
         Fragment = m.Fragment is { } fragment ? new(fragment.Offset, fragment.Total) : null,
         Position = m.Position is { } position ? FromWire(position, payloads) : null,
+        Ack = m.Ack.IsEmpty ? null : FromWire(Proto.Acknowledgement.Parser.ParseFrom(m.Ack)),
     };
 
     private static StreamPosition FromWire(Proto.Position m, ImmutableArray<Payload> payloads) =>
@@ -182,6 +201,7 @@ internal static class WireMapping
         {
             Chunk = m.Total == 0 ? null : new(m.Offset, payloads is [var only] ? only.Data.Length : 0, m.Total),
             Weight = m.Weight,
+            Ack = (AckRequest)m.Ack,
         };
 
     private static StreamReport FromWire(Proto.StreamReport m) => new(
@@ -202,6 +222,7 @@ internal static class WireMapping
             Streams = m.Streams.Count == 0 ? [] : [.. m.Streams.Select(FromWire)],
             Arrived = m.Arrived,
             Mailbox = (MailboxState)m.Mailbox,
+            Delay = TimeSpan.FromMicroseconds(m.Delay),
         });
 
     public static SessionProtocol.PrimaryReport FromWire(Proto.PrimaryReport m) =>

@@ -22,7 +22,7 @@ internal sealed class UnorderedPeer : LinkPeer
             _receiver.Mark(frame.Marker, now);
     }
 
-    public override Acknowledgement CreateAck() => _receiver.TakeAck();
+    public override Acknowledgement CreateAck(TimeSpan now) => _receiver.TakeAck();
 
-    public override Acknowledgement Claim(long number) => CreateAck() with { Highest = number };
+    public override Acknowledgement Claim(long number, TimeSpan now) => CreateAck(now) with { Highest = number };
 }

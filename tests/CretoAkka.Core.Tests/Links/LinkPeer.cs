@@ -21,8 +21,8 @@ public abstract class LinkPeer
 
     public abstract void Receive(LinkFrame<string> frame, TimeSpan now);
 
-    public abstract Acknowledgement CreateAck();
+    public abstract Acknowledgement CreateAck(TimeSpan now);
 
     /// <summary>Returns an acknowledgement that claims all normal messages up to a sequence number.</summary>
-    public abstract Acknowledgement Claim(long number);
+    public abstract Acknowledgement Claim(long number, TimeSpan now);
 }

@@ -54,7 +54,7 @@ public abstract class LinkTraceTests(LinkPeer peer) : LinkWorld(peer)
     {
         Send("a");
         Welcome();
-        Pass(T);
+        Pass(1.1 * T);
         Trace();
         Trip();
         Pass(3 * T);
@@ -452,8 +452,9 @@ public abstract class LinkTraceTests(LinkPeer peer) : LinkWorld(peer)
     [Fact]
     public void An_acknowledgement_after_the_deadline_is_late_even_if_the_timer_has_not_fired()
     {
-        Send("a");
+        Advance();
         Welcome();
+        Send("a");
         Trace();
         StandStill(1.1 * T);
         Link.Take(PeersAck(), isProven: false, Now);
@@ -551,4 +552,6 @@ public abstract class LinkTraceTests(LinkPeer peer) : LinkWorld(peer)
     }
 
     public sealed class Ordered() : LinkTraceTests(new OrderedPeer());
+
+    public sealed class Version4() : LinkTraceTests(new OrderedPeer { DelaysAcks = false });
 }

@@ -223,7 +223,7 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
     protected Acknowledgement PeersAck(int frames = int.MaxValue)
     {
         Arrive(frames);
-        return _peer.CreateAck();
+        return _peer.CreateAck(Now);
     }
 
     /// <summary>Lets all frames in transit arrive, and passes the peer's acknowledgement to the link.</summary>
@@ -238,7 +238,7 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
     protected AckVerdict AcknowledgeUnsent()
     {
         Arrive();
-        return Take(_peer.Claim(99));
+        return Take(_peer.Claim(99, Now));
     }
 
     protected AckVerdict Take(in Acknowledgement acknowledgement)

@@ -120,7 +120,8 @@ public sealed class OrderedFrameBuilderTests : OrderedLinkWorld
     public void A_marker_fails_if_more_than_a_tenth_of_the_messages_since_the_last_marker_was_lost(int arrived, int failures)
     {
         Send(Many(50, "earlier "));
-        Exchange(T / 5);
+        Pass(T / 5);
+        Acknowledge();
         Send(Many(arrived));
         Send("lost");
         Lose("lost");

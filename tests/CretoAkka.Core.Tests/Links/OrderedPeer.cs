@@ -26,6 +26,9 @@ internal sealed class OrderedPeer : LinkPeer
 
     public TargetActor Target { get; } = new();
 
+    /// <summary>Whether the peer speaks wire version 5, and not 4.</summary>
+    public bool DelaysAcks { get; set; } = true;
+
     /// <summary>Whether the target confirms each message, as with <c>session.ack = processed</c>.</summary>
     public bool NeedsConfirmation { get; set; }
 
@@ -53,6 +56,7 @@ internal sealed class OrderedPeer : LinkPeer
     public override SessionPolicy Agreed(SessionPolicy own) => own with
     {
         IsOrdered = true,
+        DelaysAcks = DelaysAcks,
         WindowMessagesGrow = own.WindowMessages == SessionPolicy.Default.WindowMessages,
         ChunkMaxBytes = Math.Max(own.FrameBytes, own.FrameMaxBytes),
     };
@@ -70,7 +74,7 @@ internal sealed class OrderedPeer : LinkPeer
         Assert.True(position.Chunk is null || frame.Messages.Length == 1, "a chunk has a frame of its own");
         Assert.InRange(frame.Messages.Length, 0, _policy.FrameMessages);
         var mayWait = frame is { IsFollowed: true, Marker: 0, IsBulk: false } && !NeedsConfirmation;
-        _heldUntil = mayWait ? AckDueAt ?? now + _policy.AckWithin : null;
+        _heldUntil = mayWait ? AckDueAt ?? now + _policy.AckWithinFor(position.Ack) : null;
         _receiver.OnFrame(position);
         if (Target.Exists)
             _targetMissingSince = null;
@@ -107,13 +111,14 @@ internal sealed class OrderedPeer : LinkPeer
             _receiver.DueBy(now);
     }
 
-    public override Acknowledgement CreateAck()
+    public override Acknowledgement CreateAck(TimeSpan now)
     {
         _heldUntil = null;
-        return _receiver.CreateAck() with { Mailbox = _monitor?.State ?? MailboxState.Normal };
+        return _receiver.CreateAck(now) with { Mailbox = _monitor?.State ?? MailboxState.Normal };
     }
 
-    public override Acknowledgement Claim(long number) => CreateAck() with { Streams = [new(MessageClass.Normal, number, number, Deferral.None, [])] };
+    public override Acknowledgement Claim(long number, TimeSpan now) =>
+        CreateAck(now) with { Streams = [new(MessageClass.Normal, number, number, Deferral.None, [])] };
 
     private void DeliverAll(LinkFrame<string> frame, StreamPosition position, TimeSpan now)
     {

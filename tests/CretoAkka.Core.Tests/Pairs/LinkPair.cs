@@ -25,6 +25,7 @@ internal sealed class LinkPair : OrderedLinkWorld
         : base(session.WindowMessages, session.WindowBytes, session, new(10_000, 1L << 30, TimeSpan.FromHours(1), maxRetries))
     {
         (_random, Model) = (random, new(hasFewRetries: maxRetries < int.MaxValue));
+        Peer.DelaysAcks = session.DelaysAcks;
         ApplySettings(Policy with { MaxTimeout = SessionPolicy.Default.MaxTimeout });
         Peer.Handled = Model.Handle;
     }
@@ -114,7 +115,7 @@ internal sealed class LinkPair : OrderedLinkWorld
             Peer.ReadMailbox(Now);
         if (!_hasSession || !(Peer.AckDueAt <= Now))
             return;
-        var acknowledgement = Peer.CreateAck();
+        var acknowledgement = Peer.CreateAck(Now);
         Carry(() => OnAck(acknowledgement));
     }
 

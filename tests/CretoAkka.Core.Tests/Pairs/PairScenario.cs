@@ -26,7 +26,8 @@ internal sealed class PairScenario(Hardships hardships, int seed)
     /// <summary>Runs the scenario. Then ends all faults, and runs on until the pair is at rest.</summary>
     public LinkPair Run()
     {
-        var pair = new LinkPair(Policies[seed % Policies.Length], Has(Hardships.GivingUp) && OneIn(2) ? 1 : int.MaxValue, _random)
+        var policy = Policies[seed % Policies.Length] with { DelaysAcks = seed % 4 != 0 }; // A quarter of the runs use wire version 4.
+        var pair = new LinkPair(policy, Has(Hardships.GivingUp) && OneIn(2) ? 1 : int.MaxValue, _random)
         {
             Latency = TimeSpan.FromMilliseconds(_random.Next(1, 80)),
             Loss = Has(Hardships.Loss) ? _random.NextDouble() * 0.3 : 0,

@@ -13,14 +13,14 @@ public sealed class StreamReceiverTests
 
     private readonly StreamReceiver _receiver = new(SessionPolicy.Default, nonce: 7, incarnation: 9);
 
-    private StreamReport Report => Assert.Single(_receiver.CreateAck().Streams);
+    private StreamReport Report => Assert.Single(_receiver.CreateAck(default).Streams);
 
     [Fact]
     public void An_acknowledgement_names_its_session_and_reports_only_the_streams_in_use()
     {
         _receiver[MessageClass.Bulk].Accept(2);
         _receiver[MessageClass.Critical].Accept(1);
-        var ack = _receiver.CreateAck();
+        var ack = _receiver.CreateAck(default);
 
         Assert.Equal((7UL, 9, 0), (ack.Nonce, ack.Incarnation, ack.Highest));
         Assert.Equal([(MessageClass.Critical, 1), (MessageClass.Bulk, 2L)], ack.Streams.Select(report => (report.Class, report.Through)));
@@ -31,7 +31,7 @@ public sealed class StreamReceiverTests
     {
         _receiver.OnFrame(new(MessageClass.Normal, 0, new(2, 3, 4)));
 
-        Assert.Equal([1, 2, 3], _receiver.CreateAck().Streams.Select(report => report.Received));
+        Assert.Equal([1, 2, 3], _receiver.CreateAck(default).Streams.Select(report => report.Received));
     }
 
     [Theory]
@@ -47,7 +47,7 @@ public sealed class StreamReceiverTests
             Assert.Equal(Soon, _receiver.AckDueAt);
             _receiver.Acknowledge(bytes, Now);
             Assert.Equal(Now, _receiver.AckDueAt);
-            _receiver.CreateAck();
+            _receiver.CreateAck(default);
         }
     }
 
@@ -61,7 +61,7 @@ public sealed class StreamReceiverTests
         _receiver.OnMarker(1, Now);
         Assert.Equal(Now, _receiver.AckDueAt);
 
-        var ack = _receiver.CreateAck();
+        var ack = _receiver.CreateAck(default);
         Assert.Equal((2, 3), (ack.Marker, ack.Arrived));
     }
 
@@ -73,7 +73,7 @@ public sealed class StreamReceiverTests
         Arrive(weight);
         _receiver.OnMarker(1, Now);
 
-        Assert.Equal(expected, _receiver.CreateAck().Arrived);
+        Assert.Equal(expected, _receiver.CreateAck(default).Arrived);
     }
 
     [Fact]
@@ -146,7 +146,7 @@ public sealed class StreamReceiverTests
             _receiver.OnMarker(i, Now);
         }
 
-        Assert.Equal([0, 100], new[] { _receiver.CreateAck().Marker, MarkerAfterConfirming(1) });
+        Assert.Equal([0, 100], new[] { _receiver.CreateAck(default).Marker, MarkerAfterConfirming(1) });
     }
 
     [Theory]
@@ -169,7 +169,7 @@ public sealed class StreamReceiverTests
         Deliver(3, MessageClass.Normal);
         _receiver.Confirm(2, Now);
 
-        Assert.Equal([(1, 0), (1L, 1)], _receiver.CreateAck().Streams.Select(report => (report.Through, report.Exceptions.Length)));
+        Assert.Equal([(1, 0), (1L, 1)], _receiver.CreateAck(default).Streams.Select(report => (report.Through, report.Exceptions.Length)));
     }
 
     private void Arrive(int weight) => _receiver.OnFrame(new(MessageClass.Normal, 0, new(1, 1, 1)) { Weight = weight });
@@ -183,6 +183,6 @@ public sealed class StreamReceiverTests
     private long MarkerAfterConfirming(long delivery)
     {
         _receiver.Confirm(delivery, Now);
-        return _receiver.CreateAck().Marker;
+        return _receiver.CreateAck(default).Marker;
     }
 }

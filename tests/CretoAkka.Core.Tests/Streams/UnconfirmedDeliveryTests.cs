@@ -31,10 +31,10 @@ public sealed class UnconfirmedDeliveryTests
         Deliver(1, at: 5);
         _receiver.OnMarker(2, TimeSpan.FromSeconds(6));
 
-        Assert.Equal((31, 0, 0), (NextExpiry, Expire(30.9), _receiver.CreateAck().Marker));
-        Assert.Equal((1, 35, 1), (Expire(31), NextExpiry, _receiver.CreateAck().Marker));
+        Assert.Equal((31, 0, 0), (NextExpiry, Expire(30.9), _receiver.CreateAck(default).Marker));
+        Assert.Equal((1, 35, 1), (Expire(31), NextExpiry, _receiver.CreateAck(default).Marker));
         Assert.Equal([1], Unconfirmed);
-        Assert.Equal((1, null, 2), (Expire(35), NextExpiry, _receiver.CreateAck().Marker));
+        Assert.Equal((1, null, 2), (Expire(35), NextExpiry, _receiver.CreateAck(default).Marker));
     }
 
     [Fact]

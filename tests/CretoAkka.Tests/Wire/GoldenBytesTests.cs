@@ -82,6 +82,15 @@ public class GoldenBytesTests
             "A",
             "0801" + "120162" + "190500000000000000" + "210300000000000000" + "2804"
             + "5210" + "0802" + "1009" + "1808" + "2002" + "2A06" + "0806" + "1007" + "1803" + "5814"),
+        ["frame with an acknowledgement"] = (
+            new Frame("a", 5, 3, 0, 4, "/user/r", [])
+            {
+                Position = new(MessageClass.Normal, 0, default) { Ack = AckRequest.Delayed },
+                Ack = new Acknowledged("a", new Acknowledgement(6, 3, 2, 0, [], []) { Delay = TimeSpan.FromMilliseconds(15) }),
+            },
+            "F",
+            "0801" + "120161" + "190500000000000000" + "2804" + "32072F757365722F72" + "820102" + "4801" + "410300000000000000"
+            + "8A011C" + "0801" + "120161" + "190600000000000000" + "210300000000000000" + "2802" + "689875"),
         ["stranger"] = (new UnknownSession("b", 5, 3), "S",
             "0801" + "120162" + "190500000000000000" + "210300000000000000"),
     };
@@ -169,12 +178,13 @@ public class GoldenBytesTests
 
     private static string Text(ISessionMessage message) => message switch
     {
+        Frame { Ack: { } ack } f => Text(f with { Ack = null }) + Text(ack),
         Frame f => f with { Payloads = [] } + string.Join(';', f.Payloads.Select(p =>
             $"{p.Number} {p.Serializer} {p.Manifest} {Convert.ToHexString(p.Data.Span)}")),
         Acknowledged { Acknowledgement: var ack } =>
             $"{message.From} {ack.Nonce} {ack.Incarnation} {ack.Marker} {ack.Highest} "
             + string.Join(';', ack.Missing) + string.Join(';', ack.Undeliverable)
-            + string.Join(';', ack.Unreadable) + ack.Arrived
+            + string.Join(';', ack.Unreadable) + ack.Arrived + ack.Delay
             + string.Concat(ack.Streams.Select(s => s with { Exceptions = [] } + string.Join(';', s.Exceptions))),
         _ => message.ToString()!,
     };

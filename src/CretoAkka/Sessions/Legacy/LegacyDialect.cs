@@ -9,14 +9,14 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Sessions.Legacy;
 
 /// <summary>Sending to a peer of wire version 1 to 3, which has no streams, chunks or reply routes.</summary>
-internal sealed class LegacyDialect(int version, PeerId peer, NodeContext node) : Dialect
+internal sealed class LegacyDialect(int version, PeerId peer, NodeContext node) : Dialect(version)
 {
     // The window holds a fixed number of messages, so a larger byte limit gains nothing.
     private const int DefaultMaxWindow = 768 * 1024;
 
     public override bool AllowsCredit => false;
 
-    public override bool JoinsParts => version >= 2;
+    public override bool JoinsParts => Version >= 2;
 
     public override SessionPolicy Agree(SessionPolicy own, int largest)
     {
@@ -37,7 +37,7 @@ internal sealed class LegacyDialect(int version, PeerId peer, NodeContext node) 
 
     public override void Tell(Frame frame, IPeerTransport transport, IActorRef sender)
     {
-        if (version == 3 && transport.PrefersFragments && Fragments.AreNeededFor(frame))
+        if (Version == 3 && transport.PrefersFragments && Fragments.AreNeededFor(frame))
         {
             foreach (var fragment in Fragments.Split(frame))
                 transport.Tell(fragment, sender);
@@ -52,7 +52,7 @@ internal sealed class LegacyDialect(int version, PeerId peer, NodeContext node) 
         if (message.Data.Length + message.Manifest.Length > maxBytes)
             return $"{peer} runs an older version of CretoAkka, which takes messages of at most"
                 + Invariant($" {maxBytes} bytes. Upgrade it, or send smaller messages.");
-        return version == 1 && message.Serializer == PayloadCodec.JsonMessage
+        return Version == 1 && message.Serializer == PayloadCodec.JsonMessage
             ? $"{peer} runs an older version of CretoAkka, which needs a serializer for each message. Upgrade"
                 + " it, or name a serializer in akka.actor.serialization-bindings on both nodes."
             : null;
@@ -60,7 +60,7 @@ internal sealed class LegacyDialect(int version, PeerId peer, NodeContext node) 
 
     // Version 1 does not tell a missing target from an unreadable message.
     public override string? WhyUndelivered(Outgoing message, DeliveryStatus status, string target) => WhyTooNew(message)
-        ?? (version == 1 && status == DeliveryStatus.NoTarget
+        ?? (Version == 1 && status == DeliveryStatus.NoTarget
             ? $"{peer} has no actor at {target}, or cannot read it."
             : null);
 }

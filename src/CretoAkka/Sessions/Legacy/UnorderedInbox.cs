@@ -37,7 +37,7 @@ internal sealed class UnorderedInbox : Inbox
         _receiver.Mark(_unprocessed.RemoveAnswerableMarker(), now);
     }
 
-    protected override Acknowledgement OnAckDue() => _receiver.TakeAck();
+    protected override Acknowledgement OnAckDue(TimeSpan now) => _receiver.TakeAck();
 
     protected override bool OnFrame(Frame frame, TargetDispatcher dispatcher, TimeSpan timeout, TimeSpan now)
     {

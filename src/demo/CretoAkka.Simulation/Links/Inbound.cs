@@ -40,7 +40,7 @@ internal sealed class Inbound(ILinkHost host, int peer, SessionPolicy policy)
     public void Advance(TimeSpan now)
     {
         if (_active?.AckDueAt <= now)
-            host.Transmit(peer, new LinkMessage.Acknowledged(_active.CreateAck()));
+            host.Transmit(peer, new LinkMessage.Acknowledged(_active.CreateAck(now)));
     }
 
     private bool IsActive(ulong nonce) => nonce == _active?.Nonce;

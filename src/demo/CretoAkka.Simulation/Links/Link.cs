@@ -177,7 +177,7 @@ internal sealed class Link : IPeerWay<Parcel>
     void IPeerWay<Parcel>.Tell(LinkFrame<Parcel> frame)
     {
         if (frame.Marker != 0)
-            Gate.Permits.OnMarkerSent();
+            Gate.Permits.OnMarkerSent(mayBeDelayed: frame.Position!.Ack == AckRequest.Delayed);
         _host.Transmit(_peer, new LinkMessage.Frame(frame));
     }
 

@@ -34,10 +34,11 @@ internal sealed record LinkSettings
         AckDelay = TimeSpan.FromMilliseconds(100),
     };
 
-    /// <summary>The settings of a session once two nodes have agreed on wire version 4 over Akka.Remote.</summary>
+    /// <summary>The settings of a session once two nodes have agreed on wire version 5 over Akka.Remote.</summary>
     public SessionPolicy Agreed => Session with
     {
         IsOrdered = true,
+        DelaysAcks = true,
         FrameMaxBytes = MaxFrameBytes,
         ChunkMaxBytes = MaxFrameBytes,
         MaxWaitBehindData = Timeout.BaseTimeout,

@@ -37,7 +37,13 @@ internal sealed class PermitBooks(CircuitGate gate, ICircuitDoor<Admission> prob
     }
 
     /// <summary>Records that the link has used its latest permit for a marker, and not for a ping.</summary>
-    public void OnMarkerSent() => _latest!.IsMarker = true;
+    /// <param name="mayBeDelayed">Whether the peer may delay its answer, which then has 25 ms more (D18).</param>
+    public void OnMarkerSent(bool mayBeDelayed)
+    {
+        _latest!.IsMarker = true;
+        if (mayBeDelayed)
+            _latest.Deadline += TimeSpan.FromMilliseconds(25);
+    }
 
     /// <summary>
     /// The peer has made progress, so the markers now in flight may wait longer (D18). Pings, calls and later markers

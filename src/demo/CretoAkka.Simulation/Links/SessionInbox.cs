@@ -37,7 +37,7 @@ internal sealed class SessionInbox(ILinkHost host, int peer, SessionPolicy polic
             frame.Messages.Length <= (position.Chunk is null ? policy.FrameMessages : 1), "D18",
             $"a frame has {frame.Messages.Length} messages, more than a receiver accepts");
         var mayWait = frame is { IsFollowed: true, Marker: 0, IsBulk: false };
-        _heldUntil = mayWait ? AckDueAt ?? now + policy.AckWithin : null;
+        _heldUntil = mayWait ? AckDueAt ?? now + policy.AckWithinFor(position.Ack) : null;
         _receiver.OnFrame(position);
         var stream = _receiver[position.Class];
         var before = stream.Received;
@@ -50,10 +50,10 @@ internal sealed class SessionInbox(ILinkHost host, int peer, SessionPolicy polic
     }
 
     /// <summary>Creates an acknowledgement of everything that has arrived, and clears <see cref="AckDueAt"/>.</summary>
-    public Acknowledgement CreateAck()
+    public Acknowledgement CreateAck(TimeSpan now)
     {
         _heldUntil = null;
-        return _receiver.CreateAck();
+        return _receiver.CreateAck(now);
     }
 
     private void DeliverAll(LinkFrame<Parcel> frame, StreamPosition position, TimeSpan now)

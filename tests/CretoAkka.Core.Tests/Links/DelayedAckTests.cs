@@ -1,0 +1,218 @@
+using CretoAkka.Core.Circuits;
+using CretoAkka.Core.Queues;
+using CretoAkka.Core.Sessions;
+using static CretoAkka.Core.Sessions.AckRequest;
+
+namespace CretoAkka.Core.Tests.Links;
+
+/// <summary>The rules of wire version 5. The timeout is one second, so a marker is due every 160 ms.</summary>
+[Trait("Decision", "D18")]
+public sealed class DelayedAckTests : OrderedLinkWorld
+{
+    public DelayedAckTests() => Open();
+
+    private AckRequest LastRequest => Frames[^1].Position!.Ack;
+
+    private TimeSpan? AckDueIn => Peer.AckDueAt - Now;
+
+    [Fact]
+    public void The_answer_to_a_marker_on_a_message_waits_15_ms_which_leaves_10_for_a_late_timer()
+    {
+        SendMarked();
+        Arrive();
+
+        Assert.Equal((Delayed, Ms(15)), (LastRequest, AckDueIn));
+    }
+
+    [Fact]
+    public void A_marker_that_travels_alone_is_answered_at_once()
+    {
+        Pass(T);
+        Arrive();
+
+        Assert.Equal((Immediate, TimeSpan.Zero), (LastRequest, AckDueIn));
+    }
+
+    [Fact]
+    public void A_marker_that_finds_a_gap_is_answered_at_once()
+    {
+        Send("lost");
+        Lose();
+        SendMarked();
+        Arrive();
+
+        Assert.Equal((Delayed, TimeSpan.Zero), (LastRequest, AckDueIn));
+    }
+
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, 15)]
+    public void A_marker_that_waits_for_a_confirmation_keeps_its_urgency(bool isAlone, int wait)
+    {
+        Peer.NeedsConfirmation = Peer.Target.IsPaused = true;
+        Send("first");
+        StandStill(Ms(160));
+        Send(isAlone ? [] : ["second"]);
+        Acknowledge();
+        StandStill(Ms(100));
+        Peer.Process(1, Now);
+
+        Assert.Equal(Ms(wait), AckDueIn);
+        Assert.Equal((2, Ms(wait)), Peer.CreateAck(Now + Ms(wait)) is var ack ? (ack.Marker, ack.Delay) : default);
+    }
+
+    [Fact]
+    public void A_frame_of_a_circuit_that_is_not_closed_asks_for_an_immediate_answer()
+    {
+        Command(CircuitInput.ForceOpen());
+        Send("vote");
+
+        Assert.Equal((1, Immediate), (Frames[^1].Messages.Length, LastRequest));
+    }
+
+    [Fact]
+    public void A_frame_of_a_node_that_stops_is_acknowledged_at_once()
+    {
+        Link.BeginShutdown();
+        Send("last words");
+        Arrive();
+
+        Assert.Equal((0, Immediate, TimeSpan.Zero), (Frames[^1].Marker, LastRequest, AckDueIn));
+    }
+
+    [Theory]
+    [InlineData(96, Kilobyte, false)]
+    [InlineData(97, Kilobyte, true)]
+    [InlineData(1536, 1, false)]
+    [InlineData(1537, 1, true)]
+    public void A_frame_that_leaves_less_than_a_quarter_of_the_window_asks_for_an_immediate_answer(int messages, int bytes, bool isUrgent)
+    {
+        foreach (var some in Many(messages).Chunk(500))
+            Send(some, bytes);
+
+        Assert.Equal(isUrgent ? Immediate : Delayed, LastRequest);
+        Assert.All(Frames[..^1], frame => Assert.Equal(Delayed, frame.Position!.Ack));
+    }
+
+    [Fact]
+    public void A_marker_that_measures_the_round_trip_under_load_is_answered_at_once_although_it_rides_on_a_message()
+    {
+        ApplySettings(Policy with { WindowMaxBytes = 256 * Kilobyte });
+        Exchange(T / 2);
+        StandStill(T);
+        Send(Many(1000), Kilobyte);
+        Enqueue("urgent", 10, new() { Class = MessageClass.Critical });
+        Acknowledge();
+
+        Assert.Equal(Immediate, Frames.Single(frame => frame is { Marker: > 0, Messages: [{ Item: "urgent" }] }).Position!.Ack);
+    }
+
+    [Theory]
+    [InlineData(0, "0.04")]
+    [InlineData(10, "0.03")]
+    [InlineData(25, "0.015")]
+    [InlineData(5000, "0.015")]
+    public void The_reported_delay_is_subtracted_from_the_latency_up_to_25_ms(int delay, string latency)
+    {
+        SendMarked();
+        StandStill(Ms(40));
+        Take(PeersAck() with { Delay = Ms(delay) });
+
+        Assert.EndsWith($"success after {latency} s", Trace(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_delay_above_the_latency_leaves_a_latency_of_zero()
+    {
+        SendMarked();
+        StandStill(Ms(5));
+        Take(PeersAck() with { Delay = Ms(20) });
+
+        Assert.EndsWith("success after 0 s", Trace(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_marker_whose_answer_may_wait_has_25_ms_more()
+    {
+        SendMarked();
+        Pass(T + Ms(24));
+        Assert.Equal(0, Circuit.FailureRuns.Session);
+
+        Pass(Ms(1));
+        Assert.Equal(1, Circuit.FailureRuns.Session);
+    }
+
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, 1)]
+    public void Only_the_marker_that_would_follow_acknowledged_messages_is_dropped(bool isAcknowledged, int markers)
+    {
+        Send("vote");
+        if (isAcknowledged)
+            Acknowledge();
+        Pass(Ms(200));
+
+        Assert.Equal(markers, Frames.Count(frame => frame.Marker > 0));
+    }
+
+    [Theory]
+    [InlineData(134, false)]
+    [InlineData(135, true)]
+    public void A_marker_leaves_up_to_25_ms_early_on_a_message(int at, bool isMarked)
+    {
+        Pass(Ms(at));
+        Send("vote");
+
+        Assert.Equal(isMarked, Assert.Single(Frames).Marker > 0);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(7)]
+    [InlineData(24)]
+    public void Frequent_messages_carry_all_markers_and_one_in_each_interval(int gap)
+    {
+        while (Now < 10 * Ms(160))
+        {
+            Acknowledge();
+            Send($"{Now}");
+            Pass(Ms(gap));
+        }
+
+        Assert.Equal(10, Frames.Count(frame => frame.Marker > 0));
+        Assert.DoesNotContain(Frames, frame => frame.Messages.IsEmpty);
+    }
+
+    [Fact]
+    public void A_marker_that_leaves_late_is_not_followed_by_another_in_the_same_interval()
+    {
+        Pass(Ms(300));
+        SendEach(["with a marker", "without"]);
+
+        Assert.Equal([2, 0], Frames.Select(frame => frame.Marker));
+    }
+
+    [Fact]
+    public void A_peer_of_version_4_gets_a_marker_after_acknowledged_messages_and_no_delay_is_believed()
+    {
+        Peer.DelaysAcks = false;
+        ApplySettings(Policy);
+        Send("vote");
+        Arrive();
+        Assert.Equal((Unstated, Ms(50)), (LastRequest, AckDueIn));
+
+        Acknowledge();
+        Pass(Ms(200));
+        Take(PeersAck() with { Delay = Ms(20) });
+        Assert.EndsWith("0.16 frame [] from 2 with marker 2\n0.2 success after 0.04 s", Trace(), StringComparison.Ordinal);
+    }
+
+    private static TimeSpan Ms(int milliseconds) => TimeSpan.FromMilliseconds(milliseconds);
+
+    private void SendMarked()
+    {
+        StandStill(Ms(160));
+        Send("marked");
+        Assert.NotEqual(0, Frames[^1].Marker);
+    }
+}
