@@ -221,6 +221,8 @@ public sealed class OutboundLink<TItem, TPermit>
         var (verdict, markers, hasDelivered) = _session!.OnAck(acknowledgement, now);
         if (wasStuck && !IsTargetStuck)
             _pings.PingAt(now);
+        else if (!wasStuck && IsTargetStuck && markers.Count == 0)
+            _markers.Reset(isUrgent: true); // Only the answer to a marker opens the circuit.
         switch (verdict)
         {
             case AckVerdict.Accepted:

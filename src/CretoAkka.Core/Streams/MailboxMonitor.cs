@@ -50,6 +50,8 @@ internal sealed class MailboxMonitor(SessionPolicy policy, TimeSpan stuckTimeout
     {
         MailboxState.Full => _readAt + FullInterval,
         MailboxState.Stuck => _readAt + StuckInterval,
+        _ when _withoutProgress > TimeSpan.Zero =>
+            _readAt + Times.Min(stuckTimeout - _withoutProgress, stuckTimeout / MinReadings),
         _ => null,
     };
 

@@ -460,20 +460,20 @@ public sealed class OrderedTraceTests : OrderedLinkWorld
         Answer();
         AssertTrace(
             """
-            11 critical frame [urgent] from 1 with marker 14
-            12 ping 2 of session 101
-            12 frame [] from 2 with marker 15
-            12 late after 0 s
-            12.1 urgent ended: Delivered
-            12.1 late
-            12.1 late after 0.1 s
-            12.1 ping 3 of session 101
-            12.1 frame [waits] from 2 with marker 16
-            12.1 late after 0 s
-            12.1 answer in generation 1
-            12.1 the circuit is HalfOpen
-            12.1 ping 4 of session 101, resolved
-            12.1 frame [] from 2 with marker 17
+            10.2 critical frame [urgent] from 1 with marker 14
+            11.2 ping 2 of session 101
+            11.2 frame [] from 2 with marker 15
+            11.2 late after 0 s
+            11.3 urgent ended: Delivered
+            11.3 late
+            11.3 late after 0.1 s
+            11.3 ping 3 of session 101
+            11.3 frame [waits] from 2 with marker 16
+            11.3 late after 0 s
+            11.3 answer in generation 1
+            11.3 the circuit is HalfOpen
+            11.3 ping 4 of session 101, resolved
+            11.3 frame [] from 2 with marker 17
             """);
     }
 }

@@ -145,6 +145,19 @@ public sealed class MailboxMonitorTests
         Assert.Equal(TimeSpan.FromMilliseconds(8250), _monitor.NextReading);
     }
 
+    [Fact]
+    public void A_mailbox_without_progress_is_read_again_when_its_target_would_be_stuck()
+    {
+        Add(1, 10, at: 0);
+        Read(at: 900);
+        Assert.Equal(TimeSpan.FromMilliseconds(2900), _monitor.NextReading);
+        foreach (var at in new[] { 2900, 4900, 6900 })
+            Read(at);
+
+        Assert.Equal(TimeSpan.FromMilliseconds(8000), _monitor.NextReading);
+        Assert.Equal(Stuck, Read(at: 8000));
+    }
+
     private MailboxState Add(int messages, int bytes, int at)
     {
         _monitor.Update(new(_taken, _waiting += messages), (messages, bytes), TimeSpan.FromMilliseconds(at));
