@@ -94,6 +94,30 @@ public sealed class SlowConfirmationTests : TwoNodes
         Assert.InRange(Stats.Ledger.Delivered, 4000, 30_000);
     }
 
+    [Theory]
+    [InlineData(2, 10_000, 20)]
+    [InlineData(5, 4000, 100)]
+    [InlineData(2, 10_000, 2000)]
+    public void Failed_jobs_do_not_slow_a_pool_that_confirms_the_others_out_of_order(int perStep, int bytes, int maxMilliseconds)
+    {
+        var (random, running, got) = (new Random(1), new PriorityQueue<(long Number, IActorRef Circuit), TimeSpan>(), 0);
+
+        Pass(20, () =>
+        {
+            while (running.TryPeek(out var done, out var at) && at <= Network.Now)
+                running.Dequeue().Circuit.Tell(new Processed("a", done.Number));
+            for (; _got.TryDequeue(out var next); got++)
+            {
+                if (random.Next(10) > 0)
+                    running.Enqueue(next, Network.Now + TimeSpan.FromMilliseconds(random.Next(4) == 0 ? random.Next(maxMilliseconds) : 0));
+            }
+            for (var i = 0; i < perStep; i++)
+                A.Circuits.Send("b", new byte[bytes]);
+        });
+
+        Assert.InRange(got, perStep * 1980, perStep * 2000);
+    }
+
     private IActorRef CreateWorker() => B.System.ActorOf(Props.Create(() => new Worker(_got)), "replica-worker");
 
     private int Confirm(int max, Func<long, bool> confirms)

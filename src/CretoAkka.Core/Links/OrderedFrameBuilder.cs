@@ -371,7 +371,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     {
         var stream = _streams[report.Class.Index];
         var (deferral, delivered) = (stream.Deferral, _delivered);
-        var (segments, bytes) = stream.OnReport(report, _settle);
+        var (segments, bytes) = stream.OnReport(report, _settle, Policy, now);
         stream.Window.OnAck(segments, bytes, Policy, _roundTrip.Value, now);
         AcknowledgedBytes += bytes;
         if (stream.Class == MessageClass.Bulk && _delivered > delivered)

@@ -26,7 +26,7 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     private long _bytesAdded;
 
     // Segments below _first that the target has not confirmed yet, in order.
-    private List<(long Number, Segment<TItem> Segment)>? _open;
+    private List<Overtaken<TItem>>? _open;
     private OvertakenRoom _openRoom;
 
     // For each class, the latest sequence number of a reply to an actor. The stream may carry those of other classes.
@@ -209,8 +209,11 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     /// <param name="settle">
     /// Called in order with each removed segment and its final status, unless the segment's message has already ended.
     /// </param>
+    /// <param name="policy">The settings of the session.</param>
+    /// <param name="now">The current monotonic time.</param>
     /// <returns>The number and size of the segments that have ended.</returns>
-    public (int Segments, long Bytes) OnReport(in StreamReport report, Action<Segment<TItem>, DeliveryStatus> settle)
+    public (int Segments, long Bytes) OnReport(
+        in StreamReport report, Action<Segment<TItem>, DeliveryStatus> settle, SessionPolicy policy, TimeSpan now)
     {
         if (report.Received >= _received)
         {
@@ -219,18 +222,18 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
             (_next, After) = (Math.Max(_next, _received + 1), Math.Max(After, _received));
         }
         var exceptions = new StatusCursor(report);
-        var ended = SettleOpen(ref exceptions, report.Through, settle);
+        var ended = SettleOpen(ref exceptions, report.Through, settle, now);
         for (; _first <= report.Through; _first++)
         {
             var segment = this[_first];
             this[_first] = default;
             if (!TrySettle(segment, exceptions.StatusOf(_first), settle))
-                (_open ??= []).Add((_first, segment));
+                (_open ??= []).Add(new(_first, segment, now));
             else
                 ended = (ended.Segments + 1, ended.Bytes + segment.Bytes);
         }
         if (_open is not null)
-            _openRoom.Update(_open, _first);
+            _openRoom.Update(_open, policy, now);
         return ended;
     }
 
@@ -259,7 +262,7 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     /// </summary>
     public IEnumerable<Pending<TItem>> Messages()
     {
-        foreach (var (_, segment) in _open ?? [])
+        foreach (var (_, segment, _) in _open ?? [])
             yield return segment.Message;
         for (var number = _first; number <= Last; number++)
             yield return this[number].Message;
@@ -285,17 +288,17 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     }
 
     private (int Segments, long Bytes) SettleOpen(
-        ref StatusCursor exceptions, long through, Action<Segment<TItem>, DeliveryStatus> settle)
+        ref StatusCursor exceptions, long through, Action<Segment<TItem>, DeliveryStatus> settle, TimeSpan now)
     {
         if (_open is not { Count: > 0 } open)
             return default;
         var (kept, bytes) = (0, 0L);
         for (var i = 0; i < open.Count; i++)
         {
-            var (number, segment) = open[i];
+            var (number, segment, since) = open[i];
             var status = number <= through ? exceptions.StatusOf(number) : DeliveryStatus.Open;
             if (status == DeliveryStatus.Delivered)
-                _openRoom.OnConfirmed(number, _first);
+                _openRoom.OnConfirmed(since, now);
             if (TrySettle(segment, status, settle))
                 bytes += segment.Bytes;
             else

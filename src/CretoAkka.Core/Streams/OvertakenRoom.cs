@@ -1,3 +1,5 @@
+using CretoAkka.Core.Sessions;
+
 namespace CretoAkka.Core.Streams;
 
 /// <summary>
@@ -7,7 +9,9 @@ namespace CretoAkka.Core.Streams;
 /// <remarks>
 /// A target that has failed on a delivery never confirms it, and it should not slow the rest. But a pool confirms out
 /// of order, and its slower workers must still slow the sender. The two differ in whether late confirmations come. So
-/// overtaken deliveries take room up to twice as far back as the target has recently confirmed one.
+/// an overtaken delivery takes room for twice as long as the target has recently needed to confirm one. It is no longer
+/// in the link, so its bytes count against the largest size of the window, and not against the size that suits the
+/// link.
 /// </remarks>
 internal struct OvertakenRoom
 {
@@ -16,35 +20,39 @@ internal struct OvertakenRoom
     private const int MaxFree = 12_288;
     private const int MaxFreeBytes = 16 * 1024 * 1024;
 
-    // How many sequence numbers behind the window a late confirmation came, and where the window began then.
-    private (long Distance, long First) _lateness;
+    // How long after it was overtaken a delivery was confirmed, and when.
+    private (TimeSpan Delay, TimeSpan At) _lateness;
 
     public int Segments { readonly get; private set; }
 
     public long Bytes { readonly get; private set; }
 
-    /// <summary>Records a late confirmation, while the window begins at <paramref name="first"/>.</summary>
-    public void OnConfirmed(long number, long first)
+    /// <summary>Records the late confirmation of a delivery that was overtaken at <paramref name="since"/>.</summary>
+    public void OnConfirmed(TimeSpan since, TimeSpan now)
     {
-        if (2 * (first - number) >= Reach(first))
-            _lateness = (first - number, first);
+        if (2 * (now - since) >= Reach(now))
+            _lateness = (now - since, now);
     }
 
     /// <summary>Computes <see cref="Segments"/> and <see cref="Bytes"/> for the present overtaken deliveries.</summary>
-    public void Update<TItem>(List<(long Number, Segment<TItem> Segment)> open, long first)
+    public void Update<TItem>(List<Overtaken<TItem>> open, SessionPolicy policy, TimeSpan now)
     {
-        var (from, allBytes) = (first - Reach(first), 0L);
-        (Segments, Bytes) = (0, 0);
-        foreach (var (number, segment) in open)
+        var (from, allBytes) = (now - Reach(now), 0L);
+        var (segments, bytes) = (0, Math.Min(0L, policy.WindowBytes - policy.WindowMaxBytes));
+        foreach (var (_, segment, since) in open)
         {
             allBytes += segment.Message.Bytes;
-            if (number >= from)
-                (Segments, Bytes) = (Segments + 1, Bytes + segment.Bytes);
+            if (since > from)
+                (segments, bytes) = (segments + 1, bytes + segment.Bytes);
         }
-        (Segments, Bytes) = (Math.Max(Segments, open.Count - MaxFree), Math.Max(Bytes, allBytes - MaxFreeBytes));
+        Segments = Math.Max(segments, open.Count - MaxFree);
+        Bytes = Math.Max(0, Math.Max(bytes, allBytes - MaxFreeBytes));
     }
 
-    // A late confirmation is forgotten when the window has moved on by its reach.
-    private readonly long Reach(long first) =>
-        first - _lateness.First <= 2 * _lateness.Distance ? 2 * _lateness.Distance : 0;
+    // A late confirmation is forgotten after as long as it reaches.
+    private readonly TimeSpan Reach(TimeSpan now) =>
+        now - _lateness.At <= 2 * _lateness.Delay ? 2 * _lateness.Delay : TimeSpan.Zero;
 }
+
+/// <summary>A segment that the target has not confirmed, and when the sender learned that it was overtaken.</summary>
+internal readonly record struct Overtaken<TItem>(long Number, Segment<TItem> Segment, TimeSpan Since);

@@ -12,6 +12,8 @@ public sealed class OutboundStreamTests
 
     private readonly OutboundStream<int> _stream = new(MessageClass.Normal);
     private readonly List<(int Message, DeliveryStatus Status)> _settled = [];
+    private SessionPolicy _policy = Policy;
+    private TimeSpan _now;
     private int _messages;
 
     [Theory]
@@ -287,6 +289,7 @@ public sealed class OutboundStreamTests
         Assert.Equal((0, 0), Report(count, exceptions: [new(1, count, DeliveryStatus.Open)]));
         Assert.Equal((segments, bytesInFlight), (_stream.SegmentsInFlight, _stream.BytesInFlight));
 
+        _now = TimeSpan.FromSeconds(1);
         Assert.Equal((1, bytes), Report(count, exceptions: [new(2, count, DeliveryStatus.Open)]));
         Assert.Equal((count - 1L) * bytes, _stream.BytesInFlight);
     }
@@ -314,31 +317,34 @@ public sealed class OutboundStreamTests
     }
 
     [Theory]
-    [InlineData(9, 2, 20)]
-    [InlineData(7, 6, 60)]
-    [InlineData(1, 8, 80)]
-    public void Overtaken_messages_take_room_up_to_twice_as_far_back_as_a_late_confirmation(int late, int segments, int bytes)
+    [InlineData(1999, 3)]
+    [InlineData(2000, 2)]
+    [InlineData(2999, 2)]
+    [InlineData(3001, 0)]
+    public void Overtaken_messages_take_room_for_twice_as_long_as_a_recent_late_confirmation_took(int at, int segments)
     {
-        Send(10);
-        Report(10, exceptions: [new(1, 9, DeliveryStatus.Open)]);
-        StatusRange[] rest = [new(1, late - 1, DeliveryStatus.Open), new(late + 1, 9, DeliveryStatus.Open)];
+        Send(2);
+        Report(2, exceptions: [new(1, 2, DeliveryStatus.Open)]);
+        Send(2);
+        _now = TimeSpan.FromSeconds(1);
+        Assert.Equal((1, 10), Report(4, exceptions: [new(2, 4, DeliveryStatus.Open)]));
 
-        Assert.Equal((1, 10), Report(10, exceptions: [.. rest.Where(range => range.First <= range.Last)]));
+        _now = TimeSpan.FromMilliseconds(at);
+        Report(4, exceptions: [new(2, 4, DeliveryStatus.Open)]);
 
-        Assert.Equal((segments, bytes), (_stream.SegmentsInFlight, _stream.BytesInFlight));
+        Assert.Equal((segments, segments * 10), (_stream.SegmentsInFlight, _stream.BytesInFlight));
     }
 
     [Theory]
-    [InlineData(4, 1)]
-    [InlineData(5, 0)]
-    public void A_late_confirmation_is_forgotten_when_the_window_has_moved_on_by_twice_its_distance(int more, int segments)
+    [InlineData(3000, 1)]
+    [InlineData(3001, 0)]
+    public void A_late_confirmation_is_forgotten_after_twice_its_delay(int at, int segments)
     {
-        Send(2);
-        Report(2, exceptions: [new(1, 1, DeliveryStatus.Open)]);
-        Report(2);
-        Send(more);
+        ConfirmLate(count: 1);
+        Send(1);
+        _now = TimeSpan.FromMilliseconds(at);
 
-        Report(2 + more, exceptions: [new(1 + more, 1 + more, DeliveryStatus.Open)]);
+        Report(2, exceptions: [new(2, 2, DeliveryStatus.Open)]);
 
         Assert.Equal(segments, _stream.SegmentsInFlight);
     }
@@ -346,12 +352,36 @@ public sealed class OutboundStreamTests
     [Fact]
     public void A_confirmation_that_is_less_late_does_not_shorten_the_reach_of_an_earlier_one()
     {
-        Send(10);
-        Report(10, exceptions: [new(1, 9, DeliveryStatus.Open)]);
+        ConfirmLate(count: 2);
+        Send(1);
+        Report(3, exceptions: [new(2, 3, DeliveryStatus.Open)]);
+        _now += TimeSpan.FromMilliseconds(1);
 
-        Report(10, exceptions: [new(2, 8, DeliveryStatus.Open)]);
+        Report(3, exceptions: [new(2, 2, DeliveryStatus.Open)]);
 
-        Assert.Equal(7, _stream.SegmentsInFlight);
+        Assert.Equal(1, _stream.SegmentsInFlight);
+    }
+
+    [Theory]
+    [InlineData(0, 30)]
+    [InlineData(120, 10)]
+    [InlineData(1000, 0)]
+    public void The_bytes_of_overtaken_messages_first_take_the_room_by_which_the_window_may_grow(int maxBytes, int bytes)
+    {
+        _policy = Policy with { WindowMaxBytes = maxBytes };
+
+        ConfirmLate(count: 4);
+
+        Assert.Equal((3, bytes), (_stream.SegmentsInFlight, _stream.BytesInFlight));
+    }
+
+    // Messages are overtaken, and the first is confirmed a second later.
+    private void ConfirmLate(int count)
+    {
+        Send(count);
+        Report(count, exceptions: [new(1, count, DeliveryStatus.Open)]);
+        _now = TimeSpan.FromSeconds(1);
+        Report(count, exceptions: count > 1 ? [new(2, count, DeliveryStatus.Open)] : []);
     }
 
     private Pending<int> Message(int bytes, MessageLabel label = default) =>
@@ -372,5 +402,7 @@ public sealed class OutboundStreamTests
     private (int Segments, long Bytes) Report(long received, long? through = null, Deferral deferral = Deferral.None, StatusRange[]? exceptions = null) =>
         _stream.OnReport(
             new(MessageClass.Normal, received, through ?? received, deferral, [.. exceptions ?? []]),
-            (segment, status) => _settled.Add((segment.Message.Item, status)));
+            (segment, status) => _settled.Add((segment.Message.Item, status)),
+            _policy,
+            _now);
 }
