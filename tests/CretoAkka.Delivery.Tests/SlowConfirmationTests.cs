@@ -118,6 +118,17 @@ public sealed class SlowConfirmationTests : TwoNodes
         Assert.InRange(got, perStep * 1980, perStep * 2000);
     }
 
+    [Fact]
+    public void A_large_message_arrives_at_once_behind_an_unconfirmed_delivery()
+    {
+        A.Circuits.Send("b", "fails");
+        A.Circuits.Send("b", Block(400_000));
+
+        Pass(0.2);
+
+        Assert.Equal(2, _got.Count);
+    }
+
     private IActorRef CreateWorker() => B.System.ActorOf(Props.Create(() => new Worker(_got)), "replica-worker");
 
     private int Confirm(int max, Func<long, bool> confirms)

@@ -112,10 +112,19 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     /// Returns whether the window has room for a segment. A segment that is larger than the window may be sent when
     /// nothing else is in flight.
     /// </summary>
-    public bool HasRoom(int bytes, SessionPolicy policy) => !IsPaused
-        && !_isRetryInFlight
-        && (SegmentsInFlight == 0
-            || (BytesInFlight + bytes <= Window.Bytes(policy) && SegmentsInFlight < Window.Messages(policy)));
+    /// <remarks>
+    /// A large message that has begun never waits for confirmations. The target may have failed on an earlier message,
+    /// and only the confirmation of a later one shows that.
+    /// </remarks>
+    public bool HasRoom(int bytes, SessionPolicy policy)
+    {
+        var (segments, inFlight) = Partial is null
+            ? (SegmentsInFlight, BytesInFlight)
+            : (_next - 1 - _received, PositionOf(_next) - PositionOf(_received + 1));
+        return !IsPaused
+            && !_isRetryInFlight
+            && (segments == 0 || (inFlight + bytes <= Window.Bytes(policy) && segments < Window.Messages(policy)));
+    }
 
     /// <summary>Returns whether less than a quarter of the window is free.</summary>
     public bool IsNearlyFull(SessionPolicy policy) =>

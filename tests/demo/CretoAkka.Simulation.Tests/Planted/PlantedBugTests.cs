@@ -26,7 +26,7 @@ public sealed class PlantedBugTests(ITestOutputHelper output)
         new("the first chunk ends a message", "CretoAkka.Core/Streams/OutboundStream.cs",
             "IsLast => Offset + Bytes == Message.Bytes", "IsLast => Offset + Bytes <= Message.Bytes"),
         new("a window holds one message too many", "CretoAkka.Core/Streams/OutboundStream.cs",
-            "SegmentsInFlight < Window.Messages(policy)", "SegmentsInFlight <= Window.Messages(policy)"),
+            "segments < Window.Messages(policy)", "segments <= Window.Messages(policy)"),
         new("an acknowledgement without news postpones markers", "CretoAkka.Core/Links/OrderedFrameBuilder.cs",
             "return segments > 0;", "return segments >= 0;", FirstRun: 12),
         new("data of the peer postpones markers too long", "CretoAkka.Core/Links/OrderedFrameBuilder.cs",
