@@ -129,6 +129,35 @@ public sealed class SlowConfirmationTests : TwoNodes
         Assert.Equal(2, _got.Count);
     }
 
+    [Theory]
+    [InlineData(0.1, 0.5)]
+    [InlineData(1, 1.5)]
+    [InlineData(10, 11)]
+    public void Messages_flow_again_soon_after_a_target_has_lost_a_whole_window_without_stopping(double outage, double within)
+    {
+        Send(0, 3000);
+        Pass(outage); // As behind a supervisor whose child has stopped.
+        var lost = Confirm(int.MaxValue, static _ => false);
+
+        Network.PassUntil(() => Stats.Ledger.Delivered == 3000 - lost, Seconds(within), () => Confirm(int.MaxValue, static _ => true));
+
+        Assert.InRange(lost, 1536, 2048 + 6); // The last quarter of a window may stay free.
+    }
+
+    [Fact]
+    public void Probes_do_not_make_the_backlog_of_a_slow_target_grow()
+    {
+        Send(0, 3000);
+
+        for (var job = 0; job < 40; job++)
+        {
+            Pass(0.7);
+            Confirm(1, static _ => true);
+        }
+
+        Assert.InRange(_got.Count, 2000, 2048 + 3);
+    }
+
     private IActorRef CreateWorker() => B.System.ActorOf(Props.Create(() => new Worker(_got)), "replica-worker");
 
     private int Confirm(int max, Func<long, bool> confirms)

@@ -50,6 +50,9 @@ internal abstract class FrameBuilder<TItem>(Outbox<TItem> outbox, long incarnati
     /// </summary>
     public bool AwaitsLossReport { get; protected set; }
 
+    /// <summary>When to call <see cref="UpdateProbes"/> again, or null if only events can change anything.</summary>
+    public virtual TimeSpan? NextDue => null;
+
     protected Outbox<TItem> Outbox => outbox;
 
     protected OutboundQueue<TItem> Queue => outbox.Queue;
@@ -86,6 +89,11 @@ internal abstract class FrameBuilder<TItem>(Outbox<TItem> outbox, long incarnati
     /// messages, and so arrive late.
     /// </summary>
     public virtual void OnPeerData(TimeSpan now)
+    {
+    }
+
+    /// <summary>Lets a message pass a window that unconfirmed deliveries have filled for too long.</summary>
+    public virtual void UpdateProbes(TimeSpan now)
     {
     }
 

@@ -52,6 +52,9 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         && HasRoomForNext(stream)
         && !IsHeldBack(stream);
 
+    public override TimeSpan? NextDue =>
+        Times.Earliest(_streams[0].ProbeDueAt, Times.Earliest(_streams[1].ProbeDueAt, _streams[2].ProbeDueAt));
+
     public override bool HasBatch => Array.Find(_streams, IsNext) is { } stream && HasRoomForNext(stream);
 
     protected override int FramesPerAck =>
@@ -92,6 +95,12 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
             if (message.State == PendingState.Ended)
                 stream.AbandonPartial();
         }
+    }
+
+    public override void UpdateProbes(TimeSpan now)
+    {
+        foreach (var stream in _streams)
+            stream.UpdateProbe(stream.HasUnconfirmed && IsWindowFull(stream), Policy, now);
     }
 
     public override List<LinkFrame<TItem>>? Build(int maxFrames, TimeSpan now)
@@ -233,6 +242,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     private bool IsHeldBack(OutboundStream<TItem> stream)
     {
         if (stream is not { Class: MessageClass.Normal, IsRewound: false, Partial: null, BytesInLink: > 0 }
+            || stream.MayProbe
             || Queue.HeadOf(MessageClass.Normal) is null)
             return false;
         var (messages, bytes) = (stream.Window.Messages(Policy), stream.Window.Bytes(Policy));

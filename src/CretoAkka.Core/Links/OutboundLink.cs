@@ -126,6 +126,7 @@ public sealed class OutboundLink<TItem, TPermit>
         _outbox.Queue.IsHolding = _session is { Mailbox: not MailboxState.Normal }
             && _circuit.Mode is not (CircuitMode.Off or CircuitMode.ObserveOnly)
             && !_circuit.IsStopping;
+        _session?.UpdateProbes(now);
         if (!_circuit.IsCurrent)
             return;
         _session?.DropObsoletePartial(now);
@@ -156,6 +157,7 @@ public sealed class OutboundLink<TItem, TPermit>
     public TimeSpan? NextDue(TimeSpan now, TimeSpan? besides = null)
     {
         var deadline = Times.Earliest(_pings.NextDeadline, _session?.Markers.Log.NextDeadline);
+        besides = Times.Earliest(besides, _session?.NextDue);
         var next = Times.Earliest(
             Times.Earliest(NextSend(now), besides), Times.Earliest(deadline, _outbox.Queue.NextExpiry));
         _wakeAt = next is { } at ? Times.Max(at, now) : null;

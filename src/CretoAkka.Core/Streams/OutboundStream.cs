@@ -28,6 +28,7 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     // Segments below _first that the target has not confirmed yet, in order.
     private List<Overtaken<TItem>>? _open;
     private OvertakenRoom _openRoom;
+    private WindowProbe _probe;
 
     // For each class, the latest sequence number of a reply to an actor. The stream may carry those of other classes.
     private readonly long[] _lastToActor = new long[3];
@@ -65,6 +66,12 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
 
     /// <summary>Whether the receiver has a message of this stream that its target has not confirmed yet.</summary>
     public bool HasUnconfirmed => _first <= _received || _open?.Count > 0;
+
+    /// <summary>Whether the next message may pass the full window, see <see cref="WindowProbe"/>.</summary>
+    public bool MayProbe => _probe.IsAllowed;
+
+    /// <summary>When to call <see cref="UpdateProbe"/> again, or null if only events can change anything.</summary>
+    public TimeSpan? ProbeDueAt => _probe.DueAt;
 
     /// <summary>Whether the stream waits for a missing target, and none of its frames is on the way.</summary>
     public bool IsAtRest => Deferral == Deferral.NoTarget && !_isRetryInFlight && After == _received;
@@ -121,10 +128,13 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
         var (segments, inFlight) = Partial is null
             ? (SegmentsInFlight, BytesInFlight)
             : (_next - 1 - _received, PositionOf(_next) - PositionOf(_received + 1));
-        return !IsPaused
-            && !_isRetryInFlight
-            && (segments == 0 || (inFlight + bytes <= Window.Bytes(policy) && segments < Window.Messages(policy)));
+        var fits = inFlight + bytes <= Window.Bytes(policy) && segments < Window.Messages(policy);
+        return !IsPaused && !_isRetryInFlight && (fits || segments == 0 || MayProbe);
     }
+
+    /// <summary>Allows a probe if the receiver has had everything for a while, and nothing was confirmed.</summary>
+    public void UpdateProbe(bool isWindowFull, SessionPolicy policy, TimeSpan now) =>
+        _probe.Update(isWindowFull && _received == Last && !MayProbe, policy, now);
 
     /// <summary>Returns whether less than a quarter of the window is free.</summary>
     public bool IsNearlyFull(SessionPolicy policy) =>
@@ -155,6 +165,8 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     public void Add(Pending<TItem> message, int bytes)
     {
         var offset = message == Partial ? _partialOffset : 0;
+        if (offset == 0)
+            _probe.OnSent();
         if (++Last - _first >= _ring.Length)
             Grow();
         this[Last] = new() { Message = message, Offset = offset, Bytes = bytes, Position = _bytesAdded };
@@ -243,6 +255,8 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
         }
         if (_open is not null)
             _openRoom.Update(_open, policy, now);
+        if (ended.Segments > 0)
+            _probe.OnProgress();
         return ended;
     }
 
