@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using CretoAkka.Core.Circuits;
 using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Delivery.Tests;
@@ -156,6 +157,20 @@ public sealed class SlowConfirmationTests : TwoNodes
         }
 
         Assert.InRange(_got.Count, 2000, 2048 + 3);
+    }
+
+    [Fact]
+    public void One_failed_request_does_not_keep_the_circuit_open_for_a_program_that_only_asks()
+    {
+        Send(0, 1);
+        Network.PassUntil(() => A.EventsOf<CircuitOpened>().Count == 2, Seconds(5));
+        Confirm(1, static _ => false);
+
+        var asks = new[] { 1, 2 }.Select(request => A.Circuits.GetActor("b").Ask(request, TimeSpan.FromHours(1))).ToList();
+        Pass(3, () => Confirm(1, static _ => true));
+
+        Assert.Equal((CircuitState.Closed, 1), (State, Stats.Ledger.Delivered));
+        Assert.Equal([false, true], asks.Select(ask => ask.IsFaulted));
     }
 
     private IActorRef CreateWorker() => B.System.ActorOf(Props.Create(() => new Worker(_got)), "replica-worker");

@@ -25,6 +25,9 @@ internal abstract class FrameBuilder<TItem>(Outbox<TItem> outbox, long incarnati
     /// </summary>
     public virtual bool HasUnacknowledged => Outstanding > 0;
 
+    /// <summary>Whether the peer has received messages that its target has not confirmed.</summary>
+    public virtual bool HasUnconfirmed => false;
+
     /// <summary>The total number of bytes that acknowledgements have removed from the send window.</summary>
     public long AcknowledgedBytes { get; protected set; }
 

@@ -46,6 +46,8 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     public override bool HasUnacknowledged =>
         _streams[0].HasUnacknowledged || _streams[1].HasUnacknowledged || _streams[2].HasUnacknowledged;
 
+    public override bool HasUnconfirmed => Array.Exists(_streams, static stream => stream.HasUnconfirmed);
+
     public override bool HasRoomForAll => Array.TrueForAll(_streams, HasRoomForWaiting);
 
     public override bool CanSendNew => Array.Find(_streams, IsNext) is { IsRewound: false, Partial: null } stream

@@ -40,6 +40,7 @@ public sealed class OutboundLink<TItem, TPermit>
     // The open session. Null until the peer has answered a ping of this session.
     private FrameBuilder<TItem>? _session;
     private TimeSpan? _wakeAt;
+    private bool _needsProbeMessage;
 
     /// <summary>Creates a link that has not sent anything.</summary>
     /// <param name="door">The peer's circuit.</param>
@@ -171,6 +172,7 @@ public sealed class OutboundLink<TItem, TPermit>
     {
         if (_circuit.IsClosed && state != CircuitState.Closed)
             _whileOpen.Reset();
+        _needsProbeMessage = _circuit.State == CircuitState.HalfOpen && Active is { HasUnconfirmed: true };
         _markers.StartGeneration();
         _pings.Enter(state, _restarts.IsDistrusted, now);
         _circuit.State = state;
@@ -398,6 +400,17 @@ public sealed class OutboundLink<TItem, TPermit>
     /// an immediate acknowledgement.
     /// </summary>
     internal void BeginShutdown() => _circuit.IsStopping = true;
+
+    /// <summary>
+    /// Returns true, once in each open period, if the peer answers pings and only a confirmation is missing. The target
+    /// may just have failed on its last message, and it needs another one to show that it works.
+    /// </summary>
+    internal bool TryClaimProbeMessage()
+    {
+        var isNeeded = _needsProbeMessage && _circuit.Mode == CircuitMode.Automatic && _outbox.Queue.Count == 0;
+        _needsProbeMessage = false;
+        return isNeeded;
+    }
 
     /// <summary>Forgets the unanswered pings, because they went to an address that the peer no longer has.</summary>
     internal void ForgetPings(TimeSpan now) => _pings.Forget(now);

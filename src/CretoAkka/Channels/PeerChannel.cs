@@ -126,6 +126,9 @@ internal sealed class PeerChannel
         return receipt;
     }
 
+    /// <inheritdoc cref="OutboundSession.TryClaimProbeMessage"/>
+    public bool TryClaimProbeMessage() => _session?.TryClaimProbeMessage() == true;
+
     /// <summary>Sends a message that this node relays for another peer, if there is a session with room.</summary>
     public bool TryRelay(RelayedMessage message)
     {

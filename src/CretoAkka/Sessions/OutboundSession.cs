@@ -111,6 +111,9 @@ internal sealed class OutboundSession : IChannelSender
     /// <summary>Stops holding messages back for the peer's target, because this node is stopping.</summary>
     public void BeginShutdown() => _link.BeginShutdown();
 
+    /// <inheritdoc cref="OutboundLink{TItem, TPermit}.TryClaimProbeMessage"/>
+    public bool TryClaimProbeMessage() => _link.TryClaimProbeMessage();
+
     /// <summary>Forgets earlier trips, because an operator has reset the circuit.</summary>
     public void ForgetTrips() => _link.ForgetTrips();
 
