@@ -166,11 +166,24 @@ public sealed class SlowConfirmationTests : TwoNodes
         Network.PassUntil(() => A.EventsOf<CircuitOpened>().Count == 2, Seconds(5));
         Confirm(1, static _ => false);
 
-        var asks = new[] { 1, 2 }.Select(request => A.Circuits.GetActor("b").Ask(request, TimeSpan.FromHours(1))).ToList();
+        var asks = Enumerable.Range(1, 2).Select(request => A.Circuits.GetActor("b").Ask(request, TimeSpan.FromHours(1))).ToList();
         Pass(3, () => Confirm(1, static _ => true));
 
         Assert.Equal((CircuitState.Closed, 1), (State, Stats.Ledger.Delivered));
         Assert.Equal([false, true], asks.Select(ask => ask.IsFaulted));
+    }
+
+    [Fact]
+    public void Deliveries_end_when_their_target_stops_although_no_further_frame_arrives()
+    {
+        Send(0, 10);
+        Pass(3);
+        Cut();
+        B.System.Stop(_worker);
+
+        Pass(5);
+
+        Assert.Equal(10, Stats.Ledger.Exhausted);
     }
 
     private IActorRef CreateWorker() => B.System.ActorOf(Props.Create(() => new Worker(_got)), "replica-worker");

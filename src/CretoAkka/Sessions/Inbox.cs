@@ -58,7 +58,7 @@ internal abstract class Inbox(NodeContext node, SessionPolicy policy)
     /// <summary>Ends the deliveries that were not confirmed in time, and returns their number.</summary>
     public virtual int Expire(TimeSpan timeout, TimeSpan now) => 0;
 
-    /// <summary>Checks the backlog in the target's mailbox, if a check is due.</summary>
+    /// <summary>Checks whether the target has stopped, and the backlog in its mailbox if that is due.</summary>
     /// <returns>The time of the next check, or null if no check is needed before the next frame.</returns>
     public virtual TimeSpan? CheckMailbox(TimeSpan now) => null;
 

@@ -54,6 +54,7 @@ internal sealed class OrderedInbox : Inbox
 
     public override TimeSpan? CheckMailbox(TimeSpan now)
     {
+        CheckConfirmer(now);
         if (_watch?.NextReading <= now && _watch.Update(now))
             _receiver.DueBy(now);
         return _watch?.NextReading;
@@ -74,11 +75,7 @@ internal sealed class OrderedInbox : Inbox
         _receiver.OnFrame(position);
         var before = _receiver[position.Class].Received;
         var target = dispatcher.Find(frame.Target);
-        if (_confirmer is not null && LiveActor.HasStopped(_confirmer))
-        {
-            _receiver.OnTargetStopped(now);
-            _confirmer = null;
-        }
+        CheckConfirmer(now);
         if (target is not null)
             _targetMissingSince = null;
         if (!frame.Payloads.IsEmpty && _receiver[position.Class].IsInOrder(position.After))
@@ -89,6 +86,14 @@ internal sealed class OrderedInbox : Inbox
             _joiners[of.Index]?.ReleaseIfPassed(_receiver[of].Received);
         _receiver.OnFrameHandled(position, frame.Marker, now);
         return _receiver[position.Class].Received > before;
+    }
+
+    private void CheckConfirmer(TimeSpan now)
+    {
+        if (_confirmer is null || !LiveActor.HasStopped(_confirmer))
+            return;
+        _receiver.OnTargetStopped(now);
+        _confirmer = null;
     }
 
     private void DeliverAll(Frame frame, in Arrival arrival, TimeSpan timeout)
