@@ -105,7 +105,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
             // Fast path: most messages are a Send to a known peer, so forward those without looking up a handler.
             if (message is not Send send || _peers.Find(send.Peer) is not { } gate)
                 return base.AroundReceive(receive, message);
-            gate.Peer.Actor.Forward(send);
+            Forward(send, gate);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
@@ -129,9 +129,9 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         var peer = command.Peer;
         var isQuery = CircuitCommands.IsQuery(command);
         if (_peers.Find(peer) is { } known)
-            known.Peer.Actor.Forward(command);
+            Forward(command, known);
         else if (peer.Value.Length > 0 && !isQuery && _peers.TryGetOrAdd(peer) is { } added)
-            added.Peer.Actor.Forward(command);
+            Forward(command, added);
         else if (peer.Value.Length > 0 && isQuery && _peers.Peek(peer) is { } unknown)
             Answer(CircuitCommands.Answer(command, unknown));
         else if (command is Send m)
@@ -140,6 +140,15 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
             Refuse(r, r.Payload, r.Receipt);
         else
             Answer(new PeerUnknown(peer));
+    }
+
+    // Another thread may remove the peer at any moment, and its actor then stops. A SendAsync must end all the same.
+    private static void Forward(object message, CircuitGate gate)
+    {
+        gate.Peer.Actor.Forward(message);
+        var command = message is CircuitActor.WithoutAddress asked ? asked.Message : message;
+        if (command is Send { Request: { } request } && gate.IsRetired)
+            request.Refuse(DropReporter.WasRemoved(gate.Peer.Id));
     }
 
     private void Refuse(ICommand command, object payload, bool isReceiptWanted)
@@ -157,7 +166,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     private void Return(CircuitActor.WithoutAddress asked)
     {
         if (_peers.Find(asked.Message.Peer) is { } gate && gate.Peer.Actor.Equals(asked.Circuit))
-            asked.Circuit.Forward(asked);
+            Forward(asked, gate);
         else
             Handle(asked.Message);
     }
