@@ -65,7 +65,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     private PerClass<long> Lowest => new(_streams[0].Lowest, _streams[1].Lowest, _streams[2].Lowest);
 
     private bool IsDrained => _roundTrip.DrainDeadline is not null
-        && Array.TrueForAll(_streams, static stream => !stream.IsPaused || stream.BytesInLink == 0);
+        && Array.TrueForAll(_streams, static stream => !stream.IsPaused || stream.BytesInTransit == 0);
 
     public override TimeSpan MarkerDueAt(TimeSpan timeout) =>
         IsDrained ? TimeSpan.Zero : Markers.DueAt(Policy, timeout, HasUnacknowledged);
@@ -326,7 +326,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         new(_nonce, Incarnation, 0, 0, position.Class == MessageClass.Bulk, messages) { Position = position };
 
     // Round-trip measurement. To measure without queueing delay, the stream with the full window is paused until its
-    // data is acknowledged. Lower classes with much data in transit are paused too; higher classes never are.
+    // data has arrived. Lower classes with much data in transit are paused too; higher classes never are.
 
     private void MeasureIfDue(OutboundStream<TItem> full, TimeSpan now)
     {

@@ -84,6 +84,9 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     /// </summary>
     public long BytesInLink => PositionOf(_next) - PositionOf(_first);
 
+    /// <summary>The bytes that were sent and are not known to have arrived.</summary>
+    public long BytesInTransit => PositionOf(_next) - PositionOf(_received + 1);
+
     public long BytesInFlight => BytesInLink + _openRoom.Bytes;
 
     public int SegmentsInFlight => (int)(_next - _first) + _openRoom.Segments;
@@ -127,7 +130,7 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     {
         var (segments, inFlight) = Partial is null
             ? (SegmentsInFlight, BytesInFlight)
-            : (_next - 1 - _received, PositionOf(_next) - PositionOf(_received + 1));
+            : (_next - 1 - _received, BytesInTransit);
         var fits = inFlight + bytes <= Window.Bytes(policy) && segments < Window.Messages(policy);
         return !IsPaused && !_isRetryInFlight && (fits || segments == 0 || MayProbe);
     }

@@ -270,6 +270,21 @@ public sealed class OrderedFrameBuilderTests : OrderedLinkWorld
     }
 
     [Fact]
+    public void The_pause_for_a_round_trip_measurement_does_not_wait_for_a_confirmation_that_may_never_come()
+    {
+        ApplySettings(Policy with { WindowMaxBytes = 256 * Kilobyte });
+        (Peer.NeedsConfirmation, Peer.Target.IsPaused) = (true, true);
+        StandStill(T);
+        Send(Many(200), Kilobyte);
+        Arrive();
+        Peer.Process(127, Now);
+
+        Acknowledge();
+
+        Assert.Equal(200, Sent.Count());
+    }
+
+    [Fact]
     public void The_drain_rate_counts_a_large_message_once()
     {
         Enqueue("large", 100 * Kilobyte, default);
