@@ -123,7 +123,7 @@ internal sealed class InboundSession(
             if (!mayRide && due > now)
                 return null;
             var ack = CreateAck(now);
-            if (mayRide && WireMapping.MaxSizeOf(ack) <= room)
+            if (mayRide && AckCodec.SizeOf(ack) <= room)
                 return ack;
             Send(ack);
             return null;

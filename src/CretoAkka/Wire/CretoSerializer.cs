@@ -59,7 +59,7 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
     public byte[] Write(object obj, int room) => obj switch
     {
         Frame m => Encode(m, room),
-        Acknowledged m => Encode(WireMapping.ToWire(m), room, m.Key),
+        Acknowledged m => Encode(m, room),
         Hello m => Encode(WireMapping.ToWire(m), room),
         Welcome m => Encode(WireMapping.ToWire(m), room),
         UnknownSession m => Encode(WireMapping.ToWire(m), room),
@@ -99,8 +99,16 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
     private byte[] Encode(Frame frame, int room)
     {
         var extra = IsNext ? NextVersion.Field : [];
-        var ack = frame.Ack is null ? null : ToBinary(frame.Ack);
-        return Finish(FrameCodec.Write(frame, room, TrailerSize(extra, frame.Key), ack), room, extra, frame.Key);
+        return Finish(FrameCodec.Write(frame, room, TrailerSize(extra, frame.Key)), room, extra, frame.Key);
+    }
+
+    private byte[] Encode(Acknowledged ack, int room)
+    {
+        var extra = IsNext ? NextVersion.Field : [];
+        var bytes = GC.AllocateUninitializedArray<byte>(room + AckCodec.SizeOf(ack) + extra.Length);
+        var writer = new FieldWriter(bytes.AsSpan(room));
+        AckCodec.Write(ref writer, ack);
+        return Finish(bytes, room, extra, ack.Key);
     }
 
     private byte[] Encode(IMessage message, int room, SessionKey? key = null)
@@ -126,7 +134,7 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
     private static object Read(byte[] bytes, string manifest) => manifest switch
     {
         FrameManifest => FrameCodec.Read(bytes) ?? throw InvalidFrame(),
-        AcknowledgedManifest => WireMapping.FromWire(Proto.Acknowledgement.Parser.ParseFrom(bytes)),
+        AcknowledgedManifest => AckCodec.Read(bytes),
         HelloManifest => WireMapping.FromWire(Proto.Hello.Parser.ParseFrom(bytes)),
         WelcomeManifest => WireMapping.FromWire(Proto.Welcome.Parser.ParseFrom(bytes)),
         UnknownSessionManifest => WireMapping.FromWire(Proto.UnknownSession.Parser.ParseFrom(bytes)),

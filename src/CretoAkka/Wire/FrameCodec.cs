@@ -1,165 +1,236 @@
-using System.Collections.Immutable;
-using System.Text;
-using System.Text.Unicode;
+using System.Runtime.InteropServices;
+using System.Runtime.Serialization;
+using CretoAkka.Core.Queues;
+using CretoAkka.Core.Sessions;
 using CretoAkka.Payloads;
-using Google.Protobuf;
 using static CretoAkka.Sessions.SessionProtocol;
+using static CretoAkka.Wire.FieldReader;
+using F = CretoAkka.Wire.Proto.Frame;
+using P = CretoAkka.Wire.Proto.Position;
 
 namespace CretoAkka.Wire;
 
 /// <summary>
-/// Writes and reads the <c>Frame</c> of creto.proto without allocating an object for each payload. The generated
-/// Protobuf code handles all fields except the payloads.
+/// Writes and reads the <c>Frame</c> of creto.proto. The generated code would allocate several objects for each frame
+/// and each payload, and copy every payload once more.
 /// </summary>
 internal static class FrameCodec
 {
-    private const int Delimited = (int)WireFormat.WireType.LengthDelimited;
-    private const byte PayloadTag = (Proto.Frame.PayloadsFieldNumber << 3) | Delimited;
-    private const byte NumberTag = Proto.Payload.NumberFieldNumber << 3;
-    private const byte SerializerTag = Proto.Payload.SerializerFieldNumber << 3;
-    private const byte ManifestTag = (Proto.Payload.ManifestFieldNumber << 3) | Delimited;
-    private const byte DataTag = (Proto.Payload.DataFieldNumber << 3) | Delimited;
-
     /// <summary>
     /// Serializes a frame. The result has <paramref name="before"/> spare bytes at the start and
-    /// <paramref name="after"/> at the end, which the caller must fill. <paramref name="ack"/> is the frame's
-    /// acknowledgement, already serialized.
+    /// <paramref name="after"/> at the end, which the caller must fill.
     /// </summary>
-    public static byte[] Write(Frame frame, int before, int after, ReadOnlyMemory<byte> ack = default)
+    public static byte[] Write(Frame frame, int before, int after)
     {
-        var (head, tail) = WireMapping.AroundPayloads(frame, ack);
-        var at = before + head.CalculateSize();
-        var size = at + tail.CalculateSize() + after;
-        foreach (ref readonly var payload in frame.Payloads.AsSpan())
-            size += SizeWithLength(SizeOf(payload));
-
-        var bytes = GC.AllocateUninitializedArray<byte>(size);
-        head.WriteTo(bytes.AsSpan(before..at));
-        foreach (ref readonly var payload in frame.Payloads.AsSpan())
-            Write(payload, bytes, ref at);
-        tail.WriteTo(bytes.AsSpan(at..^after));
+        var bytes = GC.AllocateUninitializedArray<byte>(before + FieldWriter.SizeOf(frame, Write) + after);
+        var writer = new FieldWriter(bytes.AsSpan(before..^after));
+        Write(ref writer, frame);
         return bytes;
     }
 
     /// <summary>
     /// Reads a frame whose payloads point into <paramref name="bytes"/>. Returns null if the frame is invalid.
     /// </summary>
-    public static Frame? Read(ReadOnlyMemory<byte> bytes) => Read(bytes.Span, bytes);
+    public static Frame? Read(ReadOnlyMemory<byte> bytes) => TryRead(bytes.Span, bytes);
 
     /// <summary>Reads a frame and copies its payloads. Returns null if the frame is invalid.</summary>
-    public static Frame? ReadBorrowed(ReadOnlySpan<byte> bytes) => Read(bytes, owned: default);
+    public static Frame? ReadBorrowed(ReadOnlySpan<byte> bytes) => TryRead(bytes, owned: default);
 
-    private static int SizeWithLength(int length) => ProtobufFields.SizeOf(length) + length;
-
-    // As in the generated code, a field that is 0 or empty is left out.
-    private static int SizeOf(in Payload payload) =>
-        (payload.Number == 0 ? 0 : ProtobufFields.SizeOf(payload.Number))
-        + (payload.Serializer == 0 ? 0 : ProtobufFields.SizeOf(payload.Serializer))
-        + (payload.Manifest.Length == 0 ? 0 : SizeWithLength(Encoding.UTF8.GetByteCount(payload.Manifest)))
-        + (payload.Data.IsEmpty ? 0 : SizeWithLength(payload.Data.Length));
-
-    private static void Write(in Payload payload, Span<byte> bytes, ref int at)
+    private static void Write(ref FieldWriter writer, in Frame frame)
     {
-        ProtobufFields.Write(bytes, ref at, PayloadTag, SizeOf(payload));
-        if (payload.Number != 0)
-            ProtobufFields.Write(bytes, ref at, NumberTag, payload.Number);
-        if (payload.Serializer != 0)
-            ProtobufFields.Write(bytes, ref at, SerializerTag, payload.Serializer);
-        if (payload.Manifest.Length != 0)
-        {
-            ProtobufFields.Write(bytes, ref at, ManifestTag, Encoding.UTF8.GetByteCount(payload.Manifest));
-            at += Encoding.UTF8.GetBytes(payload.Manifest, bytes[at..]);
-        }
-        if (payload.Data.IsEmpty)
+        writer.Number(F.VersionFieldNumber, WireMapping.Version);
+        writer.Text(F.FromFieldNumber, frame.From);
+        writer.Fixed(F.NonceFieldNumber, (long)frame.Nonce);
+        writer.Number(F.LowestFieldNumber, frame.Lowest);
+        writer.Number(F.MarkerFieldNumber, frame.Marker);
+        writer.Text(F.TargetFieldNumber, frame.Target);
+        if (frame.Position is { } position)
+            writer.Message(F.PositionFieldNumber, position, Write);
+        foreach (ref readonly var payload in frame.Payloads.AsSpan())
+            writer.Message(F.PayloadsFieldNumber, payload, Write);
+        writer.Fixed(F.ToFieldNumber, frame.To);
+        writer.Flag(F.BulkFieldNumber, frame.IsBulk);
+        if (frame.Part is { } part)
+            writer.Message(F.PartFieldNumber, part, Write);
+        writer.Number(F.AbandonedFieldNumber, frame.Abandoned);
+        if (frame.Fragment is { } fragment)
+            writer.Message(F.FragmentFieldNumber, fragment, Write);
+        writer.Flag(F.FollowedFieldNumber, frame.IsFollowed);
+        if (frame.Ack is not Acknowledged ack
+            || writer.Reserve(F.AckFieldNumber, AckCodec.SizeOf(ack)) is not { IsEmpty: false } room)
             return;
-        ProtobufFields.Write(bytes, ref at, DataTag, payload.Data.Length);
-        payload.Data.Span.CopyTo(bytes[at..]);
-        at += payload.Data.Length;
+        var inner = new FieldWriter(room);
+        AckCodec.Write(ref inner, ack);
+        if (ack.Key is { } key)
+            Mac.Sign(room, key);
     }
 
-    private static Frame? Read(ReadOnlySpan<byte> bytes, ReadOnlyMemory<byte> owned)
+    private static void Write(ref FieldWriter writer, in StreamPosition position)
     {
-        if (ReadOtherFields(bytes, out var count) is not { } others)
-            return null;
-        var payloads = ImmutableArray.CreateBuilder<Payload>(count);
-        var last = new Payload(0, 0, "", default);
-        for (var at = 0; payloads.Count < count && ProtobufFields.TryRead(bytes, ref at, out var tag, out var value);)
-        {
-            if (tag != PayloadTag)
-                continue;
-            if (!TryRead(bytes[value], owned.IsEmpty ? default : owned[value], last.Manifest, out last))
-                return null;
-            payloads.Add(last);
-        }
+        writer.Signed(P.StreamFieldNumber, (int)position.Class);
+        writer.Number(P.AfterFieldNumber, position.After);
+        writer.Number(P.LowestCriticalFieldNumber, position.Lowest.Critical);
+        writer.Number(P.LowestNormalFieldNumber, position.Lowest.Normal);
+        writer.Number(P.LowestBulkFieldNumber, position.Lowest.Bulk);
+        writer.Number(P.OffsetFieldNumber, position.Chunk?.Offset ?? 0);
+        writer.Number(P.TotalFieldNumber, position.Chunk?.Total ?? 0);
+        writer.Number(P.WeightFieldNumber, position.Weight);
+        writer.Number(P.AckFieldNumber, (int)position.Ack);
+    }
+
+    private static void Write(ref FieldWriter writer, in Payload payload)
+    {
+        writer.Number(Proto.Payload.NumberFieldNumber, payload.Number);
+        writer.Number(Proto.Payload.SerializerFieldNumber, payload.Serializer);
+        writer.Text(Proto.Payload.ManifestFieldNumber, payload.Manifest);
+        writer.Bytes(Proto.Payload.DataFieldNumber, payload.Data.Span);
+    }
+
+    private static void Write(ref FieldWriter writer, in MessagePart part)
+    {
+        writer.Number(Proto.Part.FirstFieldNumber, part.First);
+        writer.Number(Proto.Part.IndexFieldNumber, part.Index);
+        writer.Number(Proto.Part.CountFieldNumber, part.Count);
+    }
+
+    private static void Write(ref FieldWriter writer, in Fragment fragment)
+    {
+        writer.Number(Proto.Fragment.OffsetFieldNumber, fragment.Offset);
+        writer.Number(Proto.Fragment.TotalFieldNumber, fragment.Total);
+    }
+
+    private static Frame? TryRead(ReadOnlySpan<byte> bytes, ReadOnlyMemory<byte> owned)
+    {
         try
         {
-            return WireMapping.FromWire(others, payloads.MoveToImmutable());
+            return Read(bytes, owned);
         }
-        catch (InvalidProtocolBufferException)
+        catch (SerializationException)
         {
             return null;
         }
     }
 
-    private static Proto.Frame? ReadOtherFields(ReadOnlySpan<byte> bytes, out int payloads)
+    // As in generated code, an embedded message that comes twice is merged with its earlier value.
+    private static Frame Read(ReadOnlySpan<byte> bytes, ReadOnlyMemory<byte> owned)
     {
-        var others = new Proto.Frame();
-        var unread = payloads = 0;
-        try
+        var payloads = ReadPayloads(bytes, owned);
+        var (from, target, isBulk, isFollowed) = ("", "", false, false);
+        var (nonce, to, lowest, marker, abandoned) = (0L, 0L, 0L, 0L, 0L);
+        (PositionFields? Position, MessagePart? Part, Fragment? Fragment, Acknowledged? Ack) embedded = default;
+        for (var field = new FieldReader(bytes); field.MoveNext();)
         {
-            for (var at = 0; at < bytes.Length;)
+            switch (field)
             {
-                var start = at;
-                if (!ProtobufFields.TryRead(bytes, ref at, out var tag, out _))
-                    return null;
-                if (tag != PayloadTag)
-                    continue;
-                if (unread < start)
-                    others.MergeFrom(bytes[unread..start]);
-                (unread, payloads) = (at, payloads + 1);
+                case { BytesField: F.FromFieldNumber }: from = field.Text(); break;
+                case { BytesField: F.TargetFieldNumber }: target = field.Text(); break;
+                case { FixedField: F.NonceFieldNumber }: nonce = field.Fixed; break;
+                case { FixedField: F.ToFieldNumber }: to = field.Fixed; break;
+                case { NumberField: F.LowestFieldNumber }: lowest = field.Number; break;
+                case { NumberField: F.MarkerFieldNumber }: marker = field.Number; break;
+                case { NumberField: F.AbandonedFieldNumber }: abandoned = field.Number; break;
+                case { NumberField: F.BulkFieldNumber }: isBulk = field.Number != 0; break;
+                case { NumberField: F.FollowedFieldNumber }: isFollowed = field.Number != 0; break;
+                case { BytesField: F.PositionFieldNumber }:
+                    embedded.Position = Merge(field.Bytes, embedded.Position ?? default);
+                    break;
+                case { BytesField: F.PartFieldNumber }: embedded.Part = Merge(field.Bytes, embedded.Part); break;
+                case { BytesField: F.FragmentFieldNumber }:
+                    embedded.Fragment = Merge(field.Bytes, embedded.Fragment);
+                    break;
+                case { BytesField: F.AckFieldNumber }:
+                    embedded.Ack = field.Bytes.IsEmpty ? null : AckCodec.Read(field.Bytes, from);
+                    break;
             }
-            others.MergeFrom(bytes[unread..]);
-            return others;
         }
-        catch (InvalidProtocolBufferException)
+        var all = ImmutableCollectionsMarshal.AsImmutableArray(payloads);
+        return new(from, (ulong)nonce, to, lowest, marker, target, all)
         {
-            return null;
-        }
+            IsBulk = isBulk,
+            IsFollowed = isFollowed,
+            Abandoned = abandoned,
+            Position = embedded.Position?.ToPosition(chunkBytes: payloads is [var only] ? only.Data.Length : 0),
+            Part = embedded.Part,
+            Fragment = embedded.Fragment,
+            Ack = embedded.Ack,
+        };
     }
 
     // Consecutive payloads usually have the same type, so the previous manifest string is reused if it matches.
-    private static bool TryRead(
-        ReadOnlySpan<byte> bytes, ReadOnlyMemory<byte> owned, string lastManifest, out Payload payload)
+    private static Payload[] ReadPayloads(ReadOnlySpan<byte> bytes, ReadOnlyMemory<byte> owned)
     {
-        payload = default;
-        Range number = default, serializer = default, manifest = default, data = default;
-        for (var at = 0; at < bytes.Length;)
+        var (payloads, next) = (new Payload[Count(bytes, F.PayloadsFieldNumber)], 0);
+        for (var field = new FieldReader(bytes); next < payloads.Length && field.MoveNext();)
         {
-            if (!ProtobufFields.TryRead(bytes, ref at, out var tag, out var value))
-                return false;
-            switch (tag)
+            if (field.BytesField != F.PayloadsFieldNumber)
+                continue;
+            var likely = next > 0 ? payloads[next - 1].Manifest : "";
+            payloads[next++] = ReadPayload(field.Bytes, owned.IsEmpty ? default : owned[field.Range], likely);
+        }
+        return payloads;
+    }
+
+    private static Payload ReadPayload(ReadOnlySpan<byte> bytes, ReadOnlyMemory<byte> owned, string likelyManifest)
+    {
+        var (number, serializer, manifest, data) = (0L, 0, "", default(Range));
+        for (var field = new FieldReader(bytes); field.MoveNext();)
+        {
+            switch (field)
             {
-                case NumberTag: number = value; break;
-                case SerializerTag: serializer = value; break;
-                case ManifestTag when !Utf8.IsValid(bytes[value]): return false;
-                case ManifestTag: manifest = value; break;
-                case DataTag: data = value; break;
+                case { NumberField: Proto.Payload.NumberFieldNumber }: number = field.Number; break;
+                case { NumberField: Proto.Payload.SerializerFieldNumber }: serializer = (int)field.Number; break;
+                case { BytesField: Proto.Payload.ManifestFieldNumber }: manifest = field.Text(likelyManifest); break;
+                case { BytesField: Proto.Payload.DataFieldNumber }: data = field.Range; break;
             }
         }
-        payload = new(
-            NumberIn(bytes[number]),
-            (int)NumberIn(bytes[serializer]),
-            Ascii.Equals(bytes[manifest], lastManifest) ? lastManifest : Encoding.UTF8.GetString(bytes[manifest]),
-            owned.IsEmpty ? bytes[data].ToArray() : owned[data])
+        return new(number, serializer, manifest, owned.IsEmpty ? bytes[data].ToArray() : owned[data])
         {
             IsUnshared = owned.IsEmpty,
         };
-        return true;
     }
 
-    private static long NumberIn(ReadOnlySpan<byte> value)
+    private static PositionFields Merge(ReadOnlySpan<byte> bytes, PositionFields position)
     {
-        var at = 0;
-        return ProtobufFields.TryReadNumber(value, ref at, out var number) ? (long)number : 0;
+        for (var field = new FieldReader(bytes); field.MoveNext();)
+        {
+            switch (field.NumberField)
+            {
+                case P.StreamFieldNumber: position.Class = (MessageClass)field.Signed; break;
+                case P.AfterFieldNumber: position.After = field.Number; break;
+                case P.LowestCriticalFieldNumber: position.Critical = field.Number; break;
+                case P.LowestNormalFieldNumber: position.Normal = field.Number; break;
+                case P.LowestBulkFieldNumber: position.Bulk = field.Number; break;
+                case P.OffsetFieldNumber: position.Offset = (int)field.Number; break;
+                case P.TotalFieldNumber: position.Total = (int)field.Number; break;
+                case P.WeightFieldNumber: position.Weight = (int)field.Number; break;
+                case P.AckFieldNumber: position.Ack = (AckRequest)field.Number; break;
+            }
+        }
+        return position;
+    }
+
+    private static MessagePart Merge(ReadOnlySpan<byte> bytes, MessagePart? part) => new(
+        Find(bytes, Proto.Part.FirstFieldNumber, part?.First ?? 0),
+        (int)Find(bytes, Proto.Part.IndexFieldNumber, part?.Index ?? 0),
+        (int)Find(bytes, Proto.Part.CountFieldNumber, part?.Count ?? 0));
+
+    private static Fragment Merge(ReadOnlySpan<byte> bytes, Fragment? fragment) => new(
+        (int)Find(bytes, Proto.Fragment.OffsetFieldNumber, fragment?.Offset ?? 0),
+        (int)Find(bytes, Proto.Fragment.TotalFieldNumber, fragment?.Total ?? 0));
+
+    [StructLayout(LayoutKind.Auto)]
+    private struct PositionFields
+    {
+        public MessageClass Class;
+        public long After, Critical, Normal, Bulk;
+        public int Offset, Total, Weight;
+        public AckRequest Ack;
+
+        public readonly StreamPosition ToPosition(int chunkBytes) => new(Class, After, new(Critical, Normal, Bulk))
+        {
+            Chunk = Total == 0 ? null : new(Offset, chunkBytes, Total),
+            Weight = Weight,
+            Ack = Ack,
+        };
     }
 }

@@ -70,9 +70,9 @@ internal static class Mac
     {
         try
         {
-            return WireMapping.FromWire(Proto.Acknowledgement.Parser.ParseFrom(message.Bytes.Span[..^Trailer]));
+            return AckCodec.Read(message.Bytes.Span[..^Trailer], message.From);
         }
-        catch (InvalidProtocolBufferException)
+        catch (SerializationException)
         {
             return null;
         }

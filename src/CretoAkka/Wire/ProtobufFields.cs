@@ -1,11 +1,6 @@
-using Google.Protobuf;
-
 namespace CretoAkka.Wire;
 
-/// <summary>
-/// Reads and writes single Protobuf fields in place. Google.Protobuf is too costly for payloads: its reader copies
-/// every <c>bytes</c> field, and its writer needs an object for each such field.
-/// </summary>
+/// <summary>Finds single Protobuf fields in place. Google.Protobuf would copy every <c>bytes</c> field.</summary>
 internal static class ProtobufFields
 {
     /// <summary>Finds the next field, and moves past it.</summary>
@@ -41,19 +36,6 @@ internal static class ProtobufFields
                 return true;
         }
         return false;
-    }
-
-    /// <summary>Returns the encoded size of a one-byte tag followed by <paramref name="number"/> as a varint.</summary>
-    public static int SizeOf(long number) => 1 + CodedOutputStream.ComputeInt64Size(number);
-
-    /// <summary>Writes a tag of one byte and a varint, and moves past them.</summary>
-    public static void Write(Span<byte> bytes, ref int at, byte tag, long number)
-    {
-        bytes[at++] = tag;
-        var rest = (ulong)number;
-        for (; rest >= 0x80; rest >>= 7)
-            bytes[at++] = (byte)(rest | 0x80);
-        bytes[at++] = (byte)rest;
     }
 
     private static bool TryReadLength(ReadOnlySpan<byte> message, int wireType, ref int at, out int length)

@@ -66,8 +66,8 @@ public sealed class ListedSerializerTests() : CodecTest($$"""
     [InlineData(16, false)]
     public void The_filter_admits_the_same_listed_serializers(int number, bool isAdmitted)
     {
-        var (payload, at) = (new byte[ProtobufFields.SizeOf(number)], 0);
-        ProtobufFields.Write(payload, ref at, tag: 0x10, number);
+        var payload = new byte[FieldWriter.SizeOf(number, static (ref writer, in value) => writer.Number(2, value))];
+        new FieldWriter(payload).Number(2, number);
         byte[] envelope = [.. Field(1, Field(1, "akka.tcp://a@127.0.0.1:1/temp/a"u8)), .. Field(2, payload)];
 
         Assert.Equal(isAdmitted, new InboundRules(Node).WhyRefused(Field(1, Field(2, envelope))) is null);

@@ -54,7 +54,7 @@ public sealed class RidingAckTests : AuthenticNetworkTest
     public void An_acknowledgement_leaves_ahead_of_a_frame_that_has_no_room()
     {
         Request();
-        _b.Circuits.Send(A, new byte[32_700]);
+        _b.Circuits.Send(A, new byte[32_750]);
         Network.Settle();
 
         Assert.Equal(["ack", "frame"], Answers);

@@ -4,7 +4,7 @@ using Proto = CretoAkka.Wire.Proto;
 
 namespace CretoAkka.Tests.Wire;
 
-/// <summary>Compares the codec of frames with the code that is generated from creto.proto.</summary>
+/// <summary>Compares the codecs of frames and acknowledgements with the code that is generated from creto.proto.</summary>
 [Trait("Decision", "D18")]
 public sealed class FrameCodecTests
 {
@@ -51,10 +51,37 @@ public sealed class FrameCodecTests
         Assert.InRange(refused, 1_000, 9_000);
     }
 
+    [Fact]
+    public void A_position_and_an_acknowledgement_mean_the_same_as_to_the_generated_code_even_if_damaged()
+    {
+        var refused = 0;
+        for (var i = 0; i < 10_000; i++)
+        {
+            var bytes = new Proto.Frame { Position = AnyPosition(), Ack = AnyAck().ToByteString() }.ToByteArray();
+            if (i % 2 == 0)
+                bytes[_random.Next(bytes.Length)] = (byte)_random.Next();
+            bytes = [.. bytes, .. new Proto.Frame { Position = OneOf(null, AnyPosition()) }.ToByteArray()];
+
+            if (i % 2 == 0 && FrameCodec.Read(bytes) is null)
+                refused++;
+            else
+                AssertSameMeaning(bytes);
+        }
+        Assert.InRange(refused, 500, 4_500);
+    }
+
     private static void AssertSameMeaning(byte[] bytes)
     {
         var expected = Generated.ParseFrom(bytes);
         (expected.Version, expected.Code) = (1, ByteString.Empty); // A frame that was read keeps neither.
+        if (expected.Position is { Total: 0 })
+            expected.Position.Offset = 0;
+        if (!expected.Ack.IsEmpty)
+        {
+            var ack = Proto.Acknowledgement.Parser.WithDiscardUnknownFields(true).ParseFrom(expected.Ack);
+            (ack.Version, ack.Code) = (1, ByteString.Empty);
+            expected.Ack = ack.ToByteString();
+        }
 
         Assert.Equal(expected, Generated.ParseFrom(FrameCodec.Write(FrameCodec.Read(bytes)!, 0, 0)));
     }
@@ -75,6 +102,49 @@ public sealed class FrameCodecTests
         Abandoned = AnyNumber(),
         Fragment = OneOf(null, new Proto.Fragment { Offset = (int)AnyNumber(), Total = 3 }),
     }.ToByteArray();
+
+    private Proto.Position AnyPosition() => new()
+    {
+        Stream = (int)AnyNumber(),
+        After = AnyNumber(),
+        LowestCritical = AnyNumber(),
+        LowestNormal = AnyNumber(),
+        LowestBulk = AnyNumber(),
+        Offset = (int)AnyNumber(),
+        Total = (int)AnyNumber(),
+        Weight = (int)AnyNumber(),
+        Ack = (int)AnyNumber(),
+    };
+
+    private Proto.Acknowledgement AnyAck() => new()
+    {
+        Version = 1,
+        From = AnyText(),
+        Nonce = (ulong)AnyNumber(),
+        Incarnation = AnyNumber(),
+        Marker = AnyNumber(),
+        Highest = AnyNumber(),
+        Missing = { Some(AnyRange) },
+        Undeliverable = { Some(AnyRange) },
+        Unreadable = { Some(AnyRange) },
+        Streams = { Some(AnyReport) },
+        Arrived = AnyNumber(),
+        Mailbox = (int)AnyNumber(),
+        Delay = (uint)AnyNumber(),
+    };
+
+    private Proto.StreamReport AnyReport() => new()
+    {
+        Stream = (int)AnyNumber(),
+        Received = AnyNumber(),
+        Through = AnyNumber(),
+        Deferral = (int)AnyNumber(),
+        Exceptions = { Some(() => new Proto.StatusRange { First = AnyNumber(), Last = AnyNumber(), Status = (int)AnyNumber() }) },
+    };
+
+    private Proto.Range AnyRange() => new() { First = AnyNumber(), Last = AnyNumber() };
+
+    private IEnumerable<T> Some<T>(Func<T> any) => Enumerable.Range(0, _random.Next(3)).Select(_ => any());
 
     private Proto.Payload AnyPayload() => new()
     {
