@@ -49,6 +49,9 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     /// <summary>Whether the sender looks for acknowledgements in the frames that it receives.</summary>
     public bool MayRide => _request != AckRequest.Unstated;
 
+    /// <summary>Whether the next acknowledgement is the first to answer a marker.</summary>
+    public bool OwesAnswer { get; private set; }
+
     private TimeSpan AckWithin => policy.AckWithinFor(_request);
 
     public InboundStream this[MessageClass of] => _streams[of.Index];
@@ -182,7 +185,7 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     /// <summary>Creates an acknowledgement of everything that has arrived, and clears <see cref="AckDueAt"/>.</summary>
     public Acknowledgement CreateAck(TimeSpan now)
     {
-        (AckDueAt, _unacknowledged) = (null, default);
+        (AckDueAt, _unacknowledged, OwesAnswer) = (null, default, false);
         var reports = ImmutableArray.CreateBuilder<StreamReport>(_streams.Count(static stream => stream.HasReport));
         foreach (var stream in _streams)
         {
@@ -242,7 +245,7 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     private void Answer(ArrivedMarker marker, TimeSpan now)
     {
         if (marker.Number > _marker.Number)
-            (_marker, _markerAnsweredAt) = (marker, now);
+            (_marker, _markerAnsweredAt, OwesAnswer) = (marker, now, true);
         DueBy(marker.MayDelay ? now + AckWithin : now);
     }
 

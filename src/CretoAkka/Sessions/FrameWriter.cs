@@ -118,7 +118,7 @@ internal sealed class FrameWriter(
 
     private Frame Write(LinkFrame<Outgoing> frame)
     {
-        var (position, room) = (frame.Position, MaxBytesWithAck);
+        var (position, bytes) = (frame.Position, 0);
         var payloads = ImmutableArray.CreateBuilder<Payload>(frame.Messages.Length);
         foreach (var (number, item) in frame.Messages)
         {
@@ -131,7 +131,7 @@ internal sealed class FrameWriter(
             }
             else
                 payloads.Add(new(number, serializer, manifest, frame.Part?.Of(item.Data) ?? item.Data));
-            room -= payloads[^1].Bytes;
+            bytes += payloads[^1].Bytes;
         }
         return new(
             node.Name, frame.Nonce, frame.To, frame.Lowest, frame.Marker, transport.Target, payloads.MoveToImmutable())
@@ -141,7 +141,7 @@ internal sealed class FrameWriter(
             Abandoned = frame.Abandoned,
             IsFollowed = frame.IsFollowed,
             Position = position,
-            Ack = inbound()?.TakeAck(transport, room, gate.Now),
+            Ack = inbound()?.TakeAck(transport, bytes, MaxBytesWithAck, gate.Now),
             Key = Handshake?.Keys?.Frames,
         };
     }

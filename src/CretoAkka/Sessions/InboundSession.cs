@@ -19,6 +19,9 @@ namespace CretoAkka.Sessions;
 internal sealed class InboundSession(
     CircuitGate gate, NodeContext node, SessionPolicy policy, TargetDispatcher dispatcher, AnomalyLog anomalies)
 {
+    // About one packet. On a slow link a larger frame would delay an acknowledgement by more than it can report.
+    private const int MaxUrgentRideBytes = 1400;
+
     private readonly InboundState _state = node.InboundStates.Acquire(gate.Peer.Id, node);
     private InboundAuthenticator? _authenticator;
     private ReportThrottle? _reports;
@@ -111,9 +114,10 @@ internal sealed class InboundSession(
     /// must go another way.
     /// </remarks>
     /// <param name="transport">The transport of the frame.</param>
-    /// <param name="room">The bytes that the frame has to spare.</param>
+    /// <param name="bytes">The size of the frame's messages.</param>
+    /// <param name="maxBytes">The size up to which an acknowledgement may fill the frame.</param>
     /// <param name="now">The current time.</param>
-    public Acknowledged? TakeAck(IPeerTransport transport, int room, TimeSpan now)
+    public Acknowledged? TakeAck(IPeerTransport transport, int bytes, int maxBytes, TimeSpan now)
     {
         lock (_state.Lock)
         {
@@ -122,8 +126,10 @@ internal sealed class InboundSession(
             var mayRide = inbox.AcksMayRide && _secondSender.IsNobody() && transport.LeadsTo(_sender);
             if (!mayRide && due > now)
                 return null;
+            if (inbox.OwesAnswer || due <= now)
+                maxBytes = Math.Min(maxBytes, MaxUrgentRideBytes);
             var ack = CreateAck(now);
-            if (mayRide && AckCodec.SizeOf(ack) <= room)
+            if (mayRide && bytes + AckCodec.SizeOf(ack) <= maxBytes)
                 return ack;
             Send(ack);
             return null;

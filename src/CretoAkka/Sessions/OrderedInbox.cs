@@ -40,6 +40,8 @@ internal sealed class OrderedInbox : Inbox
 
     public override bool AcksMayRide => _receiver.MayRide;
 
+    public override bool OwesAnswer => _receiver.OwesAnswer;
+
     protected override TimeSpan? ReceiverDueAt => _receiver.AckDueAt;
 
     public override bool CanRead(Frame frame) =>

@@ -86,7 +86,7 @@ internal sealed class OutboundSession : IChannelSender
     {
         var agreed = Agreed(_policy = changed);
         _link.Follow(agreed);
-        _writer.MaxBytesWithAck = agreed.DelaysAcks ? agreed.FrameBytes : 0; // A larger frame would delay it.
+        _writer.MaxBytesWithAck = agreed.DelaysAcks ? agreed.FrameBytes : 0;
     }
 
     /// <summary>Sends the waiting messages for which the window has room. Checks no deadline.</summary>

@@ -50,14 +50,24 @@ public sealed class RidingAckTests : AuthenticNetworkTest
         Assert.Equal(["ack"], Answers);
     }
 
-    [Fact]
-    public void An_acknowledgement_leaves_ahead_of_a_frame_that_has_no_room()
+    [Theory]
+    [InlineData(false, 32_000, true)]
+    [InlineData(false, 32_750, false)]
+    [InlineData(true, 1300, true)]
+    [InlineData(true, 1400, false)]
+    public void An_acknowledgement_leaves_ahead_of_a_full_frame_and_the_answer_to_a_marker_ahead_of_more_than_a_packet(bool isMarked, int bytes, bool rides)
     {
         Request();
-        _b.Circuits.Send(A, new byte[32_750]);
+        if (Last<Frame>("a").Marker > 0 != isMarked)
+        {
+            Network.Pass(isMarked ? Ms(300) : Ms(30));
+            Repeat();
+        }
+        Assert.Equal(isMarked, Last<Frame>("a").Marker > 0);
+        _b.Circuits.Send(A, new byte[bytes]);
         Network.Settle();
 
-        Assert.Equal(["ack", "frame"], Answers);
+        Assert.Equal(rides ? ["frame with ack"] : ["ack", "frame"], Answers);
     }
 
     [Fact]
@@ -184,6 +194,11 @@ public sealed class RidingAckTests : AuthenticNetworkTest
         if (!withKeys)
             Network.Authenticators = static _ => null;
         (_a, _b) = Acquainted();
+        Repeat();
+    }
+
+    private void Repeat()
+    {
         _logged = Network.Log.Count;
         _a.Circuits.Send(B, "request");
         Network.Pass(Ms(10));
