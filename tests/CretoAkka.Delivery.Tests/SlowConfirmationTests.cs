@@ -186,6 +186,22 @@ public sealed class SlowConfirmationTests : TwoNodes
         Assert.Equal(10, Stats.Ledger.Exhausted);
     }
 
+    [Theory]
+    [InlineData(0.05)]
+    [InlineData(1)]
+    public void A_lost_frame_is_sent_again_although_the_deliveries_before_it_are_never_confirmed(double cut)
+    {
+        Send(0, 40);
+        Pass(0.05);
+        Confirm(40, static _ => false);
+        Cut();
+        Send(40, 10);
+        Pass(cut);
+        Cut(false);
+
+        Network.PassUntil(() => Stats.Ledger.Delivered == 10, Seconds(2), () => Confirm(10, static _ => true));
+    }
+
     private IActorRef CreateWorker() => B.System.ActorOf(Props.Create(() => new Worker(_got)), "replica-worker");
 
     private int Confirm(int max, Func<long, bool> confirms)

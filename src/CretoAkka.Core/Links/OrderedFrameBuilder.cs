@@ -28,6 +28,9 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     // acknowledged marker.
     private long _arrived;
 
+    // The highest marker that is known to have arrived, answered or not.
+    private long _arrivedMarker;
+
     // The number of segments that the peer reported as delivered. Segments that were given up do not count.
     private long _delivered;
 
@@ -171,11 +174,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
             hasProgress |= Apply(report, now);
         if (hasProgress || markers is [.., { Outcome: MarkerOutcome.Late }])
             PostponeMarkers(Policy.MaxTimeout, now);
-        for (var i = 0; hasNewMarker && i < _streams.Length; i++)
-        {
-            if (_streams[i].RewindIfMissing(acknowledgement.Marker))
-                OnLoss(_streams[i], now);
-        }
+        RewindLost(Math.Max(acknowledgement.Marker, acknowledgement.WaitingMarker), now);
         _picker.WithdrawBlockedReplies(now);
         return new(AckVerdict.Accepted, markers, hasProgress);
     }
@@ -351,7 +350,8 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
             return AckVerdict.WrongNonce;
         if (acknowledgement.Incarnation != Incarnation)
             return AckVerdict.OtherIncarnation;
-        if (acknowledgement.Highest != 0 || acknowledgement.Marker > Markers.Log.Last)
+        if (acknowledgement.Highest != 0
+            || Math.Max(acknowledgement.Marker, acknowledgement.WaitingMarker) > Markers.Log.Last)
             return AckVerdict.BeyondSent;
         var before = MessageClass.Critical - 1;
         foreach (var report in acknowledgement.Streams)
@@ -403,6 +403,18 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         _delivered++;
         if (segment.IsLast)
             Outbox.End(segment.Message, PendingOutcome.Delivered);
+    }
+
+    private void RewindLost(long arrivedMarker, TimeSpan now)
+    {
+        if (arrivedMarker <= _arrivedMarker)
+            return;
+        _arrivedMarker = arrivedMarker;
+        foreach (var stream in _streams)
+        {
+            if (stream.RewindIfMissing(arrivedMarker))
+                OnLoss(stream, now);
+        }
     }
 
     private void OnLoss(OutboundStream<TItem> stream, TimeSpan now)

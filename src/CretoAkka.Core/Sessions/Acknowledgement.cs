@@ -65,6 +65,12 @@ public readonly record struct Acknowledgement(
     internal TimeSpan Delay { get; init; }
 
     /// <summary>
+    /// The highest marker that has arrived and waits for a confirmation, or 0. It is no answer to that marker, but it
+    /// shows which messages are lost. Used from wire version 5 on.
+    /// </summary>
+    internal long WaitingMarker { get; init; }
+
+    /// <summary>
     /// Returns whether the content is valid. The lengths of the lists are checked first, so an oversized list is never
     /// scanned.
     /// </summary>

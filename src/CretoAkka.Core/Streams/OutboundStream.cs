@@ -264,10 +264,10 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     }
 
     /// <summary>
-    /// Rewinds the stream to the first missing sequence number, if a marker that was sent after that number has been
-    /// acknowledged.
+    /// Rewinds the stream to the first missing sequence number, if a marker that was sent after that number has
+    /// arrived.
     /// </summary>
-    /// <param name="marker">The acknowledged marker.</param>
+    /// <param name="marker">The marker that has arrived.</param>
     /// <returns>
     /// True if the <see cref="Next"/> segment counts as lost. False if the stream was not rewound, if the receiver
     /// deferred the segment, or if the receiver may have discarded it only because of an earlier gap.

@@ -38,6 +38,7 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     private long _arrived;
     private ArrivedMarker _marker;
     private TimeSpan _markerAnsweredAt;
+    private long _highestWaiting;
     private AckRequest _request;
     private (int Messages, long Bytes) _unacknowledged;
 
@@ -109,6 +110,11 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
         if ((_waitingMarkers ??= []).Count == MaxWaitingMarkers)
             _waitingMarkers.Dequeue();
         _waitingMarkers.Enqueue((marker, _lastDelivery));
+        if (_request == AckRequest.Unstated)
+            return;
+        // The message whose confirmation would release the marker may be lost, so the sender must learn of that now.
+        _highestWaiting = Math.Max(_highestWaiting, number);
+        DueBy(now + AckWithin);
     }
 
     /// <summary>Records that the target got a message which it must confirm.</summary>
@@ -196,6 +202,7 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
         {
             Streams = reports.MoveToImmutable(),
             Arrived = _marker.Arrived,
+            WaitingMarker = _highestWaiting > _marker.Number ? _highestWaiting : 0,
             Delay = _marker.MayDelay ? now - _markerAnsweredAt : TimeSpan.Zero,
         };
     }

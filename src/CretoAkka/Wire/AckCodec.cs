@@ -35,6 +35,7 @@ internal static class AckCodec
         writer.Number(Ack.ArrivedFieldNumber, ack.Arrived);
         writer.Number(Ack.MailboxFieldNumber, (int)ack.Mailbox);
         writer.Number(Ack.DelayFieldNumber, Math.Clamp((long)ack.Delay.TotalMicroseconds, 0, uint.MaxValue));
+        writer.Number(Ack.WaitingMarkerFieldNumber, ack.WaitingMarker);
     }
 
     /// <summary>Reads an acknowledgement.</summary>
@@ -56,6 +57,7 @@ internal static class AckCodec
                 { NumberField: Ack.HighestFieldNumber } => ack with { Highest = field.Number },
                 { NumberField: Ack.ArrivedFieldNumber } => ack with { Arrived = field.Number },
                 { NumberField: Ack.MailboxFieldNumber } => ack with { Mailbox = (MailboxState)field.Number },
+                { NumberField: Ack.WaitingMarkerFieldNumber } => ack with { WaitingMarker = field.Number },
                 { NumberField: Ack.DelayFieldNumber } =>
                     ack with { Delay = TimeSpan.FromMicroseconds((uint)field.Number) },
                 _ => ack,

@@ -61,6 +61,16 @@ public sealed class DelayedAckTests : OrderedLinkWorld
         Assert.Equal((2, Ms(wait)), Peer.CreateAck(Now + Ms(wait)) is var ack ? (ack.Marker, ack.Delay) : default);
     }
 
+    [Theory]
+    [InlineData(2, AckVerdict.Accepted)]
+    [InlineData(3, AckVerdict.Malformed)]
+    public void A_peer_cannot_report_a_marker_as_waiting_that_was_never_sent(long marker, AckVerdict verdict)
+    {
+        SendMarked();
+
+        Assert.Equal(verdict, Take(PeersAck(frames: 0) with { WaitingMarker = marker }));
+    }
+
     [Fact]
     public void A_frame_of_a_circuit_that_is_not_closed_asks_for_an_immediate_answer()
     {

@@ -131,6 +131,7 @@ public sealed class FrameCodecTests
         Arrived = AnyNumber(),
         Mailbox = (int)AnyNumber(),
         Delay = (uint)AnyNumber(),
+        WaitingMarker = AnyNumber(),
     };
 
     private Proto.StreamReport AnyReport() => new()
