@@ -27,7 +27,7 @@ public class UnknownNamesSpec : CircuitTestKit
     [InlineData(true, false)]
     [InlineData(false, true)]
     [InlineData(false, false)]
-    public void A_hundred_thousand_names_leave_actors_memory_and_series_bounded(bool isDeclared, bool isInbound)
+    public async Task A_hundred_thousand_names_leave_actors_memory_and_series_bounded(bool isDeclared, bool isInbound)
     {
         var series = new Series();
         Circuits.AddPeer("node-2");
@@ -35,18 +35,22 @@ public class UnknownNamesSpec : CircuitTestKit
         if (isDeclared)
             Circuits.SetMembership(1, ["test", "node-2"]);
         Tell(isInbound, "warm", 1_000); // What is made on first use, and the mailboxes' segments, are no growth.
+        var peers = isDeclared ? 1 : Most;
+        await ReplacedActorsStop();
         var (actors, before) = (Actors(), GC.GetTotalMemory(forceFullCollection: true));
 
         for (var batch = 0; batch < Names / 1_000; batch++)
             Tell(isInbound, $"stranger-{batch}", 1_000);
 
+        await ReplacedActorsStop();
         var growth = GC.GetTotalMemory(forceFullCollection: true) - before;
-        var peers = isDeclared ? 1 : Most;
         Assert.Equal(peers, Circuits.GetStats().Count);
         Assert.Equal(peers, series.Count);
         Assert.Equal(actors, Actors());
         Assert.InRange(actors, peers, peers + 5); // latency, fallback, remote, primary, checks
         Assert.True(growth < MostBytes, $"{growth} bytes more");
+
+        Task ReplacedActorsStop() => AwaitConditionAsync(() => Task.FromResult(Actors() <= peers + 5), TimeSpan.FromSeconds(20));
     }
 
     private void Tell(bool isInbound, string prefix, int count)
