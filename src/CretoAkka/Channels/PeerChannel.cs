@@ -163,13 +163,7 @@ internal sealed class PeerChannel
         switch (message)
         {
             case IInbound inbound:
-                _gate.Peer.Liveness.OnHeard(now);
-                if (inbound.Ack is { } ack && !_node.OpenSessions.TryPass(ack, except: _gate.Peer))
-                    _session?.OnAnswer(ack, now);
-                if (inbound is Hello)
-                    _targets?.Forget(); // A new session may have another target, or none.
-                var activity = (_inbound ??= CreateInbound()).Handle(inbound, sender, now);
-                _session?.OnPeerActivity(activity, now);
+                OnInbound(inbound, sender, now);
                 break;
             case IAnswer answer:
                 _session?.OnAnswer(answer, now);
@@ -294,6 +288,17 @@ internal sealed class PeerChannel
             _inbound = null;
             Detach();
         }
+    }
+
+    private void OnInbound(IInbound inbound, IActorRef sender, TimeSpan now)
+    {
+        _gate.Peer.Liveness.OnHeard(now);
+        if (inbound.Ack is { } ack && !_node.OpenSessions.TryPass(ack, except: _gate.Peer))
+            _session?.OnAnswer(ack, now);
+        if (inbound is Hello)
+            _targets?.Forget(); // A new session may have another target, or none.
+        var activity = (_inbound ??= CreateInbound()).Handle(inbound, sender, now);
+        _session?.OnPeerActivity(activity, now);
     }
 
     private InboundSession CreateInbound()
