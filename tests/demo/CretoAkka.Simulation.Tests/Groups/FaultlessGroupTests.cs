@@ -13,7 +13,8 @@ public sealed class FaultlessGroupTests
     public void An_operation_takes_the_messages_of_the_protocol_and_no_more(int n)
     {
         const int operations = 20;
-        var group = new SimulatedGroup(Settings(n, clients: 1));
+        // A STATUS that crosses an operation makes a replica fetch it, so none is due during the test.
+        var group = new SimulatedGroup(Settings(n, clients: 1, replica: ReplicaSettings.Default with { StatusInterval = TimeSpan.FromMinutes(1) }));
         for (var i = 0; i < operations; i++)
         {
             group.Perform(1);

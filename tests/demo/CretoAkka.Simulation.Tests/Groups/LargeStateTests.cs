@@ -31,7 +31,7 @@ public sealed class LargeStateTests
         var before = group.Ledger.Last;
         group.Begin(150);
 
-        group.RunUntil(() => Lag(group) <= 4, Soon);
+        group.RunUntil(() => group.Ledger.Last > before && Lag(group) <= 4, Soon);
         Assert.InRange(group.Ledger.Last - before, 1, (3 * 150) - 30);
         group["node-3"].Stop();
         group.Perform(5);
