@@ -92,12 +92,14 @@ internal sealed class PeerChannel
     public void Attach(IChannelOwner owner) => (_owner, _isFlushScheduled) = (owner, false);
 
     /// <summary>
-    /// Cancels the timers when the actor stops, and tells a running shutdown not to wait for this channel.
+    /// Cancels the timers when the actor stops, tells a running shutdown not to wait for this channel, and sends the
+    /// acknowledgement that is still waiting.
     /// </summary>
     public void Detach()
     {
         _timer.Cancel();
         _shutdown?.Complete();
+        _inbound?.SendAck(_gate.Now, isLeaving: true);
     }
 
     /// <summary>Connects if the peer has an address, and schedules a flush of the queue.</summary>

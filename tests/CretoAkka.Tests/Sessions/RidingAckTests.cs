@@ -143,6 +143,17 @@ public sealed class RidingAckTests : AuthenticNetworkTest
         Assert.True(IsAcknowledged);
     }
 
+    [Fact]
+    public void A_node_that_terminates_without_a_flush_sends_the_acknowledgement_that_it_owes()
+    {
+        Request();
+        _b.System.Stop(_b.Circuits.Supervisor);
+        _b.Dispose();
+        Network.Pass(Ms(10));
+
+        Assert.True(IsAcknowledged);
+    }
+
     [Theory]
     [InlineData(4, 5)]
     [InlineData(5, 4)]
