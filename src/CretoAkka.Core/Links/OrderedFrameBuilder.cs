@@ -30,6 +30,8 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     // The highest marker that is known to have arrived, answered or not.
     private long _arrivedMarker;
+    private TimeSpan? _lastMessageAt;
+    private TimeSpan _pauseEndedAt;
 
     // The number of segments that the peer reported as delivered. Segments that were given up do not count.
     private long _delivered;
@@ -276,8 +278,19 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         var fresh = (int)Math.Min(_messages.Count, stream.Last - last);
         var weight = stream.Class == MessageClass.Bulk ? 0 : Math.Min(_messages.Count, fresh + 1);
         Markers.CountSend(weight);
-        var ack = Request(isUrgent: stream.IsNearlyFull(Policy));
+        var ack = Request(isUrgent: EndsPause(now) || stream.IsNearlyFull(Policy));
         return Frame([.. _messages], new(stream.Class, after, Lowest) { Chunk = chunk, Weight = weight, Ack = ack });
+    }
+
+    // Records that messages leave, and returns whether they are the first of the session or follow a pause. Such a
+    // message may be a command on which the peer exits. If its acknowledgement waited, the next process would get it
+    // again, and exit too.
+    private bool EndsPause(TimeSpan now)
+    {
+        if (!(now - _lastMessageAt < Policy.KeepAlive))
+            _pauseEndedAt = now;
+        _lastMessageAt = now;
+        return now == _pauseEndedAt;
     }
 
     // A recovery and a shutdown wait for each acknowledgement.

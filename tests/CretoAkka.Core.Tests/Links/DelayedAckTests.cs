@@ -9,7 +9,16 @@ namespace CretoAkka.Core.Tests.Links;
 [Trait("Decision", "D18")]
 public sealed class DelayedAckTests : OrderedLinkWorld
 {
-    public DelayedAckTests() => Open();
+    public DelayedAckTests()
+    {
+        Advance();
+        Welcome();
+        Send("the first message");
+        Assert.Equal(Immediate, LastRequest);
+        Acknowledge();
+        Frames.Clear();
+        StandStill(TimeSpan.FromTicks(1)); // The next message belongs to another burst.
+    }
 
     private AckRequest LastRequest => Frames[^1].Position!.Ack;
 
@@ -31,6 +40,17 @@ public sealed class DelayedAckTests : OrderedLinkWorld
         Arrive();
 
         Assert.Equal((Immediate, TimeSpan.Zero), (LastRequest, AckDueIn));
+    }
+
+    [Theory]
+    [InlineData(999, false)]
+    [InlineData(1000, true)]
+    public void Messages_after_a_pause_of_one_keep_alive_ask_for_an_immediate_answer(int pause, bool isUrgent)
+    {
+        Pass(Ms(pause));
+        Send(Many(200));
+
+        Assert.Equal([isUrgent, isUrgent], Frames.Where(frame => !frame.Messages.IsEmpty).Select(frame => frame.Position!.Ack == Immediate));
     }
 
     [Fact]
@@ -111,6 +131,7 @@ public sealed class DelayedAckTests : OrderedLinkWorld
         Exchange(T / 2);
         StandStill(T);
         Send(Many(1000), Kilobyte);
+        StandStill(Ms(1));
         Enqueue("urgent", 10, new() { Class = MessageClass.Critical });
         Acknowledge();
 
@@ -214,7 +235,7 @@ public sealed class DelayedAckTests : OrderedLinkWorld
         Acknowledge();
         Pass(Ms(200));
         Take(PeersAck() with { Delay = Ms(20) });
-        Assert.EndsWith("0.16 frame [] from 2 with marker 2\n0.2 success after 0.04 s", Trace(), StringComparison.Ordinal);
+        Assert.EndsWith("0.16 frame [] from 3 with marker 2\n0.2 success after 0.04 s", Trace(), StringComparison.Ordinal);
     }
 
     private static TimeSpan Ms(int milliseconds) => TimeSpan.FromMilliseconds(milliseconds);
