@@ -99,8 +99,8 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
             Supervisor,
             ActorCreation.Create(Supervisor, LatencyActor.Props(_slots.Tick), "latency"),
             ActorCreation.Create(Supervisor, FallbackRouter.Props(_alternatives, _held, clock), "fallback"),
-            ActorCreation.Create(
-                Supervisor, RemoteSensor.Props(_peers.Addresses, _peers.Find, _node.Publish), "remote"),
+            RemoteSensor.Subscribe(system, ActorCreation.Create(
+                Supervisor, RemoteSensor.Props(_peers.Addresses, _peers.Find, _node.Publish), "remote")),
             _primary = ActorCreation.Create(
                 Supervisor, PrimaryWatch.Props(_peers.Find, _budget, clock, _node), "primary")));
         _checks = ActorCreation.Create(Supervisor, HealthCheckActor.Props(_peers, _calls), "checks");

@@ -56,8 +56,18 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
+    /// <summary>
+    /// Subscribes a sensor to its events, and returns it. Its creator must call this too, because the actor starts
+    /// later and would miss the events until then.
+    /// </summary>
+    public static IActorRef Subscribe(ActorSystem system, IActorRef sensor)
+    {
+        system.EventStream.Subscribe(sensor, typeof(RemotingLifecycleEvent));
+        return sensor;
+    }
+
     /// <inheritdoc/>
-    protected override void PreStart() => Context.System.EventStream.Subscribe(Self, typeof(RemotingLifecycleEvent));
+    protected override void PreStart() => Subscribe(Context.System, Self);
 
     /// <inheritdoc/>
     protected override void PostStop() => Context.System.EventStream.Unsubscribe(Self);
