@@ -145,7 +145,7 @@ public sealed record SessionPolicy
 
     internal int AckAfterBytes => Math.Min(WindowBytes / 4, FrameBytes);
 
-    /// <summary>How long before it is due a marker may leave on a message, to save a frame of its own.</summary>
+    /// <summary>How early a marker may leave on a message, so that it needs no frame of its own.</summary>
     /// <remarks>
     /// Such a marker has <see cref="MaxAckDelay"/> more for its answer, so it fails no sooner than a punctual one.
     /// </remarks>

@@ -49,7 +49,7 @@ internal struct OvertakenRoom
         Bytes = Math.Max(0, Math.Max(bytes, allBytes - MaxFreeBytes));
     }
 
-    // A late confirmation is forgotten after as long as it reaches.
+    // Returns how long overtaken deliveries take room: twice the recent delay, until that much time has passed.
     private readonly TimeSpan Reach(TimeSpan now) =>
         now - _lateness.At <= 2 * _lateness.Delay ? 2 * _lateness.Delay : TimeSpan.Zero;
 }

@@ -256,6 +256,6 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
         DueBy(marker.MayDelay ? now + AckWithin : now);
     }
 
-    // Arrived is the weight of the frames up to the marker's own.
+    // Arrived is the total weight of the frames that had arrived, including the frame with this marker.
     private readonly record struct ArrivedMarker(long Number, long Arrived, bool MayDelay);
 }

@@ -25,7 +25,7 @@ internal struct WindowProbe
 
     public void Update(bool isStalled, SessionPolicy policy, TimeSpan now)
     {
-        // The first probe can be confirmed before a marker fails.
+        // Half a timeout leaves the target time to confirm the first probe before a marker fails.
         var wait = Times.Max(_wait, policy.MinTimeout / 2);
         DueAt = isStalled ? DueAt ?? now + wait : null;
         if (DueAt <= now)

@@ -28,7 +28,7 @@ internal abstract class Inbox(NodeContext node, SessionPolicy policy)
     /// <summary>Whether the sender looks for acknowledgements in the frames that it receives.</summary>
     public virtual bool AcksMayRide => false;
 
-    /// <summary>Whether the next acknowledgement is the first to answer a marker that allows it to ride.</summary>
+    /// <summary>Whether the next acknowledgement is the first to answer a marker. False before version 4.</summary>
     public virtual bool OwesAnswer => false;
 
     /// <summary>Whether the target actor must confirm each message by answering with <c>Processed</c>.</summary>
