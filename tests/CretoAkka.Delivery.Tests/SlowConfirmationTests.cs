@@ -173,6 +173,42 @@ public sealed class SlowConfirmationTests : TwoNodes
         Assert.Equal([false, true], asks.Select(ask => ask.IsFaulted));
     }
 
+    [Theory]
+    [InlineData(false, 0.9)]
+    [InlineData(false, 3)]
+    [InlineData(true, 0.9)]
+    [InlineData(true, 3)]
+    [InlineData(true, 20)]
+    public void One_failed_delivery_does_not_hold_back_bulk_or_substitutable_messages(bool isSubstitutable, double pause)
+    {
+        Send(0, 1);
+        Pass(pause);
+        Confirm(1, static _ => false);
+        Assert.NotEqual(CircuitState.Closed, State);
+
+        Send(1, 5, isSubstitutable ? new() { Substitutable = true } : Bulk);
+
+        Network.PassUntil(() => Stats.Ledger.Delivered == 5, Seconds(3), () => Confirm(5, static _ => true));
+    }
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public void Bulk_and_substitutable_messages_leave_only_as_probes_while_nothing_is_confirmed(bool isSubstitutable, bool isCut)
+    {
+        Send(0, 1);
+        Pass(0.1);
+        Cut(isCut);
+        Pass(3);
+
+        Send(1, 100, isSubstitutable ? new() { Substitutable = true } : Bulk);
+        Pass(20);
+
+        Assert.InRange(Stats.Outstanding + Stats.Ledger.Delivered - 1, isCut ? 0 : 1, isCut ? 0 : A.EventsOf<CircuitOpened>().Count);
+    }
+
     [Fact]
     public void Deliveries_end_when_their_target_stops_although_no_further_frame_arrives()
     {

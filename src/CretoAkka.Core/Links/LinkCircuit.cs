@@ -20,6 +20,13 @@ internal abstract class LinkCircuit(LinkPolicy policy)
     /// <summary>Whether this node is stopping, so that no message may wait for the peer's target.</summary>
     public bool IsStopping { get; set; }
 
+    /// <summary>
+    /// Whether the circuit has opened again although the peer answers pings, because a confirmation is missing. The
+    /// target may just have failed on its last message, and needs another one to show that it works. So one message
+    /// that would wait or be refused may leave as a probe, which clears this flag.
+    /// </summary>
+    public bool NeedsProbeMessage { get => field && Mode == CircuitMode.Automatic; set; }
+
     public CircuitMode Mode => Circuit.Mode;
 
     /// <summary>How long the peer may take to answer.</summary>

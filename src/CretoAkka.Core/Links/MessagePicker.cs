@@ -80,15 +80,15 @@ internal sealed class MessagePicker<TItem>(
             outbox.Transport.Ended(Queue.Withdraw(message, now));
     }
 
-    // While the circuit is not closed, bulk messages wait, and the most important normal messages are sent first. If a
-    // stuck target has opened it, normal messages wait too, because they would only fill the mailbox.
+    // While the circuit is not closed, bulk messages leave only as probes, and the most important normal messages are
+    // sent first. If a stuck target has opened it, both classes wait, because they would only fill the mailbox.
     private Pending<TItem>? NextOf(MessageClass of)
     {
         if (of != MessageClass.Critical && !IsClosed && !IsFlushing)
         {
-            if (of == MessageClass.Bulk || Mailbox == MailboxState.Stuck)
+            if (Mailbox == MailboxState.Stuck || (of == MessageClass.Bulk && !outbox.Circuit.NeedsProbeMessage))
                 return null;
-            if (!Queue.IsHolding)
+            if (of == MessageClass.Normal && !Queue.IsHolding)
                 return Queue.OrderedRateLimitedHead;
         }
         return Queue.HeadOf(of) is { } head && !Queue.HoldOf(of).Holds(head) ? head : null;

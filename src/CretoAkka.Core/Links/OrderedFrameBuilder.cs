@@ -203,7 +203,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     // Sending.
 
-    // While the circuit is not closed, the bulk stream waits, unless it may carry a reply that the target awaits.
+    // While the circuit is not closed, the bulk stream waits, unless it may carry a probe or an awaited reply.
     private bool MaySend(OutboundStream<TItem> stream) =>
         IsClosed || stream.Class != MessageClass.Bulk || _picker.IsCutOffByTarget;
 
@@ -329,6 +329,8 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
             if (IsClosed && !Outbox.Pace.TryConsume(now))
                 return false;
             Outbox.Dequeue(message);
+            if (message is { Class: MessageClass.Bulk, Reply: ReplyKind.None })
+                Outbox.Circuit.NeedsProbeMessage = false;
         }
         stream.Add(message, bytes);
         return true;

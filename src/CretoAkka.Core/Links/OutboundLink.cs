@@ -40,7 +40,6 @@ public sealed class OutboundLink<TItem, TPermit>
     // The open session. Null until the peer has answered a ping of this session.
     private FrameBuilder<TItem>? _session;
     private TimeSpan? _wakeAt;
-    private bool _needsProbeMessage;
 
     /// <summary>Creates a link that has not sent anything.</summary>
     /// <param name="door">The peer's circuit.</param>
@@ -92,6 +91,11 @@ public sealed class OutboundLink<TItem, TPermit>
 
     /// <summary>Whether the peer reports that its target actor has stopped processing its mailbox.</summary>
     internal bool IsTargetStuck => _session?.Mailbox == MailboxState.Stuck;
+
+    /// <summary>
+    /// Whether the link needs a message whose confirmation could close the circuit, and has none in its queue.
+    /// </summary>
+    internal bool NeedsProbeMessage => _circuit.NeedsProbeMessage && !IsTargetStuck && _outbox.Queue.Count == 0;
 
     // The session if markers may be sent, otherwise null. Markers may be sent while the circuit is closed, and while it
     // is half-open once the first ping has been answered.
@@ -172,7 +176,8 @@ public sealed class OutboundLink<TItem, TPermit>
     {
         if (_circuit.IsClosed && state != CircuitState.Closed)
             _whileOpen.Reset();
-        _needsProbeMessage = _circuit.State == CircuitState.HalfOpen && Active is { HasUnconfirmed: true };
+        _circuit.NeedsProbeMessage = (_circuit.State, state) is (CircuitState.HalfOpen, CircuitState.Open)
+            && Active is { HasUnconfirmed: true };
         _markers.StartGeneration();
         _pings.Enter(state, _restarts.IsDistrusted, now);
         _circuit.State = state;
@@ -401,15 +406,13 @@ public sealed class OutboundLink<TItem, TPermit>
     /// </summary>
     internal void BeginShutdown() => _circuit.IsStopping = true;
 
-    /// <summary>
-    /// Returns true, once in each open period, if the peer answers pings and only a confirmation is missing. The target
-    /// may just have failed on its last message, and it needs another one to show that it works.
-    /// </summary>
+    /// <summary>Returns true, once in each open period, if <see cref="NeedsProbeMessage"/> is true.</summary>
     internal bool TryClaimProbeMessage()
     {
-        var isNeeded = _needsProbeMessage && _circuit.Mode == CircuitMode.Automatic && _outbox.Queue.Count == 0;
-        _needsProbeMessage = false;
-        return isNeeded;
+        if (!NeedsProbeMessage)
+            return false;
+        _circuit.NeedsProbeMessage = false;
+        return true;
     }
 
     /// <summary>Forgets the unanswered pings, because they went to an address that the peer no longer has.</summary>

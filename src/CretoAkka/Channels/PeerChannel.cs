@@ -81,6 +81,9 @@ internal sealed class PeerChannel
     /// <summary>The sender for a peer without a session. Null if the peer has a session, or no address.</summary>
     public PlainSender? Plain { get; private set; }
 
+    /// <inheritdoc cref="OutboundSession.NeedsProbeMessage"/>
+    public bool NeedsProbeMessage => _session?.NeedsProbeMessage == true;
+
     // The actor of this node that the peer sends to. A peer whose frames have stopped may have restarted or removed
     // this node, and then no longer knows that actor.
     private IActorRef? LocalTarget =>

@@ -43,6 +43,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         (_forAnswers, _forRelays) = (peers.ForAnswers(), peers.ForRelays());
         Receive<HeldMessage>(Route);
         Receive<Retry>(_ => DispatchHeld());
+        Receive<ProbeWanted>(wanted => SendProbe(wanted.Gate));
         Receive<AdvanceWatermark>(mark => _held.AdvanceWatermark(mark, clock.Now));
         Receive<ShutdownFlush.Begin>(_ =>
         {
@@ -114,6 +115,17 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         }
     }
 
+    // If all messages are substitutable and wait here, the peer gets none that it could confirm, and stays cut off.
+    private void SendProbe(CircuitGate gate)
+    {
+        _held.Expire(_clock.Now);
+        if (!_held.AwaitsStandIn || _peers.HasStandIn() || gate.IsRetired || !gate.Peer.TakesMessages
+            || !_held.TryDequeue(isRelay: false, _clock.Now, out var held))
+            return;
+        var probe = held.Message with { Traits = held.Message.Traits! with { Substitutable = false } };
+        Dispatch(held with { Message = probe }, _forAnswers, gate, isAnswered: true);
+    }
+
     private void ChooseLimits()
     {
         _hasStandIn = _peers.HasStandIn();
@@ -158,6 +170,9 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         if (sendsReceipt)
             held.Sender.Tell(new Forwarded(addressee, best), held.Reference);
     }
+
+    /// <summary>Asks the router for one held message, whose confirmation could close a peer's circuit.</summary>
+    internal sealed record ProbeWanted(CircuitGate Gate) : ILocalMessage;
 
     /// <summary>Tells the router to retry the held messages, because a peer may be healthy again.</summary>
     internal sealed class Retry : ILocalMessage

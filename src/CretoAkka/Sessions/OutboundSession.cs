@@ -78,6 +78,9 @@ internal sealed class OutboundSession : IChannelSender
     /// <inheritdoc/>
     public bool IsTargetStuck => _link.IsTargetStuck;
 
+    /// <inheritdoc cref="OutboundLink{TItem, TPermit}.NeedsProbeMessage"/>
+    public bool NeedsProbeMessage => _link.NeedsProbeMessage;
+
     /// <inheritdoc/>
     public bool LeavesAtOnce(MessageClass of) => _link.HasRoomForAll && Dialect!.LeavesAtOnce(of, _queue);
 
