@@ -270,6 +270,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
             new MessageLog(system, clock, Publish))
         {
             HighestVersion = setup.WireVersion,
+            TimerTick = config.GetTimeSpan("akka.scheduler.tick-duration"),
             HasStandIn = () => _alternatives!.HasStandIn(),
             HeldMessages = () => _held!.Stats,
             WhyNoAddress = peer => _peers!.WhyNoAddress(peer),

@@ -17,9 +17,6 @@ public sealed record SessionPolicy
 
     private const double MarkedShare = 0.8;
 
-    // Akka's timers fire up to this late.
-    private static readonly TimeSpan TimerTick = TimeSpan.FromMilliseconds(10);
-
     /// <summary>
     /// The number of messages that may be unacknowledged. At least 1. A session can track twice as many sequence
     /// numbers (<see cref="Span"/>).
@@ -139,6 +136,9 @@ public sealed record SessionPolicy
     /// <summary>How long the peer may take to deliver a message that it has. Null means one open timeout.</summary>
     internal TimeSpan? DeliveryTimeout { get; init; }
 
+    /// <summary>How late this node's timers may fire. An acknowledgement waits that much less.</summary>
+    internal TimeSpan TimerTick { get; init; } = TimeSpan.FromMilliseconds(10);
+
     // A receiver acknowledges at the latest after a quarter of the window, in messages or in bytes, so that a delayed
     // acknowledgement does not stall the sender.
     internal int AckAfterMessages => Math.Max(1, Math.Min(WindowMessages / 4, AckEvery));
@@ -180,8 +180,9 @@ public sealed record SessionPolicy
     }
 
     /// <summary>Returns the time after which a receiver sends the acknowledgement of a frame by itself.</summary>
-    internal TimeSpan AckWithinFor(AckRequest request) =>
-        request == AckRequest.Unstated ? AckWithin : Times.Min(AckWithin, MaxAckDelay - TimerTick);
+    internal TimeSpan AckWithinFor(AckRequest request) => request == AckRequest.Unstated
+        ? AckWithin
+        : Times.Min(AckWithin, Times.Max(TimeSpan.Zero, MaxAckDelay - TimerTick));
 
     /// <summary>Returns the frame size limit for a given window size, in bytes.</summary>
     internal int FrameBytesFor(int windowBytes) => (int)Math.Max(

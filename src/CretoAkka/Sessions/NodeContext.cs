@@ -63,6 +63,9 @@ internal sealed record NodeContext(
     /// <summary>The highest wire version that this node announces.</summary>
     public int HighestVersion { get; init; } = SessionProtocol.WireVersion;
 
+    /// <summary>The tick of Akka's scheduler. A timer fires up to this late.</summary>
+    public TimeSpan TimerTick { get; init; }
+
     /// <summary>Returns whether a healthy peer can take over the messages of a peer that is cut off.</summary>
     public Func<bool> HasStandIn { get; init; } = static () => false;
 

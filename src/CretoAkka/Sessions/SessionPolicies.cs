@@ -1,4 +1,5 @@
 using CretoAkka.Configuration;
+using CretoAkka.Core;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Gates;
 
@@ -29,6 +30,7 @@ internal static class SessionPolicies
             FrameBytes = Math.Min(SessionPolicy.Default.FrameBytes, node.Codec.MaxFrameBytes),
             DeliveryTimeout = session.DeliveryTimeoutFor(gate.Peer.Settings),
             MaxWaitBehindData = gate.Peer.Settings.RequestTimeout,
+            TimerTick = Times.Max(SessionPolicy.Default.TimerTick, node.TimerTick),
         };
     }
 }
