@@ -75,10 +75,23 @@ public sealed class QueueLimitTests : TwoNodes
         CretoConfiguration.Reference.ToSettings().Fallback.MaxTotalBytes);
 
     [Fact]
-    public void The_default_of_a_queue_applies_as_soon_as_the_peer_is_cut_off()
+    public void The_default_of_a_queue_applies_when_the_peer_has_been_cut_off_for_five_seconds()
     {
         Start(Total(200));
         CutUntilOpen();
+        SendMegabytes("b", 100, Bulk);
+
+        Pass(4.9);
+        Assert.Equal(0, Stats.Ledger.Overflowed);
+        Pass(0.2);
+        Assert.Equal((67, 33), (Stats.Queued, Stats.Ledger.Overflowed));
+    }
+
+    [Fact]
+    public void The_default_of_a_queue_applies_at_once_without_a_grace_period()
+    {
+        Start(Total(200));
+        A.Circuits.ForceOpen("b");
         SendMegabytes("b", 100, Bulk);
 
         Assert.Equal((67, 33), (Stats.Queued, Stats.Ledger.Overflowed));

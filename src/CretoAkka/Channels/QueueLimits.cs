@@ -14,9 +14,10 @@ namespace CretoAkka.Channels;
 /// actor of the peer's circuit.
 /// </summary>
 /// <remarks>
-/// The age of a message and the total are always limited. The bytes of this queue are limited too while the peer is cut
-/// off, and the number of messages after a grace period. Only the session's own checks give that grace, because they
-/// can mistake a healthy peer for a failed one. A local actor that has stopped counts as cut off, without grace.
+/// The age of a message and the total are always limited. While the peer is cut off, the bytes of this queue are
+/// limited too after a short pause, and the number of messages after a grace period. Only the session's own checks give
+/// that time, because they can mistake a healthy peer for a failed one. A local actor that has stopped counts as cut
+/// off, without grace.
 /// </remarks>
 internal sealed class QueueLimits(
     CircuitGate gate, NodeContext node, OutboundQueue<Outgoing> queue, QueueAccount account)
@@ -35,9 +36,11 @@ internal sealed class QueueLimits(
         ? _openedAt + Settings.GraceFor(_isProcessGone)
         : _openedAt;
 
+    private TimeSpan? PauseEnds => Times.Earliest(GraceEnds, _openedAt + QueueBudget.ShortPause);
+
     /// <summary>Returns when <see cref="Apply"/> must be called next, or null if nothing is scheduled.</summary>
     public TimeSpan? NextDue(TimeSpan now) => Times.Earliest(
-        GraceEnds > now ? GraceEnds : null,
+        PauseEnds > now ? PauseEnds : GraceEnds > now ? GraceEnds : null,
         account is { IsCutOff: true, HasDroppable: true } ? now + TotalInterval : null);
 
     public void Enter(CircuitState state, TimeSpan now)
@@ -55,7 +58,8 @@ internal sealed class QueueLimits(
         var isCutOff = isStoppedActor || (_openedAt is not null && !gate.Circuit.AdmitsFreely);
         if (account.IsCutOff != isCutOff)
             account.Switch(queue.Unreserved());
-        queue.Limit(Settings.BoundsOf(isCutOff, isStoppedActor || GraceEnds <= now), now);
+        var isPauseOver = isStoppedActor || (isCutOff && PauseEnds <= now);
+        queue.Limit(Settings.BoundsOf(isPauseOver, isStoppedActor || GraceEnds <= now), now);
     }
 
     /// <summary>Drops messages until the queue is within all limits.</summary>

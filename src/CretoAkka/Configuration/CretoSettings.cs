@@ -373,9 +373,11 @@ public sealed record FallbackSettings
     }
 
     /// <summary>Returns which of the <see cref="Bounds"/> apply to a peer.</summary>
-    internal QueueBounds BoundsOf(bool isCutOff, bool isGraceOver) =>
-        isCutOff && isGraceOver ? QueueBounds.BytesAndCount
-        : isCutOff || BoundsClosedPeers ? QueueBounds.Bytes
+    /// <param name="isPauseOver">Whether the peer is cut off, and for too long to have only paused.</param>
+    /// <param name="isGraceOver">Whether its grace period has ended.</param>
+    internal QueueBounds BoundsOf(bool isPauseOver, bool isGraceOver) =>
+        isPauseOver && isGraceOver ? QueueBounds.BytesAndCount
+        : isPauseOver || BoundsClosedPeers ? QueueBounds.Bytes
         : QueueBounds.None;
 
     /// <summary>Returns the grace period. A restarted peer should get no flood of stale messages.</summary>

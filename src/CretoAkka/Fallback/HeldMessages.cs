@@ -67,8 +67,9 @@ internal sealed class HeldMessages
             (_graceEnds, _heldSince) = (now + settings.GracePeriod, now);
         if (_account.IsCutOff == hasStandIn)
             _account.Switch([]);
-        _forAnswers.Limit(settings.BoundsOf(isCutOff: !hasStandIn, now >= _graceEnds), now);
-        _forRelays.Limit(settings.BoundsOf(isCutOff: true, now >= _graceEnds), now);
+        var isPauseOver = now >= _graceEnds || (!IsEmpty && now - _heldSince >= QueueBudget.ShortPause);
+        _forAnswers.Limit(settings.BoundsOf(isPauseOver && !hasStandIn, now >= _graceEnds), now);
+        _forRelays.Limit(settings.BoundsOf(isPauseOver: true, now >= _graceEnds), now);
     }
 
     /// <summary>Adds a message.</summary>

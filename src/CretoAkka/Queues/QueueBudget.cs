@@ -26,7 +26,8 @@ internal sealed class QueueBudget(FallbackSettings limits)
     private const long ExtraOverhead = 768 - FallbackSettings.MessageOverhead;
     private const int BacklogBytes = 2 * 1024 * 1024;
 
-    private static readonly TimeSpan ShortPause = TimeSpan.FromSeconds(5);
+    /// <summary>For this long, a peer that is cut off may only have paused.</summary>
+    public static readonly TimeSpan ShortPause = TimeSpan.FromSeconds(5);
 
     private readonly Lock _lock = new();
     private QueueUsage _sum;
