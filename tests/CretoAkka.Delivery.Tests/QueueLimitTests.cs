@@ -213,6 +213,24 @@ public sealed class QueueLimitTests : TwoNodes
         Assert.Equal(Enumerable.Range(3000 - arriving, arriving), Numbers);
     }
 
+    [Fact]
+    public void A_pause_loses_no_message_if_calls_time_out_before_the_session_notices_it()
+    {
+        Start();
+        B.IsPaused = true;
+        var options = new Calls.CallOptions { Timeout = Seconds(0.1) };
+        for (var i = 0; i < 5; i++)
+            _ = A.Circuits.ExecuteAsync("b", static token => new ValueTask<int>(new TaskCompletionSource<int>().Task.WaitAsync(token)), options: options).AsTask();
+        Network.PassUntil(() => State == CircuitState.Open, Seconds(0.4));
+        Send(0, 3000);
+        Pass(4);
+
+        B.IsPaused = false;
+        Drain(60);
+
+        Assert.Equal(Enumerable.Range(0, 3000), Numbers);
+    }
+
     [Theory]
     [InlineData("calls")]
     [InlineData("an operator")]

@@ -15,9 +15,8 @@ namespace CretoAkka.Channels;
 /// </summary>
 /// <remarks>
 /// The age of a message and the total are always limited. While the peer is cut off, the bytes of this queue are
-/// limited too after a short pause, and the number of messages after a grace period. Only the session's own checks give
-/// that time, because they can mistake a healthy peer for a failed one. A local actor that has stopped counts as cut
-/// off, without grace.
+/// limited too after a short pause, and the number of messages after a grace period. Only failures that a pause can
+/// cause give that time. A local actor that has stopped counts as cut off, without grace.
 /// </remarks>
 internal sealed class QueueLimits(
     CircuitGate gate, NodeContext node, OutboundQueue<Outgoing> queue, QueueAccount account)
@@ -32,9 +31,7 @@ internal sealed class QueueLimits(
 
     private FallbackSettings Settings => node.Settings.Fallback;
 
-    private TimeSpan? GraceEnds => gate.Circuit.OpenedBy == OutcomeSource.Session
-        ? _openedAt + Settings.GraceFor(_isProcessGone)
-        : _openedAt;
+    private TimeSpan? GraceEnds => gate.GivesGrace ? _openedAt + Settings.GraceFor(_isProcessGone) : _openedAt;
 
     private TimeSpan? PauseEnds => Times.Earliest(GraceEnds, _openedAt + QueueBudget.ShortPause);
 

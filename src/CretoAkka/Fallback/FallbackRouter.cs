@@ -72,7 +72,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         }
         var isFirst = _held.IsEmpty || (message.IsBacklog && !_hasStandIn);
         if (_held.IsEmpty)
-            _held.BeginGrace(message.Gate.Circuit, _clock.Now);
+            _held.BeginGrace(message.Gate, _clock.Now);
         if (isFirst)
             ChooseLimits();
         // No peer can take the message now, so it is held. In two cases it goes back to the addressee's circuit

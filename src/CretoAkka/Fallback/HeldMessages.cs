@@ -55,8 +55,8 @@ internal sealed class HeldMessages
     public bool AwaitsStandIn => _forAnswers.Count > 0;
 
     /// <summary>Begins the grace period of a circuit. Call it before the first message is held.</summary>
-    public void BeginGrace(Circuit addressee, TimeSpan now) => _graceEnds = addressee.OpenedBy == OutcomeSource.Session
-        ? now + _node.Settings.Fallback.GraceFor(addressee.LastFailure == FailureCause.Disconnected)
+    public void BeginGrace(CircuitGate addressee, TimeSpan now) => _graceEnds = addressee.GivesGrace
+        ? now + _node.Settings.Fallback.GraceFor(addressee.Circuit.LastFailure == FailureCause.Disconnected)
         : now;
 
     /// <summary>Chooses the limits. Call it before the first message is held, and then periodically.</summary>

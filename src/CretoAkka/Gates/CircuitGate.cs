@@ -91,6 +91,18 @@ internal sealed class CircuitGate
     };
 
     /// <summary>
+    /// Whether the circuit may have opened only because a healthy peer has paused, so that its messages get the grace
+    /// period. Calls may time out before the session notices the same pause.
+    /// </summary>
+    public bool GivesGrace => Circuit switch
+    {
+        { OpenedBy: OutcomeSource.Session } => true,
+        { OpenedBy: OutcomeSource.Calls, LastFailure: var failure } =>
+            Peer.HasSession && failure is FailureCause.Timeout or FailureCause.Slow or FailureCause.Unacknowledged,
+        _ => false,
+    };
+
+    /// <summary>
     /// The latest published state of the circuit. Reading it takes no lock and does not apply elapsed time.
     /// </summary>
     public Circuit Circuit => _published.Circuit;
