@@ -51,6 +51,7 @@ internal sealed class PeerChannel
     private IChannelOwner _owner;
     private SessionPolicy _policy;
     private WakeUp _timer;
+    private TimerReceiver? _timerReceiver;
     private bool _isFlushScheduled;
     private bool _hasSuccessor;
     private DrainPace? _pace;
@@ -89,10 +90,14 @@ internal sealed class PeerChannel
     private IActorRef? LocalTarget =>
         _gate.Now - _gate.Peer.Liveness.HeardAt <= 2 * _policy.KeepAlive ? _targets?.Last : null;
 
+    private TimerReceiver TimerReceiver =>
+        _timerReceiver ??= new(_owner.Context.Self, () => _inbound?.SendAck(_gate.Now, mayWait: false));
+
     private IChannelSender? Sender => (IChannelSender?)_session ?? Plain;
 
     /// <summary>Hands the channel to a new circuit actor, after the previous actor has stopped.</summary>
-    public void Attach(IChannelOwner owner) => (_owner, _isFlushScheduled) = (owner, false);
+    public void Attach(IChannelOwner owner) =>
+        (_owner, _timerReceiver, _isFlushScheduled) = (owner, null, false);
 
     /// <summary>
     /// Cancels the timers when the actor stops, tells a running shutdown not to wait for this channel, and sends the
@@ -102,7 +107,7 @@ internal sealed class PeerChannel
     {
         _timer.Cancel();
         _shutdown?.Complete();
-        _inbound?.SendAck(_gate.Now, isLeaving: true);
+        _inbound?.SendAck(_gate.Now, mayWait: false);
     }
 
     /// <summary>Connects if the peer has an address, and schedules a flush of the queue.</summary>
@@ -124,7 +129,7 @@ internal sealed class PeerChannel
         if (message.Route is { To: not 0 } && !_gate.Peer.TakesMessages)
             ConnectForReplies();
         ScheduleFlush();
-        var receipt = Queue.Add(message, traits, receiptTo, message.Route is null ? null : LocalTarget);
+        var receipt = Enqueue(message, traits, receiptTo);
         SendLargeBurst();
         if (receipt is Rejected { Reason: var reason })
             AskFailures.OnRefused(_gate.Peer, message.Payload, message.Route, reason);
@@ -221,7 +226,7 @@ internal sealed class PeerChannel
         finally
         {
             Queue.Advance(now);
-            _inbound?.SendAck(now, isLeaving: _shutdown is not null); // Last, because it may ride on a frame.
+            _inbound?.SendAck(now, mayWait: _shutdown is null); // Last, because it may ride on a frame.
         }
         if (_hasSuccessor)
             _hasSuccessor = !TryHandOver();
@@ -232,7 +237,7 @@ internal sealed class PeerChannel
     {
         var now = _gate.Now;
         var next = Times.Earliest(Sender?.NextDue(now), Times.Earliest(_inbound?.NextDue, Queue.NextDue(now)));
-        _timer.Set(_owner.Context, TimerDue.Instance, next, now);
+        _timer.Set(_owner.Context, TimerReceiver, TimerDue.Instance, next, now);
     }
 
     /// <summary>
@@ -283,7 +288,7 @@ internal sealed class PeerChannel
         {
             if (_isFlushScheduled) // The messages that were sent just before the removal still leave.
                 Sender?.Advance(_gate.Now);
-            _inbound?.SendAck(_gate.Now, isLeaving: true);
+            _inbound?.SendAck(_gate.Now, mayWait: false);
         }
         finally
         {
@@ -292,6 +297,19 @@ internal sealed class PeerChannel
             _inbound?.Retire();
             _inbound = null;
             Detach();
+        }
+    }
+
+    private IReply? Enqueue(Send message, MessageTraits traits, IActorRef? receiptTo)
+    {
+        TimerReceiver.IsSerializing = true;
+        try
+        {
+            return Queue.Add(message, traits, receiptTo, message.Route is null ? null : LocalTarget);
+        }
+        finally
+        {
+            TimerReceiver.IsSerializing = false;
         }
     }
 

@@ -20,12 +20,13 @@ internal struct WakeUp
 
     /// <summary>Schedules a message to the actor, unless the timer is already set to fire early enough.</summary>
     /// <param name="context">The context of the actor to wake up.</param>
+    /// <param name="receiver">Passes the message to the actor.</param>
     /// <param name="message">The message that wakes the actor.</param>
     /// <param name="at">
     /// When to send the message. A time in the past sends it at once, and null cancels the timer.
     /// </param>
     /// <param name="now">The current time, from the same clock as <paramref name="at"/>.</param>
-    public void Set(IActorContext context, object message, TimeSpan? at, TimeSpan now)
+    public void Set(IActorContext context, IActorRef receiver, object message, TimeSpan? at, TimeSpan now)
     {
         if (_scheduled is not null && _at > now && _at <= at)
             return;
@@ -36,7 +37,7 @@ internal struct WakeUp
         if (wait > MaxDelay)
             wait = MaxDelay;
         _at = now + wait;
-        _scheduled = context.System.Scheduler.ScheduleTellOnceCancelable(wait, context.Self, message, context.Self);
+        _scheduled = context.System.Scheduler.ScheduleTellOnceCancelable(wait, receiver, message, context.Self);
     }
 
     /// <summary>

@@ -95,15 +95,15 @@ internal sealed class InboundSession(
         }
     }
 
-    /// <summary>Sends the pending acknowledgement by itself, if it is due.</summary>
+    /// <summary>Sends the pending acknowledgement by itself, if it is due. Thread-safe.</summary>
     /// <param name="now">The current time.</param>
-    /// <param name="isLeaving">Whether this circuit is about to end, so that no acknowledgement may wait.</param>
-    public void SendAck(TimeSpan now, bool isLeaving = false)
+    /// <param name="mayWait">False sends it even if it is not due, because the actor may not get to it.</param>
+    public void SendAck(TimeSpan now, bool mayWait)
     {
         lock (_state.Lock)
         {
             _nextAck = _state.Inbox?.AckDueAt;
-            if (_nextAck <= (isLeaving ? TimeSpan.MaxValue : now))
+            if (_nextAck <= (mayWait ? now : TimeSpan.MaxValue))
                 Send(CreateAck(now));
         }
     }

@@ -19,6 +19,7 @@ internal sealed class ConnectionTransport : IPeerTransport
     private const int MaxReplaced = 3;
 
     private readonly Lock _changing = new();
+    private readonly Lock _sending = new(); // An acknowledgement may come from the thread of a timer.
     private readonly List<IPeerConnection> _replaced = [];
     private readonly MessageLog _log;
     private readonly PeerId _peer;
@@ -152,7 +153,9 @@ internal sealed class ConnectionTransport : IPeerTransport
             return;
         try
         {
-            connection.Send(Write(message));
+            var frame = Write(message);
+            lock (_sending)
+                connection.Send(frame);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {

@@ -50,6 +50,23 @@ public sealed class RidingAckTests : AuthenticNetworkTest
         Assert.Equal(["ack"], Answers);
     }
 
+    [Fact]
+    public void An_acknowledgement_does_not_wait_for_a_reply_that_is_slow_to_serialize()
+    {
+        Request();
+        using var serializing = new Barrier(2);
+        _b.Circuits.RegisterMessage<SlowReply>();
+        SlowReply.Serializing = serializing;
+        _b.Circuits.Send(A, new SlowReply());
+        serializing.SignalAndWait();
+
+        _b.Advance(Ms(25));
+        var meanwhile = Answers.ToList();
+        serializing.SignalAndWait();
+
+        Assert.Equal(["ack"], meanwhile);
+    }
+
     [Theory]
     [InlineData(false, 32_000, true)]
     [InlineData(false, 32_750, false)]
@@ -214,5 +231,26 @@ public sealed class RidingAckTests : AuthenticNetworkTest
         _a.Circuits.Send(B, "request");
         Network.Pass(Ms(10));
         Assert.False(IsAcknowledged);
+    }
+
+    private sealed record SlowReply
+    {
+        private static Barrier? _serializing;
+
+        public static Barrier? Serializing { set => _serializing = value; }
+
+        public int Checksum
+        {
+            get
+            {
+                if (Interlocked.Exchange(ref _serializing, null) is { } barrier)
+                {
+                    barrier.SignalAndWait();
+                    barrier.SignalAndWait();
+                }
+                return field;
+            }
+            init;
+        }
     }
 }

@@ -1,0 +1,29 @@
+using Akka.Actor;
+using CretoAkka.AkkaInternals;
+
+namespace CretoAkka.Channels;
+
+/// <summary>
+/// Passes a channel's timer to its actor. If that actor is serializing a message just then, it first sends the waiting
+/// acknowledgement from the timer's thread. Thread-safe.
+/// </summary>
+/// <remarks>
+/// The acknowledgement of a request waits for the reply to ride on. A large reply can take a second to serialize, and
+/// the peer would take that for a hang.
+/// </remarks>
+[System.Diagnostics.CodeAnalysis.SuppressMessage(
+    "Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
+internal sealed class TimerReceiver(IActorRef actor, Action sendAck) : DirectActorRef(actor)
+{
+    private readonly IActorRef _actor = actor;
+    private volatile bool _isSerializing;
+
+    public bool IsSerializing { get => _isSerializing; set => _isSerializing = value; }
+
+    protected override void TellInternal(object message, IActorRef sender)
+    {
+        _actor.Tell(message, sender);
+        if (_isSerializing)
+            sendAck();
+    }
+}
