@@ -191,6 +191,32 @@ public sealed class SlowConfirmationTests : TwoNodes
         Network.PassUntil(() => Stats.Ledger.Delivered == 5, Seconds(3), () => Confirm(5, static _ => true));
     }
 
+    [Fact]
+    public void A_substitutable_message_that_is_sent_during_an_open_period_leaves_as_a_probe_at_once()
+    {
+        Send(0, 1);
+        Network.PassUntil(() => A.EventsOf<CircuitOpened>().Count == 2, Seconds(5));
+
+        Send(1, 1, new() { Substitutable = true });
+        Pass(0.05);
+
+        Assert.Equal(2, _got.Count);
+    }
+
+    [Fact]
+    public void A_silent_target_is_not_probed_with_a_message_for_another_peer()
+    {
+        A.Circuits.AddPeer("c", VirtualNode.AddressOf("c"));
+        A.Circuits.ForceOpen("c");
+        Send(0, 1);
+        Pass(3);
+
+        A.Circuits.Send("c", 1, new() { Substitutable = true });
+        Pass(10);
+
+        Assert.Single(_got);
+    }
+
     [Theory]
     [InlineData(false, false)]
     [InlineData(false, true)]

@@ -116,14 +116,13 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
     }
 
     // If all messages are substitutable and wait here, the peer gets none that it could confirm, and stays cut off.
+    // The peer may really hang, so it gets no message that was meant for another.
     private void SendProbe(CircuitGate gate)
     {
         _held.Expire(_clock.Now);
-        if (!_held.AwaitsStandIn || _peers.HasStandIn() || gate.IsRetired || !gate.Peer.TakesMessages
-            || !_held.TryDequeue(isRelay: false, _clock.Now, out var held))
-            return;
-        var probe = held.Message with { Traits = held.Message.Traits! with { Substitutable = false } };
-        Dispatch(held with { Message = probe }, _forAnswers, gate, isAnswered: true);
+        if (_held.NextAddressee == gate && !_peers.HasStandIn()
+            && _held.TryDequeue(isRelay: false, _clock.Now, out var held))
+            ReturnToCircuit(held, held.Message.Receipt && held.Sender.AcceptsSeveralReplies());
     }
 
     private void ChooseLimits()

@@ -54,6 +54,9 @@ internal sealed class HeldMessages
     /// <summary>Whether a message waits for a peer to answer it, rather than to relay it.</summary>
     public bool AwaitsStandIn => _forAnswers.Count > 0;
 
+    /// <summary>The circuit for which the next message that waits for a stand-in was meant, or null.</summary>
+    public CircuitGate? NextAddressee => _forAnswers.Head?.Item.Gate;
+
     /// <summary>Begins the grace period of a circuit. Call it before the first message is held.</summary>
     public void BeginGrace(CircuitGate addressee, TimeSpan now) => _graceEnds = addressee.GivesGrace
         ? now + _node.Settings.Fallback.GraceFor(addressee.Circuit.LastFailure == FailureCause.Disconnected)
