@@ -213,8 +213,10 @@ public sealed class QueueLimitTests : TwoNodes
         Assert.Equal(Enumerable.Range(3000 - arriving, arriving), Numbers);
     }
 
-    [Fact]
-    public void A_pause_loses_no_message_if_calls_time_out_before_the_session_notices_it()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_pause_loses_no_message_if_calls_time_out_before_the_session_notices_it(bool thenProbeThrows)
     {
         Start();
         B.IsPaused = true;
@@ -222,7 +224,14 @@ public sealed class QueueLimitTests : TwoNodes
         for (var i = 0; i < 5; i++)
             _ = A.Circuits.ExecuteAsync("b", static token => new ValueTask<int>(new TaskCompletionSource<int>().Task.WaitAsync(token)), options: options).AsTask();
         Network.PassUntil(() => State == CircuitState.Open, Seconds(0.4));
-        Send(0, 3000);
+        Send(0, 3000, Bulk);
+        if (thenProbeThrows)
+        {
+            B.IsPaused = false;
+            Network.PassUntil(() => State == CircuitState.HalfOpen, Seconds(5));
+            Assert.InRange(Stats.Queued, 1001, 3000);
+            A.Circuits.RecordFailure("b", cause: FailureCause.Exception);
+        }
         Pass(4);
 
         B.IsPaused = false;

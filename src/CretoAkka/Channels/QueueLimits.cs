@@ -29,9 +29,14 @@ internal sealed class QueueLimits(
     private TimeSpan? _openedAt;
     private bool _isProcessGone;
 
+    // Whether any failure of this outage has given the grace. A later failure of another kind does not take it back.
+    private bool _hasGrace;
+
     private FallbackSettings Settings => node.Settings.Fallback;
 
-    private TimeSpan? GraceEnds => gate.GivesGrace ? _openedAt + Settings.GraceFor(_isProcessGone) : _openedAt;
+    private TimeSpan? GraceEnds => _hasGrace && gate.Circuit.OpenedBy is not null
+        ? _openedAt + Settings.GraceFor(_isProcessGone)
+        : _openedAt;
 
     private TimeSpan? PauseEnds => Times.Earliest(GraceEnds, _openedAt + QueueBudget.ShortPause);
 
@@ -44,6 +49,7 @@ internal sealed class QueueLimits(
     {
         _openedAt = state == CircuitState.Closed ? null : _openedAt ?? now;
         _isProcessGone &= _openedAt is not null;
+        _hasGrace = _openedAt is not null && (_hasGrace || gate.GivesGrace);
     }
 
     /// <summary>Records that the process for which the messages were queued has gone, if the peer is cut off.</summary>

@@ -98,7 +98,8 @@ internal sealed class CircuitGate
     {
         { OpenedBy: OutcomeSource.Session } => true,
         { OpenedBy: OutcomeSource.Calls, LastFailure: var failure } =>
-            Peer.HasSession && failure is FailureCause.Timeout or FailureCause.Slow or FailureCause.Unacknowledged,
+            Peer.HasSession && failure is FailureCause.Timeout or FailureCause.Slow or FailureCause.Unacknowledged
+                or FailureCause.Stuck or FailureCause.Loss,
         _ => false,
     };
 
