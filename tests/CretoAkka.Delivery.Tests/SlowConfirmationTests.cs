@@ -232,7 +232,7 @@ public sealed class SlowConfirmationTests : TwoNodes
         Send(1, 100, isSubstitutable ? new() { Substitutable = true } : Bulk);
         Pass(20);
 
-        Assert.InRange(Stats.Outstanding + Stats.Ledger.Delivered - 1, isCut ? 0 : 1, isCut ? 0 : A.EventsOf<CircuitOpened>().Count);
+        Assert.InRange(Stats.Outstanding + Stats.Ledger.Delivered - 1, isCut ? 0 : 1, isCut ? 0 : isSubstitutable ? 1 : A.EventsOf<CircuitOpened>().Count);
     }
 
     [Fact]

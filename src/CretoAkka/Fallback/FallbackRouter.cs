@@ -116,13 +116,15 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
     }
 
     // If all messages are substitutable and wait here, the peer gets none that it could confirm, and stays cut off.
-    // The peer may really hang, so it gets no message that was meant for another.
+    // But it may really hang, and the message would then be lost. So it gets only one, and none meant for another peer.
     private void SendProbe(CircuitGate gate)
     {
         _held.Expire(_clock.Now);
-        if (_held.NextAddressee == gate && !_peers.HasStandIn()
-            && _held.TryDequeue(isRelay: false, _clock.Now, out var held))
-            ReturnToCircuit(held, held.Message.Receipt && held.Sender.AcceptsSeveralReplies());
+        if (gate.Peer.HasGotProbeJob || _held.NextAddressee != gate || _peers.HasStandIn()
+            || !_held.TryDequeue(isRelay: false, _clock.Now, out var held))
+            return;
+        gate.Peer.HasGotProbeJob = true;
+        ReturnToCircuit(held, held.Message.Receipt && held.Sender.AcceptsSeveralReplies());
     }
 
     private void ChooseLimits()

@@ -26,6 +26,7 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     private volatile bool _hasHandedOver;
     private volatile IReplyTargets? _replyTargets;
     private volatile bool _hasMoved;
+    private volatile bool _hasGotProbeJob;
     private long _incarnation;
     private IActorRef? _reference;
     private volatile HealthCheck? _healthCheck;
@@ -93,6 +94,9 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// decides that, because replies may still be in a mailbox.
     /// </summary>
     public bool HasHandedOver { get => _hasHandedOver; set => _hasHandedOver = value; }
+
+    /// <summary>Whether the peer has got a substitutable message as a probe since its circuit was last closed.</summary>
+    public bool HasGotProbeJob { get => _hasGotProbeJob; set => _hasGotProbeJob = value; }
 
     /// <summary>Whether the peer was at another node before.</summary>
     public bool HasMoved { get => _hasMoved; set => _hasMoved = value; }
