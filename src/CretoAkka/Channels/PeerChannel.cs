@@ -91,7 +91,7 @@ internal sealed class PeerChannel
         _gate.Now - _gate.Peer.Liveness.HeardAt <= 2 * _policy.KeepAlive ? _targets?.Last : null;
 
     private TimerReceiver TimerReceiver =>
-        _timerReceiver ??= new(_owner.Context.Self, () => _inbound?.SendAck(_gate.Now, mayWait: false));
+        _timerReceiver ??= new(_owner.Context.Self, Queue, () => _inbound?.SendAck(_gate.Now, mayWait: false));
 
     private IChannelSender? Sender => (IChannelSender?)_session ?? Plain;
 
@@ -129,7 +129,7 @@ internal sealed class PeerChannel
         if (message.Route is { To: not 0 } && !_gate.Peer.TakesMessages)
             ConnectForReplies();
         ScheduleFlush();
-        var receipt = Enqueue(message, traits, receiptTo);
+        var receipt = Queue.Add(message, traits, receiptTo, message.Route is null ? null : LocalTarget);
         SendLargeBurst();
         if (receipt is Rejected { Reason: var reason })
             AskFailures.OnRefused(_gate.Peer, message.Payload, message.Route, reason);
@@ -297,19 +297,6 @@ internal sealed class PeerChannel
             _inbound?.Retire();
             _inbound = null;
             Detach();
-        }
-    }
-
-    private IReply? Enqueue(Send message, MessageTraits traits, IActorRef? receiptTo)
-    {
-        TimerReceiver.IsSerializing = true;
-        try
-        {
-            return Queue.Add(message, traits, receiptTo, message.Route is null ? null : LocalTarget);
-        }
-        finally
-        {
-            TimerReceiver.IsSerializing = false;
         }
     }
 

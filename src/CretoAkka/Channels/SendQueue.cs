@@ -34,6 +34,7 @@ internal sealed class SendQueue
     private SubstitutableMessages? _substitutable;
     private WaitingSenders? _waiting;
     private Sent? _sent;
+    private volatile bool _isSerializing;
 
     public SendQueue(
         CircuitGate gate, NodeContext node, Func<IChannelSender?> sender, DropReporter drops, AnomalyLog anomalies)
@@ -52,6 +53,9 @@ internal sealed class SendQueue
     /// The local actors that the peer may reply to. Null until the first message that needs a reply route is queued.
     /// </summary>
     public SenderTable? ReplyTargets { get; private set; }
+
+    /// <summary>Whether the circuit's actor is serializing a message just now. Any thread may read this.</summary>
+    public bool IsSerializing => _isSerializing;
 
     /// <summary>The number of messages and bytes that were queued since the last call of Advance or Trim.</summary>
     public (int Messages, long Bytes) Burst { get; private set; }
@@ -215,11 +219,19 @@ internal sealed class SendQueue
     private Outgoing? Serialize(Send message, out string? refusal)
     {
         var isPlain = !Sender!.HasSession;
-        Outgoing? written;
-        _ = message.SerializeOnce is { } shared && shared.Payload == message.Payload
-            ? shared.TryWrite(isPlain, out written, out refusal)
-            : _node.Codec.TryWrite(message.Payload, isPlain, out written, out refusal);
-        return written;
+        _isSerializing = true;
+        try
+        {
+            Outgoing? written;
+            _ = message.SerializeOnce is { } shared && shared.Payload == message.Payload
+                ? shared.TryWrite(isPlain, out written, out refusal)
+                : _node.Codec.TryWrite(message.Payload, isPlain, out written, out refusal);
+            return written;
+        }
+        finally
+        {
+            _isSerializing = false;
+        }
     }
 
     // Returns the room that a message needs in the queue, or null if the message will be refused anyway.

@@ -13,17 +13,14 @@ namespace CretoAkka.Channels;
 /// </remarks>
 [System.Diagnostics.CodeAnalysis.SuppressMessage(
     "Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
-internal sealed class TimerReceiver(IActorRef actor, Action sendAck) : DirectActorRef(actor)
+internal sealed class TimerReceiver(IActorRef actor, SendQueue queue, Action sendAck) : DirectActorRef(actor)
 {
     private readonly IActorRef _actor = actor;
-    private volatile bool _isSerializing;
-
-    public bool IsSerializing { get => _isSerializing; set => _isSerializing = value; }
 
     protected override void TellInternal(object message, IActorRef sender)
     {
         _actor.Tell(message, sender);
-        if (_isSerializing)
+        if (queue.IsSerializing)
             sendAck();
     }
 }

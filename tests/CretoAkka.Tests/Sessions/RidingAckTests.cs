@@ -50,14 +50,19 @@ public sealed class RidingAckTests : AuthenticNetworkTest
         Assert.Equal(["ack"], Answers);
     }
 
-    [Fact]
-    public void An_acknowledgement_does_not_wait_for_a_reply_that_is_slow_to_serialize()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_acknowledgement_does_not_wait_for_a_reply_that_is_slow_to_serialize(bool isAwaited)
     {
         Request();
         using var serializing = new Barrier(2);
         _b.Circuits.RegisterMessage<SlowReply>();
         SlowReply.Serializing = serializing;
-        _b.Circuits.Send(A, new SlowReply());
+        if (isAwaited)
+            _ = _b.Circuits.SendAsync(A, new SlowReply()).AsTask();
+        else
+            _b.Circuits.Send(A, new SlowReply());
         serializing.SignalAndWait();
 
         _b.Advance(Ms(25));
