@@ -220,10 +220,7 @@ public sealed class QueueLimitTests : TwoNodes
     {
         Start();
         B.IsPaused = true;
-        var options = new Calls.CallOptions { Timeout = Seconds(0.1) };
-        for (var i = 0; i < 5; i++)
-            _ = A.Circuits.ExecuteAsync("b", static token => new ValueTask<int>(new TaskCompletionSource<int>().Task.WaitAsync(token)), options: options).AsTask();
-        Network.PassUntil(() => State == CircuitState.Open, Seconds(0.4));
+        OpenByCallTimeouts();
         Send(0, 3000, Bulk);
         if (thenProbeThrows)
         {
@@ -238,6 +235,18 @@ public sealed class QueueLimitTests : TwoNodes
         Drain(60);
 
         Assert.Equal(Enumerable.Range(0, 3000), Numbers);
+    }
+
+    [Fact]
+    public void No_backlog_builds_up_in_front_of_the_probes_if_calls_have_timed_out()
+    {
+        Start();
+        OpenByCallTimeouts();
+
+        SendMegabytes("b", 2);
+        Pass(0.2);
+
+        Assert.Equal((CircuitState.Open, 2), (State, Stats.Ledger.Delivered));
     }
 
     [Theory]
@@ -316,6 +325,14 @@ public sealed class QueueLimitTests : TwoNodes
     }
 
     private static string Total(int megabytes) => FormattableString.Invariant($"creto.circuit-breaker.fallback.max-total-bytes = {megabytes}MB");
+
+    private void OpenByCallTimeouts()
+    {
+        var options = new Calls.CallOptions { Timeout = Seconds(0.1) };
+        for (var i = 0; i < 5; i++)
+            _ = A.Circuits.ExecuteAsync("b", static token => new ValueTask<int>(new TaskCompletionSource<int>().Task.WaitAsync(token)), options: options).AsTask();
+        Network.PassUntil(() => State == CircuitState.Open, Seconds(0.4));
+    }
 
     private void SendMegabytes(string to, int count, MessageTraits? traits = null)
     {

@@ -40,6 +40,7 @@ public sealed class OutboundLink<TItem, TPermit>
     // The open session. Null until the peer has answered a ping of this session.
     private FrameBuilder<TItem>? _session;
     private TimeSpan? _wakeAt;
+    private bool _isOpenedBySlowCalls;
 
     /// <summary>Creates a link that has not sent anything.</summary>
     /// <param name="door">The peer's circuit.</param>
@@ -142,7 +143,7 @@ public sealed class OutboundLink<TItem, TPermit>
         else
             AdvanceHalfOpen(now);
         if (_circuit is { IsClosed: false, Mode: CircuitMode.Automatic } && _transport.IsUp
-            && _session?.BuildPastTarget(now) is { } frames)
+            && _session is not null && BuildUnlimited(_session, now) is { } frames)
         {
             _whileOpen.Count(frames);
             _session.Send(frames);
@@ -175,7 +176,11 @@ public sealed class OutboundLink<TItem, TPermit>
     public void Entered(CircuitState state, TimeSpan now)
     {
         if (_circuit.IsClosed && state != CircuitState.Closed)
+        {
             _whileOpen.Reset();
+            _isOpenedBySlowCalls = _circuit.Circuit
+                is { OpenedBy: OutcomeSource.Calls, LastFailure: FailureCause.Timeout or FailureCause.Slow };
+        }
         _circuit.NeedsProbeMessage = (_circuit.State, state) is (CircuitState.HalfOpen, CircuitState.Open)
             && Active is { HasUnconfirmed: true };
         _markers.StartGeneration();
@@ -459,6 +464,12 @@ public sealed class OutboundLink<TItem, TPermit>
     /// messages, and so arrive late.
     /// </summary>
     internal void OnPeerData(TimeSpan now) => _session?.OnPeerData(now);
+
+    // Returns the frames that need not wait for the rate limit of a circuit that is not closed. If slow calls have
+    // opened it, that is the whole window: a call may be an Ask, and behind a backlog each probe would time out too.
+    private List<LinkFrame<TItem>>? BuildUnlimited(FrameBuilder<TItem> session, TimeSpan now) =>
+        (_isOpenedBySlowCalls && session.KeepsOrder ? session.Build(int.MaxValue, now) : null)
+        ?? session.BuildPastTarget(now);
 
     // Pings the peer until it has answered. From then on, sends as many frames as the window allows.
     private void AdvanceClosed(TimeSpan now)
