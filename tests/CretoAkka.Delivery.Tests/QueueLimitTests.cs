@@ -1,3 +1,4 @@
+using Akka.Actor;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
 
@@ -221,12 +222,11 @@ public sealed class QueueLimitTests : TwoNodes
         Start();
         B.IsPaused = true;
         OpenByCallTimeouts();
-        Send(0, 3000, Bulk);
+        Send(0, 5000, Bulk);
         if (thenProbeThrows)
         {
-            B.IsPaused = false;
-            Network.PassUntil(() => State == CircuitState.HalfOpen, Seconds(5));
-            Assert.InRange(Stats.Queued, 1001, 3000);
+            Network.PassUntil(() => State == CircuitState.HalfOpen, Seconds(35));
+            Assert.InRange(Stats.Queued, 1001, 5000);
             A.Circuits.RecordFailure("b", cause: FailureCause.Exception);
         }
         Pass(4);
@@ -234,7 +234,7 @@ public sealed class QueueLimitTests : TwoNodes
         B.IsPaused = false;
         Drain(60);
 
-        Assert.Equal(Enumerable.Range(0, 3000), Numbers);
+        Assert.Equal(Enumerable.Range(0, 5000), Numbers);
     }
 
     [Fact]
@@ -247,6 +247,23 @@ public sealed class QueueLimitTests : TwoNodes
         Pass(0.2);
 
         Assert.Equal((CircuitState.Open, 2), (State, Stats.Ledger.Delivered));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_Ask_of_a_probe_call_leaves_although_it_is_bulk_or_substitutable(bool isSubstitutable)
+    {
+        Start();
+        A.Circuits.DeclareTraits<string>(_ => isSubstitutable ? new() { Substitutable = true } : Bulk);
+        OpenByCallTimeouts();
+        Network.PassUntil(() => State == CircuitState.HalfOpen, Seconds(5));
+
+        _ = A.Circuits.GetActor("b").Ask("request", TimeSpan.FromHours(1));
+        Pass(0.05);
+
+        Assert.Equal(CircuitState.HalfOpen, State);
+        Assert.Equal(["request"], B.Received.Messages);
     }
 
     [Theory]

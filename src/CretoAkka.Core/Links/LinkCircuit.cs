@@ -27,6 +27,16 @@ internal abstract class LinkCircuit(LinkPolicy policy)
     /// </summary>
     public bool NeedsProbeMessage { get => field && Mode == CircuitMode.Automatic; set; }
 
+    /// <summary>Whether the present outage began with calls that timed out or were slow.</summary>
+    public bool IsOpenedBySlowCalls { get => field && Circuit.OpenedBy == OutcomeSource.Calls; set; }
+
+    /// <summary>
+    /// Whether bulk messages leave although the circuit is not closed. Only calls close a circuit that calls have
+    /// opened, and such a call may be an Ask with a bulk message.
+    /// </summary>
+    public bool SendsBulkForCalls =>
+        IsOpenedBySlowCalls || (State == CircuitState.HalfOpen && Circuit.OpenedBy == OutcomeSource.Calls);
+
     public CircuitMode Mode => Circuit.Mode;
 
     /// <summary>How long the peer may take to answer.</summary>

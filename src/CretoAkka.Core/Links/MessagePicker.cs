@@ -45,6 +45,8 @@ internal sealed class MessagePicker<TItem>(
 
     private OutboundQueue<TItem> Queue => outbox.Queue;
 
+    private bool MayProbeWithBulk => outbox.Circuit.NeedsProbeMessage || outbox.Circuit.SendsBulkForCalls;
+
     private bool IsClosed => outbox.Circuit.IsClosed;
 
     /// <summary>Returns the message whose bytes a stream sends next, or null if it may send none.</summary>
@@ -86,7 +88,7 @@ internal sealed class MessagePicker<TItem>(
     {
         if (of != MessageClass.Critical && !IsClosed && !IsFlushing)
         {
-            if (Mailbox == MailboxState.Stuck || (of == MessageClass.Bulk && !outbox.Circuit.NeedsProbeMessage))
+            if (Mailbox == MailboxState.Stuck || (of == MessageClass.Bulk && !MayProbeWithBulk))
                 return null;
             if (of == MessageClass.Normal && !Queue.IsHolding)
                 return Queue.OrderedRateLimitedHead;

@@ -40,7 +40,6 @@ public sealed class OutboundLink<TItem, TPermit>
     // The open session. Null until the peer has answered a ping of this session.
     private FrameBuilder<TItem>? _session;
     private TimeSpan? _wakeAt;
-    private bool _isOpenedBySlowCalls;
 
     /// <summary>Creates a link that has not sent anything.</summary>
     /// <param name="door">The peer's circuit.</param>
@@ -178,7 +177,7 @@ public sealed class OutboundLink<TItem, TPermit>
         if (_circuit.IsClosed && state != CircuitState.Closed)
         {
             _whileOpen.Reset();
-            _isOpenedBySlowCalls = _circuit.Circuit
+            _circuit.IsOpenedBySlowCalls = _circuit.Circuit
                 is { OpenedBy: OutcomeSource.Calls, LastFailure: FailureCause.Timeout or FailureCause.Slow };
         }
         _circuit.NeedsProbeMessage = (_circuit.State, state) is (CircuitState.HalfOpen, CircuitState.Open)
@@ -468,7 +467,7 @@ public sealed class OutboundLink<TItem, TPermit>
     // Returns the frames that need not wait for the rate limit of a circuit that is not closed. If slow calls have
     // opened it, that is the whole window: a call may be an Ask, and behind a backlog each probe would time out too.
     private List<LinkFrame<TItem>>? BuildUnlimited(FrameBuilder<TItem> session, TimeSpan now) =>
-        (_isOpenedBySlowCalls && session.KeepsOrder ? session.Build(int.MaxValue, now) : null)
+        (_circuit.IsOpenedBySlowCalls && session.KeepsOrder ? session.Build(int.MaxValue, now) : null)
         ?? session.BuildPastTarget(now);
 
     // Pings the peer until it has answered. From then on, sends as many frames as the window allows.
