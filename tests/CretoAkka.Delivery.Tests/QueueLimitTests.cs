@@ -238,6 +238,20 @@ public sealed class QueueLimitTests : TwoNodes
     }
 
     [Fact]
+    public void A_drain_rate_keeps_the_limits_of_a_circuit_that_timed_out_calls_have_opened()
+    {
+        Start("creto.circuit-breaker.fallback.drain-rate = 200");
+        OpenByCallTimeouts();
+
+        for (var i = 0; i < 3000; i++)
+            A.Circuits.Send("b", new byte[1000]);
+        Pass(0.2);
+
+        Assert.InRange(Stats.Ledger.Delivered, 1, 500);
+        Assert.InRange(Stats.Queued, 500, 1000);
+    }
+
+    [Fact]
     public void No_backlog_builds_up_in_front_of_the_probes_if_calls_have_timed_out()
     {
         Start();

@@ -27,7 +27,10 @@ internal abstract class LinkCircuit(LinkPolicy policy)
     /// </summary>
     public bool NeedsProbeMessage { get => field && Mode == CircuitMode.Automatic; set; }
 
-    /// <summary>Whether the present outage began with calls that timed out or were slow.</summary>
+    /// <summary>
+    /// Whether the present outage began with calls that timed out or were slow. Never set with a drain rate, which asks
+    /// for a backlog to be held back.
+    /// </summary>
     public bool IsOpenedBySlowCalls { get => field && Circuit.OpenedBy == OutcomeSource.Calls; set; }
 
     /// <summary>

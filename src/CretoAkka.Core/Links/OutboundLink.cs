@@ -177,7 +177,7 @@ public sealed class OutboundLink<TItem, TPermit>
         if (_circuit.IsClosed && state != CircuitState.Closed)
         {
             _whileOpen.Reset();
-            _circuit.IsOpenedBySlowCalls = _circuit.Circuit
+            _circuit.IsOpenedBySlowCalls = !_outbox.Pace.HasRate && _circuit.Circuit
                 is { OpenedBy: OutcomeSource.Calls, LastFailure: FailureCause.Timeout or FailureCause.Slow };
         }
         _circuit.NeedsProbeMessage = (_circuit.State, state) is (CircuitState.HalfOpen, CircuitState.Open)

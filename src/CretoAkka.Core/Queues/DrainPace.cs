@@ -24,6 +24,9 @@ public sealed class DrainPace(int perSecond)
     private double _tokens;
     private TimeSpan _filledAt;
 
+    /// <summary>Whether a rate is set.</summary>
+    internal bool HasRate => perSecond > 0;
+
     /// <summary>
     /// Starts the rate limit, because the peer has recovered. The first message is delayed briefly, so that the
     /// application has a chance to replace the waiting messages.

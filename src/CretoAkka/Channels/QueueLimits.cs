@@ -49,7 +49,7 @@ internal sealed class QueueLimits(
     {
         _openedAt = state == CircuitState.Closed ? null : _openedAt ?? now;
         _isProcessGone &= _openedAt is not null;
-        _hasGrace = _openedAt is not null && (_hasGrace || gate.GivesGrace);
+        _hasGrace = _openedAt is not null && (_hasGrace || gate.GivesGrace(Settings));
     }
 
     /// <summary>Records that the process for which the messages were queued has gone, if the peer is cut off.</summary>

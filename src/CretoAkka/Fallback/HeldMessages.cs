@@ -58,9 +58,11 @@ internal sealed class HeldMessages
     public CircuitGate? NextAddressee => _forAnswers.Head?.Item.Gate;
 
     /// <summary>Begins the grace period of a circuit. Call it before the first message is held.</summary>
-    public void BeginGrace(CircuitGate addressee, TimeSpan now) => _graceEnds = addressee.GivesGrace
-        ? now + _node.Settings.Fallback.GraceFor(addressee.Circuit.LastFailure == FailureCause.Disconnected)
-        : now;
+    public void BeginGrace(CircuitGate addressee, TimeSpan now)
+    {
+        var (settings, isGone) = (_node.Settings.Fallback, addressee.Circuit.LastFailure == FailureCause.Disconnected);
+        _graceEnds = addressee.GivesGrace(settings) ? now + settings.GraceFor(isGone) : now;
+    }
 
     /// <summary>Chooses the limits. Call it before the first message is held, and then periodically.</summary>
     public void ChooseLimits(bool hasStandIn, TimeSpan now)

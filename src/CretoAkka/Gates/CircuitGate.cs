@@ -94,12 +94,15 @@ internal sealed class CircuitGate
     /// Whether the circuit may have opened only because a healthy peer has paused, so that its messages get the grace
     /// period. Calls may time out before the session notices the same pause.
     /// </summary>
-    public bool GivesGrace => Circuit switch
+    /// <remarks>
+    /// With a drain rate they give none, because each probe call would then time out behind the larger backlog.
+    /// </remarks>
+    public bool GivesGrace(FallbackSettings fallback) => Circuit switch
     {
         { OpenedBy: OutcomeSource.Session } => true,
         { OpenedBy: OutcomeSource.Calls, LastFailure: var failure } =>
-            Peer.HasSession && failure is FailureCause.Timeout or FailureCause.Slow or FailureCause.Unacknowledged
-                or FailureCause.Stuck or FailureCause.Loss,
+            Peer.HasSession && fallback.DrainRate == 0 && failure is FailureCause.Timeout or FailureCause.Slow
+                or FailureCause.Unacknowledged or FailureCause.Stuck or FailureCause.Loss,
         _ => false,
     };
 
