@@ -273,11 +273,13 @@ public sealed class QueueLimitTests : TwoNodes
         OpenByCallTimeouts();
         Network.PassUntil(() => State == CircuitState.HalfOpen, Seconds(5));
 
-        _ = A.Circuits.GetActor("b").Ask("request", TimeSpan.FromHours(1));
+        var peer = A.Circuits.GetActor("b");
+        _ = A.Circuits.ExecuteAsync("b", token => peer.Ask("probe", TimeSpan.FromHours(1), token)).AsTask();
+        _ = peer.Ask("other", TimeSpan.FromHours(1));
         Pass(0.05);
 
         Assert.Equal(CircuitState.HalfOpen, State);
-        Assert.Equal(["request"], B.Received.Messages);
+        Assert.Equal(isSubstitutable ? ["probe"] : ["probe", "other"], B.Received.Messages);
     }
 
     [Theory]
