@@ -238,6 +238,18 @@ public sealed class QueueLimitTests : TwoNodes
     }
 
     [Fact]
+    public void With_a_drain_rate_the_default_grace_ends_after_five_seconds()
+    {
+        Start("creto.circuit-breaker.fallback.drain-rate = 500");
+        CutUntilOpen();
+        Send(0, 3000, Bulk);
+
+        Pass(5.1);
+
+        Assert.Equal(1000, Stats.Queued);
+    }
+
+    [Fact]
     public void A_drain_rate_keeps_the_limits_of_a_circuit_that_timed_out_calls_have_opened()
     {
         Start("creto.circuit-breaker.fallback.drain-rate = 200");

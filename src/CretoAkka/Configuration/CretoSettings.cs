@@ -380,9 +380,12 @@ public sealed record FallbackSettings
         : isPauseOver || BoundsClosedPeers ? QueueBounds.Bytes
         : QueueBounds.None;
 
-    /// <summary>Returns the grace period. A restarted peer should get no flood of stale messages.</summary>
+    /// <summary>
+    /// Returns the grace period. The default is short if the peer has restarted, because it should get no flood of
+    /// stale messages. It is also short with a drain rate, because calls would time out behind a long backlog.
+    /// </summary>
     internal TimeSpan GraceFor(bool isProcessGone) =>
-        isProcessGone && GracePeriod == DefaultGrace ? GraceOfGoneProcess : GracePeriod;
+        (isProcessGone || DrainRate > 0) && GracePeriod == DefaultGrace ? GraceOfGoneProcess : GracePeriod;
 }
 
 /// <summary>
