@@ -95,7 +95,7 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// </summary>
     public bool HasHandedOver { get => _hasHandedOver; set => _hasHandedOver = value; }
 
-    /// <summary>Whether the peer has got a substitutable message as a probe since its circuit was last closed.</summary>
+    /// <summary>Whether the peer has got a substitutable message as a probe in the present outage.</summary>
     public bool HasGotProbeJob { get => _hasGotProbeJob; set => _hasGotProbeJob = value; }
 
     /// <summary>Whether the peer was at another node before.</summary>
