@@ -272,6 +272,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
             HighestVersion = setup.WireVersion,
             TimerTick = config.GetTimeSpan("akka.scheduler.tick-duration"),
             HasStandIn = () => _alternatives!.HasStandIn(),
+            HasStandInWithRoom = () => _alternatives!.HasStandInWithRoom(),
             HeldMessages = () => _held!.Stats,
             WhyNoAddress = peer => _peers!.WhyNoAddress(peer),
             AddressOf = name => PeerId.IsValid(name) ? _peers!.Find(name)?.Peer.Address : null,

@@ -286,12 +286,16 @@ public sealed class QueueLimitTests : TwoNodes
         Network.PassUntil(() => State == CircuitState.HalfOpen, Seconds(5));
 
         var peer = A.Circuits.GetActor("b");
-        _ = A.Circuits.ExecuteAsync("b", token => peer.Ask("probe", TimeSpan.FromHours(1), token)).AsTask();
-        _ = peer.Ask("other", TimeSpan.FromHours(1));
+        _ = A.Circuits.ExecuteAsync("b", token =>
+        {
+            using (ExecutionContext.SuppressFlow())
+                Join(new Thread(() => _ = peer.Ask("other", TimeSpan.FromHours(1), CancellationToken.None)));
+            return peer.Ask("probe", TimeSpan.FromHours(1), token);
+        }).AsTask();
         Pass(0.05);
 
         Assert.Equal(CircuitState.HalfOpen, State);
-        Assert.Equal(isSubstitutable ? ["probe"] : ["probe", "other"], B.Received.Messages);
+        Assert.Equal(isSubstitutable ? ["probe"] : ["other", "probe"], B.Received.Messages);
     }
 
     [Theory]
@@ -370,6 +374,12 @@ public sealed class QueueLimitTests : TwoNodes
     }
 
     private static string Total(int megabytes) => FormattableString.Invariant($"creto.circuit-breaker.fallback.max-total-bytes = {megabytes}MB");
+
+    private static void Join(Thread thread)
+    {
+        thread.Start();
+        thread.Join();
+    }
 
     private void OpenByCallTimeouts()
     {

@@ -46,6 +46,9 @@ internal static class SendEvents
 
         /// <summary>The <c>Ask</c> that a refusal fails. Null unless <see cref="Route.IsDirectAsk"/> is set.</summary>
         public IActorRef? DirectAsk => Command.Route is { IsDirectAsk: true } route ? route.Origin : null;
+
+        /// <summary>Returns the same message, but never to be redirected.</summary>
+        public Sendable ForThisPeerOnly() => this with { Traits = Traits with { Substitutable = false } };
     }
 
     /// <summary>A message of <c>SendAsync</c>. It becomes a <see cref="Sendable"/> when the queue has room.</summary>

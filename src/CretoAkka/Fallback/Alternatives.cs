@@ -37,6 +37,9 @@ internal sealed class Alternatives(
     /// <summary>Returns whether any healthy peer accepts messages, even if its queue has no room just now.</summary>
     public bool HasStandIn() => gates.Any(IsStandIn);
 
+    /// <summary>Returns whether any healthy peer can take a message at once.</summary>
+    public bool HasStandInWithRoom() => gates.Any(MayAnswer);
+
     /// <summary>Returns the candidates that can replace a peer, healthiest first.</summary>
     public IReadOnlyList<PeerId> Among(IEnumerable<CircuitGate> candidates, PeerId failed) =>
     [

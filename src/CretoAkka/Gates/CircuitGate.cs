@@ -29,9 +29,6 @@ internal sealed class CircuitGate
     // The calls that probe the half-open circuit. Null until the first call of this half-open generation arrives.
     private CallProbes? _probes;
 
-    // The probe calls of this generation for which no substitutable Ask has left yet.
-    private int _probeAsks;
-
     private CircuitPolicy _policy;
     private Circuit _circuit;
     private OutcomeAverage _average;
@@ -286,13 +283,6 @@ internal sealed class CircuitGate
         Peer.Id, refusing.State, refusing.Mode, refusing.TripCause,
         EarliestProbeDeadline(refusing) is { } deadline ? NodeClock.Until(deadline, now) : refusing.RetryAfter(now));
 
-    /// <summary>Returns true once for each probe call of the half-open circuit. Such a call may be an Ask.</summary>
-    public bool TryClaimProbeAsk()
-    {
-        lock (_lock)
-            return _probeAsks > 0 && _probeAsks-- > 0;
-    }
-
     private bool IsLastResort(Circuit circuit, TimeSpan now) =>
         circuit is { State: CircuitState.Open, Mode: CircuitMode.Automatic }
         && now - circuit.EnteredAt >= _probeInterval
@@ -316,7 +306,8 @@ internal sealed class CircuitGate
                 return _circuit;
             }
             probes?.Add(now, timeout);
-            _probeAsks += probes is null ? 0 : 1;
+            if (probes is not null)
+                ProbeFlow.Begin(this);
             return null;
         }
     }
@@ -858,7 +849,7 @@ internal sealed class CircuitGate
         _published.Counter.Seal();
         _counters.AddSuccesses(_published.Counter.Count - _flushed);
         _flushed = 0;
-        (_probes, _probeAsks) = (null, 0);
+        _probes = null;
         _windows.StartGeneration(keepOutcomes: renewed);
         if (after is { State: CircuitState.Open, Mode: CircuitMode.Automatic } && before.State != CircuitState.Open)
             Peer.Liveness.OnTripped(now);

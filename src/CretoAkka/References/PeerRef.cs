@@ -78,6 +78,8 @@ internal sealed class PeerRef : AskAwareRef
         }
         var peer = _gate.Peer.Successor ?? _gate.Peer;
         var send = new Send(peer.Id, message) { Route = Route.Of(sender, _token, IsAsk) };
+        if (isAsked && ProbeFlow.TryClaim(_gate))
+            send = send with { Route = send.Route! with { IsProbe = true } };
         peer.Send(isAsked ? AsAsk(send, sender) : send);
     }
 

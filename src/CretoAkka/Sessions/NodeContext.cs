@@ -69,6 +69,9 @@ internal sealed record NodeContext(
     /// <summary>Returns whether a healthy peer can take over the messages of a peer that is cut off.</summary>
     public Func<bool> HasStandIn { get; init; } = static () => false;
 
+    /// <summary>Returns whether such a peer can take a message at once.</summary>
+    public Func<bool> HasStandInWithRoom { get; init; } = static () => false;
+
     /// <summary>Returns the statistics of the messages that wait for any healthy peer.</summary>
     public Func<MessageStats> HeldMessages { get; init; } = static () => MessageStats.Nothing;
 
