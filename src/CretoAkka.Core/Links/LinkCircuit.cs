@@ -27,18 +27,19 @@ internal abstract class LinkCircuit(LinkPolicy policy)
     /// </summary>
     public bool NeedsProbeMessage { get => field && Mode == CircuitMode.Automatic; set; }
 
-    /// <summary>
-    /// Whether the present outage began with calls that timed out or were slow. Never set with a drain rate, which asks
-    /// for a backlog to be held back.
-    /// </summary>
-    public bool IsOpenedBySlowCalls { get => field && Circuit.OpenedBy == OutcomeSource.Calls; set; }
+    /// <summary>Whether the present outage began with calls that timed out or were slow.</summary>
+    public bool IsOpenedBySlowCalls { get; set; }
+
+    /// <summary>Whether the application has asked for a backlog to leave at a limited rate.</summary>
+    public bool HasDrainRate { get; init; }
 
     /// <summary>
-    /// Whether bulk messages leave although the circuit is not closed. Only calls close a circuit that calls have
-    /// opened, and such a call may be an Ask with a bulk message.
+    /// Whether only the window limits the messages of all classes, although the circuit is not closed. Only calls close
+    /// a circuit that calls have opened. Such a call may be an Ask, and behind a backlog each probe would fail too.
     /// </summary>
-    public bool SendsBulkForCalls =>
-        IsOpenedBySlowCalls || (State == CircuitState.HalfOpen && Circuit.OpenedBy == OutcomeSource.Calls);
+    public bool SendsForCalls => !HasDrainRate
+        && Circuit.OpenedBy == OutcomeSource.Calls
+        && (IsOpenedBySlowCalls || State == CircuitState.HalfOpen);
 
     public CircuitMode Mode => Circuit.Mode;
 

@@ -55,7 +55,7 @@ public sealed class OutboundLink<TItem, TPermit>
     public OutboundLink(
         ICircuitDoor<TPermit> door, IPeerWay<TItem> way, OutboundQueue<TItem> queue, DrainPace pace, LinkPolicy policy)
     {
-        (_circuit, _transport) = (new(door, policy), way);
+        (_circuit, _transport) = (new(door, policy) { HasDrainRate = pace.HasRate }, way);
         _outbox = new(_circuit, queue, pace, way, door.CountBulk);
         _pings = new(_circuit, way);
         _markers = new(_circuit);
@@ -177,8 +177,7 @@ public sealed class OutboundLink<TItem, TPermit>
         if (_circuit.IsClosed && state != CircuitState.Closed)
         {
             _whileOpen.Reset();
-            _circuit.IsOpenedBySlowCalls = !_outbox.Pace.HasRate && _circuit.Circuit
-                is { OpenedBy: OutcomeSource.Calls, LastFailure: FailureCause.Timeout or FailureCause.Slow };
+            _circuit.IsOpenedBySlowCalls = _circuit.Circuit.LastFailure is FailureCause.Timeout or FailureCause.Slow;
         }
         _circuit.NeedsProbeMessage = (_circuit.State, state) is (CircuitState.HalfOpen, CircuitState.Open)
             && Active is { HasUnconfirmed: true };
@@ -464,10 +463,9 @@ public sealed class OutboundLink<TItem, TPermit>
     /// </summary>
     internal void OnPeerData(TimeSpan now) => _session?.OnPeerData(now);
 
-    // Returns the frames that need not wait for the rate limit of a circuit that is not closed. If slow calls have
-    // opened it, that is the whole window: a call may be an Ask, and behind a backlog each probe would time out too.
+    // Returns the frames that need not wait for the rate limit of a circuit that is not closed.
     private List<LinkFrame<TItem>>? BuildUnlimited(FrameBuilder<TItem> session, TimeSpan now) =>
-        (_circuit.IsOpenedBySlowCalls && session.KeepsOrder ? session.Build(int.MaxValue, now) : null)
+        (_circuit.SendsForCalls && session.KeepsOrder ? session.Build(int.MaxValue, now) : null)
         ?? session.BuildPastTarget(now);
 
     // Pings the peer until it has answered. From then on, sends as many frames as the window allows.
