@@ -139,10 +139,11 @@ internal sealed class PeerChannel
     /// <inheritdoc cref="OutboundSession.TryClaimProbeMessage"/>
     public bool TryClaimProbeMessage() => _session?.TryClaimProbeMessage() == true;
 
-    /// <summary>Sends a message that this node relays for another peer, if there is a session with room.</summary>
+    /// <summary>Queues a message that this node relays for another peer, if there is a session with room.</summary>
     public bool TryRelay(RelayedMessage message)
     {
-        if (!_gate.Peer.HasSession || Sender is null || !Queue.HasRoomToRelay)
+        if (!_gate.Peer.HasSession || Sender is null || !Queue.HasRoomToRelay
+            || _gate.Circuit.Mode == CircuitMode.Quarantined)
             return false;
         Send(new(_gate.Peer.Id, message), RelayedTraits, receiptTo: null);
         return true;

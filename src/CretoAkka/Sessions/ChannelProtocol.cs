@@ -48,9 +48,6 @@ internal static class ChannelProtocol
     /// <summary>The peer asks this node to relay a message to another peer.</summary>
     internal sealed record RelayRequested(RelayedMessage Message) : IChannelMessage;
 
-    /// <summary>
-    /// A message that this node relays to the peer on behalf of another peer. Only a closed circuit accepts the
-    /// message.
-    /// </summary>
+    /// <summary>A message that this node relays to the peer on behalf of another peer.</summary>
     internal sealed record RelayToPeer(RelayedMessage Message) : ILocalMessage;
 }

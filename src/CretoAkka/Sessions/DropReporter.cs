@@ -66,7 +66,8 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
     public string TargetStuck => $"The queue is full, and the target actor on {Peer} is stuck.";
 
     /// <summary>The explanation for another peer's message that this node cannot relay.</summary>
-    public string CannotRelay => $"This node cannot relay it: its own circuit to {Peer} is open, or busy.";
+    public string CannotRelay =>
+        $"This node cannot relay it: {Peer} is quarantined or has no session, or too many messages wait for it.";
 
     /// <summary>Returns the explanation for a message that has expired before it could be queued.</summary>
     public static string AlreadyExpired(object payload) =>

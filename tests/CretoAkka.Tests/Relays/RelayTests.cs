@@ -1,3 +1,4 @@
+using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
 using CretoAkka.Sessions;
 using CretoAkka.Tests.Support;
@@ -37,6 +38,28 @@ public sealed class RelayTests : VirtualNetworkTest
 
         Assert.Equal(["vote"], b.Received.Messages);
         Assert.Empty(c.Received.Messages);
+    }
+
+    [Fact]
+    public void A_relaying_peer_that_cannot_reach_the_addressee_keeps_its_share_of_the_votes_until_it_can()
+    {
+        var (a, b, c) = Mesh();
+        CutAlready(a);
+        Network.Wire("c", "b").IsCut = true;
+        Network.PassUntil(() => c.Circuits.GetState(B) == CircuitState.Open, Ms(60_000));
+        for (var i = 0; i < 400; i++)
+        {
+            a.Circuits.Relay(B, i);
+            Network.Pass(Ms(10));
+        }
+        var kept = c.Circuits.GetMessages(B).Queued;
+
+        Network.Wire("c", "b").IsCut = false;
+        Network.PassUntil(() => c.Circuits.GetMessages(B).Ledger.Pending == 0, Ms(60_000));
+
+        Assert.InRange(kept, 100, 250);
+        Assert.Equal(Enumerable.Range(0, kept), b.Received.Messages.OfType<int>());
+        Assert.Contains(c.Warnings, warning => warning.Contains("too many messages wait", StringComparison.Ordinal));
     }
 
     [Fact]
