@@ -11,6 +11,8 @@ groups:
         expr: circuit_breaker_mode_ratio
       - record: circuit_breaker_suspected
         expr: circuit_breaker_suspected_ratio
+      - record: circuit_breaker_detour
+        expr: circuit_breaker_detour_ratio
       - record: circuit_breaker_local_isolation
         expr: circuit_breaker_local_isolation_ratio
 
@@ -94,6 +96,17 @@ groups:
         annotations:
           summary: "{{ $labels.peer_id }} fails, and no more peers may be cut off"
           runbook_url: '{{ with $externalLabels.runbook }}{{ . }}{{ else }}docs/runbook.md{{ end }}#peersuspected'
+
+      # A link has two ends, so this alert keeps the instance that reports it.
+      - alert: LinkCut
+        expr: |
+          max by (job, instance, peer_id) (circuit_breaker_detour) == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} reaches {{ $labels.peer_id }} only through another member"
+          runbook_url: '{{ with $externalLabels.runbook }}{{ . }}{{ else }}docs/runbook.md{{ end }}#linkcut'
 
       - alert: SafetyAlarm
         expr: |

@@ -268,6 +268,44 @@ tests:
         alertname: PeerSuspected
         exp_alerts: []
 
+  - name: LinkCut fires for each end of a cut link, also where metrics come through OpenTelemetry
+    interval: 1m
+    input_series:
+      - series: 'circuit_breaker_detour{job="circuits", instance="node-1", peer_id="node-2"}'
+        values: '0 1x5'
+      - series: 'circuit_breaker_detour_ratio{job="circuits", instance="node-2", peer_id="node-1"}'
+        values: '0 1x5'
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: LinkCut
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: circuits
+              instance: node-1
+              peer_id: node-2
+            exp_annotations:
+              summary: "node-1 reaches node-2 only through another member"
+              runbook_url: docs/runbook.md#linkcut
+          - exp_labels:
+              severity: warning
+              job: circuits
+              instance: node-2
+              peer_id: node-1
+            exp_annotations:
+              summary: "node-2 reaches node-1 only through another member"
+              runbook_url: docs/runbook.md#linkcut
+
+  - name: LinkCut does not fire where the detour soon ends
+    interval: 1m
+    input_series:
+      - series: 'circuit_breaker_detour{job="circuits", instance="node-1", peer_id="node-2"}'
+        values: '0 1 0 0'
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: LinkCut
+        exp_alerts: []
+
   - name: SafetyAlarm fires at once where more is proven faulty than is tolerated
     interval: 1m
     input_series:

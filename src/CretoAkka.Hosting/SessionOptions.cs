@@ -51,6 +51,11 @@ public sealed class SessionOptions
     public TimeSpan? StuckTimeout { get; set; }
 
     /// <summary>
+    /// Whether messages travel through another member while a direct link fails: default false. Key <c>detours</c>.
+    /// </summary>
+    public bool? Detours { get; set; }
+
+    /// <summary>
     /// How long to wait for a target actor, a confirmation, or the next MiB of a large message: 1 ms to 1 day, by
     /// default 30 s or the open period if that is longer. Key <c>delivery-timeout</c>.
     /// </summary>

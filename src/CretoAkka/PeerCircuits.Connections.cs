@@ -31,13 +31,34 @@ public sealed partial class PeerCircuits
     {
         ArgumentException.ThrowIfNullOrEmpty(target);
         ArgumentNullException.ThrowIfNull(connection);
+        UseConnection(peer, target, connection);
+    }
+
+    /// <summary>
+    /// Adds a peer whose first connection is still to come. Its messages wait for that connection, or take a detour.
+    /// Does nothing if the peer already has a connection.
+    /// </summary>
+    /// <param name="peer">The name of the peer, as set in the peer's own <c>creto.node</c>.</param>
+    /// <param name="target">The path of the actor that receives the messages on the peer's node.</param>
+    /// <exception cref="ArgumentException">
+    /// The peer has an address, or is an actor of this node, or has no session.
+    /// </exception>
+    /// <exception cref="PeerLimitException">The limit on peers is reached.</exception>
+    public void ExpectConnection(PeerId peer, string target)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(target);
+        UseConnection(peer, target, connection: null);
+    }
+
+    private void UseConnection(PeerId peer, string target, IPeerConnection? connection)
+    {
         var gate = _peers.GetOrAdd(peer, static settings => settings);
         _peers.Connect(gate, before => before switch
         {
             null when !gate.Peer.Settings.Session => throw new ArgumentException(
                 $"Peer '{peer}' has no session, but a connection needs one: set session = on for it.", nameof(peer)),
             null => new ConnectionTransport(_system, _node.MessageLog, peer, target, connection),
-            ConnectionTransport known => known.Use(target, connection),
+            ConnectionTransport known => connection is null ? known : known.Use(target, connection),
             _ => throw new ArgumentException($"Peer '{peer}' is an actor of this node: remove it first.", nameof(peer)),
         });
     }

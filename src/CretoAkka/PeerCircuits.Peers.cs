@@ -201,6 +201,7 @@ public sealed partial class PeerCircuits
         new(gate.Peer.Id, gate.Peer.Settings, gate.Stats(), gate.Latency.Stats, gate.Peer.Counters.MessageStats)
         {
             Reach = gate.Reach,
+            Via = gate.Via,
             Address = gate.Peer.Address ?? gate.Peer.OwnTransport?.Target,
             NeedsRestart = gate.Peer.NeedsRestart,
             SilentFor = SilenceOf(gate),

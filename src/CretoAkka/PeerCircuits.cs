@@ -8,6 +8,7 @@ using CretoAkka.Channels;
 using CretoAkka.Circuits;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Core.Quorums;
 using CretoAkka.Diagnostics;
 using CretoAkka.Fallback;
 using CretoAkka.Gates;
@@ -110,6 +111,16 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
             ShutdownFlush.Register(system, Supervisor, settings.Session.FlushTimeout, _log);
 
         Begin(settings, setup);
+    }
+
+    private static void RequireKeysForDetours(CretoSettings settings, PeerCircuitsSetup setup)
+    {
+        if (settings is { Session.Detours: true, Quorum.FaultModel: FaultModel.Byzantine }
+            && setup.Authenticator is null)
+            throw new CretoConfigurationException(ConfigurationProblem.OfValue(
+                ConfigurationOrigin.Code, "creto.session.detours", "on",
+                "off, because without keys a faulty member could forge the messages that it carries. Give the nodes "
+                + "keys, or set creto.quorum.fault-model = crash"));
     }
 
     private void OpenEntryPoints()
@@ -242,11 +253,14 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
     private NodeContext CreateNode(
         ExtendedActorSystem system, CretoSettings settings, PeerCircuitsSetup setup, NodeClock clock)
     {
+        RequireKeysForDetours(settings, setup);
         var config = system.Settings.Config;
         var frame = (int)(config.GetByteSize(PayloadCodec.FrameSizeKey, DefaultFrameSize) ?? DefaultFrameSize)
             - FrameOverhead;
+        var name = settings.Node.Length > 0 ? settings.Node : system.Name;
+        var members = new MemberTable(() => _peers!, () => _budget!);
         var node = new NodeContext(
-            settings.Node.Length > 0 ? settings.Node : system.Name,
+            name,
             BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))),
             settings,
             new PayloadCodec(
@@ -269,6 +283,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
             Publish,
             new MessageLog(system, clock, Publish))
         {
+            Carriers = new(system, name, settings.Session.Detours, members, new(_log, Publish)),
             HighestVersion = setup.WireVersion,
             TimerTick = config.GetTimeSpan("akka.scheduler.tick-duration"),
             HasStandIn = () => _alternatives!.HasStandIn(),
@@ -282,8 +297,11 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
                 ? TimeSpan.Zero
                 : _budget!.Now.Membership?.TurnOf(peer.Value) ?? TimeSpan.Zero,
         };
-        if (!setup.RehearsesUpgrade)
-            return node;
+        return setup.RehearsesUpgrade ? AsNextVersion(system, node) : node;
+    }
+
+    private static NodeContext AsNextVersion(ExtendedActorSystem system, NodeContext node)
+    {
         NextVersion.Imitate(system);
         return node with
         {

@@ -15,29 +15,61 @@ public sealed class DeliveryProperties(ITestOutputHelper output)
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan TimeToHeal = TimeSpan.FromSeconds(90);
 
+    private static long FirstLongSeed => Environment.GetEnvironmentVariable("CRETO_SEED") is { Length: > 0 } seed
+        ? long.Parse(seed, CultureInfo.InvariantCulture)
+        : 1000;
+
     [Fact]
-    public void Messages_arrive_unchanged_in_order_and_once_and_every_link_heals() => Check(firstSeed: 1, runs: 12);
+    public void Messages_arrive_unchanged_in_order_and_once_and_every_link_heals() => Check(firstSeed: 1, runs: 12, AnyFault);
+
+    [Fact]
+    [Trait("Decision", "D26")]
+    public void The_same_holds_with_detours() => Check(firstSeed: 1, runs: 4, AnyFaultWithDetours);
+
+    [Fact]
+    [Trait("Decision", "D26")]
+    public void While_a_carrier_reaches_both_ends_of_a_cut_link_nothing_is_lost_and_no_circuit_stays_open() =>
+        Check(firstSeed: 1, runs: 6, CutLink);
 
     [LongFact]
     [Trait("Category", "Long")]
-    public void The_same_holds_for_hundreds_of_other_seeds() => Check(
-        Environment.GetEnvironmentVariable("CRETO_SEED") is { Length: > 0 } seed
-            ? long.Parse(seed, CultureInfo.InvariantCulture)
-            : 1000,
-        runs: 300);
+    public void The_same_holds_for_hundreds_of_other_seeds() => Check(FirstLongSeed, runs: 300, AnyFault);
 
-    private static (List<string> Problems, int Messages, int Faults) Run(long seed)
+    [LongFact]
+    [Trait("Category", "Long")]
+    public void Detours_keep_their_promises_for_many_other_seeds()
     {
-        var random = new Random((int)(seed % int.MaxValue));
-        using var group = new Group(Scenario.Draw(random), new(random.Next()));
-        var (traffic, faults) = (new Traffic(group, new(random.Next())), new Faults(group, new(random.Next())));
+        Check(FirstLongSeed, runs: 50, AnyFaultWithDetours);
+        Check(FirstLongSeed, runs: 50, CutLink);
+    }
+
+    private static (Group, Traffic, IFaults) AnyFault(Random random) => WithAnyFault(Scenario.Draw(random), random);
+
+    private static (Group, Traffic, IFaults) AnyFaultWithDetours(Random random) =>
+        WithAnyFault(Scenario.Draw(random) with { Nodes = random.Next(3, 5), Detours = true }, random);
+
+    private static (Group, Traffic, IFaults) WithAnyFault(Scenario scenario, Random random)
+    {
+        var group = new Group(scenario, new(random.Next()));
+        return (group, new(group, new(random.Next())), new Faults(group, new(random.Next()), random));
+    }
+
+    private static (Group, Traffic, IFaults) CutLink(Random random)
+    {
+        var scenario = Scenario.Draw(random) with { Nodes = 4, Detours = true, IsGentle = true, Relays = false, QueueBytes = null, TotalBytes = null };
+        var group = new Group(scenario, new(random.Next()));
+        return (group, new(group, new(random.Next())), new CutLinkFaults(group, new(random.Next())));
+    }
+
+    private static (List<string> Problems, int Messages, int Faults) Run(long seed, Func<Random, (Group, Traffic, IFaults)> create)
+    {
+        var (created, traffic, faults) = create(new Random((int)(seed % int.MaxValue)));
+        using var group = created;
         var (problems, overflows) = (new List<string>(), new OverflowCheck(group));
         for (var tick = 0; tick < 240; tick++)
         {
             traffic.Step();
-            // In a gentle run, faults never follow each other so closely that they add up to a long one.
-            if (group.Scenario.IsGentle ? tick % 70 == 20 : random.Next(25) == 0)
-                faults.Start();
+            faults.Step(tick);
             group.Pass(Tick);
             problems.AddRange(QueuesAboveTheirLimit(group).Concat(overflows.Step()));
         }
@@ -48,7 +80,7 @@ public sealed class DeliveryProperties(ITestOutputHelper output)
             group.Journal.EndLink(from, to, group[from].GetMessages(to).Ledger, isKilled: true);
         foreach (var node in group.Network.Nodes.Values)
             group.Journal.AddErrors(node);
-        problems.AddRange(group.Journal.Check(group.Scenario, last));
+        problems.AddRange(group.Journal.Check(group.Scenario, last, faults.Killed));
         var firstOfEachKind = problems.DistinctBy(problem => problem.Split(':')[0]);
         return ([.. firstOfEachKind.Select(p => $"Seed {seed}: {p} ({group.Scenario})")], group.Journal.Count, faults.Count);
     }
@@ -78,9 +110,9 @@ public sealed class DeliveryProperties(ITestOutputHelper output)
         where state != CircuitState.Closed || pending > 0
         select $"stuck: the circuit from {link.From} to {link.To} is {state}, and {pending} messages are pending";
 
-    private void Check(long firstSeed, int runs)
+    private void Check(long firstSeed, int runs, Func<Random, (Group, Traffic, IFaults)> create)
     {
-        var results = Enumerable.Range(0, runs).Select(i => Run(firstSeed + i)).ToList();
+        var results = Enumerable.Range(0, runs).Select(i => Run(firstSeed + i, create)).ToList();
         output.WriteLine(
             $"{runs} runs from seed {firstSeed}, {results.Sum(run => run.Messages)} messages, "
             + $"{results.Sum(run => run.Faults)} faults, {results.Count(run => run.Problems.Count > 0)} runs failed");

@@ -3,12 +3,18 @@ using CretoAkka.Quorums;
 namespace CretoAkka.Delivery.Tests;
 
 /// <summary>Starts random faults. Each one ends by itself.</summary>
-internal sealed class Faults(Group group, Random random)
+internal sealed class Faults(Group group, Random random, Random timing) : IFaults
 {
-    /// <summary>The number of faults so far.</summary>
     public int Count { get; private set; }
 
-    public void Start()
+    public void Step(int tick)
+    {
+        // In a gentle run, faults never follow each other so closely that they add up to a long one.
+        if (group.Scenario.IsGentle ? tick % 70 == 20 : timing.Next(25) == 0)
+            Start();
+    }
+
+    private void Start()
     {
         var (from, to) = random.GetItems([.. group.Links], 1)[0];
         var isGentle = group.Scenario.IsGentle;

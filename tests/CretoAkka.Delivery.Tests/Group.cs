@@ -88,6 +88,8 @@ internal sealed class Group : IDisposable
     private void Start(string name)
     {
         var node = Network.Start(name);
+        if (Scenario.Detours)
+            node.Circuits.SetMembership(1, Names.Select(member => (PeerId)member));
         var inbox = Journal.StartProcess(name);
         node.System.EventStream.Subscribe(
             new RecordingRef(node.System, dropped => Journal.AddDropped(((Dropped)dropped).Message)), typeof(Dropped));

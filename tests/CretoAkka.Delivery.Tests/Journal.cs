@@ -53,7 +53,8 @@ internal sealed class Journal
     /// <summary>Returns the broken promises. Call it after <see cref="EndLink"/> for every link.</summary>
     /// <param name="scenario">The scenario of the run.</param>
     /// <param name="last">Messages that were sent after the last fault.</param>
-    public IEnumerable<string> Check(Scenario scenario, IEnumerable<Message> last)
+    /// <param name="killed">A node whose links may lose messages even in a gentle run, or null.</param>
+    public IEnumerable<string> Check(Scenario scenario, IEnumerable<Message> last, string? killed)
     {
         var arrived = new HashSet<int>();
         foreach (var problem in _errors.Concat(_inboxes.SelectMany(inbox => CheckArrivals(inbox, arrived))))
@@ -65,7 +66,7 @@ internal sealed class Journal
             var missing = link.Where(message => !arrived.Contains(message.Number)).ToList();
             foreach (var problem in CheckLedger(_ledgers[link.Key], link.Count() - missing.Count, missing))
                 yield return $"{problem}, from {link.Key.From} to {link.Key.To}";
-            if (scenario.IsGentle && missing.Find(message => !message.MayBeOutdated) is { } lost)
+            if (scenario.IsGentle && killed != link.Key.From && killed != link.Key.To && missing.Find(message => !message.MayBeOutdated) is { } lost)
                 yield return $"loss: {lost} did not arrive, although all faults were short";
         }
     }

@@ -22,13 +22,18 @@ internal sealed class Pipe(Random random) : IPeerConnection
     /// <summary>The share of frames that arrive behind later ones.</summary>
     public double Reordering { get; set; }
 
+    /// <summary>Returns what the sender really writes in place of a frame. Null means nothing.</summary>
+    public Func<byte[], byte[]?>? Lie { get; set; }
+
     public void Send(ReadOnlyMemory<byte> frame) => _written.Enqueue(frame);
 
     public void Deliver(TimeSpan now, Action<ReadOnlyMemory<byte>> receive)
     {
         while (_written.TryDequeue(out var frame))
         {
-            if (Happens(Loss))
+            if (Lie is not null)
+                frame = Lie(frame.ToArray());
+            if (frame.IsEmpty || Happens(Loss))
                 continue;
             _inTransit.Enqueue(frame, (now + Latency + (Happens(Reordering) ? Delay() : default), ++_frames));
             if (Happens(Repetition))

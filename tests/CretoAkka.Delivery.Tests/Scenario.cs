@@ -12,7 +12,12 @@ namespace CretoAkka.Delivery.Tests;
 internal sealed record Scenario(
     int Nodes, bool OwnConnections, bool HasKeys, bool Confirms, bool Relays, bool IsGentle, int? QueueBytes, int? TotalBytes)
 {
+    /// <summary>Whether the nodes are members, and reach each other by detour.</summary>
+    public bool Detours { get; init; }
+
     public string Hocon => FormattableString.Invariant($"""
+        creto.session.detours = {(Detours ? "on" : "off")}
+        creto.quorum.fault-model = {(HasKeys ? "byzantine" : "crash")}
         creto.session.ack = {(Confirms ? "processed" : "handed-over")}
         {(QueueBytes is null ? "" : $"creto.circuit-breaker.fallback.max-queue-bytes = {QueueBytes}")}
         {(TotalBytes is null ? "" : $"creto.circuit-breaker.fallback.max-total-bytes = {TotalBytes}")}

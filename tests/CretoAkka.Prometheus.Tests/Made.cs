@@ -16,6 +16,7 @@ internal static class Made
             Neutral = 3, Stale = 4, Mode = CircuitMode.ForcedClosed, IsSuspected = true, ConsecutiveFailures = 6,
             ProbesInFlight = 7,
         },
+        IsDetoured = true,
         Timeout = TimeSpan.FromMilliseconds(1250),
         Messages = new MessageStats(60, 600, 70, IsEstablished: true, Ignored: 0, Ledger)
         {

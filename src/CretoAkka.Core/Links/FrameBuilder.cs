@@ -56,6 +56,9 @@ internal abstract class FrameBuilder<TItem>(Outbox<TItem> outbox, long incarnati
     /// <summary>When to call <see cref="UpdateProbes"/> again, or null if only events can change anything.</summary>
     public virtual TimeSpan? NextDue => null;
 
+    /// <summary>What the acknowledgements have shown so far. Empty before wire version 4.</summary>
+    public virtual LinkProgress Progress => default;
+
     protected Outbox<TItem> Outbox => outbox;
 
     protected OutboundQueue<TItem> Queue => outbox.Queue;
@@ -79,6 +82,11 @@ internal abstract class FrameBuilder<TItem>(Outbox<TItem> outbox, long incarnati
 
     /// <summary>Records that messages in flight may be lost, for example because the connection broke.</summary>
     public virtual void AwaitLossReport()
+    {
+    }
+
+    /// <summary>Prepares to send all unacknowledged messages again, because frames take another path now.</summary>
+    public virtual void OnNewPath(TimeSpan now)
     {
     }
 
@@ -175,6 +183,18 @@ internal abstract class FrameBuilder<TItem>(Outbox<TItem> outbox, long incarnati
 
     private static bool IsCutShort(long frame, (int Room, int Size) window) =>
         window.Room < frame && window.Room < window.Size / 4;
+}
+
+/// <summary>What the acknowledgements of a session have shown so far.</summary>
+/// <param name="Arrivals">A number that grows whenever a message or a marker is first known to have arrived.</param>
+/// <param name="Losses">How often messages had to be sent again.</param>
+/// <param name="LastMarker">The last marker that was sent.</param>
+/// <param name="ArrivedMarker">The last marker that is known to have arrived, or that took an earlier path.</param>
+/// <param name="RoundTrip">The round-trip time, or zero if it is unknown.</param>
+internal readonly record struct LinkProgress(
+    long Arrivals, long Losses, long LastMarker, long ArrivedMarker, TimeSpan RoundTrip)
+{
+    public bool AwaitsMarker => LastMarker > ArrivedMarker;
 }
 
 /// <summary>The result of handling an acknowledgement.</summary>

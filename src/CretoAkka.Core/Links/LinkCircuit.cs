@@ -20,6 +20,9 @@ internal abstract class LinkCircuit(LinkPolicy policy)
     /// <summary>Whether this node is stopping, so that no message may wait for the peer's target.</summary>
     public bool IsStopping { get; set; }
 
+    /// <summary>Whether frames travel through another member, so that a loss may not be the peer's fault.</summary>
+    public bool IsDetoured { get; set; }
+
     /// <summary>
     /// Whether the circuit has opened again although the peer answers pings, because a confirmation is missing. The
     /// target may just have failed on its last message, and needs another one to show that it works. So one message

@@ -20,9 +20,10 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         [new(MessageClass.Critical), new(MessageClass.Normal), new(MessageClass.Bulk)];
 
     private readonly MessagePicker<TItem> _picker;
-    private readonly RoundTripMeter _roundTrip = new();
     private readonly Action<Segment<TItem>, DeliveryStatus> _settle;
     private readonly List<Numbered<TItem>> _messages = [];
+
+    private RoundTripMeter _roundTrip = new();
 
     // The receiver's running total of arrived frame weights (StreamPosition.Weight), as reported with the last
     // acknowledged marker.
@@ -30,6 +31,10 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     // The highest marker that is known to have arrived, answered or not.
     private long _arrivedMarker;
+
+    // The last marker that took an earlier path.
+    private long _lastMarkerElsewhere;
+    private long _losses;
     private TimeSpan? _lastMessageAt;
     private TimeSpan _pauseEndedAt;
 
@@ -64,6 +69,13 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     public override bool HasBatch => Array.Find(_streams, IsNext) is { } stream && HasRoomForNext(stream);
 
+    public override LinkProgress Progress => new(
+        _arrivedMarker + _streams[0].Received + _streams[1].Received + _streams[2].Received,
+        _losses,
+        Markers.Log.Last,
+        Math.Max(_arrivedMarker, _lastMarkerElsewhere),
+        _roundTrip.Value);
+
     protected override int FramesPerAck =>
         Policy.FramesPerAck(_streams[1].Window.Messages(Policy), _streams[1].Window.Bytes(Policy));
 
@@ -81,6 +93,14 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     {
         Markers.ForgetSends();
         EndDrain(now);
+    }
+
+    public override void OnNewPath(TimeSpan now)
+    {
+        OnTrip(now);
+        (_roundTrip, _lastMarkerElsewhere) = (new(), Markers.Log.Last);
+        foreach (var stream in _streams)
+            stream.RewindIfMissing(long.MaxValue);
     }
 
     public override void OnPeerData(TimeSpan now) => PostponeMarkers(Policy.MaxWaitBehindData, now);
@@ -434,9 +454,11 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     private void OnLoss(OutboundStream<TItem> stream, TimeSpan now)
     {
+        _losses++;
         if (stream.Class == MessageClass.Bulk)
             Outbox.CountBulk(arrived: false, now);
-        if (Outbox.WhyGiveUp(stream.Next.Message, stream.Next.Retries++, now) is { } outcome)
+        var retries = Outbox.Circuit.IsDetoured ? (int?)null : stream.Next.Retries++;
+        if (Outbox.WhyGiveUp(stream.Next.Message, retries, now) is { } outcome)
             Outbox.End(stream.Next.Message, outcome);
     }
 

@@ -41,6 +41,15 @@ public sealed class OutboundLink<TItem, TPermit>
     private FrameBuilder<TItem>? _session;
     private TimeSpan? _wakeAt;
 
+    // Once pings have taken a detour, a carrier may hold back an answer from before the session opened. Such an answer
+    // proves no restart. _lastEarlyPing is the last of those pings.
+    private bool _hasUsedDetour;
+    private long _lastEarlyPing;
+
+    // Whether a change of path has voided the markers, and none has succeeded since. If each change did so, a peer
+    // that answers only pings could keep its circuit closed.
+    private bool _hasVoidedForPath;
+
     /// <summary>Creates a link that has not sent anything.</summary>
     /// <param name="door">The peer's circuit.</param>
     /// <param name="way">The transport to the peer.</param>
@@ -88,6 +97,9 @@ public sealed class OutboundLink<TItem, TPermit>
 
     /// <summary>The bytes that the peer has acknowledged in this session, including chunks.</summary>
     internal long AcknowledgedBytes => _session?.AcknowledgedBytes ?? 0;
+
+    /// <inheritdoc cref="FrameBuilder{TItem}.Progress"/>
+    internal LinkProgress Progress => _session?.Progress ?? default;
 
     /// <summary>Whether the peer reports that its target actor has stopped processing its mailbox.</summary>
     internal bool IsTargetStuck => _session?.Mailbox == MailboxState.Stuck;
@@ -388,7 +400,10 @@ public sealed class OutboundLink<TItem, TPermit>
         {
             if (ping.IsProbe)
                 _circuit.Gate.Ignore(ping.Permit!, now);
-            BeginForgotten(incarnation, now);
+            if (number <= _lastEarlyPing)
+                CheckSession(now);
+            else
+                BeginForgotten(incarnation, now);
             return true;
         }
         RecordIncarnation(incarnation, now);
@@ -398,6 +413,7 @@ public sealed class OutboundLink<TItem, TPermit>
                 ? new OrderedFrameBuilder<TItem>(_outbox, Nonce, incarnation)
                 : new UnorderedFrameBuilder<TItem>(_outbox, Nonce, incarnation);
             _markers.AllowAtOnce();
+            _lastEarlyPing = _hasUsedDetour ? _pings.LastPing : 0;
         }
         _pings.Settle(ping, _restarts.IsDistrusted, IsTargetStuck, now);
         return true;
@@ -417,6 +433,30 @@ public sealed class OutboundLink<TItem, TPermit>
         _circuit.NeedsProbeMessage = false;
         return true;
     }
+
+    /// <summary>
+    /// Records that frames take another path now. The markers on the old path count for nothing, the unacknowledged
+    /// messages are sent again, and a ping may end the open period.
+    /// </summary>
+    internal void ChangePath(bool isDetour, TimeSpan now)
+    {
+        (_circuit.IsDetoured, _hasUsedDetour) = (isDetour, true);
+        if (!_hasVoidedForPath)
+        {
+            VoidProbes(now);
+            _session?.Markers.Log.Void();
+        }
+        _hasVoidedForPath = true;
+        _session?.OnNewPath(now);
+        _markers.Reset(isUrgent: _session is not null);
+        if (_circuit.Circuit.State != CircuitState.Open)
+            _pings.PingAt(now);
+        else if (_circuit.Mode == CircuitMode.Automatic)
+            CheckSession(now);
+    }
+
+    /// <summary>Pings the peer at once. Its answer shows whether it still has the session.</summary>
+    internal void CheckSession(TimeSpan now) => _pings.PingWithoutPermit(Nonce, now);
 
     /// <summary>Forgets the unanswered pings, because they went to an address that the peer no longer has.</summary>
     internal void ForgetPings(TimeSpan now) => _pings.Forget(now);
@@ -554,8 +594,10 @@ public sealed class OutboundLink<TItem, TPermit>
         _whileOpen.OnSettled(marker, now);
         if (marker.Latency is { } latency)
             _circuit.Timeouts.RecordLatency(latency, now);
-        if (_markers.Settle(marker, IsTargetStuck, now))
-            _restarts.OnSuccess();
+        if (!_markers.Settle(marker, IsTargetStuck, now))
+            return;
+        _restarts.OnSuccess();
+        _hasVoidedForPath = false;
     }
 
     private void ExpireMarkers(TimeSpan now)

@@ -16,6 +16,9 @@ internal sealed class PingLog<TPermit>
     /// <summary>The earliest deadline of a ping, or null if no ping has a deadline.</summary>
     public TimeSpan? NextDeadline { get; private set; }
 
+    /// <summary>The number of the latest ping.</summary>
+    public long Last => _last;
+
     /// <summary>Adds a ping that is sent now.</summary>
     /// <returns>The number of the ping.</returns>
     public long Add(in Ping<TPermit> ping)

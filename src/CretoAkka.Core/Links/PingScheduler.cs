@@ -30,6 +30,8 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
 
     public TimeSpan NextPing { get; private set => field = Times.Max(value, _earliestPing); }
 
+    public long LastPing => _log.Last;
+
     public TimeSpan? NextDeadline => _log.NextDeadline;
 
     /// <summary>
@@ -106,6 +108,10 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
         if (circuit.Mode == CircuitMode.Automatic || (circuit.Mode == CircuitMode.ForcedOpen && !hasSession))
             SendPing(nonce, circuit.Timeout, isProbe: false, default, now);
     }
+
+    /// <summary>Sends a ping outside the schedule. It cannot fail, but its answer may end the open period.</summary>
+    public void PingWithoutPermit(ulong nonce, TimeSpan now) =>
+        SendPing(nonce, circuit.Timeout, isProbe: false, default, now);
 
     /// <summary>
     /// Sends a ping with a permit. Returns false if no ping is due or the circuit refuses the permit.

@@ -48,6 +48,9 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     /// </summary>
     public long After { get; private set; }
 
+    /// <summary>The highest sequence number that the receiver is known to have.</summary>
+    public long Received => _received;
+
     /// <summary>
     /// The large message that is only partly split into chunks so far, or null if there is no such message.
     /// </summary>

@@ -36,6 +36,9 @@ internal sealed class StreamWindow(bool isBulk)
     private long _earlierBytes;
     private long _wanted;
 
+    /// <summary>Returns how long some bytes take on the slowest link that is assumed.</summary>
+    public static TimeSpan TimeOnSlowLink(int bytes) => TimeSpan.FromSeconds((double)bytes / SlowLinkRate);
+
     public int Bytes(SessionPolicy policy) => (int)Math.Max(
         isBulk ? Math.Min(MinBulkBytes, policy.WindowBytes) : policy.WindowBytes,
         Math.Min(Math.Max(policy.WindowBytes, policy.WindowMaxBytes), _wanted));

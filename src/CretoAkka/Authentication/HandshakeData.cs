@@ -39,11 +39,10 @@ internal sealed record HandshakeData(
     public SessionKeys Keys(byte[] secret, long incarnation, int version, ReadOnlySpan<byte> key)
     {
         var info = Answered("keys", incarnation, version, key).ToArray();
-        var keys = HKDF.DeriveKey(HashAlgorithmName.SHA256, secret, 3 * SessionKey.Length, salt: null, info);
-        return new(
-            new(keys[..SessionKey.Length]),
-            new(keys[SessionKey.Length..(2 * SessionKey.Length)]),
-            new(keys[(2 * SessionKey.Length)..]));
+        // HKDF's output begins with the same bytes at any length, so older nodes derive the same first three keys.
+        var keys = HKDF.DeriveKey(HashAlgorithmName.SHA256, secret, 4 * SessionKey.Length, salt: null, info)
+            .Chunk(SessionKey.Length).Select(static bytes => new SessionKey(bytes)).ToArray();
+        return new(keys[0], keys[1], keys[2], keys[3]);
     }
 
     /// <summary>Returns whether another handshake is for the same session.</summary>

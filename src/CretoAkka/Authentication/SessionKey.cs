@@ -41,4 +41,6 @@ internal sealed class SessionKey(byte[] key)
 /// <param name="Frames">Authenticates the frames that the opener sends.</param>
 /// <param name="Acknowledgements">Authenticates the acknowledgements that the receiver sends.</param>
 /// <param name="Reports">Authenticates the opener's reports about failing peers and the primary.</param>
-internal sealed record SessionKeys(SessionKey Frames, SessionKey Acknowledgements, SessionKey Reports);
+/// <param name="Detours">Authenticates the hops of detours that begin at the opener.</param>
+internal sealed record SessionKeys(
+    SessionKey Frames, SessionKey Acknowledgements, SessionKey Reports, SessionKey Detours);

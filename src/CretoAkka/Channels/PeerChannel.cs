@@ -10,6 +10,7 @@ using CretoAkka.Latency;
 using CretoAkka.Peers;
 using CretoAkka.References;
 using CretoAkka.Sessions;
+using CretoAkka.Sessions.Detours;
 using CretoAkka.Wire;
 using static CretoAkka.Circuits.CircuitProtocol;
 using static CretoAkka.Sessions.ChannelProtocol;
@@ -58,6 +59,7 @@ internal sealed class PeerChannel
     private OutboundSession? _session;
     private InboundSession? _inbound;
     private TargetFinder? _targets;
+    private DetourRef? _detour; // The sender of the latest message that came through a carrier.
     private ShutdownDrain? _shutdown;
 
     /// <summary>Creates the channel of one peer.</summary>
@@ -173,13 +175,14 @@ internal sealed class PeerChannel
         var now = _gate.Now;
         switch (message)
         {
-            case IInbound inbound:
-                OnInbound(inbound, sender, now);
+            case ISessionMessage received:
+                Receive(received, sender, now);
                 break;
-            case IAnswer answer:
-                _session?.OnAnswer(answer, now);
-                if (_session is { IsAnsweredByAnother: true })
-                    Queue.OnProcessGone();
+            case CameByDetour came:
+                Receive(came.Message, DetourThrough(came.Carrier), now);
+                break;
+            case PassOn hop:
+                _session?.PassOn(hop.Message, now);
                 break;
             case Processed processed:
                 _inbound?.Confirm(processed.Number, now);
@@ -301,15 +304,37 @@ internal sealed class PeerChannel
         }
     }
 
+    private void Receive(ISessionMessage message, IActorRef sender, TimeSpan now)
+    {
+        switch (message)
+        {
+            case IDetoured hop:
+                if ((_inbound ??= CreateInbound()).Open(hop) is { } detoured)
+                    _node.Carriers.Receive(_gate.Peer.Id, detoured, now);
+                break;
+            case IInbound inbound:
+                OnInbound(inbound, sender, now);
+                break;
+            case IAnswer answer:
+                _session?.OnAnswer(answer, sender, now);
+                if (_session is { IsAnsweredByAnother: true })
+                    Queue.OnProcessGone();
+                break;
+        }
+    }
+
+    private DetourRef DetourThrough(PeerId carrier) =>
+        _detour?.Carrier == carrier ? _detour : _detour = _node.Carriers.Through(carrier, _gate.Peer.Id);
+
     private void OnInbound(IInbound inbound, IActorRef sender, TimeSpan now)
     {
         _gate.Peer.Liveness.OnHeard(now);
         if (inbound.Ack is { } ack && !_node.OpenSessions.TryPass(ack, except: _gate.Peer))
-            _session?.OnAnswer(ack, now);
+            _session?.OnAnswer(ack, sender, now);
         if (inbound is Hello)
             _targets?.Forget(); // A new session may have another target, or none.
         var activity = (_inbound ??= CreateInbound()).Handle(inbound, sender, now);
-        _session?.OnPeerActivity(activity, now);
+        _session?.OnPeerActivity(inbound, sender, activity, now);
     }
 
     private InboundSession CreateInbound()

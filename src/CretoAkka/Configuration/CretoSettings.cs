@@ -240,6 +240,12 @@ public sealed record SessionSettings
     public TimeSpan StuckTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
+    /// Whether messages travel through another member while the direct link to a member fails. That needs declared
+    /// members, and with Byzantine faults also keys. Key <c>detours</c>.
+    /// </summary>
+    public bool Detours { get; init; }
+
+    /// <summary>
     /// How long this node waits for a target actor to be created, for the confirmation of a delivery, and for the next
     /// MiB of a large message whose memory another peer needs. Null (<c>auto</c> in HOCON) means 30 s, or the peer's
     /// open period if that is longer. Key <c>delivery-timeout</c>.

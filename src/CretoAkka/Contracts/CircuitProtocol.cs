@@ -215,6 +215,18 @@ public static class CircuitProtocol
     public sealed record PeerRecovered(PeerId Peer) : IEvent;
 
     /// <summary>
+    /// The direct link to a member has failed, and its messages now travel through another member. Published again if
+    /// that carrier is replaced. See <c>creto.session.detours</c>.
+    /// </summary>
+    /// <param name="Peer">The member that is not reached directly.</param>
+    /// <param name="Via">The member that carries the messages.</param>
+    public sealed record DetourStarted(PeerId Peer, PeerId Via) : IEvent;
+
+    /// <summary>The messages for a member travel over the direct link again.</summary>
+    /// <param name="Peer">The member.</param>
+    public sealed record DetourEnded(PeerId Peer) : IEvent;
+
+    /// <summary>
     /// Akka.Remote has quarantined the connection to the peer. Akka.Remote now refuses every connection between the two
     /// processes, so the circuit cannot close until one of the processes restarts.
     /// </summary>

@@ -18,6 +18,12 @@ public sealed record PeerReport(
     public PeerReach Reach { get; init; }
 
     /// <summary>
+    /// The member through which this node reaches the peer, because their direct link has failed. Null if the messages
+    /// go directly, or if the peer is not reached.
+    /// </summary>
+    public PeerId? Via { get; init; }
+
+    /// <summary>
     /// The path of the actor that receives the peer's messages. Null for a peer that is used only for calls.
     /// </summary>
     public string? Address { get; init; }

@@ -90,6 +90,9 @@ internal sealed class CircuitGate
         _ => PeerReach.Reached,
     };
 
+    /// <inheritdoc cref="PeerReport.Via"/>
+    public PeerId? Via => Peer.Carrier is { } name && Reach == PeerReach.Reached ? name : (PeerId?)null;
+
     /// <summary>
     /// Whether the circuit may have opened only because a healthy peer has paused, so that its messages get the grace
     /// period. Calls may time out before the session notices the same pause.
@@ -783,7 +786,10 @@ internal sealed class CircuitGate
     public PeerFacts MetricsSnapshot()
     {
         lock (_lock)
-            return _counters.MetricsSnapshot(StatsLocked(AdvanceTime()), Latency.Timeout);
+        {
+            var facts = _counters.MetricsSnapshot(StatsLocked(AdvanceTime()), Latency.Timeout);
+            return Via is null ? facts : facts with { IsDetoured = true };
+        }
     }
 
     /// <summary>Counts a piece of evidence against the peer.</summary>

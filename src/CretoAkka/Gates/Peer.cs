@@ -27,6 +27,8 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     private volatile IReplyTargets? _replyTargets;
     private volatile bool _hasMoved;
     private volatile bool _hasGotProbeJob;
+    private volatile bool _hasDirectSession;
+    private volatile string? _carrier;
     private long _incarnation;
     private IActorRef? _reference;
     private volatile HealthCheck? _healthCheck;
@@ -100,6 +102,15 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
 
     /// <summary>Whether the peer was at another node before.</summary>
     public bool HasMoved { get => _hasMoved; set => _hasMoved = value; }
+
+    /// <summary>
+    /// Whether the session with the peer is open, works over the direct link, and can carry the hops of detours.
+    /// Only the circuit's actor changes it.
+    /// </summary>
+    public bool HasDirectSession { get => _hasDirectSession; set => _hasDirectSession = value; }
+
+    /// <summary>The member through which frames go to the peer, or null. Only the circuit's actor changes it.</summary>
+    public string? Carrier { get => _carrier; set => _carrier = value; }
 
     /// <summary>The local actors that the peer may reply to. Null until a message needs a reply route.</summary>
     public IReplyTargets? ReplyTargets { get => _replyTargets; set => _replyTargets = value; }

@@ -16,6 +16,9 @@ public sealed record PeerFacts
     /// <summary>The current timeout for a call to the peer.</summary>
     public TimeSpan Timeout { get; init; }
 
+    /// <summary>Whether the peer is reached through another member, see <see cref="PeerReport.Via"/>.</summary>
+    public bool IsDetoured { get; init; }
+
     /// <summary>The number of state changes of the circuit, by kind.</summary>
     public Counts<TransitionKind> Transitions { get; init; }
 

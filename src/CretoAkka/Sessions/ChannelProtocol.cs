@@ -45,6 +45,12 @@ internal static class ChannelProtocol
         public static readonly ClientDone Instance = new();
     }
 
+    /// <summary>A message of a detour whose next hop is the peer: as the carrier, or as the addressee.</summary>
+    internal sealed record PassOn(SessionProtocol.Detoured Message) : IChannelMessage;
+
+    /// <summary>A message in the peer's name that has come through a carrier.</summary>
+    internal sealed record CameByDetour(PeerId Carrier, SessionProtocol.ISessionMessage Message) : IChannelMessage;
+
     /// <summary>The peer asks this node to relay a message to another peer.</summary>
     internal sealed record RelayRequested(RelayedMessage Message) : IChannelMessage;
 

@@ -2,6 +2,7 @@ using CretoAkka.Calls;
 using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
+using CretoAkka.Sessions.Detours;
 using CretoAkka.Transports;
 using CretoAkka.Wire;
 
@@ -11,7 +12,10 @@ namespace CretoAkka.Sessions;
 /// Reports a failure to the circuit when the peer's connection has ended, and asks the application to close a
 /// connection on which the peer no longer answers. Used only by the actor of the peer's circuit.
 /// </summary>
-internal sealed class ConnectionWatch(CircuitGate gate, IPeerTransport transport)
+/// <param name="gate">The gate of the peer's circuit.</param>
+/// <param name="transport">The direct transport to the peer.</param>
+/// <param name="paths">Finds a detour when the connection ends. Null if detours are off.</param>
+internal sealed class ConnectionWatch(CircuitGate gate, IPeerTransport transport, SessionPaths? paths)
 {
     // How long to wait for a replacement connection before a lost connection counts as a failure.
     private static readonly TimeSpan ReplacementTime = TimeSpan.FromMilliseconds(100);
@@ -28,15 +32,21 @@ internal sealed class ConnectionWatch(CircuitGate gate, IPeerTransport transport
 
     public TimeSpan? NextDue => Times.Earliest(_lostAt + ReplacementTime, SilentAt);
 
-    // Silence counts only while this node waits for an answer.
-    private TimeSpan? SilentAt => _own is { IsUp: true } && gate.Peer.Liveness.SilentSince is { } asked
-        ? Times.Max(asked, _activeAt) + MaxSilence
-        : null;
+    // Silence counts only while this node waits for an answer. During a detour, it pings the connection all the time.
+    private TimeSpan? SilentAt => _own is { IsUp: true }
+        && (paths is { IsDetoured: true } ? _activeAt : gate.Peer.Liveness.SilentSince) is { } asked
+            ? Times.Max(asked, _activeAt) + MaxSilence
+            : null;
 
-    public void OnEnded(TimeSpan now) => _lostAt ??= now;
+    public void OnEnded(TimeSpan now)
+    {
+        _lostAt ??= now;
+        paths?.OnConnectionEnded(now);
+    }
 
     public void OnConnected(TimeSpan now) => (_lostAt, _activeAt, _wasUp) = (null, now, true);
 
+    /// <summary>Records that a message came over the connection.</summary>
     public void OnReceived(TimeSpan now) => _activeAt = now;
 
     /// <summary>
@@ -55,7 +65,8 @@ internal sealed class ConnectionWatch(CircuitGate gate, IPeerTransport transport
         if (_lostAt + ReplacementTime <= now)
         {
             _lostAt = null;
-            if (isEstablished && gate.Circuit.AdmitsFreely && gate.TryAdmitProbe(now, TimeSpan.Zero, out var permit))
+            if (isEstablished && paths is not { HasDetour: true } && gate.Circuit.AdmitsFreely
+                && gate.TryAdmitProbe(now, TimeSpan.Zero, out var permit))
                 gate.CompleteProbe(permit, Outcome.Failure, FailureCause.Disconnected);
         }
         if (SilentAt <= now)

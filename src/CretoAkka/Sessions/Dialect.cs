@@ -25,6 +25,9 @@ internal class Dialect(int version)
     /// <inheritdoc cref="Core.Links.IPeerWay{TItem}.JoinsParts"/>
     public virtual bool JoinsParts => true;
 
+    /// <summary>Whether the peer can be a carrier or an end of a detour.</summary>
+    public bool KnowsDetours => version >= DetoursVersion;
+
     /// <summary>Returns the dialect of a wire version.</summary>
     public static Dialect Of(int version, PeerId peer, NodeContext node) =>
         version >= StreamsVersion ? new Dialect(version) : new LegacyDialect(version, peer, node);

@@ -19,6 +19,7 @@ internal sealed class FrameWriter(
 {
     private int _connection = transport.Connection;
     private long _reports;
+    private long _hops;
     private ulong? _nonce;
 
     /// <summary>The dialect of the current session. Null until the peer has answered.</summary>
@@ -65,16 +66,23 @@ internal sealed class FrameWriter(
             return;
         if (resolve)
             transport.Resolve();
+        transport.Tell(CreateHello(nonce, ping), gate.Peer.Actor);
+    }
+
+    public Hello CreateHello(ulong nonce, long ping)
+    {
         var hello = new Hello(node.Name, nonce, node.Incarnation, ping, LowestVersion, node.HighestVersion)
         {
             KeepAlive = node.Settings.Session.KeepAlive,
         };
         if (node.Authentication.Authenticator is { } authenticator)
-            hello = (Handshake ??= new(authenticator, gate.Peer.Id, node, nonce)).Sign(hello);
-        else if (node.Settings.Node.Length == 0)
-            hello = hello with { IsUnnamed = true };
-        transport.Tell(hello, gate.Peer.Actor);
+            return (Handshake ??= new(authenticator, gate.Peer.Id, node, nonce)).Sign(hello);
+        return node.Settings.Node.Length == 0 ? hello with { IsUnnamed = true } : hello;
     }
+
+    /// <summary>Makes a message the next hop of a detour, from this node to the peer.</summary>
+    public Detoured CreateHop(Detoured message, ulong nonce) =>
+        message with { From = node.Name, Nonce = nonce, Number = ++_hops, Key = Handshake?.Keys?.Detours };
 
     public void Tell(LinkFrame<Outgoing> frame) => Dialect!.Tell(Write(frame), transport, gate.Peer.Actor);
 

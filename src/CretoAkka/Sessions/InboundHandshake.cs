@@ -1,24 +1,28 @@
 using CretoAkka.Authentication;
+using CretoAkka.Core.Detours;
 using CretoAkka.Wire;
 using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Sessions;
 
 /// <summary>
-/// Authenticates the sessions that one peer opens: the active session, and at most one proposed session. Used only by
-/// the actor of the peer's circuit.
+/// Authenticates the sessions that one peer opens: the active session, and the proposed ones. Used only by the actor
+/// of the peer's circuit.
 /// </summary>
 /// <remarks>
 /// A signed hello may be a replay, so a hello only proposes a session and does not end the active session. The proposed
 /// session becomes active when a frame arrives with a valid MAC for that session, which only the real peer can compute.
 /// Until then, this node answers every new hello with the same key-exchange key. If each hello got a new key, a
-/// replayed hello could make this node discard the key that it has already sent to the real peer.
+/// replayed hello could make this node discard the key that it has already sent to the real peer. Many sessions can be
+/// proposed at once, because the carrier of a detour sees hellos, and could otherwise displace the real one with them.
 /// </remarks>
 internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeContext node)
 {
+    private const int MaxProposals = 64;
+
+    private readonly List<Proposal> _pending = [];
     private IKeyExchange? _own;
     private Proposal? _live;
-    private Proposal? _pending;
 
     /// <summary>The keys of the active session.</summary>
     public SessionKeys? Keys => _live?.Keys;
@@ -37,14 +41,14 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
             return null;
         if (!by.Verify(peer, handshake.Hello(m.Ping), m.Proof.Signature.Span))
             return null;
+        if (known is null && PathPings.Includes(m.Ping)) // Every carrier gets such a hello, so it proposes nothing.
+            return CommonVersion(m.LowestVersion, m.HighestVersion) is { } version
+                ? Sign(handshake, m.Ping, version, ownKey: default)
+                : null;
         if ((known ?? Propose(handshake)) is not { } session)
             return null;
         session.Hello = m;
-        var text = handshake.Welcome(m.Ping, node.Incarnation, session.Version, session.OwnKey.Span);
-        return new(node.Name, m.Nonce, node.Incarnation, m.Ping, session.Version)
-        {
-            Proof = new(session.OwnKey, by.Sign(text)),
-        };
+        return Sign(handshake, m.Ping, session.Version, session.OwnKey);
     }
 
     /// <summary>
@@ -57,16 +61,17 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
     public bool Knows(ulong nonce) => Find(nonce) is not null;
 
     /// <summary>
-    /// Returns whether the MAC of a frame is valid. The first valid frame of the proposed session activates that
+    /// Returns whether the MAC of a frame is valid. The first valid frame of a proposed session activates that
     /// session.
     /// </summary>
     public bool HasValidMac(AuthenticatedFrame m)
     {
         if (Find(m.Nonce) is not { } session || !Mac.Verify(session.Keys.Frames, m.Bytes))
             return false;
-        if (session == _pending)
+        if (!ReferenceEquals(session, _live))
         {
-            (_live, _pending) = (_pending, null);
+            _live = session;
+            _pending.Clear();
             _own?.Dispose();
             _own = null;
         }
@@ -93,14 +98,35 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
         return report;
     }
 
+    /// <summary>Reads one hop of a detour.</summary>
+    /// <returns>The message. Null if the peer did not write it in a known session, or if it is a replay.</returns>
+    public Detoured? Open(AuthenticatedDetoured m)
+    {
+        if (Find(m.Nonce) is not { } session
+            || !Mac.Verify(session.Keys.Detours, m.Bytes)
+            || Mac.Detoured(m) is not { } detoured
+            || detoured.Number <= session.LastDetoured)
+            return null;
+        session.LastDetoured = detoured.Number;
+        return detoured;
+    }
+
     /// <summary>Creates the signed answer that this node does not know a session.</summary>
     public UnknownSession Deny(ulong nonce) => new(node.Name, nonce, node.Incarnation)
     {
         Proof = new(default, by.Sign(HandshakeData.UnknownSession(node.Name, peer.Value, nonce, node.Incarnation))),
     };
 
-    private Proposal? Find(ulong nonce) =>
-        _live?.HandshakeData.Nonce == nonce ? _live : _pending?.HandshakeData.Nonce == nonce ? _pending : null;
+    private Welcome Sign(HandshakeData handshake, long ping, int version, ReadOnlyMemory<byte> ownKey) =>
+        new(node.Name, handshake.Nonce, node.Incarnation, ping, version)
+        {
+            Proof = new(ownKey, by.Sign(handshake.Welcome(ping, node.Incarnation, version, ownKey.Span))),
+        };
+
+    private Proposal? Find(ulong nonce) => _live?.HandshakeData.Nonce == nonce ? _live : FindPending(nonce);
+
+    // A method of its own, so that the closure is not allocated for each frame.
+    private Proposal? FindPending(ulong nonce) => _pending.Find(proposal => proposal.HandshakeData.Nonce == nonce);
 
     private Proposal? Propose(HandshakeData handshake)
     {
@@ -109,7 +135,10 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
         if (CommonVersion(handshake.LowestVersion, handshake.HighestVersion) is not { } version
             || _own.Agree(handshake.Key.Span) is not { } secret)
             return null;
-        return _pending = new(handshake, version, key, handshake.Keys(secret, node.Incarnation, version, key.Span));
+        if (_pending.Count == MaxProposals)
+            _pending.RemoveAt(0);
+        _pending.Add(new(handshake, version, key, handshake.Keys(secret, node.Incarnation, version, key.Span)));
+        return _pending[^1];
     }
 
     private sealed record Proposal(
@@ -117,6 +146,9 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
     {
         /// <summary>The number of the latest report about other peers, or 0 if no report has arrived.</summary>
         public long LastReport { get; set; }
+
+        /// <summary>The number of the latest hop of a detour, or 0 if none has arrived.</summary>
+        public long LastDetoured { get; set; }
 
         /// <summary>The latest hello whose signature was valid.</summary>
         public Hello? Hello { get; set; }

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using CretoAkka.Authentication;
 using CretoAkka.Core;
+using CretoAkka.Core.Detours;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Gates;
 using CretoAkka.Metrics;
@@ -22,6 +23,9 @@ internal sealed class InboundSession(
     // About one packet. On a slow link a larger frame would delay an acknowledgement by more than it can report.
     private const int MaxUrgentRideBytes = 1400;
 
+    // The real peer loses nothing by this limit, because its next frame makes it a sender again.
+    private static readonly TimeSpan MaxSecondSenderSilence = TimeSpan.FromSeconds(3);
+
     private readonly InboundState _state = node.InboundStates.Acquire(gate.Peer.Id, node);
     private InboundAuthenticator? _authenticator;
     private ReportThrottle? _reports;
@@ -29,9 +33,10 @@ internal sealed class InboundSession(
     private TimeSpan? _nextWork;
     private TimeSpan? _nextAck;
 
-    // Set when the same authenticated frames arrive from two senders. One sender is the peer and the other replays the
-    // peer's frames. This node cannot tell them apart, so both get the acknowledgements.
+    // Set when authenticated frames arrive from two senders. The peer may have changed its path, or somebody replays
+    // its frames. This node cannot tell which, so both get the acknowledgements until one has fallen silent.
     private IActorRef _secondSender = ActorRefs.Nobody;
+    private TimeSpan _secondSenderSeenAt;
 
     /// <summary>
     /// When <see cref="Advance"/> and <see cref="SendAck"/> must be called next. Null if nothing is scheduled.
@@ -60,6 +65,28 @@ internal sealed class InboundSession(
                 return HandleUnauthenticated(message, sender, now);
         }
         return HandleFirstFrame((Frame)message, sender, now);
+    }
+
+    /// <summary>Returns the content of a detour's hop, or null if the peer cannot be shown to have sent it.</summary>
+    public Detoured? Open(IDetoured message)
+    {
+        lock (_state.Lock)
+        {
+            switch (message, _state.Handshake)
+            {
+                case (Detoured plain, null):
+                    return plain;
+                case (AuthenticatedDetoured m, { } handshake) when handshake.Open(m) is { } verified:
+                    return verified;
+                case (AuthenticatedDetoured, not null):
+                    anomalies.Increment(SessionAnomaly.WrongNonce); // An honest hop may belong to an ended session.
+                    return null;
+                default:
+                    Authenticator.Drop(
+                        message is Detoured ? AuthenticationFailure.NoProof : AuthenticationFailure.NoAuthenticator);
+                    return null;
+            }
+        }
     }
 
     /// <summary>Handles the confirmation that the target has processed a delivery.</summary>
@@ -203,7 +230,8 @@ internal sealed class InboundSession(
     {
         if (!_state.Knows(hello.Nonce))
             CheckAddress(sender.Path.Address);
-        _state.Propose(hello.Nonce, hello.Incarnation);
+        if (!PathPings.Includes(hello.Ping))
+            _state.Propose(hello.Nonce, hello.Incarnation);
         var version = CommonVersion(hello.LowestVersion, hello.HighestVersion)!.Value;
         Answer(new Welcome(node.Name, hello.Nonce, node.Incarnation, hello.Ping, version), sender);
     }
@@ -287,21 +315,23 @@ internal sealed class InboundSession(
         }
         var hasNewData = Deliver(frame, now);
         var hasNewMarker = Authenticator.TryAdvanceMarker(frame.Marker);
-        AnswerTo(sender, isFresh: hasNewData || hasNewMarker);
+        AnswerTo(sender, isFresh: hasNewData || hasNewMarker, now);
         return hasNewData ? PeerActivity.NewData : hasNewMarker ? PeerActivity.Alive : PeerActivity.None;
     }
 
     // Chooses who gets the acknowledgements. If a frame comes from a new sender, both that sender and the current
     // sender get them. Either could be the real peer, because an attacker's copy of a frame may arrive before the
     // original.
-    private void AnswerTo(IActorRef sender, bool isFresh)
+    private void AnswerTo(IActorRef sender, bool isFresh, TimeSpan now)
     {
-        if (sender.Equals(_sender))
-            return;
-        if (isFresh)
-            (_sender, _secondSender) = (sender, _sender);
-        else
-            _secondSender = sender;
+        if (!sender.Equals(_sender))
+        {
+            _secondSender = isFresh ? _sender : sender;
+            _sender = isFresh ? sender : _sender;
+            _secondSenderSeenAt = now;
+        }
+        else if (now - _secondSenderSeenAt > MaxSecondSenderSilence)
+            _secondSender = ActorRefs.Nobody;
     }
 }
 

@@ -6,6 +6,7 @@ using CretoAkka.Logs;
 using CretoAkka.Payloads;
 using CretoAkka.Queues;
 using CretoAkka.References;
+using CretoAkka.Sessions.Detours;
 using CretoAkka.Wire;
 
 namespace CretoAkka.Sessions;
@@ -62,6 +63,9 @@ internal sealed record NodeContext(
 
     /// <summary>The highest wire version that this node announces.</summary>
     public int HighestVersion { get; init; } = SessionProtocol.WireVersion;
+
+    /// <summary>Passes messages between members whose direct link has failed.</summary>
+    public required Carriers Carriers { get; init; }
 
     /// <summary>The tick of Akka's scheduler. A timer fires up to this late.</summary>
     public TimeSpan TimerTick { get; init; }

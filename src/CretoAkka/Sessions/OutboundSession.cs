@@ -1,5 +1,8 @@
+using Akka.Actor;
 using CretoAkka.Authentication;
+using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Core.Detours;
 using CretoAkka.Core.Links;
 using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
@@ -7,6 +10,7 @@ using CretoAkka.Gates;
 using CretoAkka.Metrics;
 using CretoAkka.Payloads;
 using CretoAkka.Peers;
+using CretoAkka.Sessions.Detours;
 using CretoAkka.Wire;
 using static CretoAkka.Sessions.SessionProtocol;
 
@@ -29,6 +33,7 @@ internal sealed class OutboundSession : IChannelSender
     private readonly OutboundLink<Outgoing, Admission> _link;
     private readonly ConnectionWatch _watch;
     private readonly NameCheck _names;
+    private readonly SessionPaths? _paths;
     private SessionPolicy _policy;
 
     // The maximum payload bytes per frame that the peer has announced, or 0 if the peer announced no limit.
@@ -48,9 +53,11 @@ internal sealed class OutboundSession : IChannelSender
     {
         (_gate, _node, _anomalies, _policy, Transport) = (gate, node, anomalies, policy.Session, transport);
         _queue = queue;
-        _writer = new(gate, node, transport, drops, inbound);
+        var detours = node.Settings.Session.Detours ? new DetourTransport(transport) : null;
+        _writer = new(gate, node, detours ?? transport, drops, inbound);
         _link = new(new ProbeReporter(gate, newIncarnation), _writer, queue, pace, policy);
-        _watch = new(gate, transport);
+        _paths = detours is null ? null : new(gate, node, detours, _writer, _link, () => ApplyPolicy(_policy));
+        _watch = new(gate, transport, _paths);
         _names = new(gate.Peer, node);
     }
 
@@ -101,12 +108,13 @@ internal sealed class OutboundSession : IChannelSender
         if (_writer.HasNewConnection)
             Reconnected(now); // The transport fell back to an earlier connection.
         _link.Elapse(now);
+        _paths?.Advance(now);
         _link.Advance(now);
         _watch.Advance(IsEstablished, now);
     }
 
     /// <inheritdoc/>
-    public TimeSpan? NextDue(TimeSpan now) => _link.NextDue(now, _watch.NextDue);
+    public TimeSpan? NextDue(TimeSpan now) => _link.NextDue(now, Times.Earliest(_watch.NextDue, _paths?.NextDue));
 
     /// <inheritdoc/>
     public void Enter(CircuitState state, TimeSpan now) => _link.Entered(state, now);
@@ -121,9 +129,10 @@ internal sealed class OutboundSession : IChannelSender
     public void ForgetTrips() => _link.ForgetTrips();
 
     /// <summary>Handles an incoming message as a sign that the peer is alive.</summary>
-    public void OnPeerActivity(PeerActivity activity, TimeSpan now)
+    public void OnPeerActivity(IInbound message, IActorRef sender, PeerActivity activity, TimeSpan now)
     {
-        _watch.OnReceived(now);
+        OnReceived(sender, now);
+        _paths?.OnInbound(message, sender, activity, now);
         if (activity != PeerActivity.None)
             _link.Hear(now);
         if (activity == PeerActivity.NewData)
@@ -189,17 +198,52 @@ internal sealed class OutboundSession : IChannelSender
             _writer.Report(report, _link.Nonce);
     }
 
+    /// <summary>Sends the next hop of a detour to the peer, bypassing the queue.</summary>
+    public void PassOn(Detoured message, TimeSpan now) =>
+        _paths?.PassOn(message, isOwn: message.Source == _node.Name, _peerFrameBytes, now);
+
     // Answers of the peer. An answer without the nonce of this session is ignored.
 
     /// <summary>Handles an answer of the peer.</summary>
-    public void OnAnswer(IAnswer answer, TimeSpan now)
+    public void OnAnswer(IAnswer answer, IActorRef sender, TimeSpan now)
     {
-        _watch.OnReceived(now);
+        OnReceived(sender, now);
         _link.VoidAfterPause(now);
-        if (_node.Authentication.Authenticator is not null)
+        if (answer is Welcome welcome && PathPings.Includes(welcome.Ping) && _paths is { } paths)
+            HandlePathAnswer(welcome, paths, now);
+        else if (_node.Authentication.Authenticator is not null)
             HandleAuthenticated(answer, now);
         else
             HandleUnauthenticated(answer, now);
+    }
+
+    private void OnReceived(IActorRef sender, TimeSpan now)
+    {
+        if (sender is not DetourRef)
+            _watch.OnReceived(now);
+    }
+
+    private void HandlePathAnswer(Welcome m, SessionPaths paths, TimeSpan now)
+    {
+        if (m.Nonce != _link.Nonce || !paths.Awaits(m.Ping))
+            _anomalies.Increment(SessionAnomaly.WrongNonce);
+        else if (_node.Authentication.Authenticator is not null && _writer.Handshake?.IsSigned(m) != true)
+            Drop(AuthenticationFailure.Forged);
+        else if (!_names.IsAnotherNode(m.From, m.Incarnation))
+            OnPathAnswer(m, paths, now);
+    }
+
+    private void OnPathAnswer(Welcome m, SessionPaths paths, TimeSpan now)
+    {
+        // The limit is not signed, so a carrier may have changed the one with which the session opened.
+        if (paths.IsDirect(m.Ping) && IsEstablished && m.MaxBytes != _peerFrameBytes)
+        {
+            _peerFrameBytes = m.MaxBytes;
+            ApplyPolicy(_policy);
+        }
+        paths.OnPathPingAnswered(m.Ping, now);
+        if (IsEstablished && (m.Incarnation != _link.Incarnation || _writer.Handshake?.Fits(m) == false))
+            paths.CheckSession(now);
     }
 
     private void HandleUnauthenticated(IAnswer answer, TimeSpan now)
@@ -238,6 +282,8 @@ internal sealed class OutboundSession : IChannelSender
         }
         if (!_link.Welcome(m.Ping, m.Incarnation, fits, now))
             _anomalies.Increment(SessionAnomaly.WrongNonce);
+        else
+            _paths?.OnLinkPingAnswered(now);
     }
 
     // Returns the policy with frame and chunk sizes that both nodes support. Over Akka.Remote, any frame may exceed the
@@ -247,6 +293,7 @@ internal sealed class OutboundSession : IChannelSender
     {
         var largest = Math.Min(Math.Min(MaxFrameBytes, _node.Codec.MaxFrameBytes), _peerFrameBytes);
         var agreed = own with { FrameMaxBytes = _gate.Peer.OwnTransport is null ? largest : 0 };
+        agreed = _paths?.Limit(agreed) ?? agreed;
         return Dialect?.Agree(agreed, largest) ?? agreed;
     }
 
@@ -256,8 +303,11 @@ internal sealed class OutboundSession : IChannelSender
     private void OnAck(in Acknowledgement acknowledgement, TimeSpan now)
     {
         var isProven = _writer.Handshake is not null;
+        var before = _paths is null ? default : _link.Progress;
         var verdict = _link.Take(acknowledgement, isProven, now);
-        if (verdict == AckVerdict.WrongNonce)
+        if (verdict == AckVerdict.Accepted)
+            _paths?.OnAck(before, now);
+        else if (verdict == AckVerdict.WrongNonce)
             _anomalies.Increment(SessionAnomaly.WrongNonce);
         else if (verdict is AckVerdict.BeyondSent or AckVerdict.Malformed)
             OnContradiction(isProven);
@@ -285,10 +335,12 @@ internal sealed class OutboundSession : IChannelSender
                     Drop(AuthenticationFailure.Forged);
                 break;
             case UnknownSession { Proof: not null } m when m.Nonce == _link.Nonce && IsEstablished:
-                if (_writer.Handshake!.IsSigned(m))
-                    _link.BeginForgotten(m.Incarnation, now);
-                else
+                if (!_writer.Handshake!.IsSigned(m))
                     Drop(AuthenticationFailure.Forged);
+                else if (_paths is { } paths)
+                    paths.CheckSession(now);
+                else
+                    _link.BeginForgotten(m.Incarnation, now);
                 break;
             case AuthenticatedAcknowledged m when m.Nonce == _link.Nonce && IsEstablished:
                 if (_writer.Handshake!.HasValidMac(m))

@@ -30,7 +30,7 @@ internal sealed class ConnectionTransport : IPeerTransport
     private int _number;
 
     public ConnectionTransport(
-        ExtendedActorSystem system, MessageLog log, PeerId peer, string target, IPeerConnection connection)
+        ExtendedActorSystem system, MessageLog log, PeerId peer, string target, IPeerConnection? connection)
     {
         (_log, _peer, _target, _connection) = (log, peer, target, connection);
         _serializer = new CretoSerializer(system);

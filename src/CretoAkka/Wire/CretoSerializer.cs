@@ -27,6 +27,8 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
     private const string AuthenticatedFrameManifest = "FC";
     private const string AuthenticatedAcknowledgedManifest = "AC";
     private const string AuthenticatedPrimaryReportManifest = "PC";
+    private const string DetouredManifest = "D";
+    private const string AuthenticatedDetouredManifest = "DC";
 
     // Whether this serializer imitates a node of the next wire version.
     private bool IsNext => NextVersion.IsImitatedBy(system);
@@ -42,6 +44,8 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
         Frame or AuthenticatedFrame => AuthenticatedFrameManifest,
         Acknowledged or AuthenticatedAcknowledged => AuthenticatedAcknowledgedManifest,
         PrimaryReport { Key: not null } or AuthenticatedPrimaryReport => AuthenticatedPrimaryReportManifest,
+        Detoured { Key: null } => DetouredManifest,
+        IDetoured => AuthenticatedDetouredManifest,
         Hello => HelloManifest,
         Welcome => WelcomeManifest,
         UnknownSession => UnknownSessionManifest,
@@ -68,6 +72,8 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
         AuthenticatedFrame m => [.. new byte[room], .. m.Bytes.Span],
         AuthenticatedAcknowledged m => [.. new byte[room], .. m.Bytes.Span],
         PrimaryReport { Key: { } key } m => Encode(WireMapping.ToWire(m), room, key),
+        Detoured m => Encode(WireMapping.ToWire(m), room, m.Key),
+        AuthenticatedDetoured m => [.. new byte[room], .. m.Bytes.Span],
         AuthenticatedPrimaryReport m => [.. new byte[room], .. m.Bytes.Span],
         _ => throw new ArgumentException($"{obj.GetType()} is not a message of a session.", nameof(obj)),
     };
@@ -142,6 +148,8 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
         AuthenticatedFrameManifest => UnverifiedFrame(bytes),
         AuthenticatedAcknowledgedManifest => UnverifiedAck(bytes),
         AuthenticatedPrimaryReportManifest => UnverifiedReport(bytes),
+        DetouredManifest => WireMapping.FromWire(Proto.Detoured.Parser.ParseFrom(bytes)),
+        AuthenticatedDetouredManifest => UnverifiedDetoured(bytes),
         _ => new Unknown(Proto.Header.Parser.ParseFrom(bytes).From), // A kind of message that only newer nodes know.
     };
 
@@ -157,6 +165,12 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
     private static AuthenticatedAcknowledged UnverifiedAck(ReadOnlyMemory<byte> bytes)
     {
         var header = Mac.Header(bytes.Span);
+        return new(header.From, header.Nonce, bytes);
+    }
+
+    private static AuthenticatedDetoured UnverifiedDetoured(byte[] bytes)
+    {
+        var header = Mac.Header(bytes);
         return new(header.From, header.Nonce, bytes);
     }
 

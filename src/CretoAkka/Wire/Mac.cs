@@ -52,17 +52,13 @@ internal static class Mac
 
     /// <summary>Decodes a report about failing peers. Call <see cref="Verify"/> first.</summary>
     /// <returns>The report, or null if the bytes are malformed.</returns>
-    public static SessionProtocol.PrimaryReport? PrimaryReport(SessionProtocol.AuthenticatedPrimaryReport message)
-    {
-        try
-        {
-            return WireMapping.FromWire(Proto.PrimaryReport.Parser.ParseFrom(message.Bytes.Span[..^Trailer]));
-        }
-        catch (InvalidProtocolBufferException)
-        {
-            return null;
-        }
-    }
+    public static SessionProtocol.PrimaryReport? PrimaryReport(SessionProtocol.AuthenticatedPrimaryReport message) =>
+        Parse(Proto.PrimaryReport.Parser, message.Bytes) is { } report ? WireMapping.FromWire(report) : null;
+
+    /// <summary>Decodes one hop of a detour. Call <see cref="Verify"/> first.</summary>
+    /// <returns>The message, or null if the bytes are malformed.</returns>
+    public static SessionProtocol.Detoured? Detoured(SessionProtocol.AuthenticatedDetoured message) =>
+        Parse(Proto.Detoured.Parser, message.Bytes) is { } detoured ? WireMapping.FromWire(detoured) : null;
 
     /// <summary>Decodes an acknowledgement. Call <see cref="Verify"/> first.</summary>
     /// <returns>The acknowledgement, or null if the bytes are malformed.</returns>
@@ -73,6 +69,19 @@ internal static class Mac
             return AckCodec.Read(message.Bytes.Span[..^Trailer], message.From);
         }
         catch (SerializationException)
+        {
+            return null;
+        }
+    }
+
+    private static T? Parse<T>(MessageParser<T> parser, ReadOnlyMemory<byte> bytes)
+        where T : class, IMessage<T>
+    {
+        try
+        {
+            return parser.ParseFrom(bytes.Span[..^Trailer]);
+        }
+        catch (InvalidProtocolBufferException)
         {
             return null;
         }

@@ -17,7 +17,7 @@ internal static class SessionProtocol
     /// <summary>
     /// The highest wire version that this node supports. Version 2 adds JSON messages, reports of unreadable messages,
     /// and bulk messages in parts. Version 3 adds fragments. Version 4 makes each class of messages an ordered stream,
-    /// in which large messages travel as chunks. Version 5 lets acknowledgements ride on frames.
+    /// in which large messages travel as chunks. Version 5 lets acknowledgements ride on frames, and adds detours.
     /// </summary>
     public const int WireVersion = 5;
 
@@ -26,6 +26,9 @@ internal static class SessionProtocol
 
     /// <summary>The first wire version in which acknowledgements wait for a frame to ride on.</summary>
     public const int DelayedAcksVersion = 5;
+
+    /// <summary>The first wire version in which messages can travel through another member.</summary>
+    public const int DetoursVersion = 5;
 
     /// <summary>Returns the highest wire version that this node has in common with another.</summary>
     /// <param name="lowest">The lowest version that the other node supports.</param>
@@ -195,6 +198,24 @@ internal static class SessionProtocol
     /// decoded.
     /// </summary>
     public sealed record AuthenticatedPrimaryReport(string From, ulong Nonce, ReadOnlyMemory<byte> Bytes) : IInbound;
+
+    /// <summary>A message on one of the two hops of a detour, with or without an authentication code.</summary>
+    public interface IDetoured : IInbound;
+
+    /// <summary>
+    /// Holds a serialized message of a session between two members, on its way to or from their carrier. The first
+    /// three parameters belong to the hop: its sender, that node's session, and a number that increases within it.
+    /// </summary>
+    public sealed record Detoured(
+        string From, ulong Nonce, long Number, string Source, string Addressee, string Manifest,
+        ReadOnlyMemory<byte> Data) : IDetoured
+    {
+        /// <summary>The key with which the serializer computes the hop's MAC. Null in a received message.</summary>
+        public SessionKey? Key { get; init; }
+    }
+
+    /// <summary>A received <c>Detoured</c> with a MAC that is not verified yet.</summary>
+    public sealed record AuthenticatedDetoured(string From, ulong Nonce, ReadOnlyMemory<byte> Bytes) : IDetoured;
 
     /// <summary>
     /// A message of a kind that this version does not know, sent by a newer node. This node sends such a message only

@@ -71,6 +71,21 @@ internal static class WireMapping
         Failing = { m.Failing },
     };
 
+    public static Proto.Detoured ToWire(SessionProtocol.Detoured m) => new()
+    {
+        Version = Version,
+        From = m.From,
+        Nonce = m.Nonce,
+        Number = m.Number,
+        Source = m.Source,
+        Addressee = m.Addressee,
+        Manifest = m.Manifest,
+        Data = UnsafeByteOperations.UnsafeWrap(m.Data),
+    };
+
+    public static SessionProtocol.Detoured FromWire(Proto.Detoured m) =>
+        new(m.From, m.Nonce, m.Number, m.Source, m.Addressee, m.Manifest, m.Data.Memory);
+
     public static Proto.UnknownSession ToWire(SessionProtocol.UnknownSession m) => new()
     {
         Version = Version,

@@ -59,6 +59,7 @@ public sealed class ReferenceTests
         { "session.probe-interval", "2s" },
         { "session.ack", "processed" },
         { "session.stuck-timeout", "0s" },
+        { "session.detours", "on" },
         { "session.delivery-timeout", "5s" },
         { "session.flush-timeout", "0s" },
         { "session.messages", "MyApp.Messages, MyApp.Vote" },

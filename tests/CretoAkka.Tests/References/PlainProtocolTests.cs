@@ -31,17 +31,7 @@ public sealed class PlainProtocolTests : RemoteNetworkTest
     [InlineData(true, true)]
     public async Task An_election_and_a_log_run_with_only_the_lookup_changed_and_survive_a_hung_follower(bool overCircuits, bool isProtected)
     {
-        var keys = Names.ToDictionary(name => name, _ => Ed25519PeerAuthenticator.CreateKeyPair());
-        var known = keys.ToDictionary(pair => new PeerId(pair.Key), pair => pair.Value.Item2);
-        var nodes = Array.ConvertAll(Names, name => Node(
-            name, by: isProtected ? new Ed25519PeerAuthenticator(keys[name].Item1, known) : null, more: isProtected ? Filter : Throttle));
-        var replicas = Array.ConvertAll(nodes, node => node.System.ActorOf(Props.Create(() => new Raft()), "replica"));
-        Array.ForEach(nodes, node => node.Circuits.RegisterMessages(typeof(Raft).Assembly));
-        foreach (var (node, replica) in nodes.Zip(replicas))
-        {
-            var peers = await Task.WhenAll(nodes.Where(other => other != node).Select(other => FindAsync(node, other, overCircuits)));
-            await replica.Ask(new Raft.Peers([.. peers]), Wait);
-        }
+        var (nodes, replicas) = await StartAsync(overCircuits, isProtected);
         Command[] commands = [.. Enumerable.Range(0, 20).Select(i => i % 3 == 2 ? new Delete("k") : (Command)new Put("k", $"{i}"))];
 
         Assert.Equal(new Elected(1), await replicas[0].Ask<Elected>(new Campaign(), Wait));
@@ -60,6 +50,44 @@ public sealed class PlainProtocolTests : RemoteNetworkTest
         await AwaitAssertAsync(() => Assert.Equal(CircuitState.Open, nodes[0].Circuits.GetState("c")), Wait);
         await SetAsync(nodes[2], nodes[..2], Unthrottled.Instance);
         await AwaitLogAsync(replicas[2], commands);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_log_reaches_a_follower_by_detour_when_its_link_to_the_leader_is_cut(bool isProtected)
+    {
+        var (nodes, replicas) = await StartAsync(overCircuits: true, isProtected, detours: true);
+        Command[] commands = [.. Enumerable.Range(0, 20).Select(i => new Put("k", $"{i}"))];
+        Assert.Equal(new Elected(1), await replicas[0].Ask<Elected>(new Campaign(), Wait));
+        await SetAsync(nodes[2], nodes[..1], Blackhole.Instance);
+
+        // The follower forwards these to the leader, so they and their replies take the detour too.
+        await replicas[0].Ask<Committed>(new Submit(commands[0]), Wait);
+        await AwaitLogAsync(replicas[2], commands[..1]);
+        foreach (var command in commands[1..])
+            await replicas[2].Ask<Committed>(new Submit(command), Wait);
+
+        await AwaitLogAsync(replicas[2], commands);
+        await AwaitAssertAsync(() => Assert.Equal("b", nodes[0].Circuits.GetPeers().Single(peer => peer.Peer == "c").Via?.Value), Wait);
+    }
+
+    private async Task<(RemoteNode[] Nodes, IActorRef[] Replicas)> StartAsync(bool overCircuits, bool isProtected, bool detours = false)
+    {
+        var keys = Names.ToDictionary(name => name, _ => Ed25519PeerAuthenticator.CreateKeyPair());
+        var known = keys.ToDictionary(pair => new PeerId(pair.Key), pair => pair.Value.Item2);
+        var nodes = Array.ConvertAll(Names, name => Node(
+            name, by: isProtected ? new Ed25519PeerAuthenticator(keys[name].Item1, known) : null, more: isProtected ? Filter : Throttle, detours: detours));
+        var replicas = Array.ConvertAll(nodes, node => node.System.ActorOf(Props.Create(() => new Raft(null)), "replica"));
+        Array.ForEach(nodes, node => node.Circuits.RegisterMessages(typeof(Raft).Assembly));
+        if (detours)
+            Array.ForEach(nodes, node => node.Circuits.SetMembership(1, known.Keys));
+        foreach (var (node, replica) in nodes.Zip(replicas))
+        {
+            var peers = await Task.WhenAll(nodes.Where(other => other != node).Select(other => FindAsync(node, other, overCircuits)));
+            await replica.Ask(new Raft.Peers([.. peers]), Wait);
+        }
+        return (nodes, replicas);
     }
 
     private static async Task<IActorRef> FindAsync(RemoteNode from, RemoteNode to, bool overCircuits)

@@ -5,6 +5,7 @@ using Akka.TestKit.Xunit2;
 using CretoAkka.Authentication;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Core.Quorums;
 
 namespace CretoAkka.Tests.Support;
 
@@ -49,7 +50,8 @@ public abstract class RemoteNetworkTest : TestKit
         Action<ActorSystem>? before = null,
         bool isNamed = true,
         string? system = null,
-        TimeProvider? time = null)
+        TimeProvider? time = null,
+        bool detours = false)
     {
         peer ??= TestSettings.Peer with
         {
@@ -60,9 +62,11 @@ public abstract class RemoteNetworkTest : TestKit
         settings = settings with
         {
             Fallback = settings.Fallback with { MaxQueueBytes = 1 << 25, MaxTotalBytes = 1 << 25 }, // The largest message, with a sender.
+            Quorum = detours && by is null ? settings.Quorum with { FaultModel = FaultModel.Crash } : settings.Quorum,
             Session = settings.Session with
             {
                 AcknowledgeProcessed = processed,
+                Detours = detours,
                 ProbeInterval = probeInterval ?? settings.Session.ProbeInterval,
             },
         };

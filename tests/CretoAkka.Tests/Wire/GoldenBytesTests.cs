@@ -55,6 +55,8 @@ public class GoldenBytesTests
             "A",
             "0801" + "120162" + "190500000000000000" + "210300000000000000" + "2804" + "3014"
             + "3A0408021003" + "3A0408071007" + "420408091009"),
+        ["hop of a detour"] = (new Detoured("c", 5, 7, "a", "b", "H", new byte[] { 0xAB }), "D",
+            "0801" + "120163" + "190500000000000000" + "2007" + "2A0161" + "320162" + "3A0148" + "4201AB"),
         ["hello of version 2"] = (new Hello("a", 5, 3, 7, 1, 2), "H",
             "0801" + "120161" + "190500000000000000" + "210300000000000000" + "2807" + "3001" + "3802"),
         ["welcome of version 2"] = (new Welcome("b", 5, 3, 7, 2), "W",
@@ -99,7 +101,7 @@ public class GoldenBytesTests
     private static readonly Type[] ReadOnly =
     [
         typeof(Unknown), typeof(AuthenticatedFrame), typeof(AuthenticatedAcknowledged), typeof(AuthenticatedPrimaryReport),
-        typeof(PrimaryReport),
+        typeof(PrimaryReport), typeof(AuthenticatedDetoured),
     ];
 
     public static TheoryData<string> Names => [.. Golden.Keys];

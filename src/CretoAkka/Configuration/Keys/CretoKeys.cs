@@ -86,6 +86,8 @@ internal static class CretoKeys
             d => d.Session.AcknowledgeProcessed, (d, v) => d.With(d.Session with { AcknowledgeProcessed = v })),
         Key("session.stuck-timeout", new Duration(TimeSpan.Zero, Ranges.MaxTime),
             d => d.Session.StuckTimeout, (d, v) => d.With(d.Session with { StuckTimeout = v })),
+        Key("session.detours", Choices.Switch,
+            d => d.Session.Detours, (d, v) => d.With(d.Session with { Detours = v })),
         Key("session.delivery-timeout", new Optional<TimeSpan>("auto", Ranges.Time),
             d => d.Session.DeliveryTimeout, (d, v) => d.With(d.Session with { DeliveryTimeout = v })),
         Key("session.flush-timeout", new Duration(TimeSpan.Zero, Ranges.MaxTime),

@@ -1,0 +1,55 @@
+namespace CretoAkka.Core.Detours;
+
+/// <summary>
+/// Pings the direct link during a detour, and decides when it has been reliable for long enough. Not thread-safe.
+/// </summary>
+internal sealed class DirectLinkCheck
+{
+    // Each unanswered ping doubles the interval, because each makes the transport try to connect.
+    private const int MaxDoublings = 3;
+
+    private static readonly TimeSpan FirstHold = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MaxHold = TimeSpan.FromMinutes(1);
+
+    private TimeSpan _hold;
+    private TimeSpan? _returnedAt;
+    private TimeSpan? _timelySince;
+    private TimeSpan? _unansweredSince;
+    private int _doublings;
+
+    public TimeSpan NextPing { get; private set; }
+
+    /// <summary>Records that a detour begins. Within a minute of the last return, that is a relapse.</summary>
+    public void Begin(TimeSpan firstPing, TimeSpan now)
+    {
+        _hold = now - _returnedAt < MaxHold ? Times.Min(2 * _hold, MaxHold) : FirstHold;
+        (_timelySince, _unansweredSince, _doublings, NextPing) = (null, null, 0, firstPing);
+    }
+
+    /// <summary>Records that the frames are back on the direct link.</summary>
+    public void End(TimeSpan now) => _returnedAt = now;
+
+    /// <summary>Discards the timely answers so far.</summary>
+    public void Interrupt() => _timelySince = null;
+
+    /// <summary>Returns whether a ping is due, and records that it is sent.</summary>
+    public bool TryPing(TimeSpan timeout, TimeSpan now)
+    {
+        if (now < NextPing)
+            return false;
+        if (_unansweredSince is not null)
+            (_timelySince, _doublings) = (null, Math.Min(_doublings + 1, MaxDoublings));
+        (_unansweredSince, NextPing) = (now, now + (timeout * (1 << _doublings)));
+        return true;
+    }
+
+    /// <summary>Records an answer over the direct link, and returns whether it is time to return.</summary>
+    public bool OnAnswer(TimeSpan sentAt, TimeSpan timeout, TimeSpan now)
+    {
+        (_doublings, NextPing) = (0, Times.Min(NextPing, now + timeout));
+        if (!(sentAt >= _unansweredSince) || now - sentAt > timeout)
+            return false;
+        _unansweredSince = null;
+        return now - (_timelySince ??= now) >= _hold;
+    }
+}

@@ -1,0 +1,193 @@
+using CretoAkka.Core.Streams;
+
+namespace CretoAkka.Core.Detours;
+
+/// <summary>
+/// Decides on which path the frames for one member travel: on the direct link, or through a carrier. Not thread-safe.
+/// </summary>
+/// <remarks>
+/// When the path in use falls silent, a <see cref="PathSearch"/> looks for another. It does not wait for the circuit,
+/// whose timeout may be longer than the protocol's election timeout. During a detour, a
+/// <see cref="DirectLinkCheck"/> decides when to return. Call <see cref="Advance"/> after every event, and at
+/// <see cref="NextDue"/>.
+/// </remarks>
+/// <param name="paths">The paths to the member.</param>
+/// <param name="minTimeout">The shortest silence that begins a search.</param>
+internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
+{
+    // How long the path in use gets to show life after another has answered. A member that was only paused answers on
+    // all paths at nearly the same time.
+    private static readonly TimeSpan MinSilence = TimeSpan.FromMilliseconds(100);
+
+    // A carrier is too slow if a marker waits for this many timeouts, although earlier frames still arrive. All
+    // carriers may be that slow, so the limit doubles with each that is replaced.
+    private const int MinSlowFactor = 2;
+    private const int MaxSlowFactor = 64;
+
+    private readonly FailedCarriers _failed = new();
+    private readonly DirectLinkCheck _direct = new();
+    private PathSearch? _search;
+    private TimeSpan? _waitingSince;
+
+    // One of the unanswered markers on a detour, and when it left.
+    private (long Number, TimeSpan SentAt)? _timedMarker;
+    private int _slowFactor = MinSlowFactor;
+    private TimeSpan _detourRoundTrip;
+
+    // Until this time, the member's next frame may still be on its way over the direct link.
+    private TimeSpan _silentFrom;
+
+    // That of the direct link. With the detour's, a carrier could delay frames more and more to gain time.
+    private TimeSpan _roundTrip;
+    private TimeSpan _lastSample;
+
+    /// <summary>The carrier in use, or null for the direct link.</summary>
+    public string? Carrier { get; private set; }
+
+    /// <summary>Whether a detour is in use, or has just been found.</summary>
+    public bool HasDetour => Carrier is not null || _search is { Best.Carrier: not null };
+
+    /// <summary>Whether the path in use has failed, and no other is chosen yet.</summary>
+    public bool IsSearching => _search is not null;
+
+    /// <summary>How long an answer may take.</summary>
+    public TimeSpan Timeout => Times.Max(minTimeout, 2 * _roundTrip);
+
+    public TimeSpan? NextDue => Times.Earliest(
+        _search?.NextDue ?? _waitingSince + Timeout, Carrier is null ? null : _direct.NextPing);
+
+    // A direct link is good enough if it is about as fast as the detour.
+    private TimeSpan DirectTimeout => Times.Max(Timeout, 2 * _detourRoundTrip);
+
+    /// <summary>Records that a marker or a ping has left on the path in use.</summary>
+    public void OnAsked(long lastMarker, TimeSpan now)
+    {
+        _waitingSince ??= now;
+        if (Carrier is not null)
+            _timedMarker ??= (lastMarker, now);
+    }
+
+    /// <summary>Records that the member has acknowledged something new.</summary>
+    /// <param name="marker">The last marker that has arrived.</param>
+    /// <param name="isWaiting">Whether a later marker is still unanswered.</param>
+    /// <param name="roundTrip">The round-trip time of the path in use, or zero if it is unknown.</param>
+    /// <param name="now">The current monotonic time.</param>
+    public void OnProgress(long marker, bool isWaiting, TimeSpan roundTrip, TimeSpan now)
+    {
+        _waitingSince = isWaiting ? now : null;
+        RecordRoundTrip(roundTrip);
+        if (_search is { IsForLoss: false })
+            _search = null;
+        if (_timedMarker is not var (timed, sentAt))
+            return;
+        var isSlow = marker < timed && now - sentAt > _slowFactor * Timeout;
+        if (isSlow || marker >= timed)
+            _timedMarker = null;
+        if (!isSlow)
+            return;
+        _slowFactor = Math.Min(2 * _slowFactor, MaxSlowFactor);
+        OnLoss(now);
+    }
+
+    /// <summary>Records that frames were lost. A carrier that loses frames is replaced although it answers.</summary>
+    public void OnLoss(TimeSpan now)
+    {
+        if (Carrier is not null)
+            Search(now).IsForLoss = true;
+    }
+
+    /// <summary>Records that the direct connection has ended.</summary>
+    public void OnConnectionEnded(TimeSpan now)
+    {
+        if (Carrier is null)
+            Search(now);
+        else
+            _direct.Interrupt();
+    }
+
+    /// <summary>
+    /// Records that new messages came over the direct link. The member's answers may wait behind more of them.
+    /// </summary>
+    public void OnDirectData(int bytes, TimeSpan now)
+    {
+        if (Carrier is null)
+            _silentFrom = now + StreamWindow.TimeOnSlowLink(bytes);
+    }
+
+    /// <summary>Records that a message came from the member through a carrier, which may thus lead back too.</summary>
+    public void OnHeardThrough(string carrier, TimeSpan now) => _search?.Suggest(carrier, now);
+
+    /// <summary>Handles the member's own answer to a ping of <see cref="IDetourPaths.Ping"/>.</summary>
+    public void OnAnswer(in PathPing ping, TimeSpan now)
+    {
+        if (ping.Carrier is null && Carrier is not null && _direct.OnAnswer(ping.SentAt, DirectTimeout, now))
+        {
+            _roundTrip = now - ping.SentAt;
+            Use(null, now);
+        }
+        else if (_search is not { } search || ping.SentAt < search.StartedAt)
+            return;
+        else if (ping.Carrier is null && Carrier is null)
+            (_search, _waitingSince) = (null, null);
+        else
+            search.OnAnswer(ping.Carrier, now);
+    }
+
+    /// <summary>Sends the pings that are due, and changes the path if the time has come.</summary>
+    public void Advance(TimeSpan now)
+    {
+        if (_waitingSince + Timeout <= now || (Carrier is not null && !paths.CanCarry(Carrier)))
+            Search(now);
+        if (_search?.Advance(_silentFrom, now) is { } found)
+        {
+            if (found.Carrier == Carrier && _search.IsForLoss)
+                _search = null; // There is no better carrier, and the link resends what is lost by itself.
+            else
+                Use(found.Carrier, now);
+        }
+        if (Carrier is not null && _direct.TryPing(DirectTimeout, now))
+            paths.Ping(null, now);
+    }
+
+    /// <summary>Ends the search and the detour, because the member may no longer have one.</summary>
+    public void Stop(TimeSpan now)
+    {
+        if (Carrier is not null)
+            Use(null, now);
+        (_search, _waitingSince) = (null, null);
+    }
+
+    // One sample can at most double the round trip, because it may be the length of a stall. The samples that follow
+    // a stall fall, and so do not raise it further.
+    private void RecordRoundTrip(TimeSpan sample)
+    {
+        if (sample == TimeSpan.Zero || sample == _lastSample)
+            return;
+        var max = sample > _lastSample ? Times.Max(minTimeout / 2, 2 * _roundTrip) : _roundTrip;
+        _lastSample = sample;
+        if (Carrier is not null)
+            _detourRoundTrip = sample;
+        else
+            _roundTrip = _roundTrip == TimeSpan.Zero ? sample : Times.Min(sample, max);
+    }
+
+    private PathSearch Search(TimeSpan now)
+    {
+        if (_search is null && Carrier is not null)
+            _failed.Add(Carrier);
+        return _search ??= new(paths, _failed, Timeout, Times.Max(MinSilence, 2 * _roundTrip), now);
+    }
+
+    private void Use(string? carrier, TimeSpan now)
+    {
+        if (Carrier is null)
+        {
+            _direct.Begin(now + Timeout, now);
+            (_slowFactor, _detourRoundTrip) = (MinSlowFactor, TimeSpan.Zero);
+        }
+        else if (carrier is null)
+            _direct.End(now);
+        (Carrier, _search, _waitingSince, _timedMarker, _silentFrom) = (carrier, null, null, null, TimeSpan.Zero);
+        paths.Use(carrier, now);
+    }
+}

@@ -1,0 +1,131 @@
+using System.Runtime.Serialization;
+using Akka.Actor;
+using CretoAkka.Core.Circuits;
+using CretoAkka.Core.Quorums;
+using CretoAkka.Gates;
+using CretoAkka.Wire;
+using static CretoAkka.Sessions.ChannelProtocol;
+using static CretoAkka.Sessions.SessionProtocol;
+
+namespace CretoAkka.Sessions.Detours;
+
+/// <summary>
+/// Knows which members can be carriers, and passes each message of a detour to the circuit that handles it next. A
+/// message leaves through the circuit of its next hop, which has the transport and the key. Thread-safe.
+/// </summary>
+/// <param name="system">The actor system of this node.</param>
+/// <param name="self">The name of this node.</param>
+/// <param name="isEnabled">Whether <c>session.detours</c> is on.</param>
+/// <param name="peers">The peers of this node.</param>
+/// <param name="log">Reports what is dropped.</param>
+internal sealed class Carriers(
+    ExtendedActorSystem system, string self, bool isEnabled, IMemberTable peers, DetourLog log)
+{
+    private const string Damaged = "its content is damaged, or has another sender";
+
+    // A carrier counts only the data of a hop, so all other fields must be small. The names are those of members.
+    private const int MaxManifestLength = 8;
+
+    private readonly CretoSerializer _serializer = new(system);
+    private readonly SignatureAllowance _signatures = new();
+
+    public DetourLog Log => log;
+
+    public bool HasMembers => peers.Membership is not null;
+
+    public bool IsMember(string name) => peers.Membership?.WeightOf(name) > 0;
+
+    /// <summary>Returns whether a member is trusted, and this node has a working direct link to it.</summary>
+    public bool CanCarry(string name) => IsTrusted(name)
+        && peers.Find(name) is { Peer.HasDirectSession: true, Circuit.Mode: not CircuitMode.ForcedOpen };
+
+    /// <summary>Returns the carriers for an addressee.</summary>
+    /// <remarks>
+    /// The order begins after the names of the two ends. So both ends try the same carriers, and different pairs try
+    /// different ones.
+    /// </remarks>
+    public IReadOnlyList<string> For(PeerId addressee)
+    {
+        var last = string.CompareOrdinal(self, addressee.Value) > 0 ? self : addressee.Value;
+        return
+        [
+            .. (peers.Membership?.Weights.Keys ?? [])
+                .Where(name => name != self && name != addressee.Value && CanCarry(name))
+                .OrderBy(name => string.CompareOrdinal(name, last) < 0)
+                .ThenBy(name => name, StringComparer.Ordinal),
+        ];
+    }
+
+    public DetourRef Through(PeerId carrier, PeerId addressee) => new(this, carrier, addressee, system.Provider);
+
+    /// <summary>Sends a session message of this node through a carrier.</summary>
+    public void Send(PeerId carrier, PeerId addressee, object message)
+    {
+        var (manifest, data) = (_serializer.Manifest(message), _serializer.ToBinary(message));
+        PassTo(carrier, new(self, 0, 0, self, addressee.Value, manifest, data));
+    }
+
+    /// <summary>Handles a message that a peer has sent to this node as the carrier or as the addressee.</summary>
+    public void Receive(PeerId from, Detoured message, TimeSpan now)
+    {
+        if (WhyRefused(from, message) is { } reason)
+            log.Refused(from, reason);
+        else if (message.Addressee != self)
+            PassTo(message.Addressee, message);
+        else if (Read(message) is not { } content)
+            log.Refused(from, Damaged);
+        else if (!_signatures.TryUse(from, content, now))
+            log.Refused(from, "it brings far more pings than any member sends. That carrier may be faulty");
+        else if (peers.Find(message.Source)?.Peer is { TakesMessages: true } source)
+            source.Actor.Tell(new CameByDetour(from, content), ActorRefs.NoSender);
+        else
+            log.Refused(message.Source, "this node could not reply. Add that member, or call ExpectConnection");
+    }
+
+    private bool IsTrusted(string name) => IsMember(name) && !peers.IsProvenFaulty(name);
+
+    private string? WhyRefused(PeerId from, Detoured message)
+    {
+        if (!isEnabled)
+            return "detours are off on this node. Set creto.session.detours on all members, or on none";
+        if (!IsMember(from.Value) || !IsMember(message.Source) || !IsMember(message.Addressee))
+            return "detours exist only between members. Declare the same members on all nodes";
+        if (peers.IsProvenFaulty(from.Value))
+            return "that member is proven faulty";
+        if (message.Manifest.Length > MaxManifestLength)
+            return Damaged;
+        var (isFirstHop, isLastHop) = (message.Source == from.Value, message.Addressee == self);
+        return isFirstHop == isLastHop || message.Source == self || message.Source == message.Addressee
+            ? "a detour has exactly one carrier. Check that each member is added under its creto.node"
+            : null;
+    }
+
+    private void PassTo(PeerId next, Detoured message) =>
+        peers.Find(next)?.Peer.Actor.Tell(new PassOn(message), ActorRefs.NoSender);
+
+    private ISessionMessage? Read(Detoured message)
+    {
+        try
+        {
+            return _serializer.FromBinary(message.Data.ToArray(), message.Manifest) is ISessionMessage content
+                and not IDetoured && content.From == message.Source
+                ? content
+                : null;
+        }
+        catch (SerializationException)
+        {
+            return null;
+        }
+    }
+}
+
+/// <summary>What <see cref="Carriers"/> needs to know about the peers of this node. Thread-safe.</summary>
+internal interface IMemberTable
+{
+    /// <summary>The members. Null if none are declared.</summary>
+    Membership? Membership { get; }
+
+    bool IsProvenFaulty(string peer);
+
+    CircuitGate? Find(PeerId peer);
+}

@@ -1,0 +1,369 @@
+using CretoAkka.Core.Circuits;
+using CretoAkka.Quorums;
+using CretoAkka.Wire;
+using static CretoAkka.Circuits.CircuitProtocol;
+using static CretoAkka.Sessions.SessionProtocol;
+
+namespace CretoAkka.Tests.Detours;
+
+/// <summary>The member in the middle of a detour, honest or not.</summary>
+[Trait("Decision", "D26")]
+public sealed class CarrierTests : DetourNetworkTest
+{
+    private static readonly CretoSerializer Serializer = new(null);
+
+    public static TheoryData<string> Faults => ["dies", "hangs", "drops data", "drops frames", "changes frames", "drops answers"];
+
+    [Theory]
+    [MemberData(nameof(Faults))]
+    public void Another_carrier_takes_over_and_neither_end_is_blamed(string fault)
+    {
+        Start("abcd", withKeys: true);
+        Assert.Equal("c", Detour());
+        Break("c", fault);
+
+        Assert.InRange(Stream(10), TimeSpan.Zero, Seconds(0.9));
+
+        AssertAllArrived();
+        Assert.Equal(("d", CircuitState.Closed), (Via, State));
+        Assert.All([A, B], end => Assert.Empty(end.Circuits.GetQuorum().Charged));
+        Assert.Single(A.Warnings, warning => warning.StartsWith("The direct link to b", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_slow_carrier_that_works_is_preferred_to_fast_ones_that_have_failed()
+    {
+        Start("abcde", withKeys: true);
+        Network.Wire("a", "e").Latency = Seconds(0.2);
+        Break("c", "drops frames");
+        Break("d", "drops frames");
+        Cut();
+
+        Stream(15);
+
+        Assert.Equal(["c", "d", "e"], A.EventsOf<DetourStarted>().Select(started => started.Via.Value).Order(StringComparer.Ordinal));
+        Assert.Equal("e", Via);
+    }
+
+    [Fact]
+    public void A_carrier_that_passes_everything_too_slowly_is_replaced()
+    {
+        Start("abcd", withKeys: true);
+        Assert.Equal("c", Detour());
+        var freeAt = Network.Now;
+        Network.Wire("c", "b").Delay = _ => (freeAt = (freeAt > Network.Now ? freeAt : Network.Now) + Seconds(0.2)) - Network.Now;
+
+        Stream(5);
+
+        AssertAllArrived();
+        Assert.Equal("d", Via);
+    }
+
+    [Fact]
+    public void Hellos_that_a_carrier_has_kept_do_not_displace_a_new_session()
+    {
+        Start(withKeys: true, beforeMeeting: () => Cut());
+        var kept = Network.LogOf<Detoured>("c").Select(entry => entry.What).Where(hop => hop is { Source: "a", Manifest: "H" })
+            .Select(hop => Serializer.FromBinary(hop.Data.ToArray(), hop.Manifest)).ToList();
+        Cut(isCut: false);
+        Network.Wire("a", "b").Carries = message => [.. kept, message];
+        StartNode("a");
+        StartNode("b");
+        Network.Introduce();
+
+        Stream(1);
+
+        AssertAllArrived();
+    }
+
+    [Fact]
+    public void A_frame_size_that_a_carrier_has_changed_ends_with_the_detour()
+    {
+        static Detoured Shrink(Detoured hop) => Serializer.FromBinary(hop.Data.ToArray(), hop.Manifest) is Welcome welcome
+            ? hop with { Data = Serializer.ToBinary(welcome with { MaxBytes = 1 }) }
+            : hop;
+        Start(withKeys: true, beforeMeeting: () =>
+        {
+            Cut();
+            Lie("c", "a", hop => [Shrink(hop)]);
+        });
+        Cut(isCut: false);
+        Network.PassUntil(() => A.EventsOf<DetourEnded>().Count + B.EventsOf<DetourEnded>().Count == 2, Seconds(15));
+        Cut("c", "b");
+
+        Network.Nodes["c"].Circuits.Send("b", new byte[30_000]);
+
+        Network.PassUntil(() => B.Received.Messages.OfType<byte[]>().Any(), Seconds(2));
+    }
+
+    [Fact]
+    public void A_carrier_that_passes_only_pings_cannot_keep_the_circuit_closed()
+    {
+        Start();
+        Break("c", "drops frames");
+        Cut();
+
+        Stream(5);
+
+        Assert.NotEmpty(A.EventsOf<CircuitOpened>());
+    }
+
+    [Fact]
+    public void A_carrier_that_has_failed_is_used_again_if_there_is_no_other()
+    {
+        Start();
+        Detour();
+        Network.Nodes["c"].IsPaused = true;
+        Stream(5);
+        Network.Nodes["c"].IsPaused = false;
+
+        Stream(6);
+
+        AssertAllArrived();
+    }
+
+    [Fact]
+    public void A_quarantined_member_is_replaced_and_never_tried()
+    {
+        Start("abcd", withKeys: true);
+        Assert.Equal("c", Detour());
+        A.Circuits.ReportEvidence("c", EvidenceKind.Equivocation);
+        var before = Network.Log.Count;
+
+        Assert.InRange(Stream(1), TimeSpan.Zero, Seconds(0.3));
+        Network.Nodes["d"].IsPaused = true;
+        Stream(10);
+
+        Assert.DoesNotContain(Network.Log.Skip(before), entry => entry is { Node: "a", To: "c", What: Detoured });
+    }
+
+    [Fact]
+    public void A_carrier_that_repeats_and_reorders_frames_changes_nothing()
+    {
+        Start(withKeys: true);
+        Detour();
+        var (seen, random, number) = (new List<Detoured>(), new Random(1), 1_000_000L);
+        IEnumerable<object> Repeat(Detoured hop)
+        {
+            seen.Add(hop);
+            var old = seen.FindAll(other => other.Addressee == hop.Addressee);
+            return [hop with { Number = ++number }, old[random.Next(old.Count)] with { Number = ++number }];
+        }
+        Lie("c", "a", Repeat);
+        Lie("c", "b", Repeat);
+
+        Stream(10);
+
+        AssertAllArrived();
+        Assert.All([A, B], end => Assert.Empty(end.Circuits.GetQuorum().Charged));
+    }
+
+    [Fact]
+    public void A_denial_that_a_carrier_obtained_before_the_session_opened_delivers_nothing_twice()
+    {
+        Start(withKeys: true, beforeMeeting: () =>
+        {
+            Cut();
+            Network.Wire("c", "b").Carries = message => message is Detoured { Source: "a", Manifest: "H" } hop ? Provoke(hop) : [message];
+            Network.Wire("c", "a").Loses = message => message is Detoured { Manifest: "S" };
+        });
+        var denial = Network.LogOf<Detoured>("b").Select(entry => entry.What).Last(hop => hop.Manifest == "S");
+        Network.Wire("c", "a").IsFrozen = true;
+        Stream(0.3);
+
+        Network.Tell("a", Serializer.FromBinary(denial.Data.ToArray(), denial.Manifest));
+        Network.Settle();
+        Network.Wire("c", "a").IsFrozen = false;
+        Stream(3);
+
+        AssertAllArrived();
+    }
+
+    [Fact]
+    public void An_answer_of_an_earlier_process_that_a_carrier_has_held_back_delivers_nothing_twice()
+    {
+        List<Detoured> held = [];
+        Start(withKeys: true, beforeMeeting: () =>
+        {
+            Cut();
+            Lie("c", "a", hop => Serializer.FromBinary(hop.Data.ToArray(), hop.Manifest) is Welcome { Ping: > 0 } ? Hold(hop) : [hop]);
+        });
+        StartNode("b");
+        Network.Introduce();
+        Lie("c", "a", hop => [hop]);
+        Stream(6);
+        Network.Wire("c", "a").IsFrozen = true;
+        Stream(0.3);
+
+        Network.Tell("a", Serializer.FromBinary(held[^1].Data.ToArray(), held[^1].Manifest));
+        Network.Settle();
+        Network.Wire("c", "a").IsFrozen = false;
+        Stream(3);
+
+        AssertAllArrived();
+
+        IEnumerable<object> Hold(Detoured hop)
+        {
+            held.Add(hop);
+            return [];
+        }
+    }
+
+    [Fact]
+    public void A_member_whose_link_works_carries_although_failed_calls_have_opened_its_circuit()
+    {
+        Start();
+        Detour();
+        for (var i = 0; i < 20; i++)
+        {
+            Array.ForEach([1, 2, 3, 4, 5], _ => Network.Nodes["c"].Circuits.RecordFailure("b"));
+            Assert.InRange(Stream(0.3), TimeSpan.Zero, Seconds(0.15));
+        }
+
+        Assert.NotEqual(CircuitState.Closed, Network.Nodes["c"].Circuits.GetState("b"));
+    }
+
+    [Fact]
+    public void A_carrier_passes_nothing_to_a_second_carrier()
+    {
+        Start("abcd");
+        Array.ForEach([("a", "b"), ("a", "d"), ("c", "b")], link => Cut(link.Item1, link.Item2));
+
+        Stream(10);
+
+        Assert.Equal(0, Arrived);
+        Assert.Equal("d", Network.Nodes["c"].Circuits.GetPeers().Single(peer => peer.Peer == "b").Via?.Value);
+    }
+
+    [Theory]
+    [InlineData("a", "x", "between members")]
+    [InlineData("x", "b", "between members")]
+    [InlineData("d", "b", "exactly one carrier")]
+    [InlineData("a", "a", "exactly one carrier")]
+    [InlineData("a", "c", "exactly one carrier")]
+    [InlineData("d", "c", "damaged")]
+    [InlineData("a", "b", "damaged", "a manifest that holds data")]
+    public void A_message_that_is_no_hop_of_a_detour_between_members_is_dropped_with_one_warning(string source, string addressee, string reason, string manifest = "H")
+    {
+        Start("abcd");
+
+        for (var i = 0; i < 3; i++)
+            Network.Tell("c", new Detoured("a", 0, i, source, addressee, manifest, new byte[] { 0xFF }));
+        Network.Pass(Seconds(0.1));
+
+        Assert.Contains(reason, Assert.Single(Network.Nodes["c"].Warnings), StringComparison.Ordinal);
+        Assert.Empty(Network.LogOf<Detoured>("c"));
+    }
+
+    [Fact]
+    public void With_keys_a_carrier_passes_no_hop_that_is_replayed_or_lacks_the_code_of_its_source()
+    {
+        Start(withKeys: true);
+        Detour();
+        Network.Pass(Seconds(0.05));
+        var (last, before) = (Network.LogOf<Detoured>("a")[^1].What, Network.LogOf<Detoured>("c").Count);
+
+        foreach (var hop in new[] { last, last with { Number = 9999, Key = null }, last with { Number = 9999, Key = new(new byte[32]) } })
+            Network.Tell("c", Serializer.FromBinary(Serializer.ToBinary(hop), Serializer.Manifest(hop)));
+        Network.Settle();
+
+        Assert.Equal(before, Network.LogOf<Detoured>("c").Count);
+    }
+
+    [Fact]
+    public void A_flood_of_hellos_in_the_name_of_another_member_is_limited_and_named_after_its_carrier()
+    {
+        Start();
+        var hello = Serializer.ToBinary(new Hello("a", 1, 1, -1, 1, WireVersion));
+        var before = Network.LogOf<Detoured>("b").Count;
+
+        for (var i = 0; i < 1000; i++)
+            Network.Tell("b", new Detoured("c", 0, i, "a", "b", "H", hello));
+        Network.Settle();
+
+        Assert.Equal(200, Network.LogOf<Detoured>("b").Count - before);
+        Assert.Contains("come from c are dropped", Assert.Single(B.Warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_carrier_pings_after_256_KiB_and_drops_above_1_MiB_of_one_source_until_the_addressee_answers()
+    {
+        Start("abcd");
+        int Flood(string source, int count)
+        {
+            var before = Network.LogOf<Detoured>("c").Count;
+            for (var i = 0; i < count; i++)
+                Network.Tell("c", new Detoured(source, 0, 0, source, "b", "?", new byte[(64 * 1024) - 256]));
+            Network.Settle();
+            return Network.LogOf<Detoured>("c").Count - before;
+        }
+        int Pings() => Network.LogOf<Hello>("c").Count(hello => hello.What.Ping < 0);
+
+        Assert.Equal((3, 0), (Flood("a", 3), Pings()));
+        Assert.Equal((1, 1), (Flood("a", 1), Pings()));
+        Assert.Equal((12, 2), (Flood("a", 30), Flood("d", 2)));
+        Network.Pass(Seconds(0.05));
+        Assert.Equal(4, Flood("a", 30));
+        Assert.Contains("1 MiB", Assert.Single(Network.Nodes["c"].Warnings), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("b")]
+    [InlineData("c")]
+    public void An_older_node_is_neither_a_carrier_nor_an_end(string older)
+    {
+        Start(beforeMeeting: () =>
+        {
+            foreach (var (from, to) in Network.Nodes.Keys.SelectMany(other => new[] { (older, other), (other, older) }))
+                Network.Wire(from, to).Carries = message => [message is Hello hello ? hello with { HighestVersion = 4 } : message];
+        });
+        Cut();
+
+        Stream(5);
+
+        Assert.Equal(0, Arrived);
+        Assert.DoesNotContain(Network.Log, entry => entry.To == older && entry.What is Detoured);
+    }
+
+    [Fact]
+    public void A_member_whose_detours_are_off_carries_nothing_and_says_so_once()
+    {
+        Start(beforeMeeting: () => StartNode("c", hocon: "creto.session.detours = off"));
+        Cut();
+
+        Stream(5);
+
+        Assert.Equal(0, Arrived);
+        Assert.Single(Network.Nodes["c"].Warnings, warning => warning.Contains("from a are dropped: detours are off", StringComparison.Ordinal));
+    }
+
+    // Sends a frame that the addressee cannot know ahead of the hello, so that the addressee signs a denial.
+    private static IEnumerable<object> Provoke(Detoured hop)
+    {
+        var hello = (Hello)Serializer.FromBinary(hop.Data.ToArray(), hop.Manifest);
+        var frame = new Frame("a", hello.Nonce, 0, 0, 0, "", []) { Key = new(new byte[32]) };
+        return hop.Number == 1 ? [hop with { Manifest = "FC", Data = Serializer.ToBinary(frame) }] : [hop];
+    }
+
+    private void Break(string carrier, string fault)
+    {
+        switch (fault)
+        {
+            case "dies": Network.Nodes[carrier].Dispose(); break;
+            case "hangs": Network.Nodes[carrier].IsPaused = true; break;
+            case "drops data": Lie(carrier, "b", hop => HasMessages(hop) ? [] : [hop]); break;
+            case "drops frames": Lie(carrier, "b", hop => hop.Manifest is "F" or "FC" ? [] : [hop]); break;
+            case "drops answers": Lie(carrier, "a", hop => hop.Manifest == "W" ? [hop] : []); break;
+            default: Lie(carrier, "b", hop => [HasMessages(hop) ? hop with { Data = Flipped(hop.Data.ToArray()) } : hop]); break;
+        }
+    }
+
+    private static bool HasMessages(Detoured hop) =>
+        Serializer.FromBinary(hop.Data.ToArray(), hop.Manifest) is AuthenticatedFrame frame && !Mac.Frame(frame)!.Payloads.IsEmpty;
+
+    private static byte[] Flipped(byte[] bytes)
+    {
+        bytes[^(Mac.Trailer + 1)] ^= 1;
+        return bytes;
+    }
+}
