@@ -34,14 +34,16 @@ internal sealed class Host : IAsyncDisposable
     /// <param name="configure">Overrides options; by default the actor system comes from the host's services.</param>
     /// <param name="port">Where on 127.0.0.1; 0: where there is room.</param>
     /// <param name="map">Sets up the application; null: one page, at <c>/circuits</c>.</param>
+    /// <param name="system">The actor system to show. Null creates one.</param>
     public static async Task<Host> StartAsync(
         string hocon = "",
         Action<CircuitDashboardOptions>? configure = null,
         int port = 0,
-        Action<WebApplication>? map = null)
+        Action<WebApplication>? map = null,
+        ActorSystem? system = null)
     {
         var config = ConfigurationFactory.ParseString("akka.loglevel = OFF\nakka.stdout-loglevel = OFF\n" + hocon);
-        var system = ActorSystem.Create("node-1", config);
+        system ??= ActorSystem.Create("node-1", config);
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().UseUrls($"http://127.0.0.1:{port}");
         builder.Services.AddRoutingCore().AddSingleton(system);

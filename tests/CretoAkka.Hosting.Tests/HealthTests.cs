@@ -116,6 +116,17 @@ public sealed class HealthTests
     }
 
     [Fact]
+    public void A_detour_degrades_the_node_although_the_member_is_reached()
+    {
+        using var network = CutTriangle.Start();
+
+        var health = Health.CircuitHealth.Of(network.Nodes["node-1"].Circuits);
+
+        Assert.Equal((HealthStatus.Degraded, "No direct link: node-3 via node-2."), (health.Status, health.Description));
+        Assert.Equal(3L, health.Data["within-reach"]);
+    }
+
+    [Fact]
     public async Task Without_a_membership_open_circuits_only_degrade_the_node()
     {
         await using var node = await StartAsync("""

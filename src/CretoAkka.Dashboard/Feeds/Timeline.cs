@@ -178,6 +178,8 @@ internal static class Entries
         {
             Kind = EntryKind.Restart, Peer = e.Peer.Value, Word = "RestartNeeded", Cause = "quarantined by Akka.Remote",
         },
+        CircuitProtocol.DetourStarted e => Detour(e.Peer, "Detour", $"via {e.Via}"),
+        CircuitProtocol.DetourEnded e => Detour(e.Peer, "Direct", "the link works again"),
         QuorumProtocol.EvidenceReported e => new EntryJson
         {
             Kind = EntryKind.Evidence, Peer = e.Peer.Value, Word = "Evidence", Cause = e.Kind.ToString(),
@@ -209,6 +211,9 @@ internal static class Entries
         IsManual = cause is TransitionCause.ForcedOpen or TransitionCause.ForcedClosed or TransitionCause.Reset
             or TransitionCause.QuarantineReleased,
     };
+
+    private static EntryJson Detour(PeerId peer, string word, string cause) =>
+        new() { Kind = EntryKind.Detour, Peer = peer.Value, Word = word, Cause = cause };
 
     private static EntryJson Quorum(string word, string cause) =>
         new() { Kind = EntryKind.Quorum, Word = word, Cause = cause };

@@ -26,6 +26,9 @@ internal sealed record CircuitJson
     /// <summary>Whether the circuit can only close after the node or the peer has restarted.</summary>
     public required bool NeedsRestart { get; init; }
 
+    /// <summary>The member through which the peer is reached. Null if it is reached directly, or not at all.</summary>
+    public string? Via { get; init; }
+
     /// <summary>The time since a silent peer's last answer. Null if the peer is not silent.</summary>
     public double? SilentFor { get; init; }
 

@@ -21,6 +21,9 @@ internal static class EntryKind
     /// <summary>Akka.Remote has quarantined the connection to a peer: one of the processes must restart.</summary>
     public const string Restart = "restart";
 
+    /// <summary>The messages for a peer began or ceased to travel through another member.</summary>
+    public const string Detour = "detour";
+
     /// <summary>An event of the whole membership.</summary>
     public const string Quorum = "quorum";
 

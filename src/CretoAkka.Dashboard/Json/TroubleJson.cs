@@ -46,6 +46,7 @@ internal static class Alerts
 {
     public const string CircuitOpen = nameof(CircuitOpen);
     public const string CircuitFlapping = nameof(CircuitFlapping);
+    public const string LinkCut = nameof(LinkCut);
     public const string PeerSuspected = nameof(PeerSuspected);
     public const string QueueOverflowing = nameof(QueueOverflowing);
     public const string QuorumAtRisk = nameof(QuorumAtRisk);

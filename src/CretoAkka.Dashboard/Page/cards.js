@@ -177,6 +177,7 @@ class Card {
       silence(circuit),
       circuit.evidence && `Evidence: ${circuit.evidence}`,
       circuit.needsRestart && "Restart this node or the peer: Akka.Remote has quarantined their connection",
+      circuit.via && `The direct link has failed: messages go via ${circuit.via}`,
       circuit.suspected && "Suspected: it fails, but its circuit stays closed",
       circuit.busy && "Busy: many messages wait for it, so send less",
     ].filter(Boolean);

@@ -7,6 +7,7 @@ export const positions = {
   open: { word: "Open", tone: "open" },
   half: { word: "Half-open", tone: "half" },
   suspected: { word: "Suspected", tone: "suspected" },
+  detoured: { word: "Closed", tone: "half" },
   notHeard: { word: "No answer yet", tone: "idle" },
   quarantined: { word: "Quarantined", tone: "open" },
   forcedOpen: { word: "Forced open", tone: "open" },
@@ -23,6 +24,7 @@ export function positionOf(circuit) {
   if (circuit.state === "Open") return positions.open;
   if (circuit.state === "HalfOpen") return positions.half;
   if (circuit.suspected) return positions.suspected;
+  if (circuit.via) return positions.detoured;
   if (circuit.reach === "NotHeard") return positions.notHeard;
   return circuit.mode === "ObserveOnly" ? positions.observed : positions.closed;
 }
@@ -54,6 +56,9 @@ const byTime = (a, b) => (a && b ? Date.parse(a) - Date.parse(b) : 0);
 // Empty unless it has stopped answering. Older nodes do not send "silentFor".
 export const silence = ({ silentFor }) => (silentFor ? `silent for ${time(silentFor)}` : "");
 
+// Empty unless it is reached through another member. Older nodes do not send "via".
+export const detour = ({ via }) => (via ? `via ${via}` : "");
+
 // Its p50 and p99. Those of a silent peer are from before its silence, and would look like measurements of now.
 export const latencies = (circuit) => (circuit.silentFor ? [null, null] : [circuit.latencyP50, circuit.latencyP99]);
 
@@ -73,6 +78,7 @@ const tones = {
 // What the words of an entry look like.
 export function toneOf(entry) {
   if (entry.kind === "circuit") return { Open: "open", HalfOpen: "half", Closed: "closed" }[entry.word];
+  if (entry.kind === "detour") return entry.word === "Direct" ? "closed" : "half";
   return tones[entry.kind] ?? "idle";
 }
 

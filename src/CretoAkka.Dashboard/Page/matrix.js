@@ -2,7 +2,7 @@
 
 import { byId, el, setClass, setText } from "./dom.js";
 import { byName, plural, time } from "./format.js";
-import { isTroubled, positionOf } from "./circuit.js";
+import { detour, isTroubled, positionOf } from "./circuit.js";
 
 // Peers that this node does not know have so many columns at most: who names more of them is not to fill the page.
 const MOST_UNKNOWN = 50;
@@ -76,7 +76,7 @@ export class Matrix {
       setText(word, text);
       setText(more, circuit ? extra(circuit, stream.age) : "");
       setClass(cell, position ? `tone-${position.tone}` : isSelf ? "self" : "tone-none");
-      const title = `${stream.name} to ${peer}: ${text}`;
+      const title = `${stream.name} to ${peer}: ${text}${circuit?.via ? ` ${detour(circuit)}` : ""}`;
       if (cell.title !== title) cell.title = title;
     }
   }
@@ -102,6 +102,7 @@ export function flowText(stream, down) {
 }
 
 function extra(circuit, age) {
+  if (circuit.via) return detour(circuit);
   if (circuit.state === "HalfOpen") return `${circuit.probesSucceeded}/${circuit.successThreshold}`;
   if (circuit.state === "Closed")
     return circuit.consecutiveFailures ? `${circuit.consecutiveFailures}/${circuit.failureThreshold}` : "";

@@ -91,7 +91,7 @@ function read(stream) {
     q.refusals && `a circuit was kept closed ${plural(q.refusals, "time", "times")} to protect the quorum`,
     q.evictions && `${plural(q.evictions, "peer was", "peers were")} let back in to stay within the limit`,
   ].filter(Boolean).join(" · ");
-  return { ...verdict(q, stale), sentence, detail };
+  return { ...verdict(q, stale, state.circuits.some((c) => c.via)), sentence, detail };
 }
 
 const viewOf = (state) => `as ${state.node} sees it${state.instance ? ` · instance ${state.instance}` : ""}`;
@@ -106,11 +106,12 @@ function loose(state, opened, stale) {
   };
 }
 
-function verdict(q, stale) {
+function verdict(q, stale, hasDetour) {
   if (stale) return { verdict: "Stale", tone: "idle" };
   if (q.localIsolation) return { verdict: "Cut off", tone: "open" };
   if (q.reached < q.quorum) return { verdict: "No quorum", tone: "open" };
   if (q.margin < 0) return { verdict: "Over the limit", tone: "open" };
   if (q.reached - q.quorum < 1 || q.margin === 0) return { verdict: "At the limit", tone: "half" };
-  return q.reached < q.total ? { verdict: "Degraded", tone: "half" } : { verdict: "Healthy", tone: "closed" };
+  if (q.reached < q.total || hasDetour) return { verdict: "Degraded", tone: "half" };
+  return { verdict: "Healthy", tone: "closed" };
 }

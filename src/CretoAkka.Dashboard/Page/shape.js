@@ -38,6 +38,7 @@ const isCircuit = isLike({
   ...all(isNumber, "queuedBytes trickled"),
   ...all(orNone(isNumber), "changesIn latencyP50 latencyP99"),
   ...all(orNone(isText), "evidence reach address"),
+  via: orNone(isName),
   trouble: orNone(isTrouble),
   lately: orNone(isLately),
   needsRestart: orNone(isSwitch),

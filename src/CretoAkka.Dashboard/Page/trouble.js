@@ -1,7 +1,7 @@
 // Who is in trouble, the worst first: since when, where, what it did lately, and what to do.
 
 import { el, setHidden } from "./dom.js";
-import { isTroubled, lately, positionOf, silence, worst } from "./circuit.js";
+import { detour, isTroubled, lately, positionOf, silence, worst } from "./circuit.js";
 import { plural, time, when } from "./format.js";
 
 const SHOWN = 5;
@@ -44,14 +44,17 @@ function troublesOf(streams, own) {
 const troubledOf = (stream) =>
   stream.flow === "live" ? (stream.state?.circuits ?? []).filter(isTroubled) : [];
 
+// A peer on a detour is in trouble, but it is reached.
+const isMissed = (circuit) => isTroubled(circuit) && !circuit.via;
+
 // Who has trouble with most others has it itself: that is one trouble, and not one for each of them.
 function isBlind(stream) {
-  const troubled = troubledOf(stream).length;
+  const troubled = troubledOf(stream).filter(isMissed).length;
   return troubled > 1 && troubled > stream.state.circuits.length / 2;
 }
 
 const reachOf = ({ state }) =>
-  `reaches ${state.circuits.filter((c) => !isTroubled(c)).length} of ${plural(state.circuits.length, "peer", "peers")}`;
+  `reaches ${state.circuits.filter((c) => !isMissed(c)).length} of ${plural(state.circuits.length, "peer", "peers")}`;
 
 function textsOf({ circuit, now, observers, blind }, streams, runbook) {
   if (blind)
@@ -68,6 +71,7 @@ function textsOf({ circuit, now, observers, blind }, streams, runbook) {
       hostOf(circuit.address),
       streams.length > 1 && `seen by ${seenBy([...observers], streams.length)}`,
       itself && `${reachOf(itself)} itself`,
+      detour(circuit),
       silence(circuit),
       causeOf(trouble),
       lately(circuit),

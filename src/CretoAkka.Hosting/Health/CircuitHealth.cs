@@ -41,13 +41,14 @@ internal static class CircuitHealth
     {
         { Reach: PeerReach.Suspected } => "Suspected",
         { Reach: PeerReach.NotHeard } => "Not heard yet",
+        { Via: { } carrier } => $"Closed, via {carrier}",
         { Reach: PeerReach.Reached } => "Closed",
         { Stats: { Mode: CircuitMode.Automatic } stats } => $"{stats.State}: {stats.Cause}",
         { Stats: var stats } => $"{stats.State}: {stats.Mode}",
     };
 
     private static string Trouble(IReadOnlyList<PeerReport> peers) =>
-        string.Join(' ', [.. Unreached(peers), .. Quarantined(peers)]);
+        string.Join(' ', [.. Unreached(peers), .. Detoured(peers), .. Quarantined(peers)]);
 
     private static IEnumerable<string> Unreached(IReadOnlyList<PeerReport> peers) =>
         from kind in new[]
@@ -59,6 +60,13 @@ internal static class CircuitHealth
         let names = peers.Where(peer => peer.Reach == kind.Reach).Select(peer => peer.Peer).ToList()
         where names.Count > 0
         select $"{kind.Word}: {string.Join(", ", names)}.";
+
+    private static IEnumerable<string> Detoured(IReadOnlyList<PeerReport> peers)
+    {
+        var links = peers.Where(peer => peer.Via is not null).Select(peer => $"{peer.Peer} via {peer.Via}").ToList();
+        if (links.Count > 0)
+            yield return $"No direct link: {string.Join(", ", links)}.";
+    }
 
     private static IEnumerable<string> Quarantined(IReadOnlyList<PeerReport> peers)
     {

@@ -74,6 +74,7 @@ internal static class CircuitText
     {
         { Mode: not "Automatic" } => $"{circuit.State} ({circuit.Mode})",
         { Suspected: true } => $"{circuit.State}, suspected",
+        { Via: { } carrier } => $"{circuit.State}, via {carrier}",
         { Reach: "NotHeard" } => "no answer yet",
         _ => circuit.State,
     });

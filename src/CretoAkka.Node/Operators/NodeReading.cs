@@ -76,6 +76,9 @@ internal sealed record CircuitReport
     /// <summary>Empty if the node is of a version that does not say it.</summary>
     public string Reach { get; set; } = "";
 
+    /// <summary>The member through which it is reached. Null if there is no detour.</summary>
+    public string? Via { get; set; }
+
     public string? Evidence { get; set; }
 
     /// <summary>The time since its last answer; null: it is not silent.</summary>

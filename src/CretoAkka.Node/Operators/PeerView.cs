@@ -51,7 +51,7 @@ internal sealed partial record PeerView(
     }
 
     private static bool IsBlind(NodeReading node) =>
-        node.Circuits.Count(circuit => Badness(circuit) > 0) is > 1 and var troubled
+        node.Circuits.Count(circuit => Badness(circuit) > 0 && circuit.Via is null) is > 1 and var troubled
         && troubled > node.Circuits.Length / 2;
 
     // The same order as on the page.

@@ -52,6 +52,20 @@ public sealed class TroublePageTests(Chromium chromium)
     }
 
     [ChromiumFact]
+    public async Task A_detour_is_shown_with_its_carrier_and_what_to_do()
+    {
+        using var network = Hosting.Tests.CutTriangle.Start();
+        await using var host = await Host.StartAsync(system: network.Nodes["node-1"].System);
+        await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
+
+        await Expect(page.Page.Locator("table.matrix td[title='node-1 to node-3: Closed via node-2']")).ToContainTextAsync("via node-2", Patient);
+        await Expect(page.Page.Locator("#troubles li")).ToContainTextAsync("#linkcut", Patient);
+        await Expect(page.Page.GetByText("Degraded", new() { Exact = true })).ToBeVisibleAsync();
+        await page.PictureAsync("detour");
+        Assert.Empty(page.Errors);
+    }
+
+    [ChromiumFact]
     public async Task Refused_trips_are_explained_in_a_sentence_and_only_if_there_are_some()
     {
         await using var host = await Host.StartAsync();

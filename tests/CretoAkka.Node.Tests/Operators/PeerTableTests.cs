@@ -40,6 +40,16 @@ public sealed class PeerTableTests
     };
 
     [Fact]
+    public void A_peer_on_a_detour_is_shown_with_its_carrier()
+    {
+        var node = NodeReading.TryParse("""
+            {"node":"node-1","running":true,"circuits":[{"peer":"node-3","state":"Closed","mode":"Automatic","via":"node-2"}]}
+            """)!;
+
+        Assert.StartsWith("node-3  Closed, via node-2", PeerTable.Of(PeerView.Of([node]), 1, 80).Line(1), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_worst_peer_is_first_and_of_equally_bad_ones_that_which_failed_first() => Assert.Equal(
         ["node-3", "node-4", "node-2", "node-10"], PeerView.Of([Node]).Select(view => view.Circuit.Peer));
 
