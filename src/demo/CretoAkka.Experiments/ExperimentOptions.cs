@@ -39,6 +39,9 @@ internal enum ExperimentKind
 
     /// <summary>The link to a healthy peer is long, and is filled.</summary>
     LongLink,
+
+    /// <summary>The link between two healthy members is cut, and a third reaches both.</summary>
+    CutLink,
 }
 
 /// <summary>The names of the experiments on the command line, and of their files.</summary>
@@ -56,6 +59,7 @@ internal static class ExperimentNames
         ("forced-open", ExperimentKind.ForcedOpen),
         ("hung-primary", ExperimentKind.HungPrimary),
         ("long-link", ExperimentKind.LongLink),
+        ("cut-link", ExperimentKind.CutLink),
     ];
 
     /// <summary>The name of one.</summary>

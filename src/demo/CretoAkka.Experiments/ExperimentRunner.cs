@@ -1,4 +1,5 @@
 using CretoAkka.Experiments.Agreement;
+using CretoAkka.Experiments.CutLinks;
 using CretoAkka.Experiments.Faults;
 using CretoAkka.Experiments.LongLinks;
 using CretoAkka.Experiments.Processes;
@@ -82,6 +83,8 @@ internal sealed class ExperimentRunner(IAnsiConsole? terminal = null) : IExperim
         if (options.Kind == ExperimentKind.LongLink)
             return new LongLinkExperiment(options.Quick ? LongLinkPlan.Quick : LongLinkPlan.Full, progress)
                 .RunAsync(cancellation);
+        if (options.Kind == ExperimentKind.CutLink)
+            return new CutLinkExperiment(options.Quick, progress).RunAsync(cancellation);
         var (fault, table) = Of(options.Kind);
         return new FaultExperiment(fault, plan, table, options.Seed, progress).RunAsync(cancellation);
     }

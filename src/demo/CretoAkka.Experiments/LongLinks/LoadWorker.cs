@@ -10,7 +10,7 @@ using CretoAkka.Experiments.Workers;
 namespace CretoAkka.Experiments.LongLinks;
 
 /// <summary>
-/// A process at one end of a long link. It starts a <see cref="Load"/> for each line of its input that describes one,
+/// A process at one end of a link. It starts a <see cref="Load"/> for each line of its input that describes one,
 /// answers every line with a <see cref="LoadReading"/>, and ends with its input.
 /// </summary>
 internal sealed class LoadWorker(WorkerSpec spec, TextReader input, TextWriter output)
@@ -21,17 +21,28 @@ internal sealed class LoadWorker(WorkerSpec spec, TextReader input, TextWriter o
     /// <summary>Ends all loads.</summary>
     public const string Stop = "stop";
 
+    /// <summary>Adds all peers, and declares them as members.</summary>
+    public const string Join = "join";
+
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(5);
 
     private readonly ConcurrentQueue<TimeSpan> _latencies = new();
+    private readonly Lock _gapLock = new();
     private readonly List<Task> _loads = [];
     private volatile bool _isStopping;
+    private TimeSpan? _lastArrival;
+    private TimeSpan _longestGap;
     private long _sentBytes;
     private long _receivedBytes;
+
+    // Includes the gap that has not ended yet.
+    private TimeSpan LongestGap => MachineClock.Now - _lastArrival is { } gap && gap > _longestGap ? gap : _longestGap;
 
     public async Task<int> RunAsync()
     {
         var layers = CretoConfiguration.Reference;
+        if (spec.Detours)
+            layers = layers.WithText("creto { session.detours = on, quorum.fault-model = crash }", "detours");
         var profile = (spec.Profile is { Length: > 0 } name ? layers.WithProfile(name) : layers).ToConfig();
         var system = ActorSystem.Create(spec.Name, WorkerConfig.Of(spec).WithFallback(profile));
         try
@@ -43,6 +54,8 @@ internal sealed class LoadWorker(WorkerSpec spec, TextReader input, TextWriter o
             {
                 if (line == Stop)
                     await StopAsync();
+                else if (line == Join)
+                    DeclareMembers(circuits);
                 else if (line != Read)
                     _loads.Add(await StartAsync(JsonSerializer.Deserialize<Load>(line)!, circuits));
                 await WriteAsync(Reading(circuits));
@@ -60,8 +73,28 @@ internal sealed class LoadWorker(WorkerSpec spec, TextReader input, TextWriter o
     private void Count(byte[] message)
     {
         if (BitConverter.ToInt64(message) is not 0 and var stamp)
+        {
             _latencies.Enqueue(MachineClock.Now - TimeSpan.FromTicks(stamp));
+            lock (_gapLock)
+                (_longestGap, _lastArrival) = (LongestGap, MachineClock.Now);
+        }
         Interlocked.Add(ref _receivedBytes, message.Length);
+    }
+
+    private TimeSpan TakeLongestGap()
+    {
+        lock (_gapLock)
+        {
+            (var gap, _longestGap) = (LongestGap, TimeSpan.Zero);
+            return gap;
+        }
+    }
+
+    private void DeclareMembers(PeerCircuits circuits)
+    {
+        circuits.SetMembership(1, [spec.Name, .. spec.Peers.Select(peer => (PeerId)peer.Name)]);
+        foreach (var peer in spec.Peers)
+            circuits.AddPeer(peer.Name, peer.Path);
     }
 
     private async Task<Task> StartAsync(Load load, PeerCircuits circuits)
@@ -118,7 +151,10 @@ internal sealed class LoadWorker(WorkerSpec spec, TextReader input, TextWriter o
             Interlocked.Read(ref _receivedBytes),
             ledger.Ended - ledger.Delivered + ledger.Refused,
             circuits.GetStats(peer).Trips,
-            latencies.ToImmutable());
+            latencies.ToImmutable())
+        {
+            LongestGap = TakeLongestGap(),
+        };
     }
 
     private async Task WriteAsync<T>(T answer)
@@ -157,4 +193,8 @@ internal sealed record Load(SendMethod Method, int Bytes, double PerSecond)
 
 /// <summary>The totals of one process, and the latencies of the stamped messages since its last reading.</summary>
 internal sealed record LoadReading(
-    TimeSpan At, long SentBytes, long ReceivedBytes, long Dropped, long Trips, ImmutableArray<TimeSpan> Latencies);
+    TimeSpan At, long SentBytes, long ReceivedBytes, long Dropped, long Trips, ImmutableArray<TimeSpan> Latencies)
+{
+    /// <summary>The longest time without a stamped message since the last reading.</summary>
+    public TimeSpan LongestGap { get; init; }
+}

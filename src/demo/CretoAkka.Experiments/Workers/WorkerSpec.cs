@@ -36,8 +36,11 @@ internal sealed record WorkerSpec
     /// <summary>Whether its users send a write only after the one before has ended.</summary>
     public bool WritesOneByOne { get; init; }
 
-    /// <summary>The profile of a process at one end of a long link; empty: the defaults; null: it is at none.</summary>
+    /// <summary>The profile of a process that sends or receives loads. Empty means the defaults.</summary>
     public string? Profile { get; init; }
+
+    /// <summary>Whether such a process uses detours.</summary>
+    public bool Detours { get; init; }
 
     /// <summary>As text.</summary>
     public string ToText() => JsonSerializer.Serialize(this);
