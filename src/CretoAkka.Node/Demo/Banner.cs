@@ -30,7 +30,7 @@ internal static class Banner
             yield return $"tour:     node-4 hangs after {Text(demo.Before)} for at least {Text(demo.HangFor)}, "
                 + $"is killed {Text(demo.Between)} after it is back, "
                 + $"restarts with empty memory after at least {Text(demo.DownFor)}, "
-                + $"and lies {Text(demo.Between)} after that";
+                + $"lies {Text(demo.Between)} after that, and then loses its link to node-1";
         yield return options.Duration is { } duration
             ? $"ends:     after {Text(duration)}, or with Ctrl-C"
             : "ends:     with Ctrl-C" + (options.Input is null ? "" : ", or the end of the input");

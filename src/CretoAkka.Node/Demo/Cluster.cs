@@ -119,6 +119,18 @@ internal sealed class Cluster : IAsyncDisposable
         node.System!.Join();
     }
 
+    /// <summary>Freezes the link between the first node and the victim in both directions, or repairs it.</summary>
+    public void CutLink(bool isCut)
+    {
+        foreach (var link in new[] { Network[Names[0], Victim], Network[Victim, Names[0]] })
+        {
+            if (isCut)
+                link.Freeze();
+            else
+                link.Thaw();
+        }
+    }
+
     /// <summary>The circuits that the observers hold towards <paramref name="peer"/>.</summary>
     public IEnumerable<CircuitState> StatesTowards(string peer) => Observers
         .Where(node => node.Name != peer)

@@ -64,7 +64,9 @@ internal static class DemoConfiguration
 
     private static CretoConfiguration Over(FileInfo? file)
     {
-        var configuration = CretoConfiguration.Reference.WithText(ReadDemo(), Name);
+        // Detours are not in the file, because it also serves nodes that lack the keys for them.
+        var configuration = CretoConfiguration.Reference.WithText(ReadDemo(), Name)
+            .WithText("creto.session.detours = on", "the demo");
         return file is null ? configuration : configuration.With(file);
     }
 

@@ -24,6 +24,9 @@ internal sealed record DemoSettings
     /// </summary>
     public required TimeSpan LieFor { get; init; }
 
+    /// <summary>How long the link between node-1 and node-4 is cut at least. Key <c>demo.tour.cut-for</c>.</summary>
+    public required TimeSpan CutFor { get; init; }
+
     /// <summary>Traffic after each recovery. Key <c>demo.tour.between</c>.</summary>
     public required TimeSpan Between { get; init; }
 
@@ -66,6 +69,7 @@ internal sealed record DemoSettings
             HangFor = section.Time("demo.tour.hang-for"),
             DownFor = section.Time("demo.tour.down-for"),
             LieFor = section.Time("demo.tour.lie-for"),
+            CutFor = section.Time("demo.tour.cut-for"),
             Between = section.Time("demo.tour.between"),
             Limit = section.Time("demo.tour.limit"),
             Length = section.Time("demo.tour.length"),
@@ -88,6 +92,7 @@ internal sealed record DemoSettings
             HangFor = HangFor * scale,
             DownFor = DownFor * scale,
             LieFor = LieFor * scale,
+            CutFor = CutFor * scale,
             Between = Between * scale,
         };
     }

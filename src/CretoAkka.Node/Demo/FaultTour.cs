@@ -6,8 +6,8 @@ using CretoAkka.Replicas.Nodes;
 namespace CretoAkka.Node.Demo;
 
 /// <summary>
-/// node-4 hangs, recovers, is killed, restarts empty, lies and is released. A fault lasts at least as long as the
-/// settings say, and until every observer has cut node-4 off; a recovery until every observer has taken it in again.
+/// node-4 hangs, recovers, is killed, restarts empty, lies and is released. Then its link to node-1 is cut. A fault
+/// lasts at least as long as the settings say, and until the observers have reacted; a recovery until all is as before.
 /// </summary>
 /// <param name="cluster">Whose node-4 it is.</param>
 /// <param name="settings">The times.</param>
@@ -28,6 +28,8 @@ internal sealed class FaultTour(Cluster cluster, DemoSettings settings, Action<s
             await DieAsync(cancellation);
             await Task.Delay(settings.Between, cancellation);
             await LieAsync(cancellation);
+            await Task.Delay(settings.Between, cancellation);
+            await CutLinkAsync(cancellation);
             say("the tour is over; all replicas are healthy");
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
@@ -66,6 +68,28 @@ internal sealed class FaultTour(Cluster cluster, DemoSettings settings, Action<s
         await TakenInAsync(cancellation);
     }
 
+    private async Task CutLinkAsync(CancellationToken cancellation)
+    {
+        var (first, started) = (cluster.Nodes[0], Stopwatch.GetTimestamp());
+        PeerId? Via() => first.System!.Circuits.GetPeers().Single(peer => peer.Peer == Cluster.Victim).Via;
+        say($"the link between {first.Name} and {Cluster.Victim} is cut; both are healthy");
+        cluster.CutLink(true);
+        var isMasked = await Poll.HoldsAsync(() => Via() is not null, settings.Limit, cancellation);
+        Say(isMasked, $"{first.Name} reaches {Cluster.Victim} via {Via()}", "no detour was found", started);
+        await WaitOutAsync(settings.CutFor, started, cancellation);
+        say("the link is repaired");
+        cluster.CutLink(false);
+        started = Stopwatch.GetTimestamp();
+        var isBack = await Poll.HoldsAsync(() => Via() is null, settings.Limit, cancellation);
+        Say(isBack, "the detour has ended", "the detour has not ended", started);
+    }
+
+    private static async Task WaitOutAsync(TimeSpan atLeast, long started, CancellationToken cancellation)
+    {
+        if (atLeast - Stopwatch.GetElapsedTime(started) is var rest && rest > TimeSpan.Zero)
+            await Task.Delay(rest, cancellation);
+    }
+
     /// <summary>The fault lasts: at least so long, and until all observers have noticed.</summary>
     private async Task LastAsync(TimeSpan atLeast, CancellationToken cancellation)
     {
@@ -76,8 +100,7 @@ internal sealed class FaultTour(Cluster cluster, DemoSettings settings, Action<s
             $"all other replicas have opened their circuit to {Cluster.Victim}",
             $"not all other replicas have opened their circuit to {Cluster.Victim}",
             started);
-        if (atLeast - Stopwatch.GetElapsedTime(started) is var rest && rest > TimeSpan.Zero)
-            await Task.Delay(rest, cancellation);
+        await WaitOutAsync(atLeast, started, cancellation);
     }
 
     private async Task TakenInAsync(CancellationToken cancellation)

@@ -89,6 +89,8 @@ internal static class EventText
         CircuitProtocol.CircuitClosed e => $"{observer}: circuit to {e.Peer} closed because of {e.Cause}",
         CircuitProtocol.IsolationRefused { Refusal: IsolationRefusal.BudgetSpent } e =>
             $"{observer}: {e.Peer} is suspected, but stays closed because no more members may be cut off",
+        CircuitProtocol.DetourStarted e => $"{observer}: messages for {e.Peer} go via {e.Via}",
+        CircuitProtocol.DetourEnded e => $"{observer}: messages for {e.Peer} use the direct link again",
         QuorumProtocol.EvidenceReported e => $"{observer}: {e.Peer} is proven faulty: {e.Kind}",
         QuorumProtocol.SafetyAlarm e => $"{observer}: alarm: {e.Signers.Count} replicas are proven faulty",
         QuorumProtocol.LocalIsolationSuspected => $"{observer}: this node seems to be cut off, so it opens no circuit",

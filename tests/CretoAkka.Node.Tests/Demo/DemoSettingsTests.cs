@@ -13,7 +13,7 @@ public sealed class DemoSettingsTests
         var settings = DemoSettings.From(Demo, "demo.conf");
 
         Assert.Equal(TimeSpan.FromSeconds(60), settings.Length);
-        Assert.True(settings.Before + settings.HangFor + (2 * settings.Between) + settings.DownFor + settings.LieFor
+        Assert.True(settings.Before + settings.HangFor + (3 * settings.Between) + settings.DownFor + settings.LieFor + settings.CutFor
             < settings.Length);
     }
 

@@ -46,6 +46,9 @@ public sealed class DemoTests : IDisposable
         await node.SaysAsync("node-4 lies");
         await WriteAndReadAsync(urls.Take(3), "quarantined");
         await ScrapeAsync(urls);
+        await node.SaysAsync("node-1 reaches node-4 via node-");
+        await WriteAndReadAsync(urls, "detoured");
+        await node.SaysAsync("the detour has ended");
         await node.SaysAsync("the tour is over");
         await WriteAndReadAsync(urls, "over");
 
