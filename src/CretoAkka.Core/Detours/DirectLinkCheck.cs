@@ -44,12 +44,16 @@ internal sealed class DirectLinkCheck
     }
 
     /// <summary>Records an answer over the direct link, and returns whether it is time to return.</summary>
-    public bool OnAnswer(TimeSpan sentAt, TimeSpan timeout, TimeSpan now)
+    /// <param name="sentAt">When the ping was sent.</param>
+    /// <param name="timeout">How long a timely answer may take.</param>
+    /// <param name="isUrgent">Whether one timely answer is enough.</param>
+    /// <param name="now">The current monotonic time.</param>
+    public bool OnAnswer(TimeSpan sentAt, TimeSpan timeout, bool isUrgent, TimeSpan now)
     {
         (_doublings, NextPing) = (0, Times.Min(NextPing, now + timeout));
         if (!(sentAt >= _unansweredSince) || now - sentAt > timeout)
             return false;
         _unansweredSince = null;
-        return now - (_timelySince ??= now) >= _hold;
+        return now - (_timelySince ??= now) >= _hold || isUrgent;
     }
 }

@@ -6,6 +6,9 @@ namespace CretoAkka.Core.Detours;
 /// </summary>
 internal interface IDetourPaths
 {
+    /// <summary>Whether messages pile up, because the path in use carries less than the application sends.</summary>
+    bool IsOverloaded { get; }
+
     /// <summary>Returns the members that can be carriers now, in the order in which to try them.</summary>
     IReadOnlyList<string> Carriers();
 

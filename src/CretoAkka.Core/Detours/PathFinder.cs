@@ -120,7 +120,9 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
     /// <summary>Handles the member's own answer to a ping of <see cref="IDetourPaths.Ping"/>.</summary>
     public void OnAnswer(in PathPing ping, TimeSpan now)
     {
-        if (ping.Carrier is null && Carrier is not null && _direct.OnAnswer(ping.SentAt, DirectTimeout, now))
+        // An unreliable link is better than a detour that cannot carry the load.
+        if (ping.Carrier is null && Carrier is not null
+            && _direct.OnAnswer(ping.SentAt, DirectTimeout, isUrgent: paths.IsOverloaded, now))
         {
             _roundTrip = now - ping.SentAt;
             Use(null, now);

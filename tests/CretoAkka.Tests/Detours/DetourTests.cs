@@ -319,6 +319,20 @@ public sealed class DetourTests : DetourNetworkTest
     }
 
     [Fact]
+    public void Frames_return_at_once_from_a_detour_that_cannot_carry_the_load()
+    {
+        Start();
+        Network.Wire("a", "c").Latency = Seconds(0.15);
+        Cut();
+        void Load() => A.Circuits.Send("b", new byte[20_000]); // 2 MB/s
+        Network.PassUntil(() => Via is not null, Seconds(2), Load);
+
+        Cut(isCut: false);
+
+        Network.PassUntil(() => A.EventsOf<DetourEnded>().Count == 1, Seconds(1), Load);
+    }
+
+    [Fact]
     public void A_link_that_fails_every_few_seconds_is_not_used_again()
     {
         Start();

@@ -55,6 +55,8 @@ internal sealed class SessionPaths : IDetourPaths
     /// <inheritdoc cref="PathFinder.HasDetour"/>
     public bool HasDetour => _finder.HasDetour;
 
+    public bool IsOverloaded => _link.UrgentBytes > MaxWindowBytes;
+
     public TimeSpan? NextDue => _finder.NextDue;
 
     // A circuit can be open although its link works: calls may fail, or the target may be stuck.
