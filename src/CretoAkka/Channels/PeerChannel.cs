@@ -179,6 +179,7 @@ internal sealed class PeerChannel
                 Receive(received, sender, now);
                 break;
             case CameByDetour came:
+                _gate.Peer.Intake.Remove(came.Carrier, came.Bytes);
                 Receive(came.Message, DetourThrough(came.Carrier), now);
                 break;
             case PassOn hop:
@@ -310,7 +311,7 @@ internal sealed class PeerChannel
         {
             case IDetoured hop:
                 if ((_inbound ??= CreateInbound()).Open(hop) is { } detoured)
-                    _node.Carriers.Receive(_gate.Peer.Id, detoured, now);
+                    _node.Carriers.Receive(_gate.Peer.Id, detoured);
                 break;
             case IInbound inbound:
                 OnInbound(inbound, sender, now);

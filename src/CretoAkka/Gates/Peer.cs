@@ -33,6 +33,7 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     private IActorRef? _reference;
     private volatile HealthCheck? _healthCheck;
     private SendCredit? _credit;
+    private DetourIntake? _intake;
 
     /// <summary>The name of the peer.</summary>
     public PeerId Id => id;
@@ -128,7 +129,18 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     public SendCredit? Credit => Volatile.Read(ref _credit);
 
     /// <summary>The circuit's actor. Only the gate changes it.</summary>
-    public IActorRef Actor { get => _actor; set => _actor = value; }
+    public IActorRef Actor
+    {
+        get => _actor;
+        set
+        {
+            _actor = value;
+            Volatile.Read(ref _intake)?.Clear();
+        }
+    }
+
+    /// <summary>Counts the messages of detours in the mailbox of <see cref="Actor"/>. Created on first use.</summary>
+    public DetourIntake Intake => LazyInitializer.EnsureInitialized(ref _intake, static () => new());
 
     /// <summary>The actor reference through which the application sends to the peer. Null until first needed.</summary>
     public IActorRef? Reference => Volatile.Read(ref _reference);

@@ -48,8 +48,9 @@ internal static class ChannelProtocol
     /// <summary>A message of a detour whose next hop is the peer: as the carrier, or as the addressee.</summary>
     internal sealed record PassOn(SessionProtocol.Detoured Message) : IChannelMessage;
 
-    /// <summary>A message in the peer's name that has come through a carrier.</summary>
-    internal sealed record CameByDetour(PeerId Carrier, SessionProtocol.ISessionMessage Message) : IChannelMessage;
+    /// <summary>A message in the peer's name that has come through a carrier, and its counted size.</summary>
+    internal sealed record CameByDetour(PeerId Carrier, SessionProtocol.ISessionMessage Message, int Bytes)
+        : IChannelMessage;
 
     /// <summary>The peer asks this node to relay a message to another peer.</summary>
     internal sealed record RelayRequested(RelayedMessage Message) : IChannelMessage;

@@ -1,5 +1,11 @@
+using Akka.Actor;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Core.Quorums;
+using CretoAkka.Gates;
 using CretoAkka.Quorums;
+using CretoAkka.Sessions;
+using CretoAkka.Sessions.Detours;
+using CretoAkka.Tests.Support;
 using CretoAkka.Wire;
 using static CretoAkka.Circuits.CircuitProtocol;
 using static CretoAkka.Sessions.SessionProtocol;
@@ -270,18 +276,25 @@ public sealed class CarrierTests : DetourNetworkTest
         Assert.Equal(before, Network.LogOf<Detoured>("c").Count);
     }
 
-    [Fact]
-    public void A_flood_of_hellos_in_the_name_of_another_member_is_limited_and_named_after_its_carrier()
+    [Theory]
+    [InlineData(true, 63)]
+    [InlineData(false, 10)]
+    public void A_carrier_can_leave_only_1_MiB_or_a_few_dozen_signatures_in_the_mailbox_of_a_source(bool isHello, int passed)
     {
         Start();
-        var hello = Serializer.ToBinary(new Hello("a", 1, 1, -1, 1, WireVersion));
-        var before = Network.LogOf<Detoured>("b").Count;
+        var (mailbox, gate) = (new RecordingRef(B.System), new CircuitGate("a", TestSettings.Peer, new(TimeProvider.System), notify: null));
+        (gate.Peer.Actor, gate.Peer.Address) = (mailbox, VirtualNode.AddressOf("a"));
+        var carriers = new Carriers((ExtendedActorSystem)B.System, "b", isEnabled: true, new OneGate(gate, B.Circuits.GetQuorum().Membership), new(B.System.Log, _ => { }));
+        object content = isHello ? new Hello("a", 1, 1, -1, 1, WireVersion) : new Frame("a", 1, 1, 0, 0, "", [new(1, 1, "", new byte[100_000])]);
+        var hop = new Detoured("c", 0, 0, "a", "b", Serializer.Manifest(content), Serializer.ToBinary(content));
 
         for (var i = 0; i < 1000; i++)
-            Network.Tell("b", new Detoured("c", 0, i, "a", "b", "H", hello));
-        Network.Settle();
+            carriers.Receive("c", hop);
+        Assert.Equal(passed, mailbox.Messages.Count);
+        gate.Peer.Intake.Remove("c", ((ChannelProtocol.CameByDetour)mailbox.Messages[0]).Bytes);
+        carriers.Receive("c", hop);
 
-        Assert.Equal(200, Network.LogOf<Detoured>("b").Count - before);
+        Assert.Equal(passed + 1, mailbox.Messages.Count);
         Assert.Contains("come from c are dropped", Assert.Single(B.Warnings), StringComparison.Ordinal);
     }
 
@@ -365,5 +378,12 @@ public sealed class CarrierTests : DetourNetworkTest
     {
         bytes[^(Mac.Trailer + 1)] ^= 1;
         return bytes;
+    }
+
+    private sealed record OneGate(CircuitGate Gate, Membership? Membership) : IMemberTable
+    {
+        public bool IsProvenFaulty(string peer) => false;
+
+        public CircuitGate? Find(PeerId peer) => peer == Gate.Peer.Id ? Gate : null;
     }
 }

@@ -26,8 +26,10 @@ internal sealed class Carriers(
     // A carrier counts only the data of a hop, so all other fields must be small. The names are those of members.
     private const int MaxManifestLength = 8;
 
+    // Verifying a signature is far more work than its bytes suggest, so it counts like a frame of this size.
+    private const int SignatureBytes = 16 * 1024;
+
     private readonly CretoSerializer _serializer = new(system);
-    private readonly SignatureAllowance _signatures = new();
 
     public DetourLog Log => log;
 
@@ -66,7 +68,7 @@ internal sealed class Carriers(
     }
 
     /// <summary>Handles a message that a peer has sent to this node as the carrier or as the addressee.</summary>
-    public void Receive(PeerId from, Detoured message, TimeSpan now)
+    public void Receive(PeerId from, Detoured message)
     {
         if (WhyRefused(from, message) is { } reason)
             log.Refused(from, reason);
@@ -74,12 +76,21 @@ internal sealed class Carriers(
             PassTo(message.Addressee, message);
         else if (Read(message) is not { } content)
             log.Refused(from, Damaged);
-        else if (!_signatures.TryUse(from, content, now))
-            log.Refused(from, "it brings far more pings than any member sends. That carrier may be faulty");
         else if (peers.Find(message.Source)?.Peer is { TakesMessages: true } source)
-            source.Actor.Tell(new CameByDetour(from, content), ActorRefs.NoSender);
+            Deliver(source, new(from, content, SizeOf(content, message.Data.Length)));
         else
             log.Refused(message.Source, "this node could not reply. Add that member, or call ExpectConnection");
+    }
+
+    private static int SizeOf(ISessionMessage content, int bytes) =>
+        bytes + (content is Hello or Welcome or UnknownSession ? SignatureBytes : 0);
+
+    private void Deliver(Peer source, CameByDetour came)
+    {
+        if (source.Intake.TryAdd(came.Carrier, came.Bytes))
+            source.Actor.Tell(came, ActorRefs.NoSender);
+        else
+            log.Refused(came.Carrier, "they come faster than this node handles them. Their source sends them again");
     }
 
     private bool IsTrusted(string name) => IsMember(name) && !peers.IsProvenFaulty(name);
