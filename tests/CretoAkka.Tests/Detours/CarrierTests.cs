@@ -284,7 +284,8 @@ public sealed class CarrierTests : DetourNetworkTest
         Start();
         var (mailbox, gate) = (new RecordingRef(B.System), new CircuitGate("a", TestSettings.Peer, new(TimeProvider.System), notify: null));
         (gate.Peer.Actor, gate.Peer.Address) = (mailbox, VirtualNode.AddressOf("a"));
-        var carriers = new Carriers((ExtendedActorSystem)B.System, "b", isEnabled: true, new OneGate(gate, B.Circuits.GetQuorum().Membership), new(B.System.Log, _ => { }));
+        var members = new OneGate(gate, B.Circuits.GetQuorum().Membership);
+        var carriers = new Carriers((ExtendedActorSystem)B.System, "b", isEnabled: true, members, new(B.System.Log, _ => { }));
         object content = isHello ? new Hello("a", 1, 1, -1, 1, WireVersion) : new Frame("a", 1, 1, 0, 0, "", [new(1, 1, "", new byte[100_000])]);
         var hop = new Detoured("c", 0, 0, "a", "b", Serializer.Manifest(content), Serializer.ToBinary(content));
 
