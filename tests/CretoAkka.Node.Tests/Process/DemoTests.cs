@@ -54,7 +54,8 @@ public sealed class DemoTests : IDisposable
 
         Assert.True(await node.ExitAsync() == 0, node.Story);
 
-        Assert.Empty(node.Error);
+        Assert.NotEmpty(node.Error);
+        Assert.All(node.Error, line => Assert.Contains("The direct link to node-", line, StringComparison.Ordinal));
         Assert.True(Number(node, "opened") >= 6, node.Story);
         Assert.True(Number(node, "recovered") >= 6, node.Story);
         Assert.True(Number(node, "quarantined") == 3, node.Story);
