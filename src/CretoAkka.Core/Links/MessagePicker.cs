@@ -82,8 +82,9 @@ internal sealed class MessagePicker<TItem>(
             outbox.Transport.Ended(Queue.Withdraw(message, now));
     }
 
-    // While the circuit is not closed, bulk messages leave only as probes, and the most important normal messages are
-    // sent first. If a stuck target has opened it, both classes wait, because they would only fill the mailbox.
+    // While the circuit is not closed, bulk messages leave only if a probe may depend on them, and the most important
+    // normal messages are sent first. If a stuck target has opened the circuit, both classes wait, because they would
+    // only fill the mailbox.
     private Pending<TItem>? NextOf(MessageClass of)
     {
         if (of != MessageClass.Critical && !IsClosed && !IsFlushing)

@@ -4,8 +4,8 @@ using CretoAkka.AkkaInternals;
 namespace CretoAkka.Channels;
 
 /// <summary>
-/// Passes a channel's timer to its actor. If that actor is serializing a message just then, it first sends the waiting
-/// acknowledgement from the timer's thread. Thread-safe.
+/// Passes the message of a channel's timer to the circuit's actor. If the actor is busy serializing a message, the
+/// timer's thread also sends the waiting acknowledgement. Thread-safe.
 /// </summary>
 /// <remarks>
 /// The acknowledgement of a request waits for the reply to ride on. A large reply can take a second to serialize, and
