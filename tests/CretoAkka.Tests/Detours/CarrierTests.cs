@@ -262,6 +262,19 @@ public sealed class CarrierTests : DetourNetworkTest
     }
 
     [Fact]
+    public void A_carrier_that_has_not_added_the_addressee_says_so_once()
+    {
+        Start();
+        Network.Nodes["c"].Circuits.RemovePeer("b");
+        Network.Wire("b", "c").IsCut = true;
+        Cut();
+
+        Stream(3);
+
+        Assert.Single(Network.Nodes["c"].Warnings, warning => warning.Contains("not passed on to b: this node has not added", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void With_keys_a_carrier_passes_no_hop_that_is_replayed_or_lacks_the_code_of_its_source()
     {
         Start(withKeys: true);

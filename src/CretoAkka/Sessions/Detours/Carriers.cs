@@ -111,8 +111,13 @@ internal sealed class Carriers(
             : null;
     }
 
-    private void PassTo(PeerId next, Detoured message) =>
-        peers.Find(next)?.Peer.Actor.Tell(new PassOn(message), ActorRefs.NoSender);
+    private void PassTo(PeerId next, Detoured message)
+    {
+        if (peers.Find(next)?.Peer is { TakesMessages: true } peer)
+            peer.Actor.Tell(new PassOn(message), ActorRefs.NoSender);
+        else
+            log.NotPassed(next, "this node has not added that member. Add it, or call ExpectConnection");
+    }
 
     private ISessionMessage? Read(Detoured message)
     {
