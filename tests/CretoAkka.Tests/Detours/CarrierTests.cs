@@ -290,19 +290,20 @@ public sealed class CarrierTests : DetourNetworkTest
     }
 
     [Theory]
-    [InlineData(true, 63)]
-    [InlineData(false, 10)]
-    public void A_carrier_can_leave_only_1_MiB_or_a_few_dozen_signatures_in_the_mailbox_of_a_source(bool isHello, int passed)
+    [InlineData(true, 0, 62)]
+    [InlineData(false, 100_000, 10)]
+    [InlineData(false, 1, 3640)]
+    public void A_carrier_can_leave_only_1_MiB_or_a_few_dozen_signatures_in_the_mailbox_of_a_source(bool isHello, int bytes, int passed)
     {
         Start();
         var (mailbox, gate) = (new RecordingRef(B.System), new CircuitGate("a", TestSettings.Peer, new(TimeProvider.System), notify: null));
         (gate.Peer.Actor, gate.Peer.Address) = (mailbox, VirtualNode.AddressOf("a"));
         var members = new OneGate(gate, B.Circuits.GetQuorum().Membership);
         var carriers = new Carriers((ExtendedActorSystem)B.System, "b", isEnabled: true, members, new(B.System.Log, _ => { }));
-        object content = isHello ? new Hello("a", 1, 1, -1, 1, WireVersion) : new Frame("a", 1, 1, 0, 0, "", [new(1, 1, "", new byte[100_000])]);
+        object content = isHello ? new Hello("a", 1, 1, -1, 1, WireVersion) : new Frame("a", 1, 1, 0, 0, "", [new(1, 1, "", new byte[bytes])]);
         var hop = new Detoured("c", 0, 0, "a", "b", Serializer.Manifest(content), Serializer.ToBinary(content));
 
-        for (var i = 0; i < 1000; i++)
+        for (var i = 0; i < 10_000; i++)
             carriers.Receive("c", hop);
         Assert.Equal(passed, mailbox.Messages.Count);
         gate.Peer.Intake.Remove("c", ((ChannelProtocol.CameByDetour)mailbox.Messages[0]).Bytes);

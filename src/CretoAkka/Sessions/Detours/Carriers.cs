@@ -21,6 +21,9 @@ namespace CretoAkka.Sessions.Detours;
 internal sealed class Carriers(
     ExtendedActorSystem system, string self, bool isEnabled, IMemberTable peers, DetourLog log)
 {
+    /// <summary>What a hop adds to its content, at a guess. Counting it keeps tiny messages from being free.</summary>
+    public const int HopOverhead = 256;
+
     private const string Damaged = "its content is damaged, or has another sender";
 
     // A carrier counts only the data of a hop, so all other fields must be small. The names are those of members.
@@ -83,7 +86,7 @@ internal sealed class Carriers(
     }
 
     private static int SizeOf(ISessionMessage content, int bytes) =>
-        bytes + (content is Hello or Welcome or UnknownSession ? SignatureBytes : 0);
+        bytes + HopOverhead + (content is Hello or Welcome or UnknownSession ? SignatureBytes : 0);
 
     private void Deliver(Peer source, CameByDetour came)
     {

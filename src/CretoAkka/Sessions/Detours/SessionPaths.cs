@@ -18,9 +18,6 @@ internal sealed class SessionPaths : IDetourPaths
     // A carrier has no queue. Three such windows stay well below the amount at which it drops frames.
     private const int MaxWindowBytes = 128 * 1024;
 
-    // What a hop adds to the content, at a guess. Counting it keeps tiny messages from being free.
-    private const int HopOverhead = 256;
-
     // A node announces a limit for payloads that leaves 4 KiB for headers. The hop needs the rest of that.
     private const int InnerHeaderBytes = 3 * 1024;
 
@@ -164,7 +161,8 @@ internal sealed class SessionPaths : IDetourPaths
             _carriers.Log.NotPassed(_gate.Peer.Id, "they are too large. Give all members the same maximum-frame-size");
             return;
         }
-        var (mayPass, mustPing) = isOwn ? (true, false) : _carried.Add(message.Source, bytes + HopOverhead, now);
+        var (mayPass, mustPing) =
+            isOwn ? (true, false) : _carried.Add(message.Source, bytes + Detours.Carriers.HopOverhead, now);
         if (mayPass)
             _transport.Direct.Tell(_writer.CreateHop(message, _link.Nonce), _gate.Peer.Actor);
         else
