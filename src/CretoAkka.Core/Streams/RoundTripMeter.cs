@@ -59,8 +59,10 @@ internal sealed class RoundTripMeter
         if (marker.Latency is { } latency)
         {
             _latestLatency = latency;
-            if (marker.Number == _timedMarker || latency < Value || Value == TimeSpan.Zero)
-                (Value, _measuredAt) = (Times.Max(latency, TimeSpan.FromTicks(1)), now);
+            if (marker.Number == _timedMarker || Value == TimeSpan.Zero)
+                (Value, _measuredAt) = (latency, now);
+            // A new minimum is often only jitter, and must not put off the measurement that finds a longer route.
+            Value = Times.Max(Times.Min(Value, latency), TimeSpan.FromTicks(1));
         }
         if (marker.Number >= _timedMarker)
             _timedMarker = 0;
