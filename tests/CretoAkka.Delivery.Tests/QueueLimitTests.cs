@@ -263,25 +263,16 @@ public sealed class QueueLimitTests : TwoNodes
         Assert.InRange(Stats.Queued, 500, 1000);
     }
 
-    [Fact]
-    public void A_backlog_leaves_ahead_of_the_probes_whichever_way_the_calls_have_failed()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void No_backlog_builds_up_in_front_of_the_probes_whichever_way_the_calls_have_failed(bool isByOwnTimeout)
     {
         Start();
-        for (var i = 0; i < 5; i++)
+        for (var i = 0; isByOwnTimeout && i < 5; i++)
             _ = A.Circuits.ExecuteAsync("b", static _ => Task.FromException(new AskTimeoutException("too late"))).AsTask();
-        SendMegabytes("b", 3);
-        Network.PassUntil(() => State == CircuitState.HalfOpen, Seconds(5));
-
-        Pass(0.3);
-
-        Assert.Equal((CircuitState.HalfOpen, 3), (State, Stats.Ledger.Delivered));
-    }
-
-    [Fact]
-    public void No_backlog_builds_up_in_front_of_the_probes_if_calls_have_timed_out()
-    {
-        Start();
-        OpenByCallTimeouts();
+        if (!isByOwnTimeout)
+            OpenByCallTimeouts();
 
         SendMegabytes("b", 2);
         Pass(0.2);

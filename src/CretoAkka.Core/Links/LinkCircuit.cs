@@ -30,9 +30,6 @@ internal abstract class LinkCircuit(LinkPolicy policy)
     /// </summary>
     public bool NeedsProbeMessage { get => field && Mode == CircuitMode.Automatic; set; }
 
-    /// <summary>Whether the present outage began with calls that timed out or were slow.</summary>
-    public bool IsOpenedBySlowCalls { get; set; }
-
     /// <summary>Whether the application has asked for a backlog to leave at a limited rate.</summary>
     public bool HasDrainRate { get; init; }
 
@@ -40,9 +37,7 @@ internal abstract class LinkCircuit(LinkPolicy policy)
     /// Whether only the window limits the messages of all classes, although the circuit is not closed. Only calls close
     /// a circuit that calls have opened. Such a call may be an Ask, and behind a backlog each probe would fail too.
     /// </summary>
-    public bool SendsForCalls => !HasDrainRate
-        && Circuit.OpenedBy == OutcomeSource.Calls
-        && (IsOpenedBySlowCalls || State == CircuitState.HalfOpen);
+    public bool SendsForCalls => !HasDrainRate && Circuit.OpenedBy == OutcomeSource.Calls;
 
     public CircuitMode Mode => Circuit.Mode;
 

@@ -190,10 +190,7 @@ public sealed class OutboundLink<TItem, TPermit>
     public void Entered(CircuitState state, TimeSpan now)
     {
         if (_circuit.IsClosed && state != CircuitState.Closed)
-        {
             _whileOpen.Reset();
-            _circuit.IsOpenedBySlowCalls = _circuit.Circuit.LastFailure is FailureCause.Timeout or FailureCause.Slow;
-        }
         _circuit.NeedsProbeMessage = (_circuit.State, state) is (CircuitState.HalfOpen, CircuitState.Open)
             && Active is { HasUnconfirmed: true };
         _markers.StartGeneration();
