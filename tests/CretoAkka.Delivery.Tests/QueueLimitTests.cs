@@ -283,6 +283,28 @@ public sealed class QueueLimitTests : TwoNodes
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    public void The_substitutable_messages_of_a_probe_leave_but_not_those_that_its_caller_sends_next(bool isCommand)
+    {
+        Start();
+        A.Circuits.DeclareTraits<string>(_ => new() { Substitutable = true });
+        OpenByCallTimeouts();
+        Network.PassUntil(() => State == CircuitState.HalfOpen, Seconds(5));
+        var peer = A.Circuits.GetActor("b");
+
+        _ = A.Circuits.ExecuteAsync("b", token =>
+        {
+            _ = peer.Ask(isCommand ? new Circuits.CircuitProtocol.Send("b", "first") : "first", TimeSpan.FromHours(1), token);
+            return peer.Ask("second", TimeSpan.FromHours(1), token);
+        }).AsTask();
+        peer.Tell("other");
+        Pass(0.05);
+
+        Assert.Equal(["first", "second"], B.Received.Messages);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
     public void The_Ask_of_a_probe_call_leaves_although_it_is_bulk_or_substitutable(bool isSubstitutable)
     {
         Start();

@@ -155,7 +155,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         try
         {
             var running = operation(state, slot.Token);
-            trace.Leave();
+            Leave(gate, call, trace);
             if (!running.IsCompletedSuccessfully)
                 return running.IsFaulted ? slot.Fail(running) : slot.AwaitOperation(running);
             // Reading the result may throw, because the application may have its own IValueTaskSource.
@@ -163,10 +163,19 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         }
         catch (Exception e)
         {
-            trace.Leave();
+            Leave(gate, call, trace);
             return slot.Fail(e);
         }
         return slot.Complete(result);
+    }
+
+    // Restores the caller's flow, once the operation has returned.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static void Leave(CircuitGate gate, in AdmittedCall call, in CallTrace trace)
+    {
+        trace.Leave();
+        if (call.Now is not null)
+            ProbeFlow.Leave(gate);
     }
 
     // Not inlined, because every admitted call would then pay for zeroing the local variables of this method.

@@ -14,6 +14,7 @@ internal sealed class CallProbes(TimeSpan interval)
 {
     private readonly List<TimeSpan> _deadlines = [];
     private TimeSpan? _lastStart;
+    private bool _expectsMessage;
 
     /// <summary>The earliest deadline of a running probe. Null if no probe is running.</summary>
     public TimeSpan? EarliestDeadline => _deadlines.Count > 0 ? _deadlines.Min() : null;
@@ -32,8 +33,16 @@ internal sealed class CallProbes(TimeSpan interval)
     /// <summary>Adds a probe that starts now.</summary>
     public void Add(TimeSpan now, TimeSpan timeout)
     {
-        _lastStart = now;
+        (_lastStart, _expectsMessage) = (now, true);
         _deadlines.Add(NodeClock.SaturatingAdd(now, timeout)); // Must equal the deadline later passed to Remove.
+    }
+
+    /// <summary>Returns true once for the latest probe, while any probe runs.</summary>
+    public bool TryClaimMessage()
+    {
+        var isClaimed = _expectsMessage && _deadlines.Count > 0;
+        _expectsMessage = false;
+        return isClaimed;
     }
 
     /// <summary>Removes a probe that has ended.</summary>

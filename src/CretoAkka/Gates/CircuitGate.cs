@@ -315,6 +315,13 @@ internal sealed class CircuitGate
         }
     }
 
+    /// <summary>Returns whether a probe call is running for which no message has been claimed yet.</summary>
+    public bool TryClaimMessageOfProbe()
+    {
+        lock (_lock)
+            return _probes?.TryClaimMessage() is true;
+    }
+
     private TimeSpan? EarliestProbeDeadline(Circuit refusing)
     {
         if (refusing.State != CircuitState.HalfOpen)

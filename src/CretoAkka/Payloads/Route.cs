@@ -31,8 +31,11 @@ internal sealed record Route(IActorRef? Origin, ulong To = 0)
     /// </summary>
     public bool IsDirectAsk { get; init; }
 
-    /// <summary>Whether the message is the <c>Ask</c> of a call that probes the half-open circuit.</summary>
-    public bool IsProbe { get; init; }
+    /// <summary>
+    /// Whether a call that probes the half-open circuit has sent the message. Null if that is unknown, because an actor
+    /// may have sent it for such a call.
+    /// </summary>
+    public bool? IsProbe { get; init; }
 
     /// <summary>Returns whether a sender on any node is the temporary actor of an Ask, or stands in for one.</summary>
     public static bool IsAsk(IActorRef? sender) => sender?.Path is { } path
