@@ -304,10 +304,11 @@ public sealed class QueueLimitTests : TwoNodes
 
     [Theory]
     [InlineData(false)]
+    [InlineData(false, "creto.circuit-breaker.fallback.drain-rate = 500")]
     [InlineData(true)]
-    public void The_Ask_of_a_probe_call_leaves_although_it_is_bulk_or_substitutable(bool isSubstitutable)
+    public void The_Ask_of_a_probe_call_leaves_although_it_is_bulk_or_substitutable(bool isSubstitutable, string hocon = "")
     {
-        Start();
+        Start(hocon);
         A.Circuits.DeclareTraits<string>(_ => isSubstitutable ? new() { Substitutable = true } : Bulk);
         OpenByCallTimeouts();
         Network.PassUntil(() => State == CircuitState.HalfOpen, Seconds(5));

@@ -39,6 +39,10 @@ internal abstract class LinkCircuit(LinkPolicy policy)
     /// </summary>
     public bool SendsForCalls => !HasDrainRate && Circuit.OpenedBy == OutcomeSource.Calls;
 
+    /// <summary>Whether bulk messages may leave although the circuit is not closed, as a probe may be one.</summary>
+    public bool SendsBulkForCalls =>
+        Circuit.OpenedBy == OutcomeSource.Calls && (!HasDrainRate || State == CircuitState.HalfOpen);
+
     public CircuitMode Mode => Circuit.Mode;
 
     /// <summary>How long the peer may take to answer.</summary>

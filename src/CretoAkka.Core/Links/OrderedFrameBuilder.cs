@@ -225,7 +225,8 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     // While the circuit is not closed, the bulk stream waits, unless it may carry a probe or an awaited reply.
     private bool MaySend(OutboundStream<TItem> stream) =>
-        IsClosed || stream.Class != MessageClass.Bulk || _picker.IsCutOffByTarget || Outbox.Circuit.SendsForCalls;
+        IsClosed || stream.Class != MessageClass.Bulk || _picker.IsCutOffByTarget
+        || Outbox.Circuit.SendsBulkForCalls;
 
     private bool IsBacklogged(OutboundStream<TItem> stream) =>
         MaySend(stream) && (stream.IsRewound || _picker.Next(stream) is not null);
