@@ -6,8 +6,8 @@ namespace CretoAkka.Core.Detours;
 /// </summary>
 internal interface IDetourPaths
 {
-    /// <summary>Whether messages pile up, because the path in use carries less than the application sends.</summary>
-    bool IsOverloaded { get; }
+    /// <summary>The bytes of the messages that wait to be sent to the member.</summary>
+    long Backlog { get; }
 
     /// <summary>Returns the members that can be carriers now, in the order in which to try them.</summary>
     IReadOnlyList<string> Carriers();

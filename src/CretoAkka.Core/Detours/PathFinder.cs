@@ -26,6 +26,7 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
 
     private readonly FailedCarriers _failed = new();
     private readonly DirectLinkCheck _direct = new();
+    private readonly DetourLoad _load = new();
     private PathSearch? _search;
     private TimeSpan? _waitingSince;
 
@@ -122,7 +123,7 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
     {
         // An unreliable link is better than a detour that cannot carry the load.
         if (ping.Carrier is null && Carrier is not null
-            && _direct.OnAnswer(ping.SentAt, DirectTimeout, isUrgent: paths.IsOverloaded, now))
+            && _direct.OnAnswer(ping.SentAt, DirectTimeout, isUrgent: _load.IsOverloaded, now))
         {
             _roundTrip = now - ping.SentAt;
             Use(null, now);
@@ -147,7 +148,10 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
             else
                 Use(found.Carrier, now);
         }
-        if (Carrier is not null && _direct.TryPing(DirectTimeout, now))
+        if (Carrier is null)
+            return;
+        _load.Observe(paths.Backlog);
+        if (_direct.TryPing(DirectTimeout, now))
             paths.Ping(null, now);
     }
 
@@ -177,7 +181,8 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
     {
         if (_search is null && Carrier is not null)
             _failed.Add(Carrier);
-        return _search ??= new(paths, _failed, Timeout, Times.Max(MinSilence, 2 * _roundTrip), now);
+        var silence = Times.Max(MinSilence, 2 * _roundTrip) + (Carrier is null ? _load.WaitAt(now) : TimeSpan.Zero);
+        return _search ??= new(paths, _failed, Timeout, silence, now);
     }
 
     private void Use(string? carrier, TimeSpan now)
@@ -188,8 +193,12 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
             (_slowFactor, _detourRoundTrip) = (MinSlowFactor, TimeSpan.Zero);
         }
         else if (carrier is null)
+        {
             _direct.End(now);
+            _load.End(now);
+        }
         (Carrier, _search, _waitingSince, _timedMarker, _silentFrom) = (carrier, null, null, null, TimeSpan.Zero);
         paths.Use(carrier, now);
+        _load.Begin(paths.Backlog);
     }
 }

@@ -98,8 +98,8 @@ public sealed class OutboundLink<TItem, TPermit>
     /// <summary>The bytes that the peer has acknowledged in this session, including chunks.</summary>
     internal long AcknowledgedBytes => _session?.AcknowledgedBytes ?? 0;
 
-    /// <summary>The bytes of the waiting messages, without bulk messages, which are expected to wait.</summary>
-    internal long UrgentBytes => _outbox.Queue.Bytes - _outbox.Queue.Stats(MessageClass.Bulk).WaitingBytes;
+    /// <summary>The bytes of the waiting messages.</summary>
+    internal long Backlog => _outbox.Queue.Bytes;
 
     /// <inheritdoc cref="FrameBuilder{TItem}.Progress"/>
     internal LinkProgress Progress => _session?.Progress ?? default;

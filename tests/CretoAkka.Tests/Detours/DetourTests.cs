@@ -1,6 +1,7 @@
 using Akka.Actor;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Core.Queues;
 using CretoAkka.Quorums;
 using CretoAkka.Sessions;
 using static CretoAkka.Circuits.CircuitProtocol;
@@ -318,13 +319,41 @@ public sealed class DetourTests : DetourNetworkTest
         Assert.DoesNotContain(Network.Log.Skip(before), entry => entry.What is Detoured);
     }
 
-    [Fact]
-    public void Frames_return_at_once_from_a_detour_that_cannot_carry_the_load()
+    [Theory]
+    [InlineData(5_000)]
+    [InlineData(20_000)]
+    public void A_busy_link_that_stalls_again_and_again_builds_no_backlog(int bytesPerStep)
+    {
+        Start(beforeMeeting: () =>
+        {
+            foreach (var (from, to) in Network.Nodes.Keys.SelectMany(_ => Network.Nodes.Keys, (from, to) => (from, to)))
+                Network.Wire(from, to).Latency = Seconds(0.04);
+        });
+        void Load() => A.Circuits.Send("b", new byte[bytesPerStep]);
+        void Freeze(bool isFrozen) => Network.Wire("a", "b").IsFrozen = Network.Wire("b", "a").IsFrozen = isFrozen;
+        Network.Pass(Seconds(3), Load);
+
+        for (var i = 0; i < 20; i++)
+        {
+            Freeze(true);
+            Network.Pass(Seconds(1.2), Load);
+            Freeze(false);
+            Network.Pass(Seconds(0.3), Load);
+        }
+
+        Assert.InRange(A.Circuits.GetMessages("b").Queued, 0, 300);
+        Assert.InRange(A.EventsOf<DetourStarted>().Count, 1, 3);
+    }
+
+    [Theory]
+    [InlineData(MessageClass.Normal)]
+    [InlineData(MessageClass.Bulk)]
+    public void Frames_return_at_once_from_a_detour_that_cannot_carry_the_load(MessageClass of)
     {
         Start();
         Network.Wire("a", "c").Latency = Seconds(0.15);
         Cut();
-        void Load() => A.Circuits.Send("b", new byte[20_000]); // 2 MB/s
+        void Load() => A.Circuits.Send("b", new byte[20_000], new() { Class = of }); // 2 MB/s
         Network.PassUntil(() => Via is not null, Seconds(2), Load);
 
         Cut(isCut: false);

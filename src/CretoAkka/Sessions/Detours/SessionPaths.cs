@@ -52,7 +52,7 @@ internal sealed class SessionPaths : IDetourPaths
     /// <inheritdoc cref="PathFinder.HasDetour"/>
     public bool HasDetour => _finder.HasDetour;
 
-    public bool IsOverloaded => _link.UrgentBytes > MaxWindowBytes;
+    public long Backlog => _link.Backlog;
 
     public TimeSpan? NextDue => _finder.NextDue;
 
