@@ -54,8 +54,10 @@ public sealed class DemoTests : IDisposable
 
         Assert.True(await node.ExitAsync() == 0, node.Story);
 
-        Assert.NotEmpty(node.Error);
-        Assert.All(node.Error, line => Assert.Contains("The direct link to node-", line, StringComparison.Ordinal));
+        // If the restarted node-4 dials slowly, it is still on a detour when it lies, and its carriers refuse it.
+        var warnings = node.Error.Where(line => !line.EndsWith("from node-4 are dropped: that member is proven faulty", StringComparison.Ordinal)).ToList();
+        Assert.NotEmpty(warnings);
+        Assert.All(warnings, line => Assert.True(line.Contains("The direct link to node-", StringComparison.Ordinal), line));
         Assert.True(Number(node, "opened") >= 6, node.Story);
         Assert.True(Number(node, "recovered") >= 6, node.Story);
         Assert.True(Number(node, "quarantined") == 3, node.Story);
