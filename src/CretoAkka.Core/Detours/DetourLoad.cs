@@ -9,34 +9,40 @@ namespace CretoAkka.Core.Detours;
 /// </remarks>
 internal sealed class DetourLoad
 {
-    // One window of a detour. The size of the backlog says nothing, because each detour begins with one.
-    private const long MaxGrowth = 128 * 1024;
+    // One window of a detour.
+    private const long MaxBacklog = 128 * 1024;
+
+    // Each detour begins with the backlog of the silence before it, and gets this long to work that off. Growth would
+    // be a poor sign, because a sender that waits for room keeps the backlog level.
+    private static readonly TimeSpan CatchUp = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan FirstWait = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan Memory = TimeSpan.FromMinutes(1);
 
-    private long _minBacklog;
+    private TimeSpan _caughtUpAt;
+    private bool _hasBacklog;
     private TimeSpan _wait;
     private TimeSpan? _overloadedAt;
 
-    /// <summary>Whether the backlog has grown during the present detour.</summary>
-    public bool IsOverloaded { get; private set; }
-
-    /// <summary>Records that the frames have changed their path.</summary>
-    public void Begin(long backlog) => (_minBacklog, IsOverloaded) = (backlog, false);
+    /// <summary>Records that a detour begins.</summary>
+    public void Begin(TimeSpan now) => _caughtUpAt = now;
 
     /// <summary>Records the bytes that wait now.</summary>
-    public void Observe(long backlog)
+    public void Observe(long backlog, TimeSpan now)
     {
-        _minBacklog = Math.Min(_minBacklog, backlog);
-        IsOverloaded = backlog - _minBacklog > MaxGrowth;
+        if (!_hasBacklog)
+            _caughtUpAt = now;
+        _hasBacklog = backlog > MaxBacklog;
     }
+
+    /// <summary>Returns whether the present detour has had a backlog for too long.</summary>
+    public bool IsOverloaded(TimeSpan now) => _hasBacklog && now - _caughtUpAt >= CatchUp;
 
     /// <summary>Records that the frames are back on the direct link.</summary>
     public void End(TimeSpan now)
     {
-        if (IsOverloaded)
+        if (IsOverloaded(now))
             (_wait, _overloadedAt) = (Times.Min(Times.Max(2 * WaitAt(now), FirstWait), MaxWait), now);
     }
 

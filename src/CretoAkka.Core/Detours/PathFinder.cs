@@ -123,7 +123,7 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
     {
         // An unreliable link is better than a detour that cannot carry the load.
         if (ping.Carrier is null && Carrier is not null
-            && _direct.OnAnswer(ping.SentAt, DirectTimeout, isUrgent: _load.IsOverloaded, now))
+            && _direct.OnAnswer(ping.SentAt, DirectTimeout, isUrgent: _load.IsOverloaded(now), now))
         {
             _roundTrip = now - ping.SentAt;
             Use(null, now);
@@ -150,7 +150,7 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
         }
         if (Carrier is null)
             return;
-        _load.Observe(paths.Backlog);
+        _load.Observe(paths.Backlog, now);
         if (_direct.TryPing(DirectTimeout, now))
             paths.Ping(null, now);
     }
@@ -190,6 +190,7 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
         if (Carrier is null)
         {
             _direct.Begin(now + Timeout, now);
+            _load.Begin(now);
             (_slowFactor, _detourRoundTrip) = (MinSlowFactor, TimeSpan.Zero);
         }
         else if (carrier is null)
@@ -199,6 +200,5 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
         }
         (Carrier, _search, _waitingSince, _timedMarker, _silentFrom) = (carrier, null, null, null, TimeSpan.Zero);
         paths.Use(carrier, now);
-        _load.Begin(paths.Backlog);
     }
 }

@@ -348,17 +348,22 @@ public sealed class DetourTests : DetourNetworkTest
     [Theory]
     [InlineData(MessageClass.Normal)]
     [InlineData(MessageClass.Bulk)]
-    public void Frames_return_at_once_from_a_detour_that_cannot_carry_the_load(MessageClass of)
+    [InlineData(MessageClass.Bulk, 50)]
+    public void Frames_return_early_from_a_detour_that_cannot_carry_the_load(MessageClass of, int maxQueued = int.MaxValue)
     {
         Start();
         Network.Wire("a", "c").Latency = Seconds(0.15);
         Cut();
-        void Load() => A.Circuits.Send("b", new byte[20_000], new() { Class = of }); // 2 MB/s
+        void Load() // 2 MB/s
+        {
+            if (A.Circuits.GetMessages("b").Queued < maxQueued)
+                A.Circuits.Send("b", new byte[20_000], new() { Class = of });
+        }
         Network.PassUntil(() => Via is not null, Seconds(2), Load);
 
         Cut(isCut: false);
 
-        Network.PassUntil(() => A.EventsOf<DetourEnded>().Count == 1, Seconds(1), Load);
+        Network.PassUntil(() => A.EventsOf<DetourEnded>().Count == 1, Seconds(3), Load);
     }
 
     [Fact]
