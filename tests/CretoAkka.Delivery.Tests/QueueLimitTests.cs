@@ -281,6 +281,25 @@ public sealed class QueueLimitTests : TwoNodes
     }
 
     [Theory]
+    [InlineData(1)]
+    [InlineData(900)]
+    public void Messages_that_are_lost_while_calls_keep_the_circuit_open_are_sent_again(int count)
+    {
+        Start("creto.circuit-breaker.timeout = 60s\ncreto.session.probe-interval = 20s");
+        OpenByCallTimeouts();
+        Pass(0.5);
+        Network.Wire("a", "b").IsCut = true;
+        for (var i = 0; i < count; i++)
+            A.Circuits.Send("b", i);
+        Pass(0.1);
+        Network.Wire("a", "b").IsCut = false;
+
+        Pass(18);
+
+        Assert.Equal((CircuitState.Open, count), (State, Stats.Ledger.Delivered));
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public void The_substitutable_messages_of_a_probe_leave_but_not_those_that_its_caller_sends_next(bool isCommand)

@@ -59,10 +59,10 @@ internal sealed class OpenCircuitSender<TItem>(LinkCircuit circuit, IPeerWay<TIt
     private bool HasWork(FrameBuilder<TItem> session) => session.HasBatch || NeedsMarker(session);
 
     // Returns whether to send a marker even if there is no message to send. No probes are sent while the circuit is
-    // forced open, or while it is open because the peer's target is stuck. This marker is then the only way to learn
+    // forced open, or while it is open because of calls or a stuck target. This marker is then the only way to learn
     // that messages were lost or that the target has recovered.
     private bool NeedsMarker(FrameBuilder<TItem> session) => session.Markers.Log.Waiting == 0
         && (session.Mailbox == MailboxState.Stuck
-            || (circuit.Mode == CircuitMode.ForcedOpen
+            || ((circuit.Mode == CircuitMode.ForcedOpen || circuit.SendsForCalls)
                 && (session.HasUnacknowledged || session.Mailbox == MailboxState.Full)));
 }
