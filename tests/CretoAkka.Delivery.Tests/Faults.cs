@@ -20,6 +20,8 @@ internal sealed class Faults(Group group, Random random, Random timing) : IFault
         var isGentle = group.Scenario.IsGentle;
         var duration = TimeSpan.FromMilliseconds(random.Next(20, isGentle || random.Next(3) > 0 ? 1500 : 9000));
         Count++;
+        if (!isGentle && timing.Next(3) == 0)
+            FailCalls(from, to, 2 * duration);
         switch (random.Next(isGentle ? 5 : 11))
         {
             case 0: Stall(from, to, duration * (random.Next(2) == 0 ? 1 : 8)); break;
@@ -43,6 +45,14 @@ internal sealed class Faults(Group group, Random random, Random timing) : IFault
     {
         set(true);
         group.After(duration, () => set(false));
+    }
+
+    // Failed calls open the circuit although the link works, so that the other faults also meet such a circuit.
+    private void FailCalls(string from, string to, TimeSpan duration)
+    {
+        Task Call() => group[from].TryExecuteAsync(to, static _ => ValueTask.FromException<int>(new IOException())).AsTask();
+        for (var at = TimeSpan.Zero; at < duration; at += TimeSpan.FromMilliseconds(at.TotalMilliseconds < 5 ? 1 : 200))
+            group.After(at, () => _ = Call());
     }
 
     private void Stall(string from, string to, TimeSpan duration) => OnLink(
