@@ -20,29 +20,31 @@ internal sealed class DetourLoad
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan Memory = TimeSpan.FromMinutes(1);
 
-    private TimeSpan _caughtUpAt;
+    // The time with a backlog, less the time without one. So a short break between two messages does not hide it.
+    private TimeSpan _behind;
+    private TimeSpan _observedAt;
     private bool _hasBacklog;
     private TimeSpan _wait;
     private TimeSpan? _overloadedAt;
 
+    /// <summary>Whether the present detour has had a backlog for too long.</summary>
+    public bool IsOverloaded => _behind >= CatchUp;
+
     /// <summary>Records that a detour begins.</summary>
-    public void Begin(TimeSpan now) => _caughtUpAt = now;
+    public void Begin(TimeSpan now) => (_behind, _observedAt) = (TimeSpan.Zero, now);
 
     /// <summary>Records the bytes that wait now.</summary>
     public void Observe(long backlog, TimeSpan now)
     {
-        if (!_hasBacklog)
-            _caughtUpAt = now;
-        _hasBacklog = backlog > MaxBacklog;
+        var change = _hasBacklog ? now - _observedAt : _observedAt - now;
+        _behind = Times.Min(Times.Max(_behind + change, TimeSpan.Zero), 2 * CatchUp);
+        (_observedAt, _hasBacklog) = (now, backlog > MaxBacklog);
     }
-
-    /// <summary>Returns whether the present detour has had a backlog for too long.</summary>
-    public bool IsOverloaded(TimeSpan now) => _hasBacklog && now - _caughtUpAt >= CatchUp;
 
     /// <summary>Records that the frames are back on the direct link.</summary>
     public void End(TimeSpan now)
     {
-        if (IsOverloaded(now))
+        if (IsOverloaded)
             (_wait, _overloadedAt) = (Times.Min(Times.Max(2 * WaitAt(now), FirstWait), MaxWait), now);
     }
 

@@ -123,7 +123,7 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
     {
         // An unreliable link is better than a detour that cannot carry the load.
         if (ping.Carrier is null && Carrier is not null
-            && _direct.OnAnswer(ping.SentAt, DirectTimeout, isUrgent: _load.IsOverloaded(now), now))
+            && _direct.OnAnswer(ping.SentAt, DirectTimeout, isUrgent: _load.IsOverloaded, now))
         {
             _roundTrip = now - ping.SentAt;
             Use(null, now);

@@ -98,8 +98,8 @@ public sealed class OutboundLink<TItem, TPermit>
     /// <summary>The bytes that the peer has acknowledged in this session, including chunks.</summary>
     internal long AcknowledgedBytes => _session?.AcknowledgedBytes ?? 0;
 
-    /// <summary>The bytes of the waiting messages.</summary>
-    internal long Backlog => _outbox.Queue.Bytes;
+    /// <summary>The bytes that wait to be sent, including the rest of partly sent messages.</summary>
+    internal long Backlog => _outbox.Queue.Bytes + (_session?.UnsentBytes ?? 0);
 
     /// <inheritdoc cref="FrameBuilder{TItem}.Progress"/>
     internal LinkProgress Progress => _session?.Progress ?? default;

@@ -366,6 +366,30 @@ public sealed class DetourTests : DetourNetworkTest
         Network.PassUntil(() => A.EventsOf<DetourEnded>().Count == 1, Seconds(3), Load);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Large_messages_overload_a_detour_only_if_they_keep_it_busy(bool isBusy)
+    {
+        Start();
+        Network.Wire("a", "c").Latency = Seconds(0.08);
+        Detour();
+        var (sent, due) = (0, Network.Now);
+        void Load()
+        {
+            if (B.Received.Messages.OfType<byte[]>().Count() < sent || (!isBusy && Network.Now < due))
+                return;
+            A.Circuits.Send("b", new byte[1_000_000]);
+            (sent, due) = (sent + 1, Network.Now + Seconds(4));
+        }
+        Network.Pass(Seconds(8), Load);
+
+        Cut(isCut: false);
+        Network.Pass(Seconds(4.5), Load);
+
+        Assert.Equal(isBusy ? 1 : 0, A.EventsOf<DetourEnded>().Count);
+    }
+
     [Fact]
     public void A_link_that_fails_every_few_seconds_is_not_used_again()
     {
