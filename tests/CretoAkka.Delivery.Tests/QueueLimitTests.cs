@@ -299,6 +299,22 @@ public sealed class QueueLimitTests : TwoNodes
         Assert.Equal((CircuitState.Open, count), (State, Stats.Ledger.Delivered));
     }
 
+    [Fact]
+    public void A_permit_that_probes_takes_only_one_substitutable_message_along()
+    {
+        Start();
+        A.Circuits.DeclareTraits<string>(_ => new() { Substitutable = true });
+        OpenByCallTimeouts();
+        Network.PassUntil(() => State == CircuitState.HalfOpen, Seconds(5));
+
+        Assert.True(A.Circuits.TryAcquire("b", out _));
+        _ = A.Circuits.GetActor("b").Ask("probe", TimeSpan.FromHours(1));
+        _ = A.Circuits.GetActor("b").Ask("other", TimeSpan.FromHours(1));
+        Pass(0.05);
+
+        Assert.Equal(["probe"], B.Received.Messages);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -312,13 +328,14 @@ public sealed class QueueLimitTests : TwoNodes
 
         _ = A.Circuits.ExecuteAsync("b", token =>
         {
-            _ = peer.Ask(isCommand ? new Circuits.CircuitProtocol.Send("b", "first") : "first", TimeSpan.FromHours(1), token);
-            return peer.Ask("second", TimeSpan.FromHours(1), token);
+            peer.Tell(isCommand ? new Circuits.CircuitProtocol.Send("b", "first") : "first");
+            peer.Tell("second");
+            return peer.Ask("third", TimeSpan.FromHours(1), token);
         }).AsTask();
         peer.Tell("other");
         Pass(0.05);
 
-        Assert.Equal(["first", "second"], B.Received.Messages);
+        Assert.Equal(["first", "second", "third"], B.Received.Messages);
     }
 
     [Theory]

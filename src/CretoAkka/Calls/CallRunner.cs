@@ -87,6 +87,8 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
             permit = default;
             return false;
         }
+        if (call.Now is not null)
+            ProbeFlow.Share(gate);
         var slot = PlainSlot.Rent(slots);
         permit = new(slot, slot.Start(gate, call.Admission, call.Samples, call.Now ?? clock.Now, call.Timeout));
         return true;

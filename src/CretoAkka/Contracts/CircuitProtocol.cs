@@ -305,6 +305,12 @@ public static class CircuitProtocol
         /// </summary>
         internal Route? Route { get; init; }
 
+        /// <summary>
+        /// Whether a call that probes the half-open circuit has sent the message. Null if that is unknown, for example
+        /// because an actor may have sent it for such a call.
+        /// </summary>
+        internal bool? IsOfProbe { get; init; }
+
         /// <summary>The caller that waits until the queue has room for the message. Null if no caller waits.</summary>
         internal SendRequest? Request { get; init; }
     }

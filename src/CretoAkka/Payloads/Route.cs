@@ -31,12 +31,6 @@ internal sealed record Route(IActorRef? Origin, ulong To = 0)
     /// </summary>
     public bool IsDirectAsk { get; init; }
 
-    /// <summary>
-    /// Whether a call that probes the half-open circuit has sent the message. Null if that is unknown, because an actor
-    /// may have sent it for such a call.
-    /// </summary>
-    public bool? IsProbe { get; init; }
-
     /// <summary>Returns whether a sender on any node is the temporary actor of an Ask, or stands in for one.</summary>
     public static bool IsAsk(IActorRef? sender) => sender?.Path is { } path
         && (path is { Depth: 2, Parent.Name: "temp" } || path.Name.StartsWith(AskPrefix, StringComparison.Ordinal));

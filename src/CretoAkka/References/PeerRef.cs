@@ -78,12 +78,10 @@ internal sealed class PeerRef : AskAwareRef
         }
         var peer = _gate.Peer.Successor ?? _gate.Peer;
         var send = new Send(peer.Id, message) { Route = Route.Of(sender, _token, IsAsk) };
-        if (_gate.Circuit.State == CircuitState.HalfOpen && send.Route is { } route)
-            send = send with { Route = route with { IsProbe = IsOfProbe(isAsked) } };
+        if (_gate.Circuit.State == CircuitState.HalfOpen)
+            send = send with { IsOfProbe = ProbeFlow.IsOfProbe(_gate, isAsked) };
         peer.Send(isAsked ? AsAsk(send, sender) : send);
     }
-
-    private bool? IsOfProbe(bool isAsked) => ProbeFlow.Probes(_gate) ? true : isAsked ? false : null;
 
     // Akka's routers ask too, and cannot handle a refusal: scatter-gather prefers it to a healthy peer's answer, and
     // tail-chopping ends the process. Looking for a router is slow, so it is done only if a refusal is in sight. To see
