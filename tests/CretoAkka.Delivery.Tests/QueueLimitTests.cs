@@ -283,9 +283,10 @@ public sealed class QueueLimitTests : TwoNodes
     [Theory]
     [InlineData(1)]
     [InlineData(900)]
-    public void Messages_that_are_lost_while_calls_keep_the_circuit_open_are_sent_again(int count)
+    [InlineData(1, "creto.circuit-breaker.fallback.drain-rate = 500")]
+    public void Messages_that_are_lost_while_calls_keep_the_circuit_open_are_sent_again(int count, string hocon = "")
     {
-        Start("creto.circuit-breaker.timeout = 60s\ncreto.session.probe-interval = 20s");
+        Start($"creto.circuit-breaker.timeout = 60s\ncreto.session.probe-interval = 20s\n{hocon}");
         OpenByCallTimeouts();
         Pass(0.5);
         Network.Wire("a", "b").IsCut = true;

@@ -63,6 +63,6 @@ internal sealed class OpenCircuitSender<TItem>(LinkCircuit circuit, IPeerWay<TIt
     // that messages were lost or that the target has recovered.
     private bool NeedsMarker(FrameBuilder<TItem> session) => session.Markers.Log.Waiting == 0
         && (session.Mailbox == MailboxState.Stuck
-            || ((circuit.Mode == CircuitMode.ForcedOpen || circuit.SendsForCalls)
+            || ((circuit.Mode == CircuitMode.ForcedOpen || circuit.Circuit.OpenedBy == OutcomeSource.Calls)
                 && (session.HasUnacknowledged || session.Mailbox == MailboxState.Full)));
 }
