@@ -9,18 +9,15 @@ namespace CretoAkka.Core.Detours;
 /// </remarks>
 internal sealed class DetourLoad
 {
-    // One window of a detour.
-    private const long MaxBacklog = 128 * 1024;
-
-    // Each detour begins with the backlog of the silence before it, and gets this long to work that off. Growth would
-    // be a poor sign, because a sender that waits for room keeps the backlog level.
+    // Each detour begins with the backlog of the silence before it, and gets this long to work that off. Its size and
+    // growth would be poor signs, because a sender that waits for room keeps the backlog small and level.
     private static readonly TimeSpan CatchUp = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan FirstWait = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan Memory = TimeSpan.FromMinutes(1);
 
-    // The time with a backlog, less the time without one. So a short break between two messages does not hide it.
+    // The time with a backlog, less half the time without one. So breaks between large messages do not hide it.
     private TimeSpan _behind;
     private TimeSpan _observedAt;
     private bool _hasBacklog;
@@ -33,12 +30,12 @@ internal sealed class DetourLoad
     /// <summary>Records that a detour begins.</summary>
     public void Begin(TimeSpan now) => (_behind, _observedAt) = (TimeSpan.Zero, now);
 
-    /// <summary>Records the bytes that wait now.</summary>
-    public void Observe(long backlog, TimeSpan now)
+    /// <summary>Records whether anything still waits, after the link has sent what it may.</summary>
+    public void Observe(bool hasBacklog, TimeSpan now)
     {
-        var change = _hasBacklog ? now - _observedAt : _observedAt - now;
+        var change = _hasBacklog ? now - _observedAt : (_observedAt - now) / 2;
         _behind = Times.Min(Times.Max(_behind + change, TimeSpan.Zero), 2 * CatchUp);
-        (_observedAt, _hasBacklog) = (now, backlog > MaxBacklog);
+        (_observedAt, _hasBacklog) = (now, hasBacklog);
     }
 
     /// <summary>Records that the frames are back on the direct link.</summary>

@@ -6,9 +6,6 @@ namespace CretoAkka.Core.Detours;
 /// </summary>
 internal interface IDetourPaths
 {
-    /// <summary>The bytes of the messages that wait to be sent to the member.</summary>
-    long Backlog { get; }
-
     /// <summary>Returns the members that can be carriers now, in the order in which to try them.</summary>
     IReadOnlyList<string> Carriers();
 

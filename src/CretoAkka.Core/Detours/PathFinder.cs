@@ -148,12 +148,12 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
             else
                 Use(found.Carrier, now);
         }
-        if (Carrier is null)
-            return;
-        _load.Observe(paths.Backlog, now);
-        if (_direct.TryPing(DirectTimeout, now))
+        if (Carrier is not null && _direct.TryPing(DirectTimeout, now))
             paths.Ping(null, now);
     }
+
+    /// <inheritdoc cref="DetourLoad.Observe"/>
+    public void OnSent(bool hasBacklog, TimeSpan now) => _load.Observe(hasBacklog, now);
 
     /// <summary>Ends the search and the detour, because the member may no longer have one.</summary>
     public void Stop(TimeSpan now)

@@ -28,8 +28,8 @@ internal abstract class FrameBuilder<TItem>(Outbox<TItem> outbox, long incarnati
     /// <summary>Whether the peer has received messages that its target has not confirmed.</summary>
     public virtual bool HasUnconfirmed => false;
 
-    /// <summary>The bytes that remain of partly sent messages.</summary>
-    public virtual long UnsentBytes => 0;
+    /// <summary>Whether a large message is only partly sent.</summary>
+    public virtual bool HasPartial => false;
 
     /// <summary>The total number of bytes that acknowledgements have removed from the send window.</summary>
     public long AcknowledgedBytes { get; protected set; }

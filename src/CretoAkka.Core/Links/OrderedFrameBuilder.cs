@@ -53,8 +53,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     public override int Outstanding => Queue.InFlight;
 
-    public override long UnsentBytes => _streams.Sum(
-        static stream => stream.Partial is { } message ? (long)stream.NextBytes(message, int.MaxValue) : 0);
+    public override bool HasPartial => Array.Exists(_streams, static stream => stream.Partial is not null);
 
     public override bool HasUnacknowledged =>
         _streams[0].HasUnacknowledged || _streams[1].HasUnacknowledged || _streams[2].HasUnacknowledged;

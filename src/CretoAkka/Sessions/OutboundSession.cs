@@ -110,6 +110,7 @@ internal sealed class OutboundSession : IChannelSender
         _link.Elapse(now);
         _paths?.Advance(now);
         _link.Advance(now);
+        _paths?.OnSent(now);
         _watch.Advance(IsEstablished, now);
     }
 

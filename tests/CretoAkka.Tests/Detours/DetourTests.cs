@@ -349,6 +349,7 @@ public sealed class DetourTests : DetourNetworkTest
     [InlineData(MessageClass.Normal)]
     [InlineData(MessageClass.Bulk)]
     [InlineData(MessageClass.Bulk, 50)]
+    [InlineData(MessageClass.Normal, 5)]
     public void Frames_return_early_from_a_detour_that_cannot_carry_the_load(MessageClass of, int maxQueued = int.MaxValue)
     {
         Start();

@@ -52,8 +52,6 @@ internal sealed class SessionPaths : IDetourPaths
     /// <inheritdoc cref="PathFinder.HasDetour"/>
     public bool HasDetour => _finder.HasDetour;
 
-    public long Backlog => _link.Backlog;
-
     public TimeSpan? NextDue => _finder.NextDue;
 
     // A circuit can be open although its link works: calls may fail, or the target may be stuck.
@@ -84,6 +82,9 @@ internal sealed class SessionPaths : IDetourPaths
         }
         _gate.Peer.HasDirectSession = HasDirectSession;
     }
+
+    /// <summary>Measures the load of a detour. Call it after the link has sent.</summary>
+    public void OnSent(TimeSpan now) => _finder.OnSent(_link.HasBacklog, now);
 
     /// <inheritdoc cref="PathFinder.OnConnectionEnded"/>
     public void OnConnectionEnded(TimeSpan now) => _finder.OnConnectionEnded(now);
