@@ -22,6 +22,7 @@ internal sealed class PathSearch(
     private List<string> _round = [];
     private TimeSpan _roundEnds;
     private TimeSpan _nextRound;
+    private TimeSpan _nextDirectPing;
     private TimeSpan _silentFrom;
     private int _passes;
     private bool _hasSuggestion;
@@ -36,12 +37,12 @@ internal sealed class PathSearch(
     /// <summary>The best path on which the member has answered. Null if it has not answered.</summary>
     public FoundPath? Best { get; private set; }
 
-    public TimeSpan NextDue => Best is { } best ? SwitchAt(best) : _nextRound;
+    public TimeSpan NextDue => Best is { } best ? Times.Min(SwitchAt(best), _nextDirectPing) : _nextRound;
 
     public void OnAnswer(string? carrier, TimeSpan now)
     {
         if (Best is null)
-            _silentFrom = Times.Max(_silentFrom, now);
+            (_silentFrom, _nextDirectPing) = (Times.Max(_silentFrom, now), now + timeout);
         if (Best is not { } best || failed.Prefers(carrier, best.Carrier))
             Best = new(carrier);
     }
@@ -69,7 +70,14 @@ internal sealed class PathSearch(
         }
         if (now - SwitchAt(best) > MaxWakeUpDelay)
             _silentFrom = now;
-        return now >= SwitchAt(best) ? best : null;
+        if (now >= SwitchAt(best))
+            return best;
+        if (now >= _nextDirectPing) // During a long wait, the direct link may have healed since the round's ping.
+        {
+            _nextDirectPing = now + timeout;
+            paths.Ping(null, now);
+        }
+        return null;
     }
 
     // A carrier that has failed may answer pings faster than one that works, so the others get the whole round.

@@ -392,6 +392,27 @@ public sealed class DetourTests : DetourNetworkTest
     }
 
     [Fact]
+    public void A_link_that_heals_during_the_longer_wait_after_an_overload_gets_no_detour()
+    {
+        Start();
+        Network.Wire("a", "c").Latency = Seconds(0.15);
+        Cut();
+        void Load() => A.Circuits.Send("b", new byte[20_000]);
+        Network.PassUntil(() => Via is not null, Seconds(2), Load);
+        Cut(isCut: false);
+        Network.PassUntil(() => Via is null, Seconds(3), Load);
+        A.Circuits.ForceOpen("b");
+        Network.Pass(Seconds(0.5));
+
+        Cut();
+        Network.Pass(Seconds(1.2));
+        Cut(isCut: false);
+        Network.Pass(Seconds(2));
+
+        Assert.Single(A.EventsOf<DetourStarted>());
+    }
+
+    [Fact]
     public void A_link_that_fails_every_few_seconds_is_not_used_again()
     {
         Start();
