@@ -9,6 +9,10 @@ namespace CretoAkka.Core.Detours;
 /// </remarks>
 internal sealed class DetourLoad
 {
+    // A backlog for more than about two fifths of the time adds up. Bursts that the detour can carry stay below that,
+    // and a transfer that waits for each piece is above it.
+    private const double IdleWeight = 0.75;
+
     // Each detour begins with the backlog of the silence before it, and gets this long to work that off. Its size and
     // growth would be poor signs, because a sender that waits for room keeps the backlog small and level.
     private static readonly TimeSpan CatchUp = TimeSpan.FromSeconds(2);
@@ -17,7 +21,7 @@ internal sealed class DetourLoad
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan Memory = TimeSpan.FromMinutes(1);
 
-    // The time with a backlog, less half the time without one. So breaks between large messages do not hide it.
+    // The time with a backlog, less the weighted time without one.
     private TimeSpan _behind;
     private TimeSpan _observedAt;
     private bool _hasBacklog;
@@ -33,7 +37,7 @@ internal sealed class DetourLoad
     /// <summary>Records whether anything still waits, after the link has sent what it may.</summary>
     public void Observe(bool hasBacklog, TimeSpan now)
     {
-        var change = _hasBacklog ? now - _observedAt : (_observedAt - now) / 2;
+        var change = _hasBacklog ? now - _observedAt : IdleWeight * (_observedAt - now);
         _behind = Times.Min(Times.Max(_behind + change, TimeSpan.Zero), 2 * CatchUp);
         (_observedAt, _hasBacklog) = (now, hasBacklog);
     }
