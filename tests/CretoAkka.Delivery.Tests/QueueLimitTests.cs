@@ -301,6 +301,22 @@ public sealed class QueueLimitTests : TwoNodes
     }
 
     [Fact]
+    public void A_lost_marker_is_repeated_before_its_deadline_while_calls_keep_the_circuit_open()
+    {
+        Start("creto.circuit-breaker.adaptive-timeout.min-timeout = 10s", roundTrip: 0.1);
+        void Call() => _ = A.Circuits.ExecuteAsync("b", static _ => Task.FromException(new IOException())).AsTask();
+        Pass(0.2, Call);
+        Network.Wire("a", "b").IsCut = true;
+        A.Circuits.Send("b", "lost once");
+        Pass(0.1, Call);
+        Network.Wire("a", "b").IsCut = false;
+
+        Pass(3, Call);
+
+        Assert.Equal(["lost once"], B.Received.Messages);
+    }
+
+    [Fact]
     public void A_permit_that_probes_takes_only_one_substitutable_message_along()
     {
         Start();

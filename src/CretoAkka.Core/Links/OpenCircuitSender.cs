@@ -15,6 +15,7 @@ internal sealed class OpenCircuitSender<TItem>(LinkCircuit circuit, IPeerWay<TIt
     // The number of the last batch's marker. The marker's acknowledgement shows which messages arrived. The marker has
     // no permit, so it counts as neither success nor failure.
     private long _marker;
+    private TimeSpan _markedAt;
 
     /// <summary>The number of messages that were sent while the circuit was not closed.</summary>
     public long Messages { get; private set; }
@@ -38,17 +39,18 @@ internal sealed class OpenCircuitSender<TItem>(LinkCircuit circuit, IPeerWay<TIt
     /// <summary>
     /// Returns the time at which <see cref="Send"/> can send next, or null if there is nothing to send.
     /// </summary>
-    public TimeSpan? NextDue(FrameBuilder<TItem> session, TimeSpan now) => HasWork(session) ? _pace.NextAt(now) : null;
+    public TimeSpan? NextDue(FrameBuilder<TItem> session, TimeSpan now) =>
+        WorkDueAt(session) is { } due ? Times.Max(due, _pace.NextAt(now)) : null;
 
     /// <summary>Sends as many batches as the rate limit allows. Each batch ends with a marker.</summary>
     public void Send(FrameBuilder<TItem> session, TimeSpan now)
     {
-        while (transport.IsUp && HasWork(session) && _pace.Allowance(now) is > 0 and var allowance)
+        while (transport.IsUp && WorkDueAt(session) <= now && _pace.Allowance(now) is > 0 and var allowance)
         {
             var frames = session.BuildBatch(Math.Min(allowance, circuit.Policy.Session.FrameBytes), now, out var bytes);
-            if (frames.Count == 0 && !NeedsMarker(session))
+            if (frames.Count == 0 && !(MarkerDueAt(session) <= now))
                 continue;
-            _marker = session.Mark(frames, circuit.Timeout, now);
+            (_marker, _markedAt) = (session.Mark(frames, circuit.Timeout, now), now);
             _pace = _pace.Sent(bytes, now);
             Count(frames);
             foreach (var frame in frames)
@@ -56,13 +58,21 @@ internal sealed class OpenCircuitSender<TItem>(LinkCircuit circuit, IPeerWay<TIt
         }
     }
 
-    private bool HasWork(FrameBuilder<TItem> session) => session.HasBatch || NeedsMarker(session);
+    private TimeSpan? WorkDueAt(FrameBuilder<TItem> session) => session.HasBatch ? TimeSpan.Zero : MarkerDueAt(session);
 
-    // Returns whether to send a marker even if there is no message to send. No probes are sent while the circuit is
-    // forced open, or while it is open because of calls or a stuck target. This marker is then the only way to learn
-    // that messages were lost or that the target has recovered.
-    private bool NeedsMarker(FrameBuilder<TItem> session) => session.Markers.Log.Waiting == 0
-        && (session.Mailbox == MailboxState.Stuck
-            || ((circuit.Mode == CircuitMode.ForcedOpen || circuit.Circuit.OpenedBy == OutcomeSource.Calls)
-                && (session.HasUnacknowledged || session.Mailbox == MailboxState.Full)));
+    // Returns when to send a marker even if there is no message to send. No probes are sent while the circuit is forced
+    // open, or while it is open because of calls or a stuck target. This marker is then the only way to learn that
+    // messages were lost or that the target has recovered. Calls that time out make the marker's deadline long, so a
+    // lost marker is then repeated before it.
+    private TimeSpan? MarkerDueAt(FrameBuilder<TItem> session)
+    {
+        var isOpenedByCalls = circuit.Circuit.OpenedBy == OutcomeSource.Calls;
+        var isNeeded = session.Mailbox == MailboxState.Stuck
+            || ((circuit.Mode == CircuitMode.ForcedOpen || isOpenedByCalls)
+                && (session.HasUnacknowledged || session.Mailbox == MailboxState.Full));
+        return !isNeeded ? null
+            : session.Markers.Log.Waiting == 0 ? TimeSpan.Zero
+            : isOpenedByCalls ? _markedAt + circuit.Policy.ProbeInterval
+            : null;
+    }
 }
