@@ -8,6 +8,9 @@ internal sealed class DirectLinkCheck
     // Each unanswered ping doubles the interval, because each makes the transport try to connect.
     private const int MaxDoublings = 3;
 
+    // A link that is back on a much longer route may still carry more than the detour.
+    private const int UrgentTimeouts = 4;
+
     private static readonly TimeSpan FirstHold = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan MaxHold = TimeSpan.FromMinutes(1);
 
@@ -46,14 +49,16 @@ internal sealed class DirectLinkCheck
     /// <summary>Records an answer over the direct link, and returns whether it is time to return.</summary>
     /// <param name="sentAt">When the ping was sent.</param>
     /// <param name="timeout">How long a timely answer may take.</param>
-    /// <param name="isUrgent">Whether one timely answer is enough.</param>
+    /// <param name="isUrgent">Whether one answer is enough, even a late one.</param>
     /// <param name="now">The current monotonic time.</param>
     public bool OnAnswer(TimeSpan sentAt, TimeSpan timeout, bool isUrgent, TimeSpan now)
     {
         (_doublings, NextPing) = (0, Times.Min(NextPing, now + timeout));
+        if (isUrgent && now - sentAt <= UrgentTimeouts * timeout)
+            return true;
         if (!(sentAt >= _unansweredSince) || now - sentAt > timeout)
             return false;
         _unansweredSince = null;
-        return now - (_timelySince ??= now) >= _hold || isUrgent;
+        return now - (_timelySince ??= now) >= _hold;
     }
 }

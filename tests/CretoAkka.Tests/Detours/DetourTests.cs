@@ -392,6 +392,22 @@ public sealed class DetourTests : DetourNetworkTest
     }
 
     [Fact]
+    public void Frames_return_from_an_overloaded_detour_also_to_a_much_longer_route()
+    {
+        Start();
+        Network.Wire("a", "c").Latency = Seconds(0.1);
+        Cut();
+        void Load() => A.Circuits.Send("b", new byte[20_000]);
+        Network.PassUntil(() => Via is not null, Seconds(2), Load);
+
+        Network.Wire("a", "b").Latency = Seconds(0.7);
+        Cut(isCut: false);
+        Network.Pass(Seconds(20), Load);
+
+        Assert.Equal((null, CircuitState.Closed), (Via, State));
+    }
+
+    [Fact]
     public void A_link_that_heals_during_the_longer_wait_after_an_overload_gets_no_detour()
     {
         Start();
