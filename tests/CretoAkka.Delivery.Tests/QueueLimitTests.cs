@@ -317,14 +317,14 @@ public sealed class QueueLimitTests : TwoNodes
     }
 
     [Fact]
-    public void A_permit_that_probes_takes_only_one_substitutable_message_along()
+    public void A_permit_that_probes_takes_one_substitutable_message_along_from_any_flow()
     {
         Start();
         A.Circuits.DeclareTraits<string>(_ => new() { Substitutable = true });
         OpenByCallTimeouts();
         Network.PassUntil(() => State == CircuitState.HalfOpen, Seconds(5));
 
-        Assert.True(A.Circuits.TryAcquire("b", out _));
+        Join(new Thread(() => A.Circuits.TryAcquire("b", out _)));
         _ = A.Circuits.GetActor("b").Ask("probe", TimeSpan.FromHours(1));
         _ = A.Circuits.GetActor("b").Ask("other", TimeSpan.FromHours(1));
         Pass(0.05);

@@ -88,7 +88,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
             return false;
         }
         if (call.Now is not null)
-            ProbeFlow.Share(gate);
+            gate.OnPermitGranted();
         var slot = PlainSlot.Rent(slots);
         permit = new(slot, slot.Start(gate, call.Admission, call.Samples, call.Now ?? clock.Now, call.Timeout));
         return true;

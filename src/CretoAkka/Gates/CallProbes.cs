@@ -15,6 +15,7 @@ internal sealed class CallProbes(TimeSpan interval)
     private readonly List<TimeSpan> _deadlines = [];
     private TimeSpan? _lastStart;
     private bool _expectsMessage;
+    private bool _isPermit;
 
     /// <summary>The earliest deadline of a running probe. Null if no probe is running.</summary>
     public TimeSpan? EarliestDeadline => _deadlines.Count > 0 ? _deadlines.Min() : null;
@@ -33,16 +34,25 @@ internal sealed class CallProbes(TimeSpan interval)
     /// <summary>Adds a probe that starts now.</summary>
     public void Add(TimeSpan now, TimeSpan timeout)
     {
-        (_lastStart, _expectsMessage) = (now, true);
+        (_lastStart, _expectsMessage, _isPermit) = (now, true, false);
         _deadlines.Add(NodeClock.SaturatingAdd(now, timeout)); // Must equal the deadline later passed to Remove.
     }
 
-    /// <summary>Returns true once for the latest probe, while any probe runs.</summary>
-    public bool TryClaimMessage()
+    /// <summary>Records that the latest probe is a permit, which may be used in any flow.</summary>
+    public void MarkPermit() => _isPermit = true;
+
+    /// <summary>
+    /// Returns whether a message counts as one of a running probe. If the latest probe's messages cannot be told from
+    /// others, the first one counts.
+    /// </summary>
+    /// <param name="isOfProbe">What <see cref="ProbeFlow"/> says of the message.</param>
+    public bool TryClaimMessage(bool? isOfProbe)
     {
-        var isClaimed = _expectsMessage && _deadlines.Count > 0;
+        if (isOfProbe is false && !_isPermit)
+            return false;
+        var isFirst = _expectsMessage && _deadlines.Count > 0;
         _expectsMessage = false;
-        return isClaimed;
+        return isOfProbe is true || isFirst;
     }
 
     /// <summary>Removes a probe that has ended.</summary>

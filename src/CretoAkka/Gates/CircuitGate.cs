@@ -315,11 +315,19 @@ internal sealed class CircuitGate
         }
     }
 
-    /// <summary>Returns whether a probe call is running for which no message has been claimed yet.</summary>
-    public bool TryClaimMessageOfProbe()
+    /// <summary>Records that the call which was just admitted is a permit that the application completes.</summary>
+    public void OnPermitGranted()
+    {
+        ProbeFlow.Leave(this);
+        lock (_lock)
+            _probes?.MarkPermit();
+    }
+
+    /// <inheritdoc cref="CallProbes.TryClaimMessage"/>
+    public bool TryClaimMessageOfProbe(bool? isOfProbe)
     {
         lock (_lock)
-            return _probes?.TryClaimMessage() is true;
+            return _probes?.TryClaimMessage(isOfProbe) ?? isOfProbe is true;
     }
 
     private TimeSpan? EarliestProbeDeadline(Circuit refusing)

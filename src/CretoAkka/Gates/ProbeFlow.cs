@@ -4,7 +4,7 @@ namespace CretoAkka.Gates;
 /// Marks the asynchronous flow of a call that probes a half-open circuit, so that the messages which the call sends can
 /// be told from other messages. Thread-safe.
 /// </summary>
-internal sealed record ProbeFlow(CircuitGate Gate, long Generation, bool IsShared = false)
+internal sealed record ProbeFlow(CircuitGate Gate, long Generation)
 {
     private static readonly AsyncLocal<ProbeFlow?> Current = new();
 
@@ -18,20 +18,13 @@ internal sealed record ProbeFlow(CircuitGate Gate, long Generation, bool IsShare
             Current.Value = null;
     }
 
-    /// <summary>Records that the probe is a permit, whose holder may do other work in the same flow.</summary>
-    public static void Share(CircuitGate gate)
-    {
-        if (Current.Value is { } flow && flow.Gate == gate)
-            Current.Value = flow with { IsShared = true };
-    }
-
     /// <summary>Returns whether a message that is sent now belongs to a probe, or null if that is unknown.</summary>
     /// <param name="gate">The gate of the half-open circuit.</param>
     /// <param name="isAsked">Whether the application asks the peer's reference directly.</param>
     public static bool? IsOfProbe(CircuitGate gate, bool isAsked)
     {
         if (Current.Value is { } flow && (flow.Gate, flow.Generation) == (gate, gate.Circuit.Generation))
-            return flow.IsShared ? null : true;
+            return true;
         return isAsked ? false : null;
     }
 }
