@@ -316,20 +316,26 @@ public sealed class QueueLimitTests : TwoNodes
         Assert.Equal(["lost once"], B.Received.Messages);
     }
 
-    [Fact]
-    public void A_permit_that_probes_takes_one_substitutable_message_along_from_any_flow()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Each_permit_that_probes_takes_one_substitutable_message_along_from_any_flow(int permits)
     {
         Start();
-        A.Circuits.DeclareTraits<string>(_ => new() { Substitutable = true });
+        A.Circuits.DeclareTraits<int>(_ => new() { Substitutable = true });
         OpenByCallTimeouts();
         Network.PassUntil(() => State == CircuitState.HalfOpen, Seconds(5));
+        Pass(0.1);
 
-        Join(new Thread(() => A.Circuits.TryAcquire("b", out _)));
-        _ = A.Circuits.GetActor("b").Ask("probe", TimeSpan.FromHours(1));
-        _ = A.Circuits.GetActor("b").Ask("other", TimeSpan.FromHours(1));
+        var granted = 0;
+        for (var i = 0; i < permits; i++)
+            Join(new Thread(() => granted += A.Circuits.TryAcquire("b", out _) ? 1 : 0));
+        Assert.Equal(permits, granted);
+        for (var i = 0; i < 5; i++)
+            _ = A.Circuits.GetActor("b").Ask(i, TimeSpan.FromHours(1));
         Pass(0.05);
 
-        Assert.Equal(["probe"], B.Received.Messages);
+        Assert.Equal(Enumerable.Range(0, permits), B.Received.Messages.OfType<int>());
     }
 
     [Theory]

@@ -14,8 +14,10 @@ internal sealed class CallProbes(TimeSpan interval)
 {
     private readonly List<TimeSpan> _deadlines = [];
     private TimeSpan? _lastStart;
-    private bool _expectsMessage;
-    private bool _isPermit;
+    private bool _hasPermit;
+
+    // The number of running probes for which no message has been claimed.
+    private int _unclaimed;
 
     /// <summary>The earliest deadline of a running probe. Null if no probe is running.</summary>
     public TimeSpan? EarliestDeadline => _deadlines.Count > 0 ? _deadlines.Min() : null;
@@ -34,27 +36,31 @@ internal sealed class CallProbes(TimeSpan interval)
     /// <summary>Adds a probe that starts now.</summary>
     public void Add(TimeSpan now, TimeSpan timeout)
     {
-        (_lastStart, _expectsMessage, _isPermit) = (now, true, false);
+        (_lastStart, _unclaimed) = (now, _unclaimed + 1);
         _deadlines.Add(NodeClock.SaturatingAdd(now, timeout)); // Must equal the deadline later passed to Remove.
     }
 
-    /// <summary>Records that the latest probe is a permit, which may be used in any flow.</summary>
-    public void MarkPermit() => _isPermit = true;
+    /// <summary>Records that a probe is a permit, which may be used in any flow.</summary>
+    public void MarkPermit() => _hasPermit = true;
 
     /// <summary>
-    /// Returns whether a message counts as one of a running probe. If the latest probe's messages cannot be told from
-    /// others, the first one counts.
+    /// Returns whether a message counts as one of a running probe. If a probe's messages cannot be told from others,
+    /// the first one counts.
     /// </summary>
     /// <param name="isOfProbe">What <see cref="ProbeFlow"/> says of the message.</param>
     public bool TryClaimMessage(bool? isOfProbe)
     {
-        if (isOfProbe is false && !_isPermit)
-            return false;
-        var isFirst = _expectsMessage && _deadlines.Count > 0;
-        _expectsMessage = false;
-        return isOfProbe is true || isFirst;
+        if (_unclaimed == 0 || (isOfProbe is false && !_hasPermit))
+            return isOfProbe is true;
+        _unclaimed--;
+        return true;
     }
 
     /// <summary>Removes a probe that has ended.</summary>
-    public void Remove(TimeSpan deadline) => _deadlines.Remove(deadline);
+    public void Remove(TimeSpan deadline)
+    {
+        _deadlines.Remove(deadline);
+        _unclaimed = Math.Min(_unclaimed, _deadlines.Count);
+        _hasPermit &= _deadlines.Count > 0;
+    }
 }
