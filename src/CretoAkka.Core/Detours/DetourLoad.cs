@@ -9,8 +9,7 @@ namespace CretoAkka.Core.Detours;
 /// </remarks>
 internal sealed class DetourLoad
 {
-    // A backlog for more than about two fifths of the time adds up. Bursts that the detour can carry stay below that,
-    // and a transfer that waits for each piece is above it.
+    // A backlog for more than about two fifths of the time adds up. Bursts that the detour can carry stay below that.
     private const double IdleWeight = 0.75;
 
     // Each detour begins with the backlog of the silence before it, and gets this long to work that off. Its size and

@@ -35,6 +35,9 @@ internal sealed class DirectLinkCheck
     /// <summary>Discards the timely answers so far.</summary>
     public void Interrupt() => _timelySince = null;
 
+    /// <summary>Takes back the doubling of the interval, because messages pile up on the detour.</summary>
+    public void Hurry(TimeSpan timeout) => NextPing = Times.Min(NextPing, _unansweredSince + timeout ?? NextPing);
+
     /// <summary>Returns whether a ping is due, and records that it is sent.</summary>
     public bool TryPing(TimeSpan timeout, TimeSpan now)
     {

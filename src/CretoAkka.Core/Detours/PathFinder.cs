@@ -153,7 +153,12 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
     }
 
     /// <inheritdoc cref="DetourLoad.Observe"/>
-    public void OnSent(bool hasBacklog, TimeSpan now) => _load.Observe(hasBacklog, now);
+    public void OnSent(bool hasBacklog, TimeSpan now)
+    {
+        _load.Observe(hasBacklog, now);
+        if (Carrier is not null && _load.IsOverloaded)
+            _direct.Hurry(DirectTimeout);
+    }
 
     /// <summary>Ends the search and the detour, because the member may no longer have one.</summary>
     public void Stop(TimeSpan now)

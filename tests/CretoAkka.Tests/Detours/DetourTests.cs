@@ -407,6 +407,23 @@ public sealed class DetourTests : DetourNetworkTest
         Assert.Equal((null, CircuitState.Closed), (Via, State));
     }
 
+    [Theory]
+    [InlineData(9)]
+    [InlineData(11)]
+    public void An_overloaded_detour_notices_soon_that_a_long_cut_has_ended(double seconds)
+    {
+        Start();
+        Network.Wire("a", "c").Latency = Seconds(0.15);
+        Cut();
+        void Load() => A.Circuits.Send("b", new byte[20_000]);
+        Network.Pass(Seconds(seconds), Load);
+        Assert.NotNull(Via);
+
+        Cut(isCut: false);
+
+        Network.PassUntil(() => Via is null, Seconds(1), Load);
+    }
+
     [Fact]
     public void A_link_that_heals_during_the_longer_wait_after_an_overload_gets_no_detour()
     {
