@@ -24,11 +24,15 @@ internal sealed class DetourLoad
     private TimeSpan _behind;
     private TimeSpan _observedAt;
     private bool _hasBacklog;
+    private TimeSpan? _backlogAt;
     private TimeSpan _wait;
     private TimeSpan? _overloadedAt;
 
     /// <summary>Whether the present detour has had a backlog for too long.</summary>
     public bool IsOverloaded => _behind >= CatchUp;
+
+    /// <summary>Returns whether a message has lately had to wait, so that the detour slows the application.</summary>
+    public bool IsBusy(TimeSpan now) => now - _backlogAt < CatchUp;
 
     /// <summary>Records that a detour begins.</summary>
     public void Begin(TimeSpan now) => (_behind, _observedAt) = (TimeSpan.Zero, now);
@@ -38,7 +42,7 @@ internal sealed class DetourLoad
     {
         var change = _hasBacklog ? now - _observedAt : IdleWeight * (_observedAt - now);
         _behind = Times.Min(Times.Max(_behind + change, TimeSpan.Zero), 2 * CatchUp);
-        (_observedAt, _hasBacklog) = (now, hasBacklog);
+        (_observedAt, _hasBacklog, _backlogAt) = (now, hasBacklog, hasBacklog ? now : _backlogAt);
     }
 
     /// <summary>Records that the frames are back on the direct link.</summary>

@@ -52,16 +52,16 @@ internal sealed class DirectLinkCheck
     /// <summary>Records an answer over the direct link, and returns whether it is time to return.</summary>
     /// <param name="sentAt">When the ping was sent.</param>
     /// <param name="timeout">How long a timely answer may take.</param>
-    /// <param name="isUrgent">Whether one answer is enough, even a late one.</param>
+    /// <param name="load">The load of the detour. If it is overloaded, one answer is enough, even a late one.</param>
     /// <param name="now">The current monotonic time.</param>
-    public bool OnAnswer(TimeSpan sentAt, TimeSpan timeout, bool isUrgent, TimeSpan now)
+    public bool OnAnswer(TimeSpan sentAt, TimeSpan timeout, DetourLoad load, TimeSpan now)
     {
         (_doublings, NextPing) = (0, Times.Min(NextPing, now + timeout));
-        if (isUrgent && now - sentAt <= UrgentTimeouts * timeout)
+        if (load.IsOverloaded && now - sentAt <= UrgentTimeouts * timeout)
             return true;
         if (!(sentAt >= _unansweredSince) || now - sentAt > timeout)
             return false;
         _unansweredSince = null;
-        return now - (_timelySince ??= now) >= _hold;
+        return now - (_timelySince ??= now) >= (load.IsBusy(now) ? FirstHold : _hold);
     }
 }

@@ -122,8 +122,7 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
     public void OnAnswer(in PathPing ping, TimeSpan now)
     {
         // An unreliable link is better than a detour that cannot carry the load.
-        if (ping.Carrier is null && Carrier is not null
-            && _direct.OnAnswer(ping.SentAt, DirectTimeout, isUrgent: _load.IsOverloaded, now))
+        if (ping.Carrier is null && Carrier is not null && _direct.OnAnswer(ping.SentAt, DirectTimeout, _load, now))
         {
             _roundTrip = now - ping.SentAt;
             Use(null, now);

@@ -425,6 +425,25 @@ public sealed class DetourTests : DetourNetworkTest
     }
 
     [Fact]
+    public void A_relapse_does_not_lengthen_a_detour_whose_window_holds_messages_up()
+    {
+        Start();
+        Detour();
+        Cut(isCut: false);
+        Network.PassUntil(() => Via is null, Seconds(8));
+        Detour();
+        void Load()
+        {
+            if (Network.Now.Milliseconds == 0)
+                A.Circuits.Send("b", new byte[250_000]);
+        }
+
+        Cut(isCut: false);
+
+        Network.PassUntil(() => Via is null, Seconds(8), Load);
+    }
+
+    [Fact]
     public void A_link_that_heals_during_the_longer_wait_after_an_overload_gets_no_detour()
     {
         Start();
