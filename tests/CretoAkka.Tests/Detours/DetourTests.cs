@@ -444,6 +444,23 @@ public sealed class DetourTests : DetourNetworkTest
     }
 
     [Fact]
+    public void An_outage_during_a_detour_is_no_overload_that_delays_the_next_one()
+    {
+        Start();
+        Detour();
+        B.IsPaused = true;
+        Stream(15);
+        B.IsPaused = false;
+        Cut(isCut: false);
+        Stream(10);
+        Assert.Equal((null, CircuitState.Closed), (Via, State));
+
+        Cut();
+
+        Assert.InRange(Stream(3), TimeSpan.Zero, Seconds(1.2));
+    }
+
+    [Fact]
     public void A_link_that_heals_during_the_longer_wait_after_an_overload_gets_no_detour()
     {
         Start();
