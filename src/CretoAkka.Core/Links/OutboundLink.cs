@@ -98,8 +98,9 @@ public sealed class OutboundLink<TItem, TPermit>
     /// <summary>The bytes that the peer has acknowledged in this session, including chunks.</summary>
     internal long AcknowledgedBytes => _session?.AcknowledgedBytes ?? 0;
 
-    /// <summary>Whether a message, or the rest of one, waits to be sent although the circuit is closed.</summary>
-    internal bool HasBacklog => _circuit.IsClosed && (_outbox.Queue.Count > 0 || _session is { HasPartial: true });
+    /// <summary>Whether a message, or the rest of one, waits to be sent although the link has not failed.</summary>
+    internal bool HasBacklog => (_circuit.IsClosed || _circuit.SendsForCalls)
+        && (_outbox.Queue.Count > 0 || _session is { HasPartial: true });
 
     /// <inheritdoc cref="FrameBuilder{TItem}.Progress"/>
     internal LinkProgress Progress => _session?.Progress ?? default;

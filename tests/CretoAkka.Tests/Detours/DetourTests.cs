@@ -461,6 +461,25 @@ public sealed class DetourTests : DetourNetworkTest
     }
 
     [Fact]
+    public void A_detour_is_overloaded_also_if_calls_have_opened_the_circuit()
+    {
+        Start();
+        Network.Wire("a", "c").Latency = Seconds(0.15);
+        Detour();
+        void Load()
+        {
+            A.Circuits.Send("b", new byte[20_000]);
+            Call(fails: true);
+        }
+        Network.Pass(Seconds(6), Load);
+        Assert.NotEqual(CircuitState.Closed, State);
+
+        Cut(isCut: false);
+
+        Network.PassUntil(() => Via is null && A.EventsOf<DetourEnded>().Count == 1, Seconds(2), Load);
+    }
+
+    [Fact]
     public void A_link_that_heals_during_the_longer_wait_after_an_overload_gets_no_detour()
     {
         Start();
@@ -549,4 +568,7 @@ public sealed class DetourTests : DetourNetworkTest
         Assert.Single(A.Warnings, warning => warning.Contains("creto.quorum.members", StringComparison.Ordinal));
         Assert.Null(Via);
     }
+
+    private void Call(bool fails) =>
+        _ = A.Circuits.TryExecuteAsync("b", _ => fails ? ValueTask.FromException<int>(new IOException()) : new(0)).AsTask();
 }
