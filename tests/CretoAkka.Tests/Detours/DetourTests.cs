@@ -480,6 +480,18 @@ public sealed class DetourTests : DetourNetworkTest
     }
 
     [Fact]
+    public void Calls_that_need_the_direct_link_are_admitted_as_soon_as_it_answers_again()
+    {
+        Start();
+        Detour();
+        Network.Pass(Seconds(40), () => Call(fails: true));
+
+        Cut(isCut: false);
+
+        Network.PassUntil(() => State == CircuitState.Closed, Seconds(4.5), () => Call(fails: false));
+    }
+
+    [Fact]
     public void A_link_that_heals_during_the_longer_wait_after_an_overload_gets_no_detour()
     {
         Start();

@@ -31,6 +31,7 @@ internal sealed class SessionPaths : IDetourPaths
     private readonly PathPings _pings = new();
     private readonly CarriedBytes _carried;
     private TimeSpan _nextSessionCheck;
+    private bool _awaitsDirectAnswer;
 
     public SessionPaths(
         CircuitGate gate,
@@ -129,7 +130,11 @@ internal sealed class SessionPaths : IDetourPaths
         if (!_pings.TryRemove(number, out var ping))
             return;
         if (ping.Carrier is null)
+        {
             _carried.OnAnswer(ping.SentAt);
+            if (_awaitsDirectAnswer)
+                LetCallsProbe();
+        }
         _finder.OnAnswer(ping, now);
     }
 
@@ -193,6 +198,18 @@ internal sealed class SessionPaths : IDetourPaths
         _onChanged();
         _link.ChangePath(isDetour: carrier is not null, now);
         _carriers.Log.Changed(_gate.Peer.Id, before, carrier);
+        _awaitsDirectAnswer = true;
+        if (carrier is null)
+            LetCallsProbe();
+    }
+
+    // Calls take no detour. Each probe call that an answer by detour has started has failed, and lengthened the wait
+    // for the next. The direct link's answer ends that wait.
+    private void LetCallsProbe()
+    {
+        _awaitsDirectAnswer = false;
+        if (_gate.Circuit is { State: CircuitState.Open, OpenedBy: OutcomeSource.Calls } open)
+            _gate.Apply(CircuitInput.Answer(open.Generation, TimeSpan.Zero));
     }
 
     private static int SizeOf(IInbound message) => message switch
