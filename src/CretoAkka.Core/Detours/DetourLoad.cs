@@ -34,8 +34,9 @@ internal sealed class DetourLoad
     /// <summary>Returns whether a message has lately had to wait, so that the detour slows the application.</summary>
     public bool IsBusy(TimeSpan now) => now - _backlogAt < CatchUp;
 
-    /// <summary>Records that a detour begins.</summary>
-    public void Begin(TimeSpan now) => (_behind, _observedAt) = (TimeSpan.Zero, now);
+    /// <summary>Records that a detour begins. Soon after an overload, it gets no time to catch up.</summary>
+    public void Begin(TimeSpan now) =>
+        (_behind, _observedAt) = (WaitAt(now) > TimeSpan.Zero ? CatchUp : TimeSpan.Zero, now);
 
     /// <summary>Records whether anything still waits, after the link has sent what it may.</summary>
     public void Observe(bool hasBacklog, TimeSpan now)

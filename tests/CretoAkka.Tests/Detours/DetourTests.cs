@@ -492,6 +492,23 @@ public sealed class DetourTests : DetourNetworkTest
     }
 
     [Fact]
+    public void A_detour_that_follows_an_overloaded_one_gets_no_time_to_catch_up()
+    {
+        Start();
+        Network.Wire("a", "c").Latency = Seconds(0.15);
+        void Load() => A.Circuits.Send("b", new byte[20_000]);
+
+        foreach (var limit in new[] { 3, 1 })
+        {
+            Cut();
+            Network.PassUntil(() => Via is not null, Seconds(5), Load);
+            Cut(isCut: false);
+            var ended = A.EventsOf<DetourEnded>().Count;
+            Network.PassUntil(() => A.EventsOf<DetourEnded>().Count > ended, Seconds(limit), Load);
+        }
+    }
+
+    [Fact]
     public void A_link_that_heals_during_the_longer_wait_after_an_overload_gets_no_detour()
     {
         Start();
