@@ -9,11 +9,12 @@ namespace CretoAkka.Core.Detours;
 /// </remarks>
 internal sealed class DetourLoad
 {
-    // A backlog for more than about two fifths of the time adds up. Bursts that the detour can carry stay below that.
+    // With this weight, a detour falls behind if messages wait for more than about two fifths of the time. Bursts that
+    // the detour can carry wait less than that.
     private const double IdleWeight = 0.75;
 
-    // Each detour begins with the backlog of the silence before it, and gets this long to work that off. Its size and
-    // growth would be poor signs, because a sender that waits for room keeps the backlog small and level.
+    // Messages pile up before each switch, and the detour gets this long to send them. The rule uses time and not
+    // bytes, because a sender that waits for room keeps its backlog small.
     private static readonly TimeSpan CatchUp = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan FirstWait = TimeSpan.FromSeconds(1);

@@ -44,10 +44,10 @@ internal sealed class CallProbes(TimeSpan interval)
     public void MarkPermit() => _hasPermit = true;
 
     /// <summary>
-    /// Returns whether a message counts as one of a running probe. If a probe's messages cannot be told from others,
-    /// the first one counts.
+    /// Returns whether to treat a message as a running probe's own. A probe whose messages carry no mark gets the first
+    /// message that may be its own.
     /// </summary>
-    /// <param name="isOfProbe">What <see cref="ProbeFlow"/> says of the message.</param>
+    /// <param name="isOfProbe">The result of <see cref="ProbeFlow.IsOfProbe"/> for the message.</param>
     public bool TryClaimMessage(bool? isOfProbe)
     {
         if (_unclaimed == 0 || (isOfProbe is false && !_hasPermit))
