@@ -9,7 +9,7 @@ internal sealed class DirectLinkCheck
     private const int MaxDoublings = 3;
 
     // A link that is back on a much longer route may still carry more than the detour.
-    private const int UrgentTimeouts = 4;
+    private const int MaxTimeoutsIfOverloaded = 4;
 
     private static readonly TimeSpan FirstHold = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan MaxHold = TimeSpan.FromMinutes(1);
@@ -36,7 +36,8 @@ internal sealed class DirectLinkCheck
     public void Interrupt() => _timelySince = null;
 
     /// <summary>Takes back the doubling of the interval, because messages pile up on the detour.</summary>
-    public void Hurry(TimeSpan timeout) => NextPing = Times.Min(NextPing, _unansweredSince + timeout ?? NextPing);
+    public void CancelBackoff(TimeSpan timeout) =>
+        NextPing = Times.Min(NextPing, _unansweredSince + timeout ?? NextPing);
 
     /// <summary>Returns whether a ping is due, and records that it is sent.</summary>
     public bool TryPing(TimeSpan timeout, TimeSpan now)
@@ -57,7 +58,7 @@ internal sealed class DirectLinkCheck
     public bool OnAnswer(TimeSpan sentAt, TimeSpan timeout, DetourLoad load, TimeSpan now)
     {
         (_doublings, NextPing) = (0, Times.Min(NextPing, now + timeout));
-        if (load.IsOverloaded && now - sentAt <= UrgentTimeouts * timeout)
+        if (load.IsOverloaded && now - sentAt <= MaxTimeoutsIfOverloaded * timeout)
             return true;
         if (!(sentAt >= _unansweredSince) || now - sentAt > timeout)
             return false;

@@ -156,7 +156,7 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
     {
         _load.Observe(hasBacklog, now);
         if (Carrier is not null && _load.IsOverloaded)
-            _direct.Hurry(DirectTimeout);
+            _direct.CancelBackoff(DirectTimeout);
     }
 
     /// <summary>Ends the search and the detour, because the member may no longer have one.</summary>
