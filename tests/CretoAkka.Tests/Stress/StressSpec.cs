@@ -48,6 +48,8 @@ public class StressSpec() : CircuitTestKit(Settings)
     {
         Sys.EventStream.Subscribe(TestActor, typeof(Error));
         Circuits.ExportTo(_ledgers);
+        // Virtual time runs on while the workers wait for a thread, and a peer added on first use would be forgotten.
+        Array.ForEach([.. Wild, Automatic], peer => Circuits.AddPeer(peer));
         var workers = Enumerable.Range(0, Workers).Select(Worker).ToList();
         var work = Task.WhenAll(workers.Select(w => Task.Run(() => w.Run(Peers, Acts))));
         PassUntil(work, pauses);
