@@ -201,6 +201,7 @@ public sealed class QueueLimitTests : TwoNodes
     [InlineData("", 2, 3000)]
     [InlineData("", 6, 1000)]
     [InlineData("creto.circuit-breaker.fallback.grace-period = 1m", 6, 3000)]
+    [InlineData("creto.circuit-breaker.fallback.grace-period = 2m", 6, 3000)]
     public void The_default_grace_ends_after_five_seconds_if_another_process_answers(string hocon, int away, int arriving)
     {
         Start(hocon);

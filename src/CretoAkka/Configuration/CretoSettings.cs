@@ -311,7 +311,7 @@ public sealed record FallbackSettings
     /// How long a peer's queue may exceed <see cref="MaxQueueSize"/> after a failure of the session has opened the
     /// peer's circuit. The default of 2 minutes ends after 5 s if the peer's process has gone. Key <c>grace-period</c>.
     /// </summary>
-    public TimeSpan GracePeriod { get; init; } = DefaultGrace;
+    public TimeSpan GracePeriod { get => GivenGrace ?? DefaultGrace; init => GivenGrace = value; }
 
     /// <summary>
     /// The maximum size in bytes of the queued messages of one class for a peer that is cut off. A value other than the
@@ -336,6 +336,9 @@ public sealed record FallbackSettings
     /// acknowledges them, or 500 per second for a peer without a session. Key <c>drain-rate</c>.
     /// </summary>
     public required int DrainRate { get; init; }
+
+    /// <summary>The value of <see cref="GracePeriod"/> that the user has set. Null for <c>auto</c>.</summary>
+    internal TimeSpan? GivenGrace { get; init; }
 
     /// <summary>The value of <see cref="MaxTotalBytes"/> that the user has set. Null for <c>auto</c>.</summary>
     internal long? GivenTotalBytes { get; init; }
@@ -391,7 +394,7 @@ public sealed record FallbackSettings
     /// stale messages. It is also short with a drain rate, because calls would time out behind a long backlog.
     /// </summary>
     internal TimeSpan GraceFor(bool isProcessGone) =>
-        (isProcessGone || DrainRate > 0) && GracePeriod == DefaultGrace ? GraceOfGoneProcess : GracePeriod;
+        GivenGrace ?? (isProcessGone || DrainRate > 0 ? GraceOfGoneProcess : DefaultGrace);
 }
 
 /// <summary>

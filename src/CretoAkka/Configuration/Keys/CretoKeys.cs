@@ -57,8 +57,9 @@ internal static class CretoKeys
     [
         Key("circuit-breaker.fallback.max-queue-size", LargeCount,
             d => d.Fallback.MaxQueueSize, (d, v) => d.With(d.Fallback with { MaxQueueSize = v })),
-        Key("circuit-breaker.fallback.grace-period", new Duration(TimeSpan.Zero, Ranges.MaxTime),
-            d => d.Fallback.GracePeriod, (d, v) => d.With(d.Fallback with { GracePeriod = v })),
+        Key("circuit-breaker.fallback.grace-period",
+            new Optional<TimeSpan>("auto", new Duration(TimeSpan.Zero, Ranges.MaxTime)),
+            d => d.Fallback.GivenGrace, (d, v) => d.With(d.Fallback with { GivenGrace = v })),
         MaxQueueBytes,
         MaxTotalBytes,
         Key("circuit-breaker.fallback.max-queue-time", Ranges.Time,
