@@ -492,6 +492,24 @@ public sealed class DetourTests : DetourNetworkTest
     }
 
     [Fact]
+    public void A_probe_call_that_began_during_the_cut_does_not_keep_the_circuit_open_after_it()
+    {
+        Start();
+        Detour();
+        Network.Pass(Seconds(40), () => Call(fails: true));
+        Network.PassUntil(() => State == CircuitState.HalfOpen, Seconds(35));
+        var hanging = new TaskCompletionSource<int>();
+        _ = A.Circuits.TryExecuteAsync("b", _ => new ValueTask<int>(hanging.Task)).AsTask();
+        Network.Pass(Seconds(1));
+
+        Cut(isCut: false);
+        Network.PassUntil(() => Via is null && A.EventsOf<DetourEnded>().Count == 1, Seconds(8.5));
+        Network.Pass(Seconds(5));
+
+        Network.PassUntil(() => State == CircuitState.Closed, Seconds(1), () => Call(fails: false));
+    }
+
+    [Fact]
     public void A_detour_that_follows_an_overloaded_one_gets_no_time_to_catch_up()
     {
         Start();

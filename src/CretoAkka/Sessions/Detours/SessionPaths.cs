@@ -204,12 +204,14 @@ internal sealed class SessionPaths : IDetourPaths
     }
 
     // Calls take no detour. Each probe call that an answer by detour has started has failed, and lengthened the wait
-    // for the next. The direct link's answer ends that wait.
+    // for the next. The direct link's answer ends that wait, and a probe that is still running counts for nothing.
     private void LetCallsProbe()
     {
         _awaitsDirectAnswer = false;
         if (_gate.Circuit is { State: CircuitState.Open, OpenedBy: OutcomeSource.Calls } open)
             _gate.Apply(CircuitInput.Answer(open.Generation, TimeSpan.Zero));
+        else if (_gate.Circuit is { State: CircuitState.HalfOpen, OpenedBy: OutcomeSource.Calls, ProbesSucceeded: 0 })
+            _gate.Renew();
     }
 
     private static int SizeOf(IInbound message) => message switch
