@@ -34,7 +34,7 @@ internal sealed class QueueLimits(
 
     private FallbackSettings Settings => node.Settings.Fallback;
 
-    private TimeSpan? GraceEnds => _hasGrace && gate.Circuit.OpenedBy is not null
+    private TimeSpan? GraceEnds => _hasGrace && gate.Circuit.Mode == CircuitMode.Automatic
         ? _openedAt + Settings.GraceFor(_isProcessGone)
         : _openedAt;
 

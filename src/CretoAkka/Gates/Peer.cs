@@ -28,6 +28,7 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     private volatile bool _hasMoved;
     private volatile bool _hasGotProbeJob;
     private volatile bool _hasDirectSession;
+    private volatile bool _isDirectLinkSilent;
     private volatile string? _carrier;
     private long _incarnation;
     private IActorRef? _reference;
@@ -109,6 +110,9 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// Only the circuit's actor changes it.
     /// </summary>
     public bool HasDirectSession { get => _hasDirectSession; set => _hasDirectSession = value; }
+
+    /// <summary>Whether a detour to the peer is in use or being sought. Only the circuit's actor changes it.</summary>
+    public bool IsDirectLinkSilent { get => _isDirectLinkSilent; set => _isDirectLinkSilent = value; }
 
     /// <summary>The member through which frames go to the peer, or null. Only the circuit's actor changes it.</summary>
     public string? Carrier { get => _carrier; set => _carrier = value; }

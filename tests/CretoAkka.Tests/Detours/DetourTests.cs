@@ -509,6 +509,30 @@ public sealed class DetourTests : DetourNetworkTest
         Network.PassUntil(() => State == CircuitState.Closed, Seconds(1), () => Call(fails: false));
     }
 
+    [Theory]
+    [InlineData(2, false)]
+    [InlineData(2, true)]
+    [InlineData(0.62, false)]
+    public void Calls_that_fail_on_the_cut_link_cost_no_message(double afterSeconds, bool areReported)
+    {
+        Start();
+        Cut();
+        Stream(afterSeconds);
+        for (var i = 0; i < 5; i++)
+        {
+            if (areReported)
+                A.Circuits.RecordFailure("b");
+            else
+                Call(fails: true);
+        }
+        Assert.Equal(CircuitState.Open, State);
+
+        for (var i = 0; i < 5000; i++)
+            A.Circuits.Send("b", new byte[200]);
+
+        Network.PassUntil(() => B.Received.Messages.OfType<byte[]>().Count() == 5000, Seconds(20));
+    }
+
     [Fact]
     public void A_detour_that_follows_an_overloaded_one_gets_no_time_to_catch_up()
     {

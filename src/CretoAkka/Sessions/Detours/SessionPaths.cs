@@ -82,6 +82,7 @@ internal sealed class SessionPaths : IDetourPaths
             _finder.Stop(now);
         }
         _gate.Peer.HasDirectSession = HasDirectSession;
+        _gate.Peer.IsDirectLinkSilent = IsDetoured || _finder.IsSearching;
     }
 
     /// <summary>Measures the load of a detour. Call it after the link has sent.</summary>
