@@ -216,6 +216,47 @@ public sealed class QueueLimitTests : TwoNodes
     }
 
     [Theory]
+    [InlineData(true, 10)]
+    [InlineData(true, 6)]
+    [InlineData(false, 150)]
+    public void A_peer_that_is_back_gets_all_that_it_asks_for_before_its_circuit_has_closed(bool restarts, int away)
+    {
+        Start(roundTrip: 0.2);
+        Network.Freeze("b");
+        Network.PassUntil(() => State == CircuitState.Open, Seconds(10));
+        Send(-3000, 3000);
+        Pass(away);
+        if (restarts)
+            Network.Start("b").Circuits.AddPeer("a", VirtualNode.AddressOf("a"));
+        Network.Freeze("b", false);
+        B.Circuits.Send("a", "catch me up");
+        Network.PassUntil(() => A.Received.Messages.Contains("catch me up"), Seconds(10));
+        Assert.NotEqual(CircuitState.Closed, State);
+
+        Send(0, 5000);
+        Drain();
+
+        Assert.Equal(Enumerable.Range(0, 5000), Numbers.Where(number => number >= 0));
+    }
+
+    [Fact]
+    public void A_peer_that_was_back_for_a_moment_has_the_limits_again()
+    {
+        Start();
+        Network.Freeze("b");
+        Pass(130);
+        Cut();
+        Network.Freeze("b", false);
+        Pass(1);
+        Send(0, 5000, Bulk);
+        Assert.Equal(5000, Stats.Queued);
+
+        Pass(5);
+
+        Assert.Equal(1000, Stats.Queued);
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public void A_pause_loses_no_message_if_calls_time_out_before_the_session_notices_it(bool thenProbeThrows)

@@ -56,6 +56,9 @@ internal sealed class ClassQueue<TItem>(
     /// <summary>The limits that apply now.</summary>
     public QueueBounds Bounds { get; set; } = QueueBounds.BytesAndCount;
 
+    /// <summary>The wider limits of the newest messages, or null if all messages have the same.</summary>
+    public RecentBounds? Recent { get; set; }
+
     /// <summary>
     /// Called with true when an unreserved message starts waiting, and with false when it stops waiting.
     /// </summary>
@@ -191,7 +194,8 @@ internal sealed class ClassQueue<TItem>(
     /// <param name="ended">Receives the dropped messages.</param>
     public void Shrink(Pending<TItem>? spared, TimeSpan now, ref List<Ended<TItem>>? ended)
     {
-        while (IsOverfull() && FirstToDrop(spared) is { } oldest)
+        while (IsOverfull(Bounds) && FirstToDrop(spared) is { } oldest
+            && (Recent is not { } recent || oldest.EnqueuedAt < recent.Since || IsOverfull(recent.Bounds)))
             Drop(oldest, now, ref ended);
     }
 
@@ -231,7 +235,7 @@ internal sealed class ClassQueue<TItem>(
         message.Lane?.IsSuperseded(message.Label.Instance) == true || _keys.IsSuperseded(message.Label);
 
     // Reserved messages do not count, because their senders have waited for room and must not displace other messages.
-    private bool IsOverfull() => Droppable is > 1 and var count && Bounds switch
+    private bool IsOverfull(QueueBounds bounds) => Droppable is > 1 and var count && bounds switch
     {
         QueueBounds.None => false,
         QueueBounds.BytesAndCount when count > policy.MaxCount => true,

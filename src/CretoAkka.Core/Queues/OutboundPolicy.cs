@@ -72,3 +72,6 @@ public sealed record QueuePolicy(int MaxCount, long MaxBytes, TimeSpan MaxAge, i
     /// <summary>The default limits.</summary>
     public static readonly QueuePolicy Default = new(1000, 1024 * 1024, TimeSpan.FromSeconds(300), 3);
 }
+
+/// <summary>The limits beyond which a queue drops the messages that it has accepted since a certain time.</summary>
+internal readonly record struct RecentBounds(TimeSpan Since, QueueBounds Bounds);

@@ -139,10 +139,11 @@ public sealed class OutboundQueue<TItem>
     internal ref readonly MailboxHold HoldOf(MessageClass of) => ref _classes[of.Index].Hold;
 
     /// <summary>Chooses the limits, and drops the messages beyond them. A new queue has all limits.</summary>
-    internal void Limit(QueueBounds bounds, TimeSpan now)
+    internal void Limit(QueueBounds bounds, TimeSpan now, RecentBounds? recent = null)
     {
-        if (_normal.Bounds == bounds)
+        if (_normal.Bounds == bounds && _normal.Recent == recent)
             return;
+        _critical.Recent = _normal.Recent = _bulk.Recent = recent;
         _critical.Bounds = _normal.Bounds = _bulk.Bounds = bounds;
         Shrink(now, null);
     }

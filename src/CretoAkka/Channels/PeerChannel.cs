@@ -307,6 +307,14 @@ internal sealed class PeerChannel
 
     private void Receive(ISessionMessage message, IActorRef sender, TimeSpan now)
     {
+        var wasSilent = _owner.State != CircuitState.Closed && _gate.Peer.IsSilent(_policy.KeepAlive, now);
+        Dispatch(message, sender, now);
+        if (wasSilent && !_gate.Peer.IsSilent(_policy.KeepAlive, now))
+            Queue.OnPeerBack(now);
+    }
+
+    private void Dispatch(ISessionMessage message, IActorRef sender, TimeSpan now)
+    {
         switch (message)
         {
             case IDetoured hop:

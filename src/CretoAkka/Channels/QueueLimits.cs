@@ -16,7 +16,8 @@ namespace CretoAkka.Channels;
 /// <remarks>
 /// The age of a message and the total are always limited. While the peer is cut off, the bytes of this queue are
 /// limited too after a short pause, and the number of messages after a grace period. Only failures that a pause can
-/// cause give that time. A local actor that has stopped counts as cut off, without grace.
+/// cause give that time. A local actor that has stopped counts as cut off, without grace. A peer that is back is healthy
+/// before its circuit closes, so the messages that are queued for it meanwhile have the limits of a closed peer.
 /// </remarks>
 internal sealed class QueueLimits(
     CircuitGate gate, NodeContext node, OutboundQueue<Outgoing> queue, QueueAccount account)
@@ -32,6 +33,10 @@ internal sealed class QueueLimits(
     // Whether any failure of this outage has given the grace. A later failure of another kind does not take it back.
     private bool _hasGrace;
 
+    // The time in which the peer counts as back.
+    private TimeSpan _backSince;
+    private TimeSpan? _backUntil;
+
     private FallbackSettings Settings => node.Settings.Fallback;
 
     private TimeSpan? GraceEnds => _hasGrace && gate.Circuit.Mode == CircuitMode.Automatic
@@ -42,7 +47,8 @@ internal sealed class QueueLimits(
 
     /// <summary>Returns when <see cref="Apply"/> must be called next, or null if nothing is scheduled.</summary>
     public TimeSpan? NextDue(TimeSpan now) => Times.Earliest(
-        PauseEnds > now ? PauseEnds : GraceEnds > now ? GraceEnds : null,
+        Times.Earliest(
+            PauseEnds > now ? PauseEnds : GraceEnds > now ? GraceEnds : null, _backUntil > now ? _backUntil : null),
         account is { IsCutOff: true, HasDroppable: true } ? now + TotalInterval : null);
 
     public void Enter(CircuitState state, TimeSpan now)
@@ -55,6 +61,9 @@ internal sealed class QueueLimits(
     /// <summary>Records that the process for which the messages were queued has gone, if the peer is cut off.</summary>
     public void OnProcessGone() => _isProcessGone = _openedAt is not null;
 
+    /// <summary>Records that a peer that is cut off has spoken after a silence.</summary>
+    public void OnPeerBack(TimeSpan now) => (_backSince, _backUntil) = (now, now + QueueBudget.ShortPause);
+
     /// <summary>Gives the queue the limits of the peer's present state.</summary>
     public void Choose(bool isStoppedActor, TimeSpan now)
     {
@@ -62,7 +71,10 @@ internal sealed class QueueLimits(
         if (account.IsCutOff != isCutOff)
             account.Switch(queue.Unreserved());
         var isPauseOver = isStoppedActor || (isCutOff && PauseEnds <= now);
-        queue.Limit(Settings.BoundsOf(isPauseOver, isStoppedActor || GraceEnds <= now), now);
+        RecentBounds? recent = _backUntil > now && gate.Circuit.Mode == CircuitMode.Automatic
+            ? new(_backSince, Settings.BoundsOf(isPauseOver: false, isGraceOver: false))
+            : null;
+        queue.Limit(Settings.BoundsOf(isPauseOver, isStoppedActor || GraceEnds <= now), now, recent);
     }
 
     /// <summary>Drops messages until the queue is within all limits.</summary>

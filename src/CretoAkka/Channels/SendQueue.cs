@@ -149,6 +149,9 @@ internal sealed class SendQueue
     /// <inheritdoc cref="QueueLimits.OnProcessGone"/>
     public void OnProcessGone() => _limits.OnProcessGone();
 
+    /// <inheritdoc cref="QueueLimits.OnPeerBack"/>
+    public void OnPeerBack(TimeSpan now) => _limits.OnPeerBack(now);
+
     /// <summary>Applies the limits and publishes the statistics. Call it after sending during a burst.</summary>
     public void Trim(TimeSpan now)
     {
