@@ -171,6 +171,21 @@ public sealed class ReplyOrderTests : TwoNodes
         Assert.Equal(1000, Numbers.Count());
     }
 
+    [Fact]
+    public async Task A_reply_is_not_dropped_from_a_queue_that_is_full_of_older_votes()
+    {
+        Start();
+        var (answer, asker) = Ask();
+        A.Circuits.ForceOpen("b");
+        for (var i = 0; i < 1500; i++)
+            A.Circuits.Send("b", new byte[1000], new() { SupersedeKey = FormattableString.Invariant($"vote {i}") });
+
+        asker.Tell("reply", A.Replica);
+        Network.PassUntil(() => answer.IsCompleted, Seconds(2));
+
+        Assert.Equal("reply", await answer);
+    }
+
     private (Task<object> Answer, IActorRef Asker) Ask()
     {
         var answer = B.Circuits.GetActor("a").Ask("question", Patience);

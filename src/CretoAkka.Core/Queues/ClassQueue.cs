@@ -201,7 +201,8 @@ internal sealed class ClassQueue<TItem>(
 
     /// <summary>
     /// Returns the message to drop when the queue is full: the oldest message without a key, or else the oldest with a
-    /// key. Keys mark messages that a protocol needs, such as votes, so other traffic must not displace them.
+    /// key. Keys mark messages that a protocol needs, such as votes, so other traffic must not displace them. A reply
+    /// to an Ask counts as a message with a key, because the peer waits for it.
     /// </summary>
     /// <param name="spared">
     /// The message that was just added. If it has a key, any other unreserved message is dropped before it. If it has
@@ -259,7 +260,9 @@ internal sealed class ClassQueue<TItem>(
     }
 
     private SortedChain<Pending<TItem>> OrderOf(Pending<TItem> message) =>
-        message.Label.IsReserved ? _reserved : message.Key is null ? _unkeyed : _keyed;
+        message.Label.IsReserved ? _reserved
+        : message.Key is null && message.Reply != ReplyKind.ToAsk ? _unkeyed
+        : _keyed;
 
     private void Count(Pending<TItem> message, bool isWaiting)
     {
