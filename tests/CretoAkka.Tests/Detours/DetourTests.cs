@@ -492,6 +492,23 @@ public sealed class DetourTests : DetourNetworkTest
     }
 
     [Fact]
+    public void Calls_are_admitted_as_soon_after_a_second_cut_during_the_same_detour()
+    {
+        Start();
+        Detour();
+        Network.Pass(Seconds(10), () => Call(fails: true));
+        Cut(isCut: false);
+        Network.Pass(Seconds(4), () => Call(fails: false));
+        Cut();
+        Network.Pass(Seconds(40), () => Call(fails: true));
+        Assert.Empty(A.EventsOf<DetourEnded>());
+
+        Cut(isCut: false);
+
+        Network.PassUntil(() => State == CircuitState.Closed, Seconds(4.5), () => Call(fails: false));
+    }
+
+    [Fact]
     public void A_probe_call_that_began_during_the_cut_does_not_keep_the_circuit_open_after_it()
     {
         Start();

@@ -31,7 +31,9 @@ internal sealed class SessionPaths : IDetourPaths
     private readonly PathPings _pings = new();
     private readonly CarriedBytes _carried;
     private TimeSpan _nextSessionCheck;
-    private bool _awaitsDirectAnswer;
+
+    // The direct pings since the last direct answer. A detour begins as if one had been lost.
+    private int _directPings;
 
     public SessionPaths(
         CircuitGate gate,
@@ -133,8 +135,9 @@ internal sealed class SessionPaths : IDetourPaths
         if (ping.Carrier is null)
         {
             _carried.OnAnswer(ping.SentAt);
-            if (_awaitsDirectAnswer)
+            if (IsDetoured && _directPings > 1)
                 LetCallsProbe();
+            _directPings = 0;
         }
         _finder.OnAnswer(ping, now);
     }
@@ -186,7 +189,10 @@ internal sealed class SessionPaths : IDetourPaths
     {
         var hello = _writer.CreateHello(_link.Nonce, _pings.Add(carrier, now));
         if (carrier is null)
+        {
+            _directPings++;
             _transport.Direct.Tell(hello, _gate.Peer.Actor);
+        }
         else
             _carriers.Send(carrier, _gate.Peer.Id, hello);
     }
@@ -199,7 +205,7 @@ internal sealed class SessionPaths : IDetourPaths
         _onChanged();
         _link.ChangePath(isDetour: carrier is not null, now);
         _carriers.Log.Changed(_gate.Peer.Id, before, carrier);
-        _awaitsDirectAnswer = true;
+        _directPings = Math.Max(_directPings, 1);
         if (carrier is null)
             LetCallsProbe();
     }
@@ -208,7 +214,6 @@ internal sealed class SessionPaths : IDetourPaths
     // for the next. The direct link's answer ends that wait, and a probe that is still running counts for nothing.
     private void LetCallsProbe()
     {
-        _awaitsDirectAnswer = false;
         if (_gate.Circuit is { State: CircuitState.Open, OpenedBy: OutcomeSource.Calls } open)
             _gate.Apply(CircuitInput.Answer(open.Generation, TimeSpan.Zero));
         else if (_gate.Circuit is { State: CircuitState.HalfOpen, OpenedBy: OutcomeSource.Calls, ProbesSucceeded: 0 })
