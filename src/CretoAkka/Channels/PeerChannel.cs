@@ -307,10 +307,11 @@ internal sealed class PeerChannel
 
     private void Receive(ISessionMessage message, IActorRef sender, TimeSpan now)
     {
-        var wasSilent = _owner.State != CircuitState.Closed && _gate.Peer.IsSilent(_policy.KeepAlive, now);
+        var isCutOff = _owner.State != CircuitState.Closed;
+        var wasSilent = isCutOff && _gate.Peer.IsSilent(_policy.KeepAlive, now);
         Dispatch(message, sender, now);
-        if (wasSilent && !_gate.Peer.IsSilent(_policy.KeepAlive, now))
-            Queue.OnPeerBack(now);
+        if (isCutOff && (wasSilent || sender is DetourRef) && !_gate.Peer.IsSilent(_policy.KeepAlive, now))
+            Queue.OnPeerBack(wasSilent, now);
     }
 
     private void Dispatch(ISessionMessage message, IActorRef sender, TimeSpan now)

@@ -61,8 +61,9 @@ internal sealed class QueueLimits(
     /// <summary>Records that the process for which the messages were queued has gone, if the peer is cut off.</summary>
     public void OnProcessGone() => _isProcessGone = _openedAt is not null;
 
-    /// <summary>Records that a peer that is cut off has spoken after a silence.</summary>
-    public void OnPeerBack(TimeSpan now) => (_backSince, _backUntil) = (now, now + QueueBudget.ShortPause);
+    /// <summary>Records that a peer that is cut off has spoken after a silence, or through a carrier.</summary>
+    public void OnPeerBack(bool wasSilent, TimeSpan now) =>
+        (_backSince, _backUntil) = (!wasSilent && _backUntil > now ? _backSince : now, now + QueueBudget.ShortPause);
 
     /// <summary>Gives the queue the limits of the peer's present state.</summary>
     public void Choose(bool isStoppedActor, TimeSpan now)

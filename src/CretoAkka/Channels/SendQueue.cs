@@ -150,7 +150,7 @@ internal sealed class SendQueue
     public void OnProcessGone() => _limits.OnProcessGone();
 
     /// <inheritdoc cref="QueueLimits.OnPeerBack"/>
-    public void OnPeerBack(TimeSpan now) => _limits.OnPeerBack(now);
+    public void OnPeerBack(bool wasSilent, TimeSpan now) => _limits.OnPeerBack(wasSilent, now);
 
     /// <summary>Applies the limits and publishes the statistics. Call it after sending during a burst.</summary>
     public void Trim(TimeSpan now)

@@ -509,6 +509,21 @@ public sealed class DetourTests : DetourNetworkTest
     }
 
     [Fact]
+    public void A_working_detour_loses_no_message_however_long_calls_keep_the_circuit_open()
+    {
+        Start();
+        Detour();
+        for (var second = 0; second < 130; second++, Network.Pass(Seconds(1)))
+            Call(fails: true);
+        Assert.NotEqual(CircuitState.Closed, State);
+
+        for (var i = 0; i < 5000; i++)
+            A.Circuits.Send("b", new byte[200]);
+
+        Network.PassUntil(() => B.Received.Messages.OfType<byte[]>().Count() == 5000, Seconds(20));
+    }
+
+    [Fact]
     public void A_probe_call_that_began_during_the_cut_does_not_keep_the_circuit_open_after_it()
     {
         Start();
