@@ -98,13 +98,13 @@ internal sealed class CircuitGate
     /// period. Calls may time out before the session notices the same pause.
     /// </summary>
     /// <remarks>
-    /// With a drain rate they give none, because each probe call would then time out behind the larger backlog. While
-    /// the direct link is silent, every failure gives it: without a detour, the session would have opened the circuit.
+    /// While the direct link is silent, every failed call gives it: without detours, the session would have opened the
+    /// circuit. With a drain rate calls give none, because each probe would then time out behind the larger backlog.
     /// </remarks>
     public bool GivesGrace(FallbackSettings fallback) => Circuit switch
     {
         { OpenedBy: OutcomeSource.Session } => true,
-        { Mode: CircuitMode.Automatic } when Peer.IsDirectLinkSilent => true,
+        { Mode: CircuitMode.Automatic } when Peer.IsDirectLinkSilent => fallback.DrainRate == 0,
         { OpenedBy: OutcomeSource.Calls, LastFailure: var failure } =>
             Peer.HasSession && fallback.DrainRate == 0 && failure is FailureCause.Timeout or FailureCause.Slow
                 or FailureCause.Unacknowledged or FailureCause.Stuck or FailureCause.Loss,

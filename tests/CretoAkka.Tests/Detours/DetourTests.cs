@@ -524,6 +524,22 @@ public sealed class DetourTests : DetourNetworkTest
     }
 
     [Fact]
+    public void With_a_drain_rate_calls_to_a_hung_peer_give_no_grace_during_the_search()
+    {
+        Start(hocon: "creto.circuit-breaker.fallback.drain-rate = 200");
+        B.IsPaused = true;
+        Stream(0.62);
+        for (var i = 0; i < 5; i++)
+            Call(fails: true);
+
+        for (var i = 0; i < 5000; i++)
+            A.Circuits.Send("b", new byte[200]);
+        Network.Pass(Seconds(0.2));
+
+        Assert.InRange(A.Circuits.GetMessages("b").Queued, 900, 1000);
+    }
+
+    [Fact]
     public void A_probe_call_that_began_during_the_cut_does_not_keep_the_circuit_open_after_it()
     {
         Start();
