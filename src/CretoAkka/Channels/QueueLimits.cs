@@ -16,8 +16,8 @@ namespace CretoAkka.Channels;
 /// <remarks>
 /// The age of a message and the total are always limited. While the peer is cut off, the bytes of this queue are
 /// limited too after a short pause, and the number of messages after a grace period. Only failures that a pause can
-/// cause give that time. A local actor that has stopped counts as cut off, without grace. A peer that is back is healthy
-/// before its circuit closes, so the messages that are queued for it meanwhile have the limits of a closed peer.
+/// cause give that time. A local actor that has stopped counts as cut off, without grace. A peer that is back is
+/// healthy before its circuit closes, so the messages that are queued meanwhile have the limits of a closed peer.
 /// </remarks>
 internal sealed class QueueLimits(
     CircuitGate gate, NodeContext node, OutboundQueue<Outgoing> queue, QueueAccount account)
