@@ -375,6 +375,8 @@ public sealed record Circuit
     {
         if (input.Kind == CircuitInput.What.Renew)
             return new(Renew(now), CircuitReply.Recorded);
+        if (input.Kind == CircuitInput.What.LinkHealed)
+            return new(OpenedBy == OutcomeSource.Calls ? BlameLink(now, policy) : this, CircuitReply.Recorded);
         if (input.IsDeclined)
             return new(Decline(input), CircuitReply.Declined);
         if (input.Kind == CircuitInput.What.Quarantine)
@@ -388,6 +390,12 @@ public sealed record Circuit
 
         return new(ApplyCommand(input, now, policy), CircuitReply.Recorded);
     }
+
+    private Circuit BlameLink(TimeSpan now, CircuitPolicy policy) =>
+        Enter(CircuitState.HalfOpen, Mode, now, policy, TransitionCause.PeerAnswered) with
+        {
+            OpenedBy = OutcomeSource.Session,
+        };
 
     // If the isolation budget declines a quarantine, the circuit stays closed and the peer becomes suspected.
     private Circuit Decline(in CircuitInput input) =>

@@ -12,7 +12,7 @@ public readonly record struct CircuitInput
     {
         Tick, Admit, Succeed, Fail, Ignore, ReportSuccess, ReportFailure, Answer,
         ForceOpen, ForceClose, Reset, SetMode, Quarantine, ReleaseQuarantine, Renew,
-        Evict, Trust, Reconsider, LastResort,
+        Evict, Trust, Reconsider, LastResort, LinkHealed,
     }
 
     internal What Kind { get; private init; }
@@ -221,6 +221,12 @@ public readonly record struct CircuitInput
     /// becomes half-open at once.
     /// </summary>
     public static CircuitInput LastResort() => new() { Kind = What.LastResort };
+
+    /// <summary>
+    /// The link to the peer works again, after a cut that a detour has hidden from the session. A circuit that calls
+    /// have opened becomes half-open, and recovers as if the session had opened it.
+    /// </summary>
+    internal static CircuitInput LinkHealed() => new() { Kind = What.LinkHealed };
 
     private static TimeSpan? Positive(TimeSpan? duration) => duration <= TimeSpan.Zero
         ? throw new ArgumentOutOfRangeException(nameof(duration), duration, "A forced mode must last longer than zero.")

@@ -540,6 +540,19 @@ public sealed class DetourTests : DetourNetworkTest
     }
 
     [Fact]
+    public void The_session_closes_a_circuit_that_calls_opened_during_the_cut()
+    {
+        Start(hocon: "creto.circuit-breaker.fallback.drain-rate = 200");
+        Detour();
+        Network.Pass(Seconds(1), () => Call(fails: true));
+        Assert.NotEqual(CircuitState.Closed, State);
+
+        Cut(isCut: false);
+
+        Network.PassUntil(() => State == CircuitState.Closed, Seconds(4.5));
+    }
+
+    [Fact]
     public void A_probe_call_that_began_during_the_cut_does_not_keep_the_circuit_open_after_it()
     {
         Start();

@@ -136,7 +136,7 @@ internal sealed class SessionPaths : IDetourPaths
         {
             _carried.OnAnswer(ping.SentAt);
             if (IsDetoured && _directPings > 1)
-                LetCallsProbe();
+                _gate.Apply(CircuitInput.LinkHealed());
             _directPings = 0;
         }
         _finder.OnAnswer(ping, now);
@@ -207,17 +207,7 @@ internal sealed class SessionPaths : IDetourPaths
         _carriers.Log.Changed(_gate.Peer.Id, before, carrier);
         _directPings = Math.Max(_directPings, 1);
         if (carrier is null)
-            LetCallsProbe();
-    }
-
-    // Calls take no detour. Each probe call that an answer by detour has started has failed, and lengthened the wait
-    // for the next. The direct link's answer ends that wait, and a probe that is still running counts for nothing.
-    private void LetCallsProbe()
-    {
-        if (_gate.Circuit is { State: CircuitState.Open, OpenedBy: OutcomeSource.Calls } open)
-            _gate.Apply(CircuitInput.Answer(open.Generation, TimeSpan.Zero));
-        else if (_gate.Circuit is { State: CircuitState.HalfOpen, OpenedBy: OutcomeSource.Calls, ProbesSucceeded: 0 })
-            _gate.Renew();
+            _gate.Apply(CircuitInput.LinkHealed());
     }
 
     private static int SizeOf(IInbound message) => message switch
