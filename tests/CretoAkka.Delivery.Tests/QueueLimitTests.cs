@@ -219,15 +219,16 @@ public sealed class QueueLimitTests : TwoNodes
     [InlineData(true, 10)]
     [InlineData(true, 6)]
     [InlineData(false, 150)]
-    public void A_peer_that_is_back_gets_all_that_it_asks_for_before_its_circuit_has_closed(bool restarts, int away)
+    [InlineData(true, 6, "creto.session.keep-alive = 5s")]
+    public void A_peer_that_is_back_gets_all_that_it_asks_for_before_its_circuit_has_closed(bool restarts, int away, string hocon = "")
     {
-        Start(roundTrip: 0.2);
+        Start(hocon, roundTrip: 0.2);
         Network.Freeze("b");
         Network.PassUntil(() => State == CircuitState.Open, Seconds(10));
         Send(-3000, 3000);
         Pass(away);
         if (restarts)
-            Network.Start("b").Circuits.AddPeer("a", VirtualNode.AddressOf("a"));
+            Network.Start("b", null, hocon).Circuits.AddPeer("a", VirtualNode.AddressOf("a"));
         Network.Freeze("b", false);
         B.Circuits.Send("a", "catch me up");
         Network.PassUntil(() => A.Received.Messages.Contains("catch me up"), Seconds(10));
@@ -239,8 +240,32 @@ public sealed class QueueLimitTests : TwoNodes
         Assert.Equal(Enumerable.Range(0, 5000), Numbers.Where(number => number >= 0));
     }
 
+    [Theory]
+    [InlineData(2, 4)]
+    [InlineData(2, 6)]
+    [InlineData(6, 6)]
+    public void A_peer_that_stays_up_after_a_crash_loop_gets_all_that_it_asks_for(int away, int restarts)
+    {
+        Start(roundTrip: 0.04);
+        for (var i = 0; i < restarts; i++)
+        {
+            Network.PassUntil(() => State == CircuitState.Closed, Seconds(60));
+            Pass(1);
+            B.Dispose();
+            Pass(away);
+            Network.Start("b").Circuits.AddPeer("a", VirtualNode.AddressOf("a"));
+        }
+        B.Circuits.Send("a", "catch me up");
+        Network.PassUntil(() => A.Received.Messages.Contains("catch me up"), Seconds(10));
+
+        Send(0, 5000, Bulk);
+        Drain(60);
+
+        Assert.Equal(Enumerable.Range(0, 5000), Numbers);
+    }
+
     [Fact]
-    public void A_peer_that_was_back_for_a_moment_has_the_limits_again()
+    public void A_peer_that_was_back_for_a_moment_has_the_limits_again_after_another_grace_period()
     {
         Start();
         Network.Freeze("b");
@@ -251,7 +276,7 @@ public sealed class QueueLimitTests : TwoNodes
         Send(0, 5000, Bulk);
         Assert.Equal(5000, Stats.Queued);
 
-        Pass(5);
+        Pass(120);
 
         Assert.Equal(1000, Stats.Queued);
     }

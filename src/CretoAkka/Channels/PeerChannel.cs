@@ -307,11 +307,19 @@ internal sealed class PeerChannel
 
     private void Receive(ISessionMessage message, IActorRef sender, TimeSpan now)
     {
-        var isCutOff = _owner.State != CircuitState.Closed;
-        var wasSilent = isCutOff && _gate.Peer.IsSilent(_policy.KeepAlive, now);
+        if (_owner.State == CircuitState.Closed)
+        {
+            Dispatch(message, sender, now);
+            return;
+        }
+        var (wasSilent, process) = (_gate.Peer.IsSilent(_policy.KeepAlive, now), _gate.Peer.Incarnation);
         Dispatch(message, sender, now);
-        if (isCutOff && (wasSilent || sender is DetourRef) && !_gate.Peer.IsSilent(_policy.KeepAlive, now))
-            Queue.OnPeerBack(wasSilent, now);
+        var sign = _gate.Peer.Incarnation != process ? SignOfLife.NewProcess
+            : wasSilent ? SignOfLife.AfterSilence
+            : sender is DetourRef ? SignOfLife.ThroughCarrier
+            : SignOfLife.Ordinary;
+        if (_gate.Peer.Liveness.HeardAt >= now || _gate.Peer.Liveness.LastAckAt >= now)
+            Queue.OnHeard(sign, now);
     }
 
     private void Dispatch(ISessionMessage message, IActorRef sender, TimeSpan now)

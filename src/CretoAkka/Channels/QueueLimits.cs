@@ -17,7 +17,7 @@ namespace CretoAkka.Channels;
 /// The age of a message and the total are always limited. While the peer is cut off, the bytes of this queue are
 /// limited too after a short pause, and the number of messages after a grace period. Only failures that a pause can
 /// cause give that time. A local actor that has stopped counts as cut off, without grace. A peer that is back is
-/// healthy before its circuit closes, so the messages that are queued meanwhile have the limits of a closed peer.
+/// healthy before its circuit closes, so the messages that are queued from then on get a new pause and a new grace.
 /// </remarks>
 internal sealed class QueueLimits(
     CircuitGate gate, NodeContext node, OutboundQueue<Outgoing> queue, QueueAccount account)
@@ -33,9 +33,7 @@ internal sealed class QueueLimits(
     // Whether any failure of this outage has given the grace. A later failure of another kind does not take it back.
     private bool _hasGrace;
 
-    // The time in which the peer counts as back.
-    private TimeSpan _backSince;
-    private TimeSpan? _backUntil;
+    private PeerReturn _return;
 
     private FallbackSettings Settings => node.Settings.Fallback;
 
@@ -45,10 +43,13 @@ internal sealed class QueueLimits(
 
     private TimeSpan? PauseEnds => Times.Earliest(GraceEnds, _openedAt + QueueBudget.ShortPause);
 
+    private TimeSpan? RecentPauseEnds => _return.GraceBegan + QueueBudget.ShortPause;
+
+    private TimeSpan? RecentGraceEnds => _return.GraceBegan + Settings.GraceFor(isProcessGone: false);
+
     /// <summary>Returns when <see cref="Apply"/> must be called next, or null if nothing is scheduled.</summary>
     public TimeSpan? NextDue(TimeSpan now) => Times.Earliest(
-        Times.Earliest(
-            PauseEnds > now ? PauseEnds : GraceEnds > now ? GraceEnds : null, _backUntil > now ? _backUntil : null),
+        Times.Earliest(FirstAfter(now, PauseEnds, GraceEnds), FirstAfter(now, RecentPauseEnds, RecentGraceEnds)),
         account is { IsCutOff: true, HasDroppable: true } ? now + TotalInterval : null);
 
     public void Enter(CircuitState state, TimeSpan now)
@@ -56,14 +57,19 @@ internal sealed class QueueLimits(
         _openedAt = state == CircuitState.Closed ? null : _openedAt ?? now;
         _isProcessGone &= _openedAt is not null;
         _hasGrace = _openedAt is not null && (_hasGrace || gate.GivesGrace(Settings));
+        _return = _openedAt is null ? default : _return;
     }
 
     /// <summary>Records that the process for which the messages were queued has gone, if the peer is cut off.</summary>
-    public void OnProcessGone() => _isProcessGone = _openedAt is not null;
+    public void OnProcessGone()
+    {
+        _isProcessGone = _openedAt is not null;
+        _return.OnProcessGone();
+    }
 
-    /// <summary>Records that a peer that is cut off has spoken after a silence, or through a carrier.</summary>
-    public void OnPeerBack(bool wasSilent, TimeSpan now) =>
-        (_backSince, _backUntil) = (!wasSilent && _backUntil > now ? _backSince : now, now + QueueBudget.ShortPause);
+    /// <summary>Records that a peer that is cut off has spoken.</summary>
+    public void OnHeard(SignOfLife sign, TimeSpan now) =>
+        _return.OnHeard(sign, gate.Circuit.OpenedBy == OutcomeSource.Session, now);
 
     /// <summary>Gives the queue the limits of the peer's present state.</summary>
     public void Choose(bool isStoppedActor, TimeSpan now)
@@ -72,8 +78,8 @@ internal sealed class QueueLimits(
         if (account.IsCutOff != isCutOff)
             account.Switch(queue.Unreserved());
         var isPauseOver = isStoppedActor || (isCutOff && PauseEnds <= now);
-        RecentBounds? recent = _backUntil > now && gate.Circuit.Mode == CircuitMode.Automatic
-            ? new(_backSince, Settings.BoundsOf(isPauseOver: false, isGraceOver: false))
+        RecentBounds? recent = _return.GraceBegan is not null && gate.Circuit.Mode == CircuitMode.Automatic
+            ? new(_return.Since, Settings.BoundsOf(RecentPauseEnds <= now, RecentGraceEnds <= now))
             : null;
         queue.Limit(Settings.BoundsOf(isPauseOver, isStoppedActor || GraceEnds <= now), now, recent);
     }
@@ -110,4 +116,7 @@ internal sealed class QueueLimits(
     public bool HasRoomFor(MessageClass of, int bytes) =>
         (queue.HeadOf(of) is null && queue.HoldOf(of).TakenAlong.Messages == 0)
         || (RoomFor(of) is { Messages: > 0 } room && bytes + Overhead <= room.Bytes);
+
+    private static TimeSpan? FirstAfter(TimeSpan now, TimeSpan? earlier, TimeSpan? later) =>
+        earlier > now ? earlier : later > now ? later : null;
 }

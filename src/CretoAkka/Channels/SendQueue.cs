@@ -149,8 +149,8 @@ internal sealed class SendQueue
     /// <inheritdoc cref="QueueLimits.OnProcessGone"/>
     public void OnProcessGone() => _limits.OnProcessGone();
 
-    /// <inheritdoc cref="QueueLimits.OnPeerBack"/>
-    public void OnPeerBack(bool wasSilent, TimeSpan now) => _limits.OnPeerBack(wasSilent, now);
+    /// <inheritdoc cref="QueueLimits.OnHeard"/>
+    public void OnHeard(SignOfLife sign, TimeSpan now) => _limits.OnHeard(sign, now);
 
     /// <summary>Applies the limits and publishes the statistics. Call it after sending during a burst.</summary>
     public void Trim(TimeSpan now)
