@@ -553,6 +553,20 @@ public sealed class DetourTests : DetourNetworkTest
     }
 
     [Fact]
+    public void A_half_open_circuit_closes_at_once_when_the_link_heals_although_calls_have_lengthened_its_timeout()
+    {
+        Start();
+        Detour();
+        void Hang() => _ = A.Circuits.TryExecuteAsync("b", token => new ValueTask<int>(new TaskCompletionSource<int>().Task.WaitAsync(token))).AsTask();
+        Network.Pass(Seconds(25), Hang);
+        Network.PassUntil(() => State == CircuitState.HalfOpen, Seconds(35), Hang);
+
+        Cut(isCut: false);
+
+        Network.PassUntil(() => A.EventsOf<CircuitClosed>().Count > 0, Seconds(4.5), Hang);
+    }
+
+    [Fact]
     public void A_probe_call_that_began_during_the_cut_does_not_keep_the_circuit_open_after_it()
     {
         Start();

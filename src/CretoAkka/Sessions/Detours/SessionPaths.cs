@@ -136,7 +136,7 @@ internal sealed class SessionPaths : IDetourPaths
         {
             _carried.OnAnswer(ping.SentAt);
             if (IsDetoured && _directPings > 1)
-                _gate.Apply(CircuitInput.LinkHealed());
+                OnLinkHealed(now);
             _directPings = 0;
         }
         _finder.OnAnswer(ping, now);
@@ -207,7 +207,16 @@ internal sealed class SessionPaths : IDetourPaths
         _carriers.Log.Changed(_gate.Peer.Id, before, carrier);
         _directPings = Math.Max(_directPings, 1);
         if (carrier is null)
-            _gate.Apply(CircuitInput.LinkHealed());
+            OnLinkHealed(now);
+    }
+
+    // A half-open circuit begins anew without a transition, so nothing else would make the link send its first probe.
+    private void OnLinkHealed(TimeSpan now)
+    {
+        var before = _gate.Circuit;
+        _gate.Apply(CircuitInput.LinkHealed());
+        if (before is { State: CircuitState.HalfOpen, OpenedBy: OutcomeSource.Calls })
+            _link.Entered(CircuitState.HalfOpen, now);
     }
 
     private static int SizeOf(IInbound message) => message switch
