@@ -99,12 +99,14 @@ internal sealed class CircuitGate
     /// </summary>
     /// <remarks>
     /// While the direct link is silent, every failed call gives it: without detours, the session would have opened the
-    /// circuit. With a drain rate calls give none, because each probe would then time out behind the larger backlog.
+    /// circuit. With a drain rate, calls give it only on a detour. To a peer that hangs, each probe would time out
+    /// behind the larger backlog.
     /// </remarks>
     public bool GivesGrace(FallbackSettings fallback) => Circuit switch
     {
         { OpenedBy: OutcomeSource.Session } => true,
-        { Mode: CircuitMode.Automatic } when Peer.IsDirectLinkSilent => fallback.DrainRate == 0,
+        { Mode: CircuitMode.Automatic } when Peer.IsDirectLinkSilent =>
+            fallback.DrainRate == 0 || Peer.Carrier is not null,
         { OpenedBy: OutcomeSource.Calls, LastFailure: var failure } =>
             Peer.HasSession && fallback.DrainRate == 0 && failure is FailureCause.Timeout or FailureCause.Slow
                 or FailureCause.Unacknowledged or FailureCause.Stuck or FailureCause.Loss,

@@ -567,6 +567,21 @@ public sealed class DetourTests : DetourNetworkTest
     }
 
     [Fact]
+    public void With_a_drain_rate_calls_that_open_the_circuit_on_a_detour_keep_the_queued_messages()
+    {
+        Start(hocon: "creto.circuit-breaker.fallback.drain-rate = 1000");
+        Detour();
+        for (var i = 0; i < 3000; i++)
+            A.Circuits.Send("b", new byte[1000]);
+        Network.Pass(Seconds(0.02));
+
+        for (var i = 0; i < 5; i++)
+            Call(fails: true);
+
+        Network.PassUntil(() => B.Received.Messages.OfType<byte[]>().Count() == 3000, Seconds(20));
+    }
+
+    [Fact]
     public void A_probe_call_that_began_during_the_cut_does_not_keep_the_circuit_open_after_it()
     {
         Start();
