@@ -330,6 +330,20 @@ public sealed class QueueLimitTests : TwoNodes
         Assert.InRange(Stats.Queued, 500, 1000);
     }
 
+    [Fact]
+    public void A_circuit_that_calls_have_opened_sends_at_the_drain_rate()
+    {
+        Start("creto.circuit-breaker.fallback.drain-rate = 200\ncreto.session.probe-interval = 20s");
+        OpenByCallTimeouts();
+
+        for (var i = 0; i < 900; i++)
+            A.Circuits.Send("b", new byte[10_000]);
+        Pass(2);
+
+        Assert.Equal(CircuitState.Open, State);
+        Assert.InRange(Stats.Ledger.Delivered, 400, 500);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -30,18 +30,12 @@ internal abstract class LinkCircuit(LinkPolicy policy)
     /// </summary>
     public bool NeedsProbeMessage { get => field && Mode == CircuitMode.Automatic; set; }
 
-    /// <summary>Whether the application has asked for a backlog to leave at a limited rate.</summary>
-    public bool HasDrainRate { get; init; }
-
     /// <summary>
-    /// Whether only the window limits the messages of all classes, although the circuit is not closed. Only calls close
-    /// a circuit that calls have opened. Such a call may be an Ask, and behind a backlog each probe would fail too.
+    /// Whether only the window and the drain rate limit the messages of all classes, although the circuit is not
+    /// closed. Only calls close a circuit that calls have opened. Such a call may be an Ask, and behind a backlog each
+    /// probe would fail too.
     /// </summary>
-    public bool SendsForCalls => !HasDrainRate && Circuit.OpenedBy == OutcomeSource.Calls;
-
-    /// <summary>Whether bulk messages may leave although the circuit is not closed, as a probe may be one.</summary>
-    public bool SendsBulkForCalls =>
-        Circuit.OpenedBy == OutcomeSource.Calls && (!HasDrainRate || State == CircuitState.HalfOpen);
+    public bool SendsForCalls => Circuit.OpenedBy == OutcomeSource.Calls;
 
     public CircuitMode Mode => Circuit.Mode;
 

@@ -45,7 +45,7 @@ internal sealed class MessagePicker<TItem>(
 
     private OutboundQueue<TItem> Queue => outbox.Queue;
 
-    private bool MayProbeWithBulk => outbox.Circuit.NeedsProbeMessage || outbox.Circuit.SendsBulkForCalls;
+    private bool MayProbeWithBulk => outbox.Circuit.NeedsProbeMessage || outbox.Circuit.SendsForCalls;
 
     private bool IsClosed => outbox.Circuit.IsClosed;
 

@@ -37,6 +37,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     private long _losses;
     private TimeSpan? _lastMessageAt;
     private TimeSpan _pauseEndedAt;
+    private bool _isBuildingForCalls;
 
     // The number of segments that the peer reported as delivered. Segments that were given up do not count.
     private long _delivered;
@@ -151,6 +152,19 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         return frames;
     }
 
+    public override List<LinkFrame<TItem>>? BuildForCalls(TimeSpan now)
+    {
+        _isBuildingForCalls = true;
+        try
+        {
+            return Build(int.MaxValue, now);
+        }
+        finally
+        {
+            _isBuildingForCalls = false;
+        }
+    }
+
     public override List<LinkFrame<TItem>> BuildBatch(int maxBytes, TimeSpan now, out int bytes)
     {
         List<LinkFrame<TItem>> frames = [];
@@ -227,8 +241,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     // While the circuit is not closed, the bulk stream waits, unless it may carry a probe or an awaited reply.
     private bool MaySend(OutboundStream<TItem> stream) =>
-        IsClosed || stream.Class != MessageClass.Bulk || _picker.IsCutOffByTarget
-        || Outbox.Circuit.SendsBulkForCalls;
+        IsClosed || stream.Class != MessageClass.Bulk || _picker.IsCutOffByTarget || Outbox.Circuit.SendsForCalls;
 
     private bool IsBacklogged(OutboundStream<TItem> stream) =>
         MaySend(stream) && (stream.IsRewound || _picker.Next(stream) is not null);
@@ -349,7 +362,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
             return false;
         if (message != stream.Partial)
         {
-            if (IsClosed && !Outbox.Pace.TryConsume(now))
+            if (IsClosed ? !Outbox.Pace.TryConsume(now) : _isBuildingForCalls && !Outbox.Pace.TryConsumeAtRate(now))
                 return false;
             Outbox.Dequeue(message);
             if (message is { Class: MessageClass.Bulk, Reply: ReplyKind.None })

@@ -64,7 +64,7 @@ public sealed class OutboundLink<TItem, TPermit>
     public OutboundLink(
         ICircuitDoor<TPermit> door, IPeerWay<TItem> way, OutboundQueue<TItem> queue, DrainPace pace, LinkPolicy policy)
     {
-        (_circuit, _transport) = (new(door, policy) { HasDrainRate = pace.HasRate }, way);
+        (_circuit, _transport) = (new(door, policy), way);
         _outbox = new(_circuit, queue, pace, way, door.CountBulk);
         _pings = new(_circuit, way);
         _markers = new(_circuit);
@@ -506,8 +506,7 @@ public sealed class OutboundLink<TItem, TPermit>
 
     // Returns the frames that need not wait for the rate limit of a circuit that is not closed.
     private List<LinkFrame<TItem>>? BuildUnlimited(FrameBuilder<TItem> session, TimeSpan now) =>
-        (_circuit.SendsForCalls && session.KeepsOrder ? session.Build(int.MaxValue, now) : null)
-        ?? session.BuildPastTarget(now);
+        (_circuit.SendsForCalls ? session.BuildForCalls(now) : null) ?? session.BuildPastTarget(now);
 
     // Pings the peer until it has answered. From then on, sends as many frames as the window allows.
     private void AdvanceClosed(TimeSpan now)
@@ -544,6 +543,8 @@ public sealed class OutboundLink<TItem, TPermit>
         if (!_circuit.IsCurrent)
             return null;
         var limited = RateLimited is { } open ? _whileOpen.NextDue(open, now) : null;
+        if (_circuit.SendsForCalls && _outbox.Queue.Count > 0 && _outbox.Pace.NextTokenAt > now)
+            limited = Times.Earliest(limited, _outbox.Pace.NextTokenAt);
         if (Active is not { } session)
             return Times.Earliest(_pings.NextPing, limited);
         // Wake up for the drain rate limit only if a message can be sent. Otherwise Advance would not consume a token,

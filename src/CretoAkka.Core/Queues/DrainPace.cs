@@ -24,9 +24,6 @@ public sealed class DrainPace(int perSecond)
     private double _tokens;
     private TimeSpan _filledAt;
 
-    /// <summary>Whether a rate is set.</summary>
-    internal bool HasRate => perSecond > 0;
-
     /// <summary>
     /// Starts the rate limit, because the peer has recovered. The first message is delayed briefly, so that the
     /// application has a chance to replace the waiting messages.
@@ -46,9 +43,7 @@ public sealed class DrainPace(int perSecond)
             _left = now - _filledAt < MinWait ? _left : 0;
             return _left == 0;
         }
-        _tokens = Math.Min(Burst, _tokens + (now - _filledAt).TotalSeconds * perSecond);
-        _filledAt = now;
-        return _tokens >= 1;
+        return Refill(now);
     }
 
     /// <summary>Records that a message was sent.</summary>
@@ -69,15 +64,29 @@ public sealed class DrainPace(int perSecond)
         return true;
     }
 
-    /// <summary>The time at which the next message may be sent. Zero if a message may be sent now.</summary>
-    public TimeSpan NextAt
+    /// <summary>Takes a token like <see cref="TryConsume"/>, but also if no backlog has begun to drain.</summary>
+    internal bool TryConsumeAtRate(TimeSpan now)
     {
-        get
-        {
-            if (_left == 0 || _tokens >= 1)
-                return TimeSpan.Zero;
-            var wait = perSecond == 0 ? MinWait : TimeSpan.FromSeconds((1 - _tokens) / perSecond);
-            return _filledAt + (wait > MinWait ? wait : MinWait);
-        }
+        if (perSecond == 0)
+            return true;
+        if (!Refill(now))
+            return false;
+        _tokens--;
+        return true;
+    }
+
+    /// <summary>The time at which the next message may be sent. Zero if a message may be sent now.</summary>
+    public TimeSpan NextAt => _left == 0 ? TimeSpan.Zero : perSecond == 0 ? _filledAt + MinWait : NextTokenAt;
+
+    /// <summary>When <see cref="TryConsumeAtRate"/> succeeds next. Zero if it succeeds now.</summary>
+    internal TimeSpan NextTokenAt => perSecond == 0 || _tokens >= 1
+        ? TimeSpan.Zero
+        : _filledAt + Times.Max(MinWait, TimeSpan.FromSeconds((1 - _tokens) / perSecond));
+
+    private bool Refill(TimeSpan now)
+    {
+        _tokens = Math.Min(Burst, _tokens + (now - _filledAt).TotalSeconds * perSecond);
+        _filledAt = now;
+        return _tokens >= 1;
     }
 }
