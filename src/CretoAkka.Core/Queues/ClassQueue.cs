@@ -194,8 +194,7 @@ internal sealed class ClassQueue<TItem>(
     /// <param name="ended">Receives the dropped messages.</param>
     public void Shrink(Pending<TItem>? spared, TimeSpan now, ref List<Ended<TItem>>? ended)
     {
-        while (IsOverfull(Bounds) && FirstToDrop(spared) is { } oldest
-            && (Recent is not { } recent || oldest.EnqueuedAt < recent.Since || IsOverfull(recent.Bounds)))
+        while (IsOverfull(Bounds) && SpareRecent(FirstToDrop(spared)) is { } oldest)
             Drop(oldest, now, ref ended);
     }
 
@@ -242,6 +241,22 @@ internal sealed class ClassQueue<TItem>(
         QueueBounds.BytesAndCount when count > policy.MaxCount => true,
         _ => _bytes - _reservedBytes > policy.MaxBytes,
     };
+
+    // Returns the message to drop instead of a recent one that is within its limits: an older one with a key, or null.
+    // A recent message stands before older ones only if it has taken the position of an earlier version.
+    private Pending<TItem>? SpareRecent(Pending<TItem>? first)
+    {
+        if (Recent is not { } recent || first is null || first.EnqueuedAt < recent.Since || IsOverfull(recent.Bounds))
+            return first;
+        for (var link = _keyed.First; link is { Value: var message }; link = link.Next)
+        {
+            if (message.EnqueuedAt < recent.Since)
+                return message;
+            if (message.Position == message.Sequence)
+                break;
+        }
+        return null;
+    }
 
     private static Pending<TItem>? Oldest(SortedChain<Pending<TItem>> order, Pending<TItem>? spared) =>
         order.First is { } first && first.Value == spared ? first.Next?.Value : order.First?.Value;

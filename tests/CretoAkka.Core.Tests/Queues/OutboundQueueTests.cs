@@ -32,6 +32,21 @@ public class OutboundQueueTests : OutboundQueueFixture
     }
 
     [Fact]
+    public void Recent_messages_with_wider_limits_displace_older_ones_with_a_key()
+    {
+        var later = TimeSpan.FromSeconds(1);
+        Queue.Limit(QueueBounds.None, default);
+        foreach (var key in new[] { "beat", "1", "2", "3", "4", "5" })
+            Queue.Enqueue(key, 1, new() { Key = key }, default);
+        Queue.Enqueue("new beat", 1, new() { Key = "beat", Version = 1 }, later);
+        Queue.Enqueue("new", 1, default, later);
+
+        Queue.Limit(QueueBounds.BytesAndCount, later, new(later, QueueBounds.None));
+
+        Assert.Equal(["new beat", "4", "5", "new"], TakeAll());
+    }
+
+    [Fact]
     public void Messages_without_a_key_are_dropped_before_those_with_one()
     {
         var votes = new[] { "vote-1", "vote-2", "vote-3" };
