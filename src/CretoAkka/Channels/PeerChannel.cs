@@ -313,38 +313,40 @@ internal sealed class PeerChannel
             return;
         }
         var (wasSilent, process) = (_gate.Peer.IsSilent(_policy.KeepAlive, now), _gate.Peer.Incarnation);
-        Dispatch(message, sender, now);
+        if (!Dispatch(message, sender, now))
+            return;
         var sign = _gate.Peer.Incarnation != process ? SignOfLife.NewProcess
             : wasSilent ? SignOfLife.AfterSilence
             : sender is DetourRef ? SignOfLife.ThroughCarrier
             : SignOfLife.Ordinary;
-        if (_gate.Peer.Liveness.HeardAt >= now || _gate.Peer.Liveness.LastAckAt >= now)
-            Queue.OnHeard(sign, now);
+        Queue.OnHeard(sign, now);
     }
 
-    private void Dispatch(ISessionMessage message, IActorRef sender, TimeSpan now)
+    // Returns whether the message shows that the peer is alive.
+    private bool Dispatch(ISessionMessage message, IActorRef sender, TimeSpan now)
     {
         switch (message)
         {
             case IDetoured hop:
                 if ((_inbound ??= CreateInbound()).Open(hop) is { } detoured)
                     _node.Carriers.Receive(_gate.Peer.Id, detoured);
-                break;
+                return false;
             case IInbound inbound:
-                OnInbound(inbound, sender, now);
-                break;
+                return OnInbound(inbound, sender, now) != PeerActivity.None;
             case IAnswer answer:
                 _session?.OnAnswer(answer, sender, now);
                 if (_session is { IsAnsweredByAnother: true })
                     Queue.OnProcessGone();
-                break;
+                return _gate.Peer.Liveness.LastAckAt >= now;
+            default:
+                return false;
         }
     }
 
     private DetourRef DetourThrough(PeerId carrier) =>
         _detour?.Carrier == carrier ? _detour : _detour = _node.Carriers.Through(carrier, _gate.Peer.Id);
 
-    private void OnInbound(IInbound inbound, IActorRef sender, TimeSpan now)
+    private PeerActivity OnInbound(IInbound inbound, IActorRef sender, TimeSpan now)
     {
         _gate.Peer.Liveness.OnHeard(now);
         if (inbound.Ack is { } ack && !_node.OpenSessions.TryPass(ack, except: _gate.Peer))
@@ -353,6 +355,7 @@ internal sealed class PeerChannel
             _targets?.Forget(); // A new session may have another target, or none.
         var activity = (_inbound ??= CreateInbound()).Handle(inbound, sender, now);
         _session?.OnPeerActivity(inbound, sender, activity, now);
+        return activity;
     }
 
     private InboundSession CreateInbound()

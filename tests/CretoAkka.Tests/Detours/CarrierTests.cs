@@ -37,6 +37,22 @@ public sealed class CarrierTests : DetourNetworkTest
     }
 
     [Fact]
+    public void A_carrier_cannot_lift_the_queue_limits_of_a_dead_member()
+    {
+        Start(withKeys: true, hocon: "creto.circuit-breaker.fallback.grace-period = 1s");
+        Detour();
+        B.IsPaused = true;
+        var madeUp = new ChannelProtocol.CameByDetour("c", new Hello("b", 1, 1, 1, 1, 5), Bytes: 0);
+        Network.Pass(Seconds(10), () => A.Circuits.Find("b")!.Peer.Actor.Tell(madeUp));
+
+        for (var i = 0; i < 5000; i++)
+            A.Circuits.Send("b", i, new() { Class = Core.Queues.MessageClass.Bulk });
+        Network.Pass(Seconds(0.2));
+
+        Assert.Equal(1000, A.Circuits.GetMessages("b").Queued);
+    }
+
+    [Fact]
     public void A_slow_carrier_that_works_is_preferred_to_fast_ones_that_have_failed()
     {
         Start("abcde", withKeys: true);
