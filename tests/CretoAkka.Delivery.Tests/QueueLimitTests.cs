@@ -264,6 +264,22 @@ public sealed class QueueLimitTests : TwoNodes
         Assert.Equal(Enumerable.Range(0, 5000), Numbers);
     }
 
+    [Theory]
+    [InlineData("success-threshold = 5")]
+    [InlineData("half-open-max-calls = 1")]
+    public void Asks_that_wait_behind_the_backlog_do_not_keep_the_session_from_closing_the_circuit(string setting)
+    {
+        Start($"creto.circuit-breaker.{setting}\ncreto.circuit-breaker.adaptive-timeout.min-timeout = 2s", roundTrip: 0.08);
+        Network.Freeze("b");
+        Network.PassUntil(() => State == CircuitState.Open, Seconds(10));
+        SendMegabytes("b", 10);
+        Network.Freeze("b", false);
+        Network.PassUntil(() => State == CircuitState.HalfOpen, Seconds(5));
+        var never = new TaskCompletionSource<int>();
+
+        Network.PassUntil(() => State == CircuitState.Closed, Seconds(3), () => _ = A.Circuits.TryExecuteAsync("b", _ => new ValueTask<int>(never.Task)).AsTask());
+    }
+
     [Fact]
     public void A_peer_that_was_back_for_a_moment_has_the_limits_again_after_another_grace_period()
     {

@@ -417,6 +417,8 @@ public sealed class OutboundLink<TItem, TPermit>
             _lastEarlyPing = _hasUsedDetour ? _pings.LastPing : 0;
         }
         _pings.Settle(ping, _restarts.IsDistrusted, IsTargetStuck, now);
+        if (ping.IsProbe && _markers.LacksPermit)
+            ProbeAgain();
         return true;
     }
 
@@ -598,8 +600,17 @@ public sealed class OutboundLink<TItem, TPermit>
             _circuit.Timeouts.RecordLatency(latency, now);
         if (!_markers.Settle(marker, IsTargetStuck, now))
             return;
+        ProbeAgain();
         _restarts.OnSuccess();
         _hasVoidedForPath = false;
+    }
+
+    // A marker takes the permit that a successful probe has freed. Otherwise calls would take it, time out behind the
+    // backlog, and open the circuit again.
+    private void ProbeAgain()
+    {
+        if (_circuit.Circuit is { State: CircuitState.HalfOpen, OpenedBy: OutcomeSource.Session })
+            _markers.AllowAtOnce();
     }
 
     private void ExpireMarkers(TimeSpan now)
