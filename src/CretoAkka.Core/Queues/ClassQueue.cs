@@ -21,6 +21,7 @@ internal sealed class ClassQueue<TItem>(
     private readonly PendingList<TItem> _inFlight = new();
     private readonly KeyVersionTable<TItem> _keys = new(steps);
     private ReplyIndex<TItem>? _replies;
+    private Queue<Pending<TItem>>? _olderKeyed; // Those before Recent.Since, once a recent message was to be dropped.
     private MailboxHold _hold;
     private PendingLedger _ledger;
     private long _bytes;
@@ -57,7 +58,7 @@ internal sealed class ClassQueue<TItem>(
     public QueueBounds Bounds { get; set; } = QueueBounds.BytesAndCount;
 
     /// <summary>The wider limits of the newest messages, or null if all messages have the same.</summary>
-    public RecentBounds? Recent { get; set; }
+    public RecentBounds? Recent { get; set => (field, _olderKeyed) = (value, null); }
 
     /// <summary>
     /// Called with true when an unreserved message starts waiting, and with false when it stops waiting.
@@ -243,19 +244,27 @@ internal sealed class ClassQueue<TItem>(
     };
 
     // Returns the message to drop instead of a recent one that is within its limits: an older one with a key, or null.
-    // A recent message stands before older ones only if it has taken the position of an earlier version.
     private Pending<TItem>? SpareRecent(Pending<TItem>? first)
     {
         if (Recent is not { } recent || first is null || first.EnqueuedAt < recent.Since || IsOverfull(recent.Bounds))
             return first;
-        for (var link = _keyed.First; link is { Value: var message }; link = link.Next)
+        for (_olderKeyed ??= KeyedBefore(recent.Since); _olderKeyed.TryDequeue(out var older);)
         {
-            if (message.EnqueuedAt < recent.Since)
-                return message;
-            if (message.Position == message.Sequence)
-                break;
+            if (older.State == PendingState.Queued)
+                return older;
         }
         return null;
+    }
+
+    private Queue<Pending<TItem>> KeyedBefore(TimeSpan time)
+    {
+        Queue<Pending<TItem>> older = [];
+        for (var link = _keyed.First; link is not null; link = link.Next, steps.Value++)
+        {
+            if (link.Value.EnqueuedAt < time)
+                older.Enqueue(link.Value);
+        }
+        return older;
     }
 
     private static Pending<TItem>? Oldest(SortedChain<Pending<TItem>> order, Pending<TItem>? spared) =>

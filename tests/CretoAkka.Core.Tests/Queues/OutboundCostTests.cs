@@ -30,6 +30,19 @@ public class OutboundCostTests
     }
 
     [Fact]
+    public void Superseding_recent_messages_beyond_the_count_limit_costs_the_same_too()
+    {
+        _queue.Limit(QueueBounds.BytesAndCount, default, new(default, QueueBounds.None));
+        Fill(i => InOrder(i));
+        Add(Many, new() { Key = "one too many" });
+        var steps = _queue.Steps;
+        for (var i = 0; i < Many; i++)
+            Add(i, InOrder(i) with { Version = 1 });
+        Assert.InRange((_queue.Steps - steps) / (double)Many, 1, 14);
+        Assert.Equal(0, _queue.Ledger.Overflowed);
+    }
+
+    [Fact]
     public void Superseding_costs_the_same_regardless_of_the_queue_length()
     {
         Fill(i => InOrder(i));
