@@ -206,7 +206,8 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
     {
         _trips = 0;
         var failingFor = circuit.Circuit.LastFailure == FailureCause.Disconnected ? TimeSpan.Zero : circuit.Timeout * 2;
-        if (circuit.Mode != CircuitMode.Automatic)
+        // Calls that fail during a detour say nothing about how stable the peer is.
+        if (circuit.Mode != CircuitMode.Automatic || circuit is { IsDetoured: true, SendsForCalls: true })
             return;
         circuit.Silence.OnTrip(now - failingFor);
         circuit.Timeouts.OnTrip(circuit.Silence.Penalty);

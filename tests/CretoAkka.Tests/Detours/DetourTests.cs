@@ -582,6 +582,29 @@ public sealed class DetourTests : DetourNetworkTest
     }
 
     [Fact]
+    public void Trips_by_calls_on_a_detour_do_not_lengthen_the_next_open_period()
+    {
+        Start();
+        Detour();
+        for (var trip = 0; trip < 12; trip++)
+        {
+            Network.PassUntil(() => State == CircuitState.Open, Seconds(1), () => Call(fails: true));
+            Network.Pass(Seconds(1));
+            Network.PassUntil(() => State == CircuitState.Closed, Seconds(35), () => Call(fails: false));
+            Network.Pass(Seconds(0.1));
+        }
+        Cut(isCut: false);
+        Network.PassUntil(() => Via is null, Seconds(10));
+        B.IsPaused = true;
+        Stream(3);
+        Assert.NotEqual(CircuitState.Closed, State);
+
+        B.IsPaused = false;
+
+        Network.PassUntil(() => State == CircuitState.Closed, Seconds(1.5));
+    }
+
+    [Fact]
     public void A_probe_call_that_began_during_the_cut_does_not_keep_the_circuit_open_after_it()
     {
         Start();
