@@ -313,7 +313,7 @@ internal sealed class PeerChannel
             return;
         }
         var (wasSilent, process) = (_gate.Peer.IsSilent(_policy.KeepAlive, now), _gate.Peer.Incarnation);
-        if (!Dispatch(message, sender, now))
+        if (!Dispatch(message, sender, now) || (message is Hello && sender is DetourRef)) // A carrier can replay it.
             return;
         var sign = _gate.Peer.Incarnation != process ? SignOfLife.NewProcess
             : wasSilent ? SignOfLife.AfterSilence

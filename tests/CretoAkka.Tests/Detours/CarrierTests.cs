@@ -36,10 +36,12 @@ public sealed class CarrierTests : DetourNetworkTest
         Assert.Single(A.Warnings, warning => warning.StartsWith("The direct link to b", StringComparison.Ordinal));
     }
 
-    [Fact]
-    public void A_carrier_cannot_lift_the_queue_limits_of_a_dead_member()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)] // Without keys the ping is accepted, as a replayed one is with keys.
+    public void A_carrier_cannot_lift_the_queue_limits_of_a_dead_member(bool withKeys)
     {
-        Start(withKeys: true, hocon: "creto.circuit-breaker.fallback.grace-period = 1s");
+        Start(withKeys: withKeys, hocon: "creto.circuit-breaker.fallback.grace-period = 1s");
         Detour();
         B.IsPaused = true;
         var madeUp = new ChannelProtocol.CameByDetour("c", new Hello("b", 1, 1, 1, 1, 5), Bytes: 0);
