@@ -281,6 +281,25 @@ public sealed class QueueLimitTests : TwoNodes
     }
 
     [Fact]
+    public void A_peer_that_is_back_may_pause_again_without_losing_what_it_has_asked_for()
+    {
+        Start(roundTrip: 0.2);
+        B.Dispose();
+        Pass(10);
+        Network.Start("b").Circuits.AddPeer("a", VirtualNode.AddressOf("a"));
+        B.Circuits.Send("a", "catch me up");
+        Network.PassUntil(() => A.Received.Messages.Contains("catch me up"), Seconds(10));
+        Send(0, 5000, Bulk);
+
+        B.IsPaused = true;
+        Pass(4);
+        B.IsPaused = false;
+        Drain();
+
+        Assert.Equal(Enumerable.Range(0, 5000), Numbers);
+    }
+
+    [Fact]
     public void A_peer_that_was_back_for_a_moment_has_the_limits_again_after_another_grace_period()
     {
         Start();

@@ -68,8 +68,8 @@ internal sealed class QueueLimits(
     }
 
     /// <summary>Records that a peer that is cut off has spoken.</summary>
-    public void OnHeard(SignOfLife sign, TimeSpan now) =>
-        _return.OnHeard(sign, gate.Circuit.OpenedBy == OutcomeSource.Session, now);
+    public void OnHeard(SignOfLife sign, TimeSpan now) => _return.OnHeard(
+        sign, gate.Circuit.OpenedBy == OutcomeSource.Session, Settings.GraceFor(isProcessGone: false), now);
 
     /// <summary>Gives the queue the limits of the peer's present state.</summary>
     public void Choose(bool isStoppedActor, TimeSpan now)
