@@ -38,6 +38,22 @@ public sealed class StuckActorTests : TwoNodes
     }
 
     [Fact]
+    public void A_target_that_was_stuck_beyond_the_grace_period_gets_all_that_it_then_asks_for()
+    {
+        StartWithSlowTarget();
+        B.Circuits.AddPeer("a", VirtualNode.AddressOf("a"));
+        Send(-2, 2);
+        Pass(140);
+        B.Circuits.Send("a", "catch me up");
+        Network.PassUntil(() => A.Received.Messages.Contains("catch me up"), Seconds(1));
+
+        Send(0, 5000);
+        _handler.Free();
+
+        Network.PassUntil(() => _handler.Taken.Count == 5002, Seconds(40));
+    }
+
+    [Fact]
     public void The_circuit_stays_cut_off_while_the_actor_is_stuck_although_pings_are_answered()
     {
         StartWithSlowTarget();

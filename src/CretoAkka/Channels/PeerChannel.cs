@@ -42,6 +42,9 @@ internal sealed class PeerChannel
     // A burst is sent without waiting for the flush as soon as it fills this many frames.
     private const int BurstFrames = 4;
 
+    // A peer with a stuck target answers all the time. Its first message after this long may be the target's own.
+    private static readonly TimeSpan QuietOfStuckTarget = TimeSpan.FromSeconds(10);
+
     // Messages that are relayed for other peers wait behind this node's own messages.
     private static readonly MessageTraits RelayedTraits = new() { Class = MessageClass.Bulk };
 
@@ -55,6 +58,7 @@ internal sealed class PeerChannel
     private TimerReceiver? _timerReceiver;
     private bool _isFlushScheduled;
     private bool _hasSuccessor;
+    private TimeSpan? _lastDataAt;
     private DrainPace? _pace;
     private OutboundSession? _session;
     private InboundSession? _inbound;
@@ -313,10 +317,13 @@ internal sealed class PeerChannel
             return;
         }
         var (wasSilent, process) = (_gate.Peer.IsSilent(_policy.KeepAlive, now), _gate.Peer.Incarnation);
+        var (wasStuck, dataAt) = (_session is { IsTargetStuck: true }, _lastDataAt);
         if (!Dispatch(message, sender, now) || (message is Hello && sender is DetourRef)) // A carrier can replay it.
             return;
+        var hasTargetWoken = wasStuck && (_session is not { IsTargetStuck: true }
+            || (_lastDataAt != dataAt && !(now - dataAt < QuietOfStuckTarget)));
         var sign = _gate.Peer.Incarnation != process ? SignOfLife.NewProcess
-            : wasSilent ? SignOfLife.AfterSilence
+            : wasSilent || hasTargetWoken ? SignOfLife.AfterSilence
             : sender is DetourRef ? SignOfLife.ThroughCarrier
             : SignOfLife.Ordinary;
         Queue.OnHeard(sign, now);
@@ -355,6 +362,8 @@ internal sealed class PeerChannel
             _targets?.Forget(); // A new session may have another target, or none.
         var activity = (_inbound ??= CreateInbound()).Handle(inbound, sender, now);
         _session?.OnPeerActivity(inbound, sender, activity, now);
+        if (activity == PeerActivity.NewData)
+            _lastDataAt = now;
         return activity;
     }
 
