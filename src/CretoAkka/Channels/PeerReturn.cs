@@ -12,25 +12,35 @@ internal struct PeerReturn
     public TimeSpan Since { get; private set; }
 
     /// <summary>
-    /// When the peer's new grace period began, or null if the peer is not back. Each further sign of life begins the
-    /// period again.
+    /// When the peer's new grace period began, or null if the peer is not back. Each answer through a carrier begins
+    /// the period again.
     /// </summary>
     public TimeSpan? GraceBegan { get; private set; }
+
+    /// <summary>When the peer last came back from a pause or answered through a carrier.</summary>
+    public TimeSpan LastSign { get; private set; }
 
     /// <summary>Records that the peer has spoken.</summary>
     /// <param name="sign">What is special about its message.</param>
     /// <param name="hasSessionFailed">Whether the session has opened the circuit, so that any message is news.</param>
-    /// <param name="grace">The length of a grace period.</param>
     /// <param name="now">The current time.</param>
-    public void OnHeard(SignOfLife sign, bool hasSessionFailed, TimeSpan grace, TimeSpan now)
+    public void OnHeard(SignOfLife sign, bool hasSessionFailed, TimeSpan now)
     {
         _hasNextProcessSpoken |= sign == SignOfLife.NewProcess;
         if (sign == SignOfLife.Ordinary && !(hasSessionFailed && GraceBegan is null))
             return;
-        var isOnDetour = sign == SignOfLife.ThroughCarrier && now - GraceBegan < QueueBudget.ShortPause;
-        var isStillBack = sign != SignOfLife.NewProcess && GraceBegan is not null
-            && (isOnDetour || now - Since < grace);
-        (Since, GraceBegan) = (isStillBack ? Since : now, now);
+        if (sign == SignOfLife.NewProcess || GraceBegan is null)
+            (Since, GraceBegan) = (now, now);
+        else if (sign == SignOfLife.ThroughCarrier && now - LastSign < QueueBudget.ShortPause)
+            GraceBegan = now;
+        LastSign = now;
+    }
+
+    /// <summary>Once a grace period has ended, lets the next one begin with the peer's latest return.</summary>
+    public void Advance(TimeSpan grace, TimeSpan now)
+    {
+        if (now - GraceBegan >= grace && LastSign > GraceBegan)
+            (Since, GraceBegan) = (LastSign, LastSign);
     }
 
     /// <summary>Records that a process of the peer has gone.</summary>

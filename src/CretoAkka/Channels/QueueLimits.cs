@@ -43,7 +43,8 @@ internal sealed class QueueLimits(
 
     private TimeSpan? PauseEnds => Times.Earliest(GraceEnds, _openedAt + QueueBudget.ShortPause);
 
-    private TimeSpan? RecentPauseEnds => _return.GraceBegan + QueueBudget.ShortPause;
+    private TimeSpan? RecentPauseEnds =>
+        _return.GraceBegan is null ? null : _return.LastSign + QueueBudget.ShortPause;
 
     private TimeSpan? RecentGraceEnds => _return.GraceBegan + Settings.GraceFor(isProcessGone: false);
 
@@ -68,8 +69,8 @@ internal sealed class QueueLimits(
     }
 
     /// <summary>Records that a peer that is cut off has spoken.</summary>
-    public void OnHeard(SignOfLife sign, TimeSpan now) => _return.OnHeard(
-        sign, gate.Circuit.OpenedBy == OutcomeSource.Session, Settings.GraceFor(isProcessGone: false), now);
+    public void OnHeard(SignOfLife sign, TimeSpan now) =>
+        _return.OnHeard(sign, gate.Circuit.OpenedBy == OutcomeSource.Session, now);
 
     /// <summary>Gives the queue the limits of the peer's present state.</summary>
     public void Choose(bool isStoppedActor, TimeSpan now)
@@ -78,6 +79,7 @@ internal sealed class QueueLimits(
         if (account.IsCutOff != isCutOff)
             account.Switch(queue.Unreserved());
         var isPauseOver = isStoppedActor || (isCutOff && PauseEnds <= now);
+        _return.Advance(Settings.GraceFor(isProcessGone: false), now);
         RecentBounds? recent = _return.GraceBegan is not null && gate.Circuit.Mode == CircuitMode.Automatic
             ? new(_return.Since, Settings.BoundsOf(RecentPauseEnds <= now, RecentGraceEnds <= now))
             : null;
@@ -117,6 +119,6 @@ internal sealed class QueueLimits(
         (queue.HeadOf(of) is null && queue.HoldOf(of).TakenAlong.Messages == 0)
         || (RoomFor(of) is { Messages: > 0 } room && bytes + Overhead <= room.Bytes);
 
-    private static TimeSpan? FirstAfter(TimeSpan now, TimeSpan? earlier, TimeSpan? later) =>
-        earlier > now ? earlier : later > now ? later : null;
+    private static TimeSpan? FirstAfter(TimeSpan now, TimeSpan? one, TimeSpan? other) =>
+        Times.Earliest(one > now ? one : null, other > now ? other : null);
 }
