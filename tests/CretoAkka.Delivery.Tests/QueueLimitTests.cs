@@ -1,4 +1,5 @@
 using Akka.Actor;
+using CretoAkka.Authentication;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
 
@@ -255,6 +256,29 @@ public sealed class QueueLimitTests : TwoNodes
             Pass(away);
             Network.Start("b").Circuits.AddPeer("a", VirtualNode.AddressOf("a"));
         }
+        B.Circuits.Send("a", "catch me up");
+        Network.PassUntil(() => A.Received.Messages.Contains("catch me up"), Seconds(10));
+
+        Send(0, 5000, Bulk);
+        Drain(60);
+
+        Assert.Equal(Enumerable.Range(0, 5000), Numbers);
+    }
+
+    [Theory]
+    [InlineData(7)]
+    [InlineData(10)]
+    [InlineData(15)]
+    public void A_restarted_peer_with_keys_gets_all_that_it_asks_for(int away)
+    {
+        var keys = "ab".ToDictionary(name => $"{name}", _ => Ed25519PeerAuthenticator.CreateKeyPair());
+        Network.Authenticators = name => new Ed25519PeerAuthenticator(keys[name].PrivateKey, keys.ToDictionary(key => (PeerId)key.Key, key => key.Value.PublicKey));
+        Start(roundTrip: 0.04);
+        B.Circuits.Send("a", "hello");
+        Pass(1);
+        B.Dispose();
+        Pass(away, () => A.Circuits.Send("b", "heartbeat", new MessageTraits { SupersedeKey = "heartbeat" }));
+        Network.Start("b").Circuits.AddPeer("a", VirtualNode.AddressOf("a"));
         B.Circuits.Send("a", "catch me up");
         Network.PassUntil(() => A.Received.Messages.Contains("catch me up"), Seconds(10));
 

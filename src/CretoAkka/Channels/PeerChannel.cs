@@ -316,13 +316,13 @@ internal sealed class PeerChannel
             Dispatch(message, sender, now);
             return;
         }
-        var (wasSilent, process) = (_gate.Peer.IsSilent(_policy.KeepAlive, now), _gate.Peer.Incarnation);
+        var (wasSilent, process) = (_gate.Peer.IsSilent(_policy.KeepAlive, now), _inbound?.Process ?? 0);
         var (wasStuck, dataAt) = (_session is { IsTargetStuck: true }, _lastDataAt);
         if (!Dispatch(message, sender, now) || (message is Hello && sender is DetourRef)) // A carrier can replay it.
             return;
         var hasTargetWoken = wasStuck && (_session is not { IsTargetStuck: true }
             || (_lastDataAt != dataAt && !(now - dataAt < QuietOfStuckTarget)));
-        var sign = _gate.Peer.Incarnation != process ? SignOfLife.NewProcess
+        var sign = (_inbound?.Process ?? 0) != process ? SignOfLife.NewProcess
             : wasSilent || hasTargetWoken ? SignOfLife.AfterSilence
             : sender is DetourRef ? SignOfLife.ThroughCarrier
             : SignOfLife.Ordinary;

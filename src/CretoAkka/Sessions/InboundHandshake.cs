@@ -27,6 +27,9 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
     /// <summary>The keys of the active session.</summary>
     public SessionKeys? Keys => _live?.Keys;
 
+    /// <summary>Identifies the process of the active session.</summary>
+    public long? Incarnation => _live?.HandshakeData.Incarnation;
+
     /// <summary>Verifies a signed hello, and creates the signed answer.</summary>
     /// <returns>
     /// The answer. Null if the signature is invalid, or if the hello has an unusable version or key, or contradicts an

@@ -46,6 +46,9 @@ internal sealed class InboundSession(
     /// <summary>The address of the node that sends the frames. Null before the first frame.</summary>
     public Address? Address => _sender.IsNobody() ? null : _sender.Path.Address;
 
+    /// <summary>Identifies the process that sends the frames, with or without keys. 0 before the first frame.</summary>
+    public long Process => _state.Handshake?.Incarnation ?? gate.Peer.Incarnation;
+
     private InboundAuthenticator Authenticator => _authenticator ??= new(gate, node, _state, anomalies);
 
     // How long a message may wait for its target actor to be created, and how long the target has to confirm it.
