@@ -48,6 +48,8 @@ internal sealed class RecentSilence(LinkCircuit circuit)
     {
         if (now - _silentSince is { } outage)
             Add(ref _silent, Times.Min(outage, circuit.Policy.ProbeInterval * MaxIntervalsPerOutage));
+        else
+            Add(ref _responsive, now - ClosedAt); // The trip was not counted, so the peer was responsive all along.
         (ClosedAt, _silentSince, Penalty) = (now, null, TimeSpan.Zero);
     }
 

@@ -605,6 +605,33 @@ public sealed class DetourTests : DetourNetworkTest
     }
 
     [Fact]
+    public void A_trip_by_calls_on_a_detour_does_not_bring_back_flapping_that_is_long_over()
+    {
+        Start();
+        for (var flap = 0; flap < 10; flap++)
+        {
+            PauseAndClose(35);
+            Stream(0.1);
+        }
+        Network.Pass(Seconds(150));
+        Detour();
+        Network.PassUntil(() => State == CircuitState.Open, Seconds(1), () => Call(fails: true));
+        Cut(isCut: false);
+        Network.PassUntil(() => State == CircuitState.Closed && Via is null, Seconds(10));
+
+        PauseAndClose(1.5);
+
+        void PauseAndClose(double within)
+        {
+            B.IsPaused = true;
+            Stream(3);
+            Assert.NotEqual(CircuitState.Closed, State);
+            B.IsPaused = false;
+            Network.PassUntil(() => State == CircuitState.Closed, Seconds(within));
+        }
+    }
+
+    [Fact]
     public void A_probe_call_that_began_during_the_cut_does_not_keep_the_circuit_open_after_it()
     {
         Start();
