@@ -305,6 +305,24 @@ public sealed class QueueLimitTests : TwoNodes
     }
 
     [Fact]
+    public void A_peer_that_calls_have_cut_off_gets_a_burst_that_it_asks_for()
+    {
+        Start(roundTrip: 0.04);
+        B.Circuits.Send("a", "hello");
+        Pass(1);
+        for (var i = 0; i < 5; i++)
+            A.Circuits.RecordFailure("b");
+        B.Circuits.Send("a", "catch me up");
+        Network.PassUntil(() => A.Received.Messages.Contains("catch me up"), Seconds(1));
+        Assert.Equal(CircuitState.Open, State);
+
+        Send(0, 5000);
+        Drain(60);
+
+        Assert.Equal(Enumerable.Range(0, 5000), Numbers);
+    }
+
+    [Fact]
     public void A_peer_that_is_back_may_pause_again_without_losing_what_it_has_asked_for()
     {
         Start(roundTrip: 0.2);

@@ -37,20 +37,33 @@ public sealed class StuckActorTests : TwoNodes
         Assert.Equal(Enumerable.Range(0, 5000), _handler.Taken.Cast<int>());
     }
 
-    [Fact]
-    public void A_target_that_was_stuck_beyond_the_grace_period_gets_all_that_it_then_asks_for()
+    [Theory]
+    [InlineData(140, 1000, 0)]
+    [InlineData(140, 1, 0)]
+    [InlineData(30, 1, 20_000)]
+    public void A_target_that_was_stuck_for_long_gets_all_that_it_then_asks_for(int seconds, int statusEvery, int bytes)
     {
-        StartWithSlowTarget();
-        B.Circuits.AddPeer("a", VirtualNode.AddressOf("a"));
-        Send(-2, 2);
-        Pass(140);
+        StayStuck(seconds, statusEvery);
         B.Circuits.Send("a", "catch me up");
         Network.PassUntil(() => A.Received.Messages.Contains("catch me up"), Seconds(1));
 
-        Send(0, 5000);
+        var entry = Block(bytes);
+        for (var i = 0; i < 5000; i++)
+            A.Circuits.Send("b", entry);
+        Network.Settle();
         _handler.Free();
 
-        Network.PassUntil(() => _handler.Taken.Count == 5002, Seconds(40));
+        Network.PassUntil(() => _handler.Taken.OfType<byte[]>().Count() == 5000, Seconds(40));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(15)]
+    public void The_messages_of_its_node_do_not_lift_the_limits_of_a_stuck_target(int statusEvery)
+    {
+        StayStuck(200, statusEvery, messagesPerSecond: 100);
+
+        Assert.Equal(1000, Stats.Queued);
     }
 
     [Fact]
@@ -354,6 +367,20 @@ public sealed class StuckActorTests : TwoNodes
     }
 
     private static string AddressOf(string node) => $"akka.tcp://{node}@{node}:1/user/slow";
+
+    private void StayStuck(int seconds, int statusEvery, int messagesPerSecond = 0)
+    {
+        StartWithSlowTarget();
+        B.Circuits.AddPeer("a", VirtualNode.AddressOf("a"));
+        Send(-2, 2);
+        for (var second = 0; second < seconds; second++)
+        {
+            if (second % statusEvery == 0)
+                B.Circuits.Send("a", "status");
+            Send(0, messagesPerSecond);
+            Pass(1);
+        }
+    }
 
     private void StartWithSlowTarget(string hocon = "", string mailbox = "")
     {

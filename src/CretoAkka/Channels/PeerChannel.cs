@@ -42,9 +42,6 @@ internal sealed class PeerChannel
     // A burst is sent without waiting for the flush as soon as it fills this many frames.
     private const int BurstFrames = 4;
 
-    // A peer with a stuck target answers all the time. Its first message after this long may be the target's own.
-    private static readonly TimeSpan QuietOfStuckTarget = TimeSpan.FromSeconds(10);
-
     // Messages that are relayed for other peers wait behind this node's own messages.
     private static readonly MessageTraits RelayedTraits = new() { Class = MessageClass.Bulk };
 
@@ -58,7 +55,6 @@ internal sealed class PeerChannel
     private TimerReceiver? _timerReceiver;
     private bool _isFlushScheduled;
     private bool _hasSuccessor;
-    private TimeSpan? _lastDataAt;
     private DrainPace? _pace;
     private OutboundSession? _session;
     private InboundSession? _inbound;
@@ -317,36 +313,37 @@ internal sealed class PeerChannel
             return;
         }
         var (wasSilent, process) = (_gate.Peer.IsSilent(_policy.KeepAlive, now), _inbound?.Process ?? 0);
-        var (wasStuck, dataAt) = (_session is { IsTargetStuck: true }, _lastDataAt);
-        if (!Dispatch(message, sender, now) || (message is Hello && sender is DetourRef)) // A carrier can replay it.
+        var wasStuck = _session is { IsTargetStuck: true };
+        var activity = Dispatch(message, sender, now);
+        if (activity == PeerActivity.None || (message is Hello && sender is DetourRef)) // A carrier can replay it.
             return;
-        var hasTargetWoken = wasStuck && (_session is not { IsTargetStuck: true }
-            || (_lastDataAt != dataAt && !(now - dataAt < QuietOfStuckTarget)));
+        var isStuck = _session is { IsTargetStuck: true };
         var sign = (_inbound?.Process ?? 0) != process ? SignOfLife.NewProcess
-            : wasSilent || hasTargetWoken ? SignOfLife.AfterSilence
+            : wasSilent || (wasStuck && !isStuck) ? SignOfLife.AfterSilence
+            : isStuck ? SignOfLife.None
             : sender is DetourRef ? SignOfLife.ThroughCarrier
-            : SignOfLife.Ordinary;
-        Queue.OnHeard(sign, now);
+            : _gate.Circuit.OpenedBy == OutcomeSource.Session ? SignOfLife.AfterFailedSession
+            : SignOfLife.None;
+        Queue.OnHeard(sign, activity == PeerActivity.NewData, now);
     }
 
-    // Returns whether the message shows that the peer is alive.
-    private bool Dispatch(ISessionMessage message, IActorRef sender, TimeSpan now)
+    private PeerActivity Dispatch(ISessionMessage message, IActorRef sender, TimeSpan now)
     {
         switch (message)
         {
             case IDetoured hop:
                 if ((_inbound ??= CreateInbound()).Open(hop) is { } detoured)
                     _node.Carriers.Receive(_gate.Peer.Id, detoured);
-                return false;
+                return PeerActivity.None;
             case IInbound inbound:
-                return OnInbound(inbound, sender, now) != PeerActivity.None;
+                return OnInbound(inbound, sender, now);
             case IAnswer answer:
                 _session?.OnAnswer(answer, sender, now);
                 if (_session is { IsAnsweredByAnother: true })
                     Queue.OnProcessGone();
-                return _gate.Peer.Liveness.LastAckAt >= now;
+                return _gate.Peer.Liveness.LastAckAt >= now ? PeerActivity.Alive : PeerActivity.None;
             default:
-                return false;
+                return PeerActivity.None;
         }
     }
 
@@ -362,8 +359,6 @@ internal sealed class PeerChannel
             _targets?.Forget(); // A new session may have another target, or none.
         var activity = (_inbound ??= CreateInbound()).Handle(inbound, sender, now);
         _session?.OnPeerActivity(inbound, sender, activity, now);
-        if (activity == PeerActivity.NewData)
-            _lastDataAt = now;
         return activity;
     }
 

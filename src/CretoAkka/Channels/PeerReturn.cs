@@ -1,57 +1,80 @@
+using CretoAkka.Configuration;
+using CretoAkka.Core.Queues;
 using CretoAkka.Queues;
 
 namespace CretoAkka.Channels;
 
-/// <summary>Records when a peer that is cut off has come back. Used only by the actor of the peer's circuit.</summary>
+/// <summary>
+/// Records when a peer that is cut off has come back, and decides which messages are spared for that reason. Used only
+/// by the actor of the peer's circuit.
+/// </summary>
 internal struct PeerReturn
 {
+    // Any message may be a request of a peer that is back, and may come before every other sign of that. The messages
+    // that follow it are therefore spared for one or two of these periods.
+    private static readonly TimeSpan AnswerPeriod = QueueBudget.ShortPause / 2;
+
+    private (TimeSpan Since, TimeSpan Renewed)? _answers;
+
     // The inbound session may meet the next process before the outbound session misses the previous one.
     private bool _hasNextProcessSpoken;
 
-    /// <summary>When the peer came back.</summary>
-    public TimeSpan Since { get; private set; }
+    // When the peer came back, when its new grace period began, and when it last showed that it is back.
+    private TimeSpan _since;
+    private TimeSpan? _graceBegan;
+    private TimeSpan _lastSign;
 
-    /// <summary>
-    /// When the peer's new grace period began, or null if the peer is not back. Each answer through a carrier begins
-    /// the period again.
-    /// </summary>
-    public TimeSpan? GraceBegan { get; private set; }
+    /// <summary>When the byte limit begins to apply to the spared messages. Null if the peer is not back.</summary>
+    public readonly TimeSpan? PauseEnds => _graceBegan is null ? null : _lastSign + QueueBudget.ShortPause;
 
-    /// <summary>When the peer last came back from a pause or answered through a carrier.</summary>
-    public TimeSpan LastSign { get; private set; }
+    /// <summary>Returns when the new grace period ends, or null if the peer is not back.</summary>
+    public readonly TimeSpan? GraceEnds(FallbackSettings limits) => _graceBegan + limits.GraceFor(isProcessGone: false);
 
     /// <summary>Records that the peer has spoken.</summary>
-    /// <param name="sign">What is special about its message.</param>
-    /// <param name="hasSessionFailed">Whether the session has opened the circuit, so that any message is news.</param>
+    /// <param name="sign">What its message shows.</param>
+    /// <param name="isData">Whether the message is a new one of the peer's application.</param>
+    /// <param name="limits">The limits of the queues.</param>
     /// <param name="now">The current time.</param>
-    public void OnHeard(SignOfLife sign, bool hasSessionFailed, TimeSpan now)
+    public void OnHeard(SignOfLife sign, bool isData, FallbackSettings limits, TimeSpan now)
     {
         _hasNextProcessSpoken |= sign == SignOfLife.NewProcess;
-        if (sign == SignOfLife.Ordinary && !(hasSessionFailed && GraceBegan is null))
+        if (isData && !(now - _answers?.Renewed < AnswerPeriod))
+            _answers = (Answers(now)?.Renewed ?? now, now);
+        if (sign == SignOfLife.None || (sign == SignOfLife.AfterFailedSession && _graceBegan is not null))
             return;
-        if (sign == SignOfLife.NewProcess || GraceBegan is null)
-            (Since, GraceBegan) = (now, now);
-        else if (sign == SignOfLife.ThroughCarrier && now - LastSign < QueueBudget.ShortPause)
-            GraceBegan = now;
-        LastSign = now;
-    }
-
-    /// <summary>Once a grace period has ended, lets the next one begin with the peer's latest return.</summary>
-    public void Advance(TimeSpan grace, TimeSpan now)
-    {
-        if (now - GraceBegan >= grace && LastSign > GraceBegan)
-            (Since, GraceBegan) = (LastSign, LastSign);
+        if (sign == SignOfLife.ThroughCarrier && now < PauseEnds)
+            _graceBegan = now;
+        else if (sign == SignOfLife.NewProcess || !(now < GraceEnds(limits)))
+            (_since, _graceBegan) = (Answers(now)?.Since ?? now, now);
+        _lastSign = now;
     }
 
     /// <summary>Records that a process of the peer has gone.</summary>
     public void OnProcessGone() =>
-        (GraceBegan, _hasNextProcessSpoken) = (_hasNextProcessSpoken ? GraceBegan : null, false);
+        (_graceBegan, _hasNextProcessSpoken) = (_hasNextProcessSpoken ? _graceBegan : null, false);
+
+    /// <summary>Returns the messages that are spared and their limits, or null if the peer is not back.</summary>
+    /// <remarks>When a grace period has ended, the next one counts from the peer's latest return within it.</remarks>
+    public RecentBounds? Advance(FallbackSettings limits, TimeSpan now)
+    {
+        if (GraceEnds(limits) <= now && _lastSign > _graceBegan)
+            (_since, _graceBegan) = (_lastSign, _lastSign);
+        if (now < GraceEnds(limits))
+            return new(_since, limits.BoundsOf(PauseEnds <= now, false));
+        return Answers(now) is { } answers ? new(answers.Since, limits.BoundsOf(false, false))
+            : _graceBegan is null ? null
+            : new(_since, limits.BoundsOf(PauseEnds <= now, true));
+    }
+
+    private readonly (TimeSpan Since, TimeSpan Renewed)? Answers(TimeSpan now) =>
+        now - _answers?.Renewed < AnswerPeriod * 2 ? _answers : null;
 }
 
-/// <summary>What is special about a message from a peer that is cut off.</summary>
+/// <summary>What a message from a peer that is cut off shows.</summary>
 internal enum SignOfLife
 {
-    Ordinary,
+    None,
+    AfterFailedSession,
     ThroughCarrier,
     AfterSilence,
     NewProcess,

@@ -43,14 +43,10 @@ internal sealed class QueueLimits(
 
     private TimeSpan? PauseEnds => Times.Earliest(GraceEnds, _openedAt + QueueBudget.ShortPause);
 
-    private TimeSpan? RecentPauseEnds =>
-        _return.GraceBegan is null ? null : _return.LastSign + QueueBudget.ShortPause;
-
-    private TimeSpan? RecentGraceEnds => _return.GraceBegan + Settings.GraceFor(isProcessGone: false);
-
     /// <summary>Returns when <see cref="Apply"/> must be called next, or null if nothing is scheduled.</summary>
     public TimeSpan? NextDue(TimeSpan now) => Times.Earliest(
-        Times.Earliest(FirstAfter(now, PauseEnds, GraceEnds), FirstAfter(now, RecentPauseEnds, RecentGraceEnds)),
+        Times.Earliest(
+            FirstAfter(now, PauseEnds, GraceEnds), FirstAfter(now, _return.PauseEnds, _return.GraceEnds(Settings))),
         account is { IsCutOff: true, HasDroppable: true } ? now + TotalInterval : null);
 
     public void Enter(CircuitState state, TimeSpan now)
@@ -69,8 +65,7 @@ internal sealed class QueueLimits(
     }
 
     /// <summary>Records that a peer that is cut off has spoken.</summary>
-    public void OnHeard(SignOfLife sign, TimeSpan now) =>
-        _return.OnHeard(sign, gate.Circuit.OpenedBy == OutcomeSource.Session, now);
+    public void OnHeard(SignOfLife sign, bool isData, TimeSpan now) => _return.OnHeard(sign, isData, Settings, now);
 
     /// <summary>Gives the queue the limits of the peer's present state.</summary>
     public void Choose(bool isStoppedActor, TimeSpan now)
@@ -79,10 +74,7 @@ internal sealed class QueueLimits(
         if (account.IsCutOff != isCutOff)
             account.Switch(queue.Unreserved());
         var isPauseOver = isStoppedActor || (isCutOff && PauseEnds <= now);
-        _return.Advance(Settings.GraceFor(isProcessGone: false), now);
-        RecentBounds? recent = _return.GraceBegan is not null && gate.Circuit.Mode == CircuitMode.Automatic
-            ? new(_return.Since, Settings.BoundsOf(RecentPauseEnds <= now, RecentGraceEnds <= now))
-            : null;
+        var recent = gate.Circuit.Mode == CircuitMode.Automatic ? _return.Advance(Settings, now) : null;
         queue.Limit(Settings.BoundsOf(isPauseOver, isStoppedActor || GraceEnds <= now), now, recent);
     }
 

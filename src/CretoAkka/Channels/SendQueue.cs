@@ -150,7 +150,7 @@ internal sealed class SendQueue
     public void OnProcessGone() => _limits.OnProcessGone();
 
     /// <inheritdoc cref="QueueLimits.OnHeard"/>
-    public void OnHeard(SignOfLife sign, TimeSpan now) => _limits.OnHeard(sign, now);
+    public void OnHeard(SignOfLife sign, bool isData, TimeSpan now) => _limits.OnHeard(sign, isData, now);
 
     /// <summary>Applies the limits and publishes the statistics. Call it after sending during a burst.</summary>
     public void Trim(TimeSpan now)
