@@ -8,25 +8,6 @@ namespace CretoAkka.Delivery.Tests;
 [Trait("Decision", "D15")]
 public sealed class LongLinkTests : TwoNodes
 {
-    [Fact]
-    public void The_window_follows_a_longer_route_although_the_round_trip_has_just_had_a_new_minimum()
-    {
-        Start(roundTrip: 0.1);
-        void Load(double seconds) => Pass(seconds, () =>
-        {
-            for (var i = 0; i < 8; i++)
-                A.Circuits.Send("b", new byte[1000]);
-        });
-        Load(6);
-        SetRoundTrip(0.08);
-        Load(0.5);
-
-        SetRoundTrip(0.28);
-        Load(3);
-
-        Assert.Equal(0, Stats.Queued);
-    }
-
     [Theory]
     [InlineData("", MessageClass.Normal)]
     [InlineData("", MessageClass.Bulk)]

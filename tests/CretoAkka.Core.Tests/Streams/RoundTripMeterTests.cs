@@ -56,11 +56,13 @@ public sealed class RoundTripMeterTests
         Assert.Equal(Ms(7000 + after + lasts), _meter.DrainDeadline);
     }
 
-    [Fact]
-    public void A_marker_that_only_repeats_the_value_does_not_delay_the_next_drain()
+    [Theory]
+    [InlineData(10)]
+    [InlineData(8)]
+    public void A_marker_that_repeats_or_lowers_the_value_does_not_delay_the_next_drain(int latency)
     {
         Settle(1, latency: 10);
-        Settle(2, latency: 10, at: 900);
+        Settle(2, latency, at: 900);
 
         Assert.True(_meter.TryBeginDrain(Ms(1000)));
     }
