@@ -57,6 +57,33 @@ public sealed class StuckActorTests : TwoNodes
     }
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task SendAsync_waits_for_a_target_that_asks_as_it_goes_on(bool wasJustRefused)
+    {
+        StayStuck(15, statusEvery: 1);
+        Send(0, 1000);
+        if (wasJustRefused)
+        {
+            var refused = A.Circuits.SendAsync("b", 0).AsTask();
+            Network.PassUntil(() => refused.IsCompleted, Seconds(1));
+            var next = A.Circuits.SendAsync("b", 0).AsTask();
+            Network.PassUntil(() => next.IsCompleted, Seconds(0.05));
+            await Assert.ThrowsAsync<MessageRefusedException>(() => next);
+            _handler.Finish(Network);
+        }
+        B.Circuits.Send("a", "catch me up");
+        Network.PassUntil(() => A.Received.Messages.Contains("catch me up"), Seconds(1));
+
+        var sent = A.Circuits.SendAsync("b", "entry").AsTask();
+        Network.Settle();
+        _handler.Free();
+
+        Network.PassUntil(() => sent.IsCompleted, Seconds(10));
+        await sent;
+    }
+
+    [Theory]
     [InlineData(1)]
     [InlineData(15)]
     public void The_messages_of_its_node_do_not_lift_the_limits_of_a_stuck_target(int statusEvery)

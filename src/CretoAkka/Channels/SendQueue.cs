@@ -167,7 +167,7 @@ internal sealed class SendQueue
     public void Advance(TimeSpan now)
     {
         if (Sender is { IsTargetStuck: true } && Messages.IsHolding && _waiting is { IsEmpty: false })
-            _waiting.RefuseAll(_drops.TargetStuck);
+            _waiting.RefuseForStuckTarget(_drops.TargetStuck, now);
         Trim(now);
         _substitutable?.Prune();
     }

@@ -24,9 +24,15 @@ internal sealed class WaitingSenders(CircuitGate gate, NodeContext node, QueueLi
     private const int MaxCreditBytes = 1024 * 1024;
     private const int MinPurge = 64;
 
+    // The report of a stuck target may be out of date, so a call waits for the next one. Calls that follow a refusal do
+    // not wait, or a stuck target would slow down every call.
+    private static readonly TimeSpan WaitForReport = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan RefusalHolds = TimeSpan.FromSeconds(10);
+
     private readonly Queue<Waiter>[] _classes = [[], [], []];
     private readonly Queue<Waiter> _unmeasured = [];
     private int _purgeAt = MinPurge;
+    private TimeSpan? _refusedAt;
 
     public bool IsEmpty => Count == 0;
 
@@ -70,6 +76,15 @@ internal sealed class WaitingSenders(CircuitGate gate, NodeContext node, QueueLi
         if (grantsCredit && limits.RoomFor(of) is var (messages, bytes))
             gate.Peer.Credit?.Grant(of, messages, Math.Min(bytes, MaxCreditBytes), gate.Circuit.Generation);
         admitted.Request!.Complete((reply as Rejected)?.Reason);
+    }
+
+    public void RefuseForStuckTarget(string reason, TimeSpan now)
+    {
+        if (!(now - _refusedAt < RefusalHolds)
+            && !_classes.Any(waiters => waiters.TryPeek(out var first) && now - first.Since >= WaitForReport))
+            return;
+        _refusedAt = now;
+        RefuseAll(reason);
     }
 
     public void RefuseAll(string reason)

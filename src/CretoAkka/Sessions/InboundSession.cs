@@ -151,6 +151,7 @@ internal sealed class InboundSession(
     {
         lock (_state.Lock)
         {
+            _state.Inbox?.CheckStuckTarget(now); // The frame may carry the first request of a target that has gone on.
             if (_state.Inbox is not { AckDueAt: { } due } inbox)
                 return null;
             var mayRide = inbox.AcksMayRide && _secondSender.IsNobody() && transport.LeadsTo(_sender);

@@ -65,6 +65,11 @@ internal abstract class Inbox(NodeContext node, SessionPolicy policy)
     /// <returns>The time of the next check, or null if no check is needed before the next frame.</returns>
     public virtual TimeSpan? CheckMailbox(TimeSpan now) => null;
 
+    /// <summary>Checks at once whether a stuck target has gone on. If so, an acknowledgement becomes due.</summary>
+    public virtual void CheckStuckTarget(TimeSpan now)
+    {
+    }
+
     /// <summary>Creates an acknowledgement of everything that has arrived, and clears <see cref="AckDueAt"/>.</summary>
     public Acknowledgement CreateAck(TimeSpan now)
     {

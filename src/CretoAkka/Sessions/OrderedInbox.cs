@@ -62,6 +62,12 @@ internal sealed class OrderedInbox : Inbox
         return _watch?.NextReading;
     }
 
+    public override void CheckStuckTarget(TimeSpan now)
+    {
+        if (_watch is { State: MailboxState.Stuck } && _watch.Update(now))
+            _receiver.DueBy(now);
+    }
+
     public override void Close()
     {
         foreach (var joiner in _joiners)
