@@ -315,7 +315,7 @@ internal sealed class PeerChannel
         var (wasSilent, process) = (_gate.Peer.IsSilent(_policy.KeepAlive, now), _inbound?.Process ?? 0);
         var wasStuck = _session is { IsTargetStuck: true };
         var activity = Dispatch(message, sender, now);
-        if (activity == PeerActivity.None || (message is Hello && sender is DetourRef)) // A carrier can replay it.
+        if (activity == PeerActivity.None || MayBeReplayed(message, sender))
             return;
         var isStuck = _session is { IsTargetStuck: true };
         var sign = (_inbound?.Process ?? 0) != process ? SignOfLife.NewProcess
@@ -347,12 +347,17 @@ internal sealed class PeerChannel
         }
     }
 
+    // A carrier can replay a ping, so such a ping does not show that its sender is alive.
+    private static bool MayBeReplayed(ISessionMessage message, IActorRef sender) =>
+        message is Hello && sender is DetourRef;
+
     private DetourRef DetourThrough(PeerId carrier) =>
         _detour?.Carrier == carrier ? _detour : _detour = _node.Carriers.Through(carrier, _gate.Peer.Id);
 
     private PeerActivity OnInbound(IInbound inbound, IActorRef sender, TimeSpan now)
     {
-        _gate.Peer.Liveness.OnHeard(now);
+        if (!MayBeReplayed(inbound, sender))
+            _gate.Peer.Liveness.OnHeard(now);
         if (inbound.Ack is { } ack && !_node.OpenSessions.TryPass(ack, except: _gate.Peer))
             _session?.OnAnswer(ack, sender, now);
         if (inbound is Hello)

@@ -52,6 +52,7 @@ public sealed class CarrierTests : DetourNetworkTest
         Network.Pass(Seconds(0.2));
 
         Assert.Equal(1000, A.Circuits.GetMessages("b").Queued);
+        Assert.True(A.Circuits.Find("b")!.Peer.IsSilent(Seconds(1), A.Circuits.Find("b")!.Now)); // So its next word is a return.
     }
 
     [Fact]
