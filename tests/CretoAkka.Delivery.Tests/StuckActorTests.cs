@@ -83,6 +83,23 @@ public sealed class StuckActorTests : TwoNodes
         await sent;
     }
 
+    [Fact]
+    public void Plain_messages_that_follow_a_message_of_its_node_displace_no_vote_for_a_stuck_target()
+    {
+        StayStuck(140, statusEvery: 1);
+        for (var i = 0; i < 100; i++)
+            A.Circuits.Send("b", $"vote {i}", new() { SupersedeKey = $"vote {i}" });
+        Pass(10);
+        B.Circuits.Send("a", "status");
+        Pass(0.1);
+
+        Send(0, 5000);
+        _handler.Free();
+        Drain();
+
+        Network.PassUntil(() => _handler.Taken.OfType<string>().Count() == 100, Seconds(1));
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(15)]

@@ -21,7 +21,7 @@ internal sealed class ClassQueue<TItem>(
     private readonly PendingList<TItem> _inFlight = new();
     private readonly KeyVersionTable<TItem> _keys = new(steps);
     private ReplyIndex<TItem>? _replies;
-    private Queue<Pending<TItem>>? _olderKeyed; // Those before Recent.Since, once a recent message was to be dropped.
+    private Queue<Pending<TItem>>? _excessKeyed; // Computed once a recent message was to be dropped.
     private MailboxHold _hold;
     private PendingLedger _ledger;
     private long _bytes;
@@ -58,7 +58,7 @@ internal sealed class ClassQueue<TItem>(
     public QueueBounds Bounds { get; set; } = QueueBounds.BytesAndCount;
 
     /// <summary>The wider limits of the newest messages, or null if all messages have the same.</summary>
-    public RecentBounds? Recent { get; set => (field, _olderKeyed) = (value, null); }
+    public RecentBounds? Recent { get; set => (field, _excessKeyed) = (value, null); }
 
     /// <summary>
     /// Called with true when an unreserved message starts waiting, and with false when it stops waiting.
@@ -236,11 +236,13 @@ internal sealed class ClassQueue<TItem>(
         message.Lane?.IsSuperseded(message.Label.Instance) == true || _keys.IsSuperseded(message.Label);
 
     // Reserved messages do not count, because their senders have waited for room and must not displace other messages.
-    private bool IsOverfull(QueueBounds bounds) => Droppable is > 1 and var count && bounds switch
+    private bool IsOverfull(QueueBounds bounds) => Exceeds(bounds, Droppable, _bytes - _reservedBytes);
+
+    private bool Exceeds(QueueBounds bounds, int count, long bytes) => count > 1 && bounds switch
     {
         QueueBounds.None => false,
         QueueBounds.BytesAndCount when count > policy.MaxCount => true,
-        _ => _bytes - _reservedBytes > policy.MaxBytes,
+        _ => bytes > policy.MaxBytes,
     };
 
     // Returns the message to drop instead of a recent one that is within its limits: an older one with a key, or null.
@@ -248,7 +250,7 @@ internal sealed class ClassQueue<TItem>(
     {
         if (Recent is not { } recent || first is null || first.EnqueuedAt < recent.Since || IsOverfull(recent.Bounds))
             return first;
-        for (_olderKeyed ??= KeyedBefore(recent.Since); _olderKeyed.TryDequeue(out var older);)
+        for (_excessKeyed ??= ExcessKeyedBefore(recent.Since); _excessKeyed.TryDequeue(out var older);)
         {
             if (older.State == PendingState.Queued)
                 return older;
@@ -256,15 +258,20 @@ internal sealed class ClassQueue<TItem>(
         return null;
     }
 
-    private Queue<Pending<TItem>> KeyedBefore(TimeSpan time)
+    // Returns the older messages with a key that exceed the limits by themselves. Recent messages displace no others.
+    private Queue<Pending<TItem>> ExcessKeyedBefore(TimeSpan time)
     {
-        Queue<Pending<TItem>> older = [];
+        Queue<Pending<TItem>> fitting = [], excess = [];
+        var bytes = 0L;
         for (var link = _keyed.First; link is not null; link = link.Next, steps.Value++)
         {
-            if (link.Value.EnqueuedAt < time)
-                older.Enqueue(link.Value);
+            if (link.Value.EnqueuedAt >= time)
+                continue;
+            fitting.Enqueue(link.Value);
+            for (bytes += link.Value.Bytes; Exceeds(Bounds, fitting.Count, bytes); excess.Enqueue(fitting.Dequeue()))
+                bytes -= fitting.Peek().Bytes;
         }
-        return older;
+        return excess;
     }
 
     private static Pending<TItem>? Oldest(SortedChain<Pending<TItem>> order, Pending<TItem>? spared) =>

@@ -32,7 +32,7 @@ public class OutboundQueueTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void Recent_messages_with_wider_limits_displace_older_ones_with_a_key()
+    public void Beside_recent_messages_with_wider_limits_the_older_ones_with_a_key_have_the_limits_to_themselves()
     {
         var later = TimeSpan.FromSeconds(1);
         Queue.Limit(QueueBounds.None, default);
@@ -43,7 +43,7 @@ public class OutboundQueueTests : OutboundQueueFixture
 
         Queue.Limit(QueueBounds.BytesAndCount, later, new(later, QueueBounds.None));
 
-        Assert.Equal(["new beat", "4", "5", "new"], TakeAll());
+        Assert.Equal(["new beat", "2", "3", "4", "5", "new"], TakeAll());
     }
 
     [Fact]
