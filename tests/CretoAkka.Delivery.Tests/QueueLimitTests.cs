@@ -304,10 +304,12 @@ public sealed class QueueLimitTests : TwoNodes
         Network.PassUntil(() => State == CircuitState.Closed, Seconds(3), () => _ = A.Circuits.TryExecuteAsync("b", _ => new ValueTask<int>(never.Task)).AsTask());
     }
 
-    [Fact]
-    public void A_peer_that_calls_have_cut_off_gets_a_burst_that_it_asks_for()
+    [Theory]
+    [InlineData("auto", true)]
+    [InlineData("0s", false)]
+    public void A_peer_that_calls_have_cut_off_gets_a_burst_that_it_asks_for_unless_there_is_no_grace(string grace, bool isWhole)
     {
-        Start(roundTrip: 0.04);
+        Start($"creto.circuit-breaker.fallback.grace-period = {grace}", roundTrip: 0.04);
         B.Circuits.Send("a", "hello");
         Pass(1);
         for (var i = 0; i < 5; i++)
@@ -316,10 +318,10 @@ public sealed class QueueLimitTests : TwoNodes
         Network.PassUntil(() => A.Received.Messages.Contains("catch me up"), Seconds(1));
         Assert.Equal(CircuitState.Open, State);
 
-        Send(0, 5000);
+        Send(0, 20_000);
         Drain(60);
 
-        Assert.Equal(Enumerable.Range(0, 5000), Numbers);
+        Assert.Equal(isWhole, Numbers.SequenceEqual(Enumerable.Range(0, 20_000)));
     }
 
     [Fact]

@@ -100,6 +100,21 @@ public sealed class StuckActorTests : TwoNodes
         Network.PassUntil(() => _handler.Taken.OfType<string>().Count() == 100, Seconds(1));
     }
 
+    [Fact]
+    public void The_successor_of_a_stuck_process_gets_no_flood_of_stale_messages()
+    {
+        StayStuck(20, statusEvery: 1, messagesPerSecond: 2000);
+        var sent = Stats.Ledger.Delivered;
+
+        Network.Start("b").Circuits.AddPeer("a", VirtualNode.AddressOf("a"));
+        B.System.ActorOf(Props.Create(() => new Slow(_handler)), "slow");
+        _handler.Free();
+        B.Circuits.Send("a", "status");
+        Drain();
+
+        Assert.InRange(Stats.Ledger.Delivered - sent, 0, 1000);
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(15)]

@@ -11,7 +11,7 @@ namespace CretoAkka.Channels;
 internal struct PeerReturn
 {
     // Any message may be a request of a peer that is back, and may come before every other sign of that. The messages
-    // that follow it are therefore spared for one or two of these periods.
+    // that follow it are therefore spared for one or two of these periods, unless the grace period is shorter.
     private static readonly TimeSpan AnswerPeriod = QueueBudget.ShortPause / 2;
 
     private (TimeSpan Since, TimeSpan Renewed)? _answers;
@@ -37,8 +37,10 @@ internal struct PeerReturn
     /// <param name="now">The current time.</param>
     public void OnHeard(SignOfLife sign, bool isData, FallbackSettings limits, TimeSpan now)
     {
-        _hasNextProcessSpoken |= sign == SignOfLife.NewProcess;
-        if (isData && !(now - _answers?.Renewed < AnswerPeriod))
+        if (sign == SignOfLife.NewProcess)
+            (_hasNextProcessSpoken, _answers) = (true, null);
+        if (isData && limits.GraceFor(isProcessGone: false) >= AnswerPeriod * 2
+            && !(now - _answers?.Renewed < AnswerPeriod))
             _answers = (Answers(now)?.Renewed ?? now, now);
         if (sign == SignOfLife.None || (sign == SignOfLife.AfterFailedSession && _graceBegan is not null))
             return;
@@ -50,8 +52,12 @@ internal struct PeerReturn
     }
 
     /// <summary>Records that a process of the peer has gone.</summary>
-    public void OnProcessGone() =>
-        (_graceBegan, _hasNextProcessSpoken) = (_hasNextProcessSpoken ? _graceBegan : null, false);
+    public void OnProcessGone()
+    {
+        if (!_hasNextProcessSpoken)
+            (_graceBegan, _answers) = (null, null);
+        _hasNextProcessSpoken = false;
+    }
 
     /// <summary>Returns the messages that are spared and their limits, or null if the peer is not back.</summary>
     /// <remarks>When a grace period has ended, the next one counts from the peer's latest return within it.</remarks>
