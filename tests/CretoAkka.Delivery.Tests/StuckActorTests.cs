@@ -115,6 +115,21 @@ public sealed class StuckActorTests : TwoNodes
         Assert.InRange(Stats.Ledger.Delivered - sent, 0, 1000);
     }
 
+    [Fact]
+    public async Task SendAsync_waits_for_the_stand_in_of_a_stuck_target()
+    {
+        StayStuck(15, statusEvery: 100);
+        Network.Start("c");
+        A.Circuits.AddPeer("c", VirtualNode.AddressOf("c"));
+        Network.Wire("a", "c").Latency = Network.Wire("c", "a").Latency = Seconds(0.15);
+        Pass(2);
+
+        var sent = Enumerable.Range(0, 10_000).Select(_ => A.Circuits.SendAsync("b", new byte[1000], new MessageTraits { Substitutable = true }).AsTask()).ToList();
+
+        Network.PassUntil(() => sent.TrueForAll(call => call.IsCompleted), Seconds(60));
+        await Task.WhenAll(sent);
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(15)]

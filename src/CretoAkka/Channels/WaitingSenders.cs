@@ -33,6 +33,7 @@ internal sealed class WaitingSenders(CircuitGate gate, NodeContext node, QueueLi
     private readonly Queue<Waiter> _unmeasured = [];
     private int _purgeAt = MinPurge;
     private TimeSpan? _refusedAt;
+    private TimeSpan _nextScan;
 
     public bool IsEmpty => Count == 0;
 
@@ -78,13 +79,22 @@ internal sealed class WaitingSenders(CircuitGate gate, NodeContext node, QueueLi
         admitted.Request!.Complete((reply as Rejected)?.Reason);
     }
 
+    /// <summary>Refuses the calls that wait for a stuck target, but not those that wait for its stand-in.</summary>
     public void RefuseForStuckTarget(string reason, TimeSpan now)
     {
-        if (!(now - _refusedAt < RefusalHolds)
-            && !_classes.Any(waiters => waiters.TryPeek(out var first) && now - first.Since >= WaitForReport))
+        var hasStandIn = !gate.Circuit.AdmitsFreely && node.HasStandIn();
+        var isRefusing = now - _refusedAt < RefusalHolds;
+        if (now < _nextScan && (hasStandIn || !isRefusing)) // Each scan visits all calls that go on waiting.
+            return;
+        _nextScan = now + Interval;
+        var stuck = _classes.SelectMany(static waiters => waiters).Where(
+            waiter => !waiter.Message.Request!.IsOver && !(hasStandIn && waiter.Message.Traits!.Substitutable));
+        if (!stuck.Any(waiter => isRefusing || now - waiter.Since >= WaitForReport))
             return;
         _refusedAt = now;
-        RefuseAll(reason);
+        foreach (var waiter in stuck)
+            waiter.Message.Request!.Refuse(reason);
+        Purge();
     }
 
     public void RefuseAll(string reason)
