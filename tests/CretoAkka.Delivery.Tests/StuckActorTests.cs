@@ -83,6 +83,24 @@ public sealed class StuckActorTests : TwoNodes
         await sent;
     }
 
+    [Theory]
+    [InlineData(0.1)]
+    [InlineData(0.4)]
+    [InlineData(0.7)]
+    public void A_stuck_target_is_back_when_it_goes_on_although_calls_opened_its_circuit(double phase)
+    {
+        StayStuck(2, statusEvery: 100);
+        void Call() => _ = A.Circuits.TryExecuteAsync("b", _ => ValueTask.FromException<int>(new IOException())).AsTask();
+        Pass(20 + phase, Call);
+        _handler.Free();
+        Pass(1, Call);
+        Assert.NotEqual(CircuitState.Closed, State);
+
+        Send(0, 20_000);
+
+        Assert.Equal(0, Stats.Ledger.Overflowed);
+    }
+
     [Fact]
     public void Plain_messages_that_follow_a_message_of_its_node_displace_no_vote_for_a_stuck_target()
     {

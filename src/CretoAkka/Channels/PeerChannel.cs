@@ -315,11 +315,12 @@ internal sealed class PeerChannel
         var (wasSilent, process) = (_gate.Peer.IsSilent(_policy.KeepAlive, now), _inbound?.Process ?? 0);
         var wasStuck = _session is { IsTargetStuck: true };
         var activity = Dispatch(message, sender, now);
-        if (activity == PeerActivity.None || MayBeReplayed(message, sender))
-            return;
         var isStuck = _session is { IsTargetStuck: true };
+        var hasGoneOn = wasStuck && !isStuck; // This report may come in an acknowledgement that answers nothing.
+        if ((activity == PeerActivity.None && !hasGoneOn) || MayBeReplayed(message, sender))
+            return;
         var sign = (_inbound?.Process ?? 0) != process ? SignOfLife.NewProcess
-            : wasSilent || (wasStuck && !isStuck) ? SignOfLife.AfterSilence
+            : wasSilent || hasGoneOn ? SignOfLife.AfterSilence
             : isStuck ? SignOfLife.None
             : sender is DetourRef ? SignOfLife.ThroughCarrier
             : _gate.Circuit.OpenedBy == OutcomeSource.Session ? SignOfLife.AfterFailedSession
