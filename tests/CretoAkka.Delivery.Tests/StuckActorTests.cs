@@ -134,13 +134,28 @@ public sealed class StuckActorTests : TwoNodes
     }
 
     [Fact]
-    public async Task SendAsync_waits_for_the_stand_in_of_a_stuck_target()
+    public void Once_SendAsync_is_refused_for_a_stuck_target_further_calls_take_no_time()
     {
         StayStuck(15, statusEvery: 100);
-        Network.Start("c");
-        A.Circuits.AddPeer("c", VirtualNode.AddressOf("c"));
-        Network.Wire("a", "c").Latency = Network.Wire("c", "a").Latency = Seconds(0.15);
-        Pass(2);
+        AddStandIn();
+        Send(0, 1000);
+        var first = A.Circuits.SendAsync("b", 0).AsTask();
+        Network.PassUntil(() => first.IsFaulted, Seconds(1));
+
+        for (var i = 0; i < 5; i++)
+        {
+            var next = A.Circuits.SendAsync("b", i).AsTask();
+            Network.PassUntil(() => next.IsFaulted, Seconds(0.02));
+        }
+    }
+
+    [Theory]
+    [InlineData(15)]
+    public async Task SendAsync_waits_for_the_stand_in_of_a_stuck_target(int stuckFor)
+    {
+        StayStuck(stuckFor, statusEvery: 100);
+        SetRoundTrip(0.04);
+        AddStandIn();
 
         var sent = Enumerable.Range(0, 10_000).Select(_ => A.Circuits.SendAsync("b", new byte[1000], new MessageTraits { Substitutable = true }).AsTask()).ToList();
 
@@ -459,6 +474,14 @@ public sealed class StuckActorTests : TwoNodes
     }
 
     private static string AddressOf(string node) => $"akka.tcp://{node}@{node}:1/user/slow";
+
+    private void AddStandIn()
+    {
+        Network.Start("c");
+        A.Circuits.AddPeer("c", VirtualNode.AddressOf("c"));
+        Network.Wire("a", "c").Latency = Network.Wire("c", "a").Latency = Seconds(0.15);
+        Pass(2);
+    }
 
     private void StayStuck(int seconds, int statusEvery, int messagesPerSecond = 0)
     {

@@ -82,14 +82,13 @@ internal sealed class WaitingSenders(CircuitGate gate, NodeContext node, QueueLi
     /// <summary>Refuses the calls that wait for a stuck target, but not those that wait for its stand-in.</summary>
     public void RefuseForStuckTarget(string reason, TimeSpan now)
     {
-        var hasStandIn = !gate.Circuit.AdmitsFreely && node.HasStandIn();
-        var isRefusing = now - _refusedAt < RefusalHolds;
-        if (now < _nextScan && (hasStandIn || !isRefusing)) // Each scan visits all calls that go on waiting.
+        if (now < _nextScan && Count > MinPurge) // Each scan visits all calls that go on waiting.
             return;
         _nextScan = now + Interval;
+        var mayGoElsewhere = !gate.Circuit.AdmitsFreely && node.HasStandIn();
         var stuck = _classes.SelectMany(static waiters => waiters).Where(
-            waiter => !waiter.Message.Request!.IsOver && !(hasStandIn && waiter.Message.Traits!.Substitutable));
-        if (!stuck.Any(waiter => isRefusing || now - waiter.Since >= WaitForReport))
+            waiter => !waiter.Message.Request!.IsOver && !(mayGoElsewhere && waiter.Message.Traits!.Substitutable));
+        if (!stuck.Any(waiter => now - _refusedAt < RefusalHolds || now - waiter.Since >= WaitForReport))
             return;
         _refusedAt = now;
         foreach (var waiter in stuck)
