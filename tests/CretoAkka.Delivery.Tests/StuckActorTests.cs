@@ -151,6 +151,7 @@ public sealed class StuckActorTests : TwoNodes
 
     [Theory]
     [InlineData(15)]
+    [InlineData(1)]
     public async Task SendAsync_waits_for_the_stand_in_of_a_stuck_target(int stuckFor)
     {
         StayStuck(stuckFor, statusEvery: 100);

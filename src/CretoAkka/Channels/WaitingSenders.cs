@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using CretoAkka.Configuration;
+using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Sessions;
@@ -85,7 +86,9 @@ internal sealed class WaitingSenders(CircuitGate gate, NodeContext node, QueueLi
         if (now < _nextScan && Count > MinPurge) // Each scan visits all calls that go on waiting.
             return;
         _nextScan = now + Interval;
-        var mayGoElsewhere = !gate.Circuit.AdmitsFreely && node.HasStandIn();
+        var mayGoElsewhere = gate.Circuit is { AdmitsFreely: true } closed
+            ? closed is { Mode: CircuitMode.Automatic, IsSuspected: false } // The next marker opens the circuit.
+            : node.HasStandIn();
         var stuck = _classes.SelectMany(static waiters => waiters).Where(
             waiter => !waiter.Message.Request!.IsOver && !(mayGoElsewhere && waiter.Message.Traits!.Substitutable));
         if (!stuck.Any(waiter => now - _refusedAt < RefusalHolds || now - waiter.Since >= WaitForReport))
