@@ -18,6 +18,9 @@ internal sealed class InboundAuthenticator(CircuitGate gate, NodeContext node, I
     // frame, so denials are rate-limited.
     private static readonly TimeSpan MinDenialInterval = TimeSpan.FromMilliseconds(250);
 
+    // A copy of a frame may arrive before the original, but not by this long.
+    private static readonly TimeSpan MaxLeadOfCopy = TimeSpan.FromSeconds(3);
+
     private TimeSpan _nextDenial;
 
     // The session of the last verified frame, the highest marker seen in that session, and whether an invalid frame of
@@ -25,6 +28,9 @@ internal sealed class InboundAuthenticator(CircuitGate gate, NodeContext node, I
     private ulong? _session;
     private long _highestMarker;
     private bool _isCharged;
+
+    // The highest marker at two earlier times, at least MaxLeadOfCopy apart, and the later of those times.
+    private (long Older, long Newer, TimeSpan At) _pastMarkers;
 
     private InboundHandshake Handshake => state.Handshake!;
 
@@ -56,19 +62,25 @@ internal sealed class InboundAuthenticator(CircuitGate gate, NodeContext node, I
     public bool IsCurrent(ulong nonce) => _session == nonce;
 
     /// <summary>Records the first verified frame of a session.</summary>
-    public void BeginSession(ulong nonce) => (_session, _highestMarker, _isCharged) = (nonce, 0, false);
+    public void BeginSession(ulong nonce) =>
+        (_session, _highestMarker, _isCharged, _pastMarkers) = (nonce, 0, false, default);
 
     /// <summary>
     /// Records the marker of a frame. Returns true if the marker is the highest so far, which proves that the frame is
     /// not a replay.
     /// </summary>
-    public bool TryAdvanceMarker(long marker)
+    public bool TryAdvanceMarker(long marker, TimeSpan now)
     {
+        if (now - _pastMarkers.At >= MaxLeadOfCopy)
+            _pastMarkers = (_pastMarkers.Newer, _highestMarker, now);
         if (marker <= _highestMarker)
             return false;
         _highestMarker = marker;
         return true;
     }
+
+    /// <summary>Returns whether a marker was passed so long ago that its frame can only be a replay.</summary>
+    public bool IsOutdated(long marker) => marker < _pastMarkers.Older;
 
     /// <summary>
     /// Deserializes a frame whose MAC is valid. Returns null if the frame is malformed or addressed to another process.

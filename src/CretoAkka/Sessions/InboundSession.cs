@@ -318,7 +318,9 @@ internal sealed class InboundSession(
             return PeerActivity.Alive;
         }
         var hasNewData = Deliver(frame, now);
-        var hasNewMarker = Authenticator.TryAdvanceMarker(frame.Marker);
+        var hasNewMarker = Authenticator.TryAdvanceMarker(frame.Marker, now);
+        if (!hasNewData && Authenticator.IsOutdated(frame.Marker))
+            return PeerActivity.None; // With copies of the acknowledgements, its sender could hide a failed link.
         AnswerTo(sender, isFresh: hasNewData || hasNewMarker, now);
         return hasNewData ? PeerActivity.NewData : hasNewMarker ? PeerActivity.Alive : PeerActivity.None;
     }

@@ -56,6 +56,29 @@ public sealed class CarrierTests : DetourNetworkTest
     }
 
     [Fact]
+    public void A_former_carrier_gets_no_acknowledgements_by_replaying_an_old_frame()
+    {
+        Start(withKeys: true);
+        Detoured? old = null;
+        Lie("c", "b", hop => [HasMessages(hop) ? old = hop : hop]);
+        Detour();
+        Cut(isCut: false);
+        Stream(15);
+        Assert.Null(Via);
+        var copies = 0;
+        Network.Wire("b", "c").Carries = message =>
+        {
+            copies += message is AuthenticatedDetoured or Detoured ? 1 : 0;
+            return [message];
+        };
+
+        B.Circuits.Find("a")!.Peer.Actor.Tell(new ChannelProtocol.CameByDetour("c", (IInbound)Serializer.FromBinary(old!.Data.ToArray(), old.Manifest), Bytes: 0));
+        Stream(2);
+
+        Assert.Equal(0, copies);
+    }
+
+    [Fact]
     public void A_slow_carrier_that_works_is_preferred_to_fast_ones_that_have_failed()
     {
         Start("abcde", withKeys: true);
