@@ -22,6 +22,9 @@ internal sealed class DirectLinkCheck
 
     public TimeSpan NextPing { get; private set; }
 
+    /// <summary>Whether the latest pings were answered in time.</summary>
+    public bool IsAnswering => _timelySince is not null;
+
     /// <summary>Records that a detour begins. Within a minute of the last return, that is a relapse.</summary>
     public void Begin(TimeSpan firstPing, TimeSpan now)
     {

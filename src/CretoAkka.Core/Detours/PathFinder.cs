@@ -48,6 +48,9 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
     /// <summary>Whether a detour is in use, or has just been found.</summary>
     public bool HasDetour => Carrier is not null || _search is { Best.Carrier: not null };
 
+    /// <summary>Whether the direct link is in use, or answers again and only waits for the return.</summary>
+    public bool HasDirectLink => Carrier is null || _direct.IsAnswering;
+
     /// <summary>Whether the path in use has failed, and no other is chosen yet.</summary>
     public bool IsSearching => _search is not null;
 

@@ -79,6 +79,22 @@ public sealed class CarrierTests : DetourNetworkTest
     }
 
     [Fact]
+    public void A_member_whose_own_link_has_just_healed_carries_for_the_next_cut()
+    {
+        Start();
+        Cut("a", "c");
+        Network.PassUntil(() => A.Circuits.Find("c")!.Via is not null && Network.Nodes["c"].Circuits.Find("a")!.Via is not null, Seconds(5));
+        Cut("a", "c", isCut: false);
+        Stream(2.5);
+        Assert.NotNull(A.Circuits.Find("c")!.Via);
+
+        Cut();
+
+        Assert.InRange(Stream(3), TimeSpan.Zero, Seconds(0.9));
+        AssertAllArrived();
+    }
+
+    [Fact]
     public void A_slow_carrier_that_works_is_preferred_to_fast_ones_that_have_failed()
     {
         Start("abcde", withKeys: true);

@@ -58,8 +58,8 @@ internal sealed class SessionPaths : IDetourPaths
     public TimeSpan? NextDue => _finder.NextDue;
 
     // A circuit can be open although its link works: calls may fail, or the target may be stuck.
-    private bool HasDirectSession => _writer.Dialect is { KnowsDetours: true } && !IsDetoured && _transport.IsUp
-        && (_gate.Circuit.State == CircuitState.Closed || !_finder.IsSearching);
+    private bool HasDirectSession => _writer.Dialect is { KnowsDetours: true } && _finder.HasDirectLink
+        && _transport.IsUp && (_gate.Circuit.State == CircuitState.Closed || !_finder.IsSearching);
 
     private bool MayDetour => _carriers.IsMember(_gate.Peer.Id.Value)
         && _writer.Dialect is not { KnowsDetours: false }
