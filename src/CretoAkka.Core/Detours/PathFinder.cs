@@ -19,7 +19,7 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
     // all paths at nearly the same time.
     private static readonly TimeSpan MinSilence = TimeSpan.FromMilliseconds(100);
 
-    // A carrier is too slow if a marker waits for this many timeouts, although earlier frames still arrive. All
+    // A carrier is too slow if a marker or ping waits for this many timeouts, although frames still arrive. All
     // carriers may be that slow, so the limit doubles with each that is replaced.
     private const int MinSlowFactor = 2;
     private const int MaxSlowFactor = 64;
@@ -32,6 +32,7 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
 
     // One of the unanswered markers on a detour, and when it left.
     private (long Number, TimeSpan SentAt)? _timedMarker;
+    private TimeSpan? _pingedAt;
     private int _slowFactor = MinSlowFactor;
     private TimeSpan _detourRoundTrip;
 
@@ -64,12 +65,18 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
     private TimeSpan DirectTimeout => Times.Max(Timeout, 2 * _detourRoundTrip);
 
     /// <summary>Records that a marker or a ping has left on the path in use.</summary>
-    public void OnAsked(long lastMarker, TimeSpan now)
+    public void OnAsked(long lastMarker, TimeSpan now, bool isPing = false)
     {
         _waitingSince ??= now;
-        if (Carrier is not null)
-            _timedMarker ??= (lastMarker, now);
+        if (Carrier is null)
+            return;
+        _timedMarker ??= (lastMarker, now);
+        if (isPing)
+            _pingedAt ??= now;
     }
+
+    /// <summary>Records that the member has answered a ping on the path in use.</summary>
+    public void OnLinkPingAnswered() => _pingedAt = null;
 
     /// <summary>Records that the member has acknowledged something new.</summary>
     /// <param name="marker">The last marker that has arrived.</param>
@@ -82,13 +89,11 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
         RecordRoundTrip(roundTrip);
         if (_search is { IsForLoss: false })
             _search = null;
-        if (_timedMarker is not var (timed, sentAt))
-            return;
-        var isSlow = marker < timed && now - sentAt > _slowFactor * Timeout;
-        if (isSlow || marker >= timed)
+        if (marker >= _timedMarker?.Number)
             _timedMarker = null;
-        if (!isSlow)
+        if (!(now - Times.Earliest(_timedMarker?.SentAt, _pingedAt) > _slowFactor * Timeout))
             return;
+        (_timedMarker, _pingedAt) = (null, null);
         _slowFactor = Math.Min(2 * _slowFactor, MaxSlowFactor);
         OnLoss(now);
     }
@@ -206,6 +211,7 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
             _load.End(now);
         }
         (Carrier, _search, _waitingSince, _timedMarker, _silentFrom) = (carrier, null, null, null, TimeSpan.Zero);
+        _pingedAt = null;
         paths.Use(carrier, now);
     }
 }

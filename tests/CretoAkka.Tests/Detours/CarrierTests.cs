@@ -95,6 +95,25 @@ public sealed class CarrierTests : DetourNetworkTest
     }
 
     [Fact]
+    public void A_carrier_that_drops_the_pings_of_an_open_circuit_is_replaced()
+    {
+        Start("abcd", withKeys: true);
+        Network.Wire("b", "d").Latency = Seconds(0.05);
+        Lie("c", "b", hop => Serializer.FromBinary(hop.Data.ToArray(), hop.Manifest) is Hello { Ping: > 0 } ? [] : [hop]);
+        Cut();
+        B.IsPaused = true;
+        Network.Pass(Seconds(3), Send);
+        Assert.Equal(CircuitState.Open, State);
+        B.IsPaused = false;
+
+        Network.PassUntil(() => Via == "d", Seconds(5), Send);
+
+        Assert.Equal(CircuitState.Closed, State);
+
+        void Send() => A.Circuits.Send("b", new byte[2000]);
+    }
+
+    [Fact]
     public void A_slow_carrier_that_works_is_preferred_to_fast_ones_that_have_failed()
     {
         Start("abcde", withKeys: true);

@@ -16,7 +16,7 @@ internal sealed class DetourTransport(IPeerTransport direct) : IPeerTransport
     public DetourRef? Detour { get; set; }
 
     /// <summary>Called for each message that the peer must answer.</summary>
-    public Action? WhenAsked { get; set; }
+    public Action<IInbound>? WhenAsked { get; set; }
 
     public string Target => direct.Target;
 
@@ -32,7 +32,7 @@ internal sealed class DetourTransport(IPeerTransport direct) : IPeerTransport
     public void Tell(IInbound message, IActorRef sender)
     {
         if (message is Hello or Frame { Marker: > 0 })
-            WhenAsked?.Invoke();
+            WhenAsked?.Invoke(message);
         if (Detour is { } detour)
             detour.Tell(message, sender);
         else

@@ -47,7 +47,7 @@ internal sealed class SessionPaths : IDetourPaths
         _onChanged = onChanged;
         _finder = new(this, node.Settings.Session.MinTimeout);
         _carried = new(node.Settings.Session.MinTimeout);
-        transport.WhenAsked = () => _finder.OnAsked(link.Progress.LastMarker, gate.Now);
+        transport.WhenAsked = message => _finder.OnAsked(link.Progress.LastMarker, gate.Now, message is Hello);
     }
 
     public bool IsDetoured => _finder.Carrier is not null;
@@ -117,6 +117,7 @@ internal sealed class SessionPaths : IDetourPaths
     /// <summary>Records that the peer has answered a ping of the link.</summary>
     public void OnLinkPingAnswered(TimeSpan now)
     {
+        _finder.OnLinkPingAnswered();
         if (!IsDetoured || !_link.Progress.AwaitsMarker) // A carrier may pass pings and drop frames.
             _finder.OnProgress(long.MaxValue, isWaiting: false, TimeSpan.Zero, now);
     }
