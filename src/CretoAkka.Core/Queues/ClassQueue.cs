@@ -258,7 +258,7 @@ internal sealed class ClassQueue<TItem>(
         return null;
     }
 
-    // Returns the older messages with a key that exceed the limits by themselves. Recent messages displace no others.
+    // Returns the older messages with a key that exceed the limits by themselves.
     private Queue<Pending<TItem>> ExcessKeyedBefore(TimeSpan time)
     {
         Queue<Pending<TItem>> fitting = [], excess = [];
