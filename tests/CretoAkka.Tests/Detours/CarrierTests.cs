@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Quorums;
@@ -109,6 +110,30 @@ public sealed class CarrierTests : DetourNetworkTest
         Network.PassUntil(() => Via == "d", Seconds(5), Send);
 
         Assert.Equal(CircuitState.Closed, State);
+
+        void Send() => A.Circuits.Send("b", new byte[2000]);
+    }
+
+    [Fact]
+    public void A_carrier_that_lets_only_the_probes_fail_is_replaced()
+    {
+        Start("abcd", withKeys: true, hocon: "creto.circuit-breaker { failure-threshold = 2, success-threshold = 5 }");
+        Network.Wire("b", "d").Latency = Seconds(0.05);
+        var probes = new ConcurrentDictionary<long, bool>();
+        Lie("c", "b", hop =>
+        {
+            if (State == CircuitState.HalfOpen && Serializer.FromBinary(hop.Data.ToArray(), hop.Manifest) is AuthenticatedFrame frame)
+                probes[Mac.Frame(frame)!.Marker] = true;
+            return [hop];
+        });
+        Lie("c", "a", hop => Serializer.FromBinary(hop.Data.ToArray(), hop.Manifest) is AuthenticatedAcknowledged ack
+            && probes.ContainsKey(Mac.Acknowledged(ack)!.Acknowledgement.Marker) ? [] : [hop]);
+        Cut();
+        B.IsPaused = true;
+        Network.Pass(Seconds(3), Send);
+        B.IsPaused = false;
+
+        Network.PassUntil(() => Via == "d", Seconds(10), Send);
 
         void Send() => A.Circuits.Send("b", new byte[2000]);
     }

@@ -31,6 +31,7 @@ internal sealed class SessionPaths : IDetourPaths
     private readonly PathPings _pings = new();
     private readonly CarriedBytes _carried;
     private TimeSpan _nextSessionCheck;
+    private TimeSpan? _lastTrip;
 
     // The direct pings since the last direct answer. A detour begins as if one had been lost.
     private int _directPings;
@@ -75,6 +76,7 @@ internal sealed class SessionPaths : IDetourPaths
     /// <summary>Pings and changes the path if that is due. Call it before the link sends.</summary>
     public void Advance(TimeSpan now)
     {
+        BlameCarrierForTrip(now);
         if (MayDetour)
             _finder.Advance(now);
         else if (NextDue <= now || IsDetoured)
@@ -209,6 +211,17 @@ internal sealed class SessionPaths : IDetourPaths
         _directPings = Math.Max(_directPings, 1);
         if (carrier is null)
             OnLinkHealed(now);
+    }
+
+    // A carrier can let markers fail and pass all other frames, so that its path never falls silent.
+    private void BlameCarrierForTrip(TimeSpan now)
+    {
+        var circuit = _gate.Circuit;
+        if (circuit is not { State: CircuitState.Open, Mode: CircuitMode.Automatic, OpenedBy: OutcomeSource.Session }
+            || circuit.LastFailure == FailureCause.Stuck || circuit.EnteredAt == _lastTrip)
+            return;
+        _lastTrip = circuit.EnteredAt;
+        _finder.OnLoss(now);
     }
 
     // A half-open circuit begins anew without a transition, so nothing else would make the link send its first probe.
