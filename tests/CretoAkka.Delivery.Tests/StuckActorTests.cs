@@ -16,6 +16,9 @@ public sealed class StuckActorTests : TwoNodes
 {
     private const int Window = 2048;
 
+    // A call that has ended in virtual time completes its task on the thread pool.
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+
     private static readonly MessageTraits Vote = new() { SupersedeKey = "vote" };
 
     private readonly Handler _handler = new();
@@ -65,11 +68,8 @@ public sealed class StuckActorTests : TwoNodes
         Send(0, 1000);
         if (wasJustRefused)
         {
-            var refused = A.Circuits.SendAsync("b", 0).AsTask();
-            Network.PassUntil(() => refused.IsCompleted, Seconds(1));
-            var next = A.Circuits.SendAsync("b", 0).AsTask();
-            Network.PassUntil(() => next.IsCompleted, Seconds(0.05));
-            await Assert.ThrowsAsync<MessageRefusedException>(() => next);
+            await AssertRefusedWithin(1);
+            await AssertRefusedWithin(0.05);
             _handler.Finish(Network);
         }
         B.Circuits.Send("a", "catch me up");
@@ -79,8 +79,8 @@ public sealed class StuckActorTests : TwoNodes
         Network.Settle();
         _handler.Free();
 
-        Network.PassUntil(() => sent.IsCompleted, Seconds(10));
-        await sent;
+        Pass(10);
+        await sent.WaitAsync(Patience);
     }
 
     [Theory]
@@ -133,20 +133,18 @@ public sealed class StuckActorTests : TwoNodes
         Assert.InRange(Stats.Ledger.Delivered - sent, 0, 1000);
     }
 
-    [Fact]
-    public void Once_SendAsync_is_refused_for_a_stuck_target_further_calls_take_no_time()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(100)]
+    public async Task Once_SendAsync_is_refused_for_a_stuck_target_further_calls_take_no_time(int calls)
     {
         StayStuck(15, statusEvery: 100);
         AddStandIn();
         Send(0, 1000);
-        var first = A.Circuits.SendAsync("b", 0).AsTask();
-        Network.PassUntil(() => first.IsFaulted, Seconds(1));
+        await AssertRefusedWithin(1);
 
         for (var i = 0; i < 5; i++)
-        {
-            var next = A.Circuits.SendAsync("b", i).AsTask();
-            Network.PassUntil(() => next.IsFaulted, Seconds(0.02));
-        }
+            await AssertRefusedWithin(0.02, calls);
     }
 
     [Theory]
@@ -160,8 +158,8 @@ public sealed class StuckActorTests : TwoNodes
 
         var sent = Enumerable.Range(0, 10_000).Select(_ => A.Circuits.SendAsync("b", new byte[1000], new MessageTraits { Substitutable = true }).AsTask()).ToList();
 
-        Network.PassUntil(() => sent.TrueForAll(call => call.IsCompleted), Seconds(60));
-        await Task.WhenAll(sent);
+        Pass(30);
+        await Task.WhenAll(sent).WaitAsync(Patience);
     }
 
     [Theory]
@@ -475,6 +473,14 @@ public sealed class StuckActorTests : TwoNodes
     }
 
     private static string AddressOf(string node) => $"akka.tcp://{node}@{node}:1/user/slow";
+
+    private async Task AssertRefusedWithin(double seconds, int calls = 1)
+    {
+        var sent = Enumerable.Range(0, calls).Select(i => A.Circuits.SendAsync("b", i).AsTask()).ToList();
+        Pass(seconds);
+        foreach (var call in sent)
+            await Assert.ThrowsAsync<MessageRefusedException>(() => call.WaitAsync(Patience));
+    }
 
     private void AddStandIn()
     {

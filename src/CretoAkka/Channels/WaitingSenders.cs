@@ -48,6 +48,8 @@ internal sealed class WaitingSenders(CircuitGate gate, NodeContext node, QueueLi
     {
         var isRefused = bytes is null || message.Traits!.Expiry <= TimeSpan.Zero;
         (isRefused ? _unmeasured : _classes[message.Traits!.Class.Index]).Enqueue(new(message, bytes ?? 0, now));
+        if (now - _refusedAt < RefusalHolds)
+            _nextScan = now;
         if (Count >= _purgeAt)
             Purge();
     }
@@ -83,7 +85,7 @@ internal sealed class WaitingSenders(CircuitGate gate, NodeContext node, QueueLi
     /// <summary>Refuses the calls that wait for a stuck target, but not those that wait for its stand-in.</summary>
     public void RefuseForStuckTarget(string reason, TimeSpan now)
     {
-        if (now < _nextScan && Count > MinPurge) // Each scan visits all calls that go on waiting.
+        if (now < _nextScan) // Each scan visits all calls that go on waiting.
             return;
         _nextScan = now + Interval;
         var mayGoElsewhere = gate.Circuit is { AdmitsFreely: true } closed
