@@ -147,6 +147,26 @@ public sealed class StuckActorTests : TwoNodes
             await AssertRefusedWithin(0.02, calls);
     }
 
+    [Fact]
+    public async Task Substitutable_calls_are_refused_if_the_budget_keeps_a_stuck_target_closed()
+    {
+        StayStuck(1, statusEvery: 100);
+        A.Circuits.SetMembership(1, ["a", "b"]);
+        void Succeed()
+        {
+            for (var i = 0; i < 50; i++)
+                A.Circuits.RecordSuccess("b");
+        }
+        Send(0, 10_000);
+        Pass(15, Succeed);
+
+        var sent = Enumerable.Range(0, 2000).Select(i => A.Circuits.SendAsync("b", i, new MessageTraits { Substitutable = true }).AsTask()).ToList();
+        Pass(3, Succeed);
+
+        Assert.Equal(CircuitState.Closed, State);
+        await Assert.ThrowsAsync<MessageRefusedException>(() => Task.WhenAll(sent).WaitAsync(Patience));
+    }
+
     [Theory]
     [InlineData(15)]
     [InlineData(1)]

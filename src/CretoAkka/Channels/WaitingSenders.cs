@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using CretoAkka.Configuration;
-using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Sessions;
@@ -30,11 +29,15 @@ internal sealed class WaitingSenders(CircuitGate gate, NodeContext node, QueueLi
     private static readonly TimeSpan WaitForReport = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan RefusalHolds = TimeSpan.FromSeconds(10);
 
+    // The circuit opens one round trip after that report, unless its mode or the isolation budget keeps it closed.
+    private static readonly TimeSpan WaitForTrip = TimeSpan.FromSeconds(2);
+
     private readonly Queue<Waiter>[] _classes = [[], [], []];
     private readonly Queue<Waiter> _unmeasured = [];
     private int _purgeAt = MinPurge;
     private TimeSpan? _refusedAt;
-    private TimeSpan _nextScan;
+    private TimeSpan? _nextScan;
+    private TimeSpan _tripExpectedBy;
 
     public bool IsEmpty => Count == 0;
 
@@ -87,10 +90,10 @@ internal sealed class WaitingSenders(CircuitGate gate, NodeContext node, QueueLi
     {
         if (now < _nextScan) // Each scan visits all calls that go on waiting.
             return;
+        if (!gate.Circuit.AdmitsFreely || !(now - _nextScan < RefusalHolds))
+            _tripExpectedBy = now + WaitForTrip;
         _nextScan = now + Interval;
-        var mayGoElsewhere = gate.Circuit is { AdmitsFreely: true } closed
-            ? closed is { Mode: CircuitMode.Automatic, IsSuspected: false } // The next marker opens the circuit.
-            : node.HasStandIn();
+        var mayGoElsewhere = gate.Circuit.AdmitsFreely ? now < _tripExpectedBy : node.HasStandIn();
         var stuck = _classes.SelectMany(static waiters => waiters).Where(
             waiter => !waiter.Message.Request!.IsOver && !(mayGoElsewhere && waiter.Message.Traits!.Substitutable));
         if (!stuck.Any(waiter => now - _refusedAt < RefusalHolds || now - waiter.Since >= WaitForReport))
