@@ -168,6 +168,28 @@ public sealed class StuckActorTests : TwoNodes
     }
 
     [Theory]
+    [InlineData(1.3)]
+    [InlineData(4.5)]
+    [InlineData(6.7)]
+    public async Task SendAsync_waits_for_the_stand_in_of_a_target_that_is_stuck_again_soon(double goesOnAfter)
+    {
+        StayStuck(15, statusEvery: 100);
+        SetRoundTrip(0.04);
+        AddStandIn();
+        Send(0, 1000);
+        await AssertRefusedWithin(1);
+        Pass(goesOnAfter);
+        _handler.Finish(Network);
+
+        Network.PassUntil(() => State == CircuitState.Closed, Seconds(5));
+        Pass(1);
+        var sent = Enumerable.Range(0, 10_000).Select(_ => A.Circuits.SendAsync("b", new byte[1000], new MessageTraits { Substitutable = true }).AsTask()).ToList();
+        Pass(30);
+
+        await Task.WhenAll(sent).WaitAsync(Patience);
+    }
+
+    [Theory]
     [InlineData(15)]
     [InlineData(1)]
     public async Task SendAsync_waits_for_the_stand_in_of_a_stuck_target(int stuckFor)

@@ -166,7 +166,9 @@ internal sealed class SendQueue
     /// </summary>
     public void Advance(TimeSpan now)
     {
-        if (Sender is { IsTargetStuck: true } && Messages.IsHolding && _waiting is { IsEmpty: false })
+        if (Sender is not { IsTargetStuck: true })
+            _waiting?.OnTargetWorks();
+        else if (Messages.IsHolding && _waiting is { IsEmpty: false })
             _waiting.RefuseForStuckTarget(_drops.TargetStuck, now);
         Trim(now);
         _substitutable?.Prune();

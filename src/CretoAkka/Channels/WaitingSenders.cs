@@ -36,8 +36,8 @@ internal sealed class WaitingSenders(CircuitGate gate, NodeContext node, QueueLi
     private readonly Queue<Waiter> _unmeasured = [];
     private int _purgeAt = MinPurge;
     private TimeSpan? _refusedAt;
-    private TimeSpan? _nextScan;
-    private TimeSpan _tripExpectedBy;
+    private TimeSpan _nextScan;
+    private TimeSpan? _tripExpectedBy;
 
     public bool IsEmpty => Count == 0;
 
@@ -90,7 +90,7 @@ internal sealed class WaitingSenders(CircuitGate gate, NodeContext node, QueueLi
     {
         if (now < _nextScan) // Each scan visits all calls that go on waiting.
             return;
-        if (!gate.Circuit.AdmitsFreely || !(now - _nextScan < RefusalHolds))
+        if (!gate.Circuit.AdmitsFreely || _tripExpectedBy is null)
             _tripExpectedBy = now + WaitForTrip;
         _nextScan = now + Interval;
         var mayGoElsewhere = gate.Circuit.AdmitsFreely ? now < _tripExpectedBy : node.HasStandIn();
@@ -103,6 +103,9 @@ internal sealed class WaitingSenders(CircuitGate gate, NodeContext node, QueueLi
             waiter.Message.Request!.Refuse(reason);
         Purge();
     }
+
+    /// <summary>Records that the target is not stuck.</summary>
+    public void OnTargetWorks() => _tripExpectedBy = null;
 
     public void RefuseAll(string reason)
     {
