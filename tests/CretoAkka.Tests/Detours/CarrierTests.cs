@@ -138,6 +138,38 @@ public sealed class CarrierTests : DetourNetworkTest
         void Send() => A.Circuits.Send("b", new byte[2000]);
     }
 
+    [Theory]
+    [InlineData(3)]
+    [InlineData(3.6)]
+    public void A_carrier_is_not_blamed_for_a_probe_that_its_predecessor_has_lost(double pause)
+    {
+        Start("abcd", withKeys: true, hocon: """
+            creto.circuit-breaker { failure-threshold = 3, timeout = 500ms, adaptive-timeout.min-timeout = 2s }
+            creto.session { keep-alive = 250ms, min-timeout = 200ms, probe-interval = 250ms }
+            """, beforeMeeting: () =>
+        {
+            foreach (var end in "ab")
+                Network.Wire($"{end}", "d").Latency = Network.Wire("d", $"{end}").Latency = Seconds(0.02);
+        });
+        Break("c", "drops frames");
+        Network.Pass(Seconds(1), Send);
+        Cut();
+        B.IsPaused = true;
+        Network.Pass(Seconds(pause), Send);
+        B.IsPaused = false;
+
+        Network.Pass(Seconds(6), Send);
+
+        Assert.Equal("d", Via);
+        Assert.InRange(A.EventsOf<CircuitOpened>().Count, 1, 5);
+
+        void Send()
+        {
+            if (Network.Now.Milliseconds % 50 == 0)
+                A.Circuits.Send("b", new byte[200]);
+        }
+    }
+
     [Fact]
     public void A_slow_carrier_that_works_is_preferred_to_fast_ones_that_have_failed()
     {

@@ -31,7 +31,7 @@ internal sealed class SessionPaths : IDetourPaths
     private readonly PathPings _pings = new();
     private readonly CarriedBytes _carried;
     private TimeSpan _nextSessionCheck;
-    private TimeSpan? _lastTrip;
+    private long _judgedGeneration;
 
     // The direct pings since the last direct answer. A detour begins as if one had been lost.
     private int _directPings;
@@ -205,6 +205,7 @@ internal sealed class SessionPaths : IDetourPaths
         var before = _gate.Peer.Carrier;
         _transport.Detour = carrier is null ? null : _carriers.Through(carrier, _gate.Peer.Id);
         _gate.Peer.Carrier = carrier;
+        _judgedGeneration = _gate.Circuit.Generation + 1; // The next trip may be due to a marker on the previous path.
         _onChanged();
         _link.ChangePath(isDetour: carrier is not null, now);
         _carriers.Log.Changed(_gate.Peer.Id, before, carrier);
@@ -218,9 +219,9 @@ internal sealed class SessionPaths : IDetourPaths
     {
         var circuit = _gate.Circuit;
         if (circuit is not { State: CircuitState.Open, Mode: CircuitMode.Automatic, OpenedBy: OutcomeSource.Session }
-            || circuit.LastFailure == FailureCause.Stuck || circuit.EnteredAt == _lastTrip)
+            || circuit.LastFailure == FailureCause.Stuck || circuit.Generation <= _judgedGeneration)
             return;
-        _lastTrip = circuit.EnteredAt;
+        _judgedGeneration = circuit.Generation;
         _finder.OnLoss(now);
     }
 
