@@ -1,8 +1,12 @@
+using CretoAkka.Core.Queues;
+
 namespace CretoAkka.Delivery.Tests;
 
 [Trait("Decision", "D16")]
 public sealed class SubstitutableTests : TwoNodes
 {
+    private const string SmallWindow = "creto.session.window.max-bytes = 128KiB";
+
     private static readonly MessageTraits AnyPeer = new() { Substitutable = true };
 
     private IEnumerable<int> AtStandIn => Network.Nodes["c"].Received.Messages.OfType<int>().Order();
@@ -74,5 +78,126 @@ public sealed class SubstitutableTests : TwoNodes
         }
 
         Assert.Equal(16, A.Circuits.GetHeldMessages().Queued);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Held_messages_return_to_their_peer_although_its_queue_never_empties(bool areRelayed)
+    {
+        Start(SmallWindow, roundTrip: 0.2);
+        A.Circuits.ForceOpen("b");
+        for (var i = 0; i < 600; i++)
+            Offer(i, areRelayed);
+        KeepBusy("b", waitsForRoom: true);
+
+        A.Circuits.Reset("b");
+        Pass(4);
+
+        Assert.Equal(Enumerable.Range(0, 600), Numbers);
+        Assert.InRange(Stats.Queued, 500, 1000);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_stand_in_whose_queue_never_empties_still_gets_its_share(bool waitsForRoom)
+    {
+        StartWithDistantStandIn();
+        KeepBusy("c", waitsForRoom);
+
+        Send(0, 600, AnyPeer);
+        Pass(2);
+
+        Assert.Equal(Enumerable.Range(0, 600), AtStandIn);
+        Assert.True(A.Circuits.GetMessages("c").Queued > 500);
+    }
+
+    [Fact]
+    public void A_vote_is_relayed_by_a_peer_whose_queue_never_empties()
+    {
+        StartWithDistantStandIn();
+        KeepBusy("c", waitsForRoom: true);
+
+        A.Circuits.Relay("b", 1, Critical);
+        Pass(1);
+
+        Assert.Equal([1], Numbers);
+    }
+
+    [Fact]
+    public void A_busy_stand_in_gets_no_more_than_its_share_at_a_time()
+    {
+        StartWithDistantStandIn();
+        KeepBusy("c", waitsForRoom: true);
+
+        for (var i = 0; i < 30; i++)
+            Send(i * 100, 100, AnyPeer with { Class = MessageClass.Bulk });
+        Pass(0.1);
+
+        Assert.InRange(A.Circuits.GetHeldMessages().Queued, 2500, 2750);
+    }
+
+    [Fact]
+    public void A_stand_in_with_a_short_queue_is_preferred_to_a_busy_one()
+    {
+        Start(SmallWindow, "abcd");
+        Network.Wire("a", "d").Latency = Seconds(0.03);
+        Pass(5);
+        A.Circuits.ForceOpen("b");
+        KeepBusy("c", waitsForRoom: true);
+
+        Send(0, 10, AnyPeer);
+        Pass(0.1);
+
+        Assert.Equal(Enumerable.Range(0, 10), Network.Nodes["d"].Received.Messages.OfType<int>());
+    }
+
+    [Fact]
+    public void Redirected_messages_displace_nothing_from_a_queue_that_the_user_has_limited()
+    {
+        StartWithDistantStandIn("creto.circuit-breaker.fallback.max-queue-bytes = 1MiB");
+        for (var i = 0; i < 400; i++)
+        {
+            while (A.Circuits.GetMessages("c").QueuedBytes < 1_000_000)
+            {
+                A.Circuits.Send("c", new byte[10_000]);
+                Network.Settle();
+            }
+            A.Circuits.Send("b", new byte[2000], AnyPeer);
+            Network.Settle();
+        }
+
+        Assert.Equal(0, A.Circuits.GetMessages("c").Ledger.Overflowed);
+    }
+
+    private void StartWithDistantStandIn(string hocon = "")
+    {
+        Start($"{SmallWindow}\n{hocon}", "abc");
+        Network.Wire("a", "c").Latency = Seconds(0.05);
+        Pass(3);
+        A.Circuits.ForceOpen("b");
+    }
+
+    private void Offer(int number, bool isRelayed)
+    {
+        if (isRelayed)
+            A.Circuits.Relay("b", number);
+        else
+            A.Circuits.Send("b", number, AnyPeer);
+    }
+
+    // Begins a transfer that takes longer than any of these tests.
+    private void KeepBusy(string peer, bool waitsForRoom)
+    {
+        var part = new byte[4000];
+        for (var i = 0; i < 10_000; i++)
+        {
+            if (waitsForRoom)
+                _ = A.Circuits.SendAsync(peer, part, Bulk).AsTask();
+            else
+                A.Circuits.Send(peer, part, Bulk);
+        }
+        Network.Settle();
     }
 }

@@ -27,6 +27,7 @@ internal sealed class SendQueue
     private readonly Func<IChannelSender?> _sender;
     private readonly DropReporter _drops;
     private readonly QueueLimits _limits;
+    private readonly RedirectedShare _redirected;
     private readonly MessageStatsPublisher _stats;
 
     // The actors that get a MessageEnded when their queued message ends.
@@ -43,6 +44,7 @@ internal sealed class SendQueue
         var account = new QueueAccount(node.Queues);
         Messages = new(node.Settings.Fallback.Bounds, OnEnded) { WaitingChanged = account.Share };
         _limits = new(gate, node, Messages, account);
+        _redirected = new(node.Settings.Fallback, Messages);
         _stats = new(gate.Peer, node, Messages, anomalies);
     }
 
@@ -196,7 +198,11 @@ internal sealed class SendQueue
         PublishStats();
     }
 
-    private void PublishStats() => _stats.Publish(Sender?.Counts ?? default);
+    private void PublishStats()
+    {
+        _gate.Peer.IsShareFull = !_redirected.HasRoom;
+        _stats.Publish(Sender?.Counts ?? default);
+    }
 
     // Serialization is skipped if the peer is a local actor, or if the message is handed to Akka.Remote at once.
     private bool TryPrepare(
@@ -278,6 +284,8 @@ internal sealed class SendQueue
         var result = Messages.Enqueue(message, message.Bytes, traits.ToLabel(now) with { Reply = reply }, now);
         if (traits.Substitutable && result.Message is { } accepted)
             (_substitutable ??= new(_gate, _node, Messages)).Add(accepted, traits);
+        if (traits.IsRedirected && result.Message is { State: PendingState.Queued } queued)
+            _redirected.Add(queued);
         return result;
     }
 
@@ -300,6 +308,7 @@ internal sealed class SendQueue
             var receipt = new MessageEnded(_gate.Peer.Id, message.Item.ObjectOrSelf, outcome);
             sender.Tell(receipt, PeerRef.Of(_gate, _node.Codec));
         }
+        _redirected.OnEnded(message);
         _drops.Ended(message.Item, outcome);
     }
 }

@@ -68,6 +68,9 @@ public sealed record MessageTraits
     /// </summary>
     internal bool IsReserved { get; init; }
 
+    /// <summary>Whether the message was meant for another peer than the one whose queue gets it.</summary>
+    internal bool IsRedirected { get; init; }
+
     /// <summary>Returns the queue label for a message with these traits that is sent now.</summary>
     internal MessageLabel ToLabel(TimeSpan now) => new()
     {

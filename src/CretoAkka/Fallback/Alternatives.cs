@@ -1,3 +1,4 @@
+using CretoAkka.Channels;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Latency;
 using CretoAkka.Gates;
@@ -12,33 +13,23 @@ namespace CretoAkka.Fallback;
 internal sealed class Alternatives(
     IEnumerable<CircuitGate> gates, PeerId self, NodeClock clock, FallbackSettings bounds)
 {
-    // Messages that are redirected from other peers may fill at most a quarter of a peer's queue. The rest is reserved
-    // for messages that are addressed to that peer.
-    private const int RedirectDivisor = 4;
+    /// <summary>The maximum number of redirected messages that a peer gets in one batch.</summary>
+    public int Room { get; } = RedirectedShare.MessagesOf(bounds);
 
-    /// <summary>
-    /// The maximum number of redirected messages that a peer gets in one batch. A peer whose queue already holds this
-    /// many messages gets no redirected messages.
-    /// </summary>
-    public int Room { get; } = Math.Max(1, bounds.MaxQueueSize / RedirectDivisor);
-
-    /// <summary>
-    /// The limit in bytes for one batch of redirected messages. A peer whose queue already holds this many bytes gets
-    /// no redirected messages.
-    /// </summary>
-    public long RoomInBytes { get; } = bounds.QueueBytes / RedirectDivisor;
+    /// <summary>The limit in bytes for one batch of redirected messages.</summary>
+    public long RoomInBytes { get; } = bounds.QueueBytes / RedirectedShare.Divisor;
 
     /// <summary>Returns a ranking of the healthy peers that accept messages and have room in their queue.</summary>
-    public Ranking ForAnswers() => new(gates, clock, MayAnswer);
+    public Ranking ForAnswers() => new(gates, clock, MayAnswer, IsBusy);
 
     /// <summary>Returns a ranking of the healthy peers that can relay a message and have room in their queue.</summary>
-    public Ranking ForRelays() => new(gates, clock, gate => gate.Peer.HasSession && MayAnswer(gate));
+    public Ranking ForRelays() => new(gates, clock, gate => gate.Peer.HasSession && MayAnswer(gate), IsBusy);
 
     /// <summary>Returns whether any healthy peer accepts messages, even if its queue has no room just now.</summary>
     public bool HasStandIn() => gates.Any(IsStandIn);
 
     /// <summary>Returns whether any healthy peer can take a message at once.</summary>
-    public bool HasStandInWithRoom() => gates.Any(MayAnswer);
+    public bool HasStandInWithRoom() => gates.Any(gate => IsStandIn(gate) && !IsBusy(gate));
 
     /// <summary>Returns the candidates that can replace a peer, healthiest first.</summary>
     public IReadOnlyList<PeerId> Among(IEnumerable<CircuitGate> candidates, PeerId failed) =>
@@ -49,11 +40,12 @@ internal sealed class Alternatives(
 
     private bool IsStandIn(CircuitGate gate) => gate.Peer.TakesMessages && IsHealthy(gate);
 
-    private bool MayAnswer(CircuitGate gate) => IsStandIn(gate) && HasRoom(gate);
+    // The share includes messages in flight. On a long link they alone can fill it, although the queue is empty.
+    private bool MayAnswer(CircuitGate gate) => IsStandIn(gate) && !(gate.Peer.IsShareFull && IsBusy(gate));
 
-    private bool HasRoom(CircuitGate gate) =>
+    private bool IsBusy(CircuitGate gate) =>
         gate.Peer.Counters.MessageStats is { Queued: var messages, QueuedBytes: var bytes }
-        && messages < Room && bytes < RoomInBytes;
+        && (messages >= Room || bytes >= RoomInBytes);
 
     private bool IsHealthy(CircuitGate gate) =>
         gate.Peer.Id != self && !gate.IsRetired && gate.Circuit is { AdmitsFreely: true, IsSuspected: false };

@@ -160,7 +160,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
             return;
         }
         // A message is given to another peer only once, so it is not substitutable from now on.
-        var traits = message.Traits! with { Substitutable = false };
+        var traits = message.Traits! with { Substitutable = false, IsRedirected = true };
         // Prefix the key with the addressee's name. A newer version then supersedes only relayed messages for the same
         // addressee, and never a message for the relaying peer itself.
         if (held.Relayed is not null && traits.SupersedeKey is { } key)

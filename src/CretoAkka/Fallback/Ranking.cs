@@ -12,7 +12,9 @@ namespace CretoAkka.Fallback;
 /// <param name="gates">All peers.</param>
 /// <param name="clock">The clock of this node.</param>
 /// <param name="isEligible">Whether a peer may be chosen now.</param>
-internal sealed class Ranking(IEnumerable<CircuitGate> gates, NodeClock clock, Func<CircuitGate, bool> isEligible)
+/// <param name="isBusy">Whether a peer has a long queue. Such peers come last.</param>
+internal sealed class Ranking(
+    IEnumerable<CircuitGate> gates, NodeClock clock, Func<CircuitGate, bool> isEligible, Func<CircuitGate, bool> isBusy)
 {
     /// <summary>
     /// The longest time for which the sorted order of the peers is reused before they are sorted again.
@@ -43,7 +45,7 @@ internal sealed class Ranking(IEnumerable<CircuitGate> gates, NodeClock clock, F
         if (!WasReused)
         {
             var all = gates.ToList();
-            _order = new(PeerHealth.Rank(all.FindAll(IsEligible), clock.Now));
+            _order = new(PeerHealth.Rank(all.FindAll(IsEligible), clock.Now).OrderBy(isBusy));
             // Read the clock after ranking. Otherwise a slow ranking would expire before its first use.
             (_rankedAt, _usesLeft) = (clock.Now, all.Count / PeersPerUse);
         }

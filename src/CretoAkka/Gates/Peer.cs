@@ -27,6 +27,7 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     private volatile IReplyTargets? _replyTargets;
     private volatile bool _hasMoved;
     private volatile bool _hasGotProbeJob;
+    private volatile bool _isShareFull;
     private volatile bool _hasDirectSession;
     private volatile bool _isDirectLinkSilent;
     private volatile string? _carrier;
@@ -101,6 +102,12 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
 
     /// <summary>Whether the peer has got a substitutable message as a probe in the present outage.</summary>
     public bool HasGotProbeJob { get => _hasGotProbeJob; set => _hasGotProbeJob = value; }
+
+    /// <summary>
+    /// Whether the peer's queue has no room for messages that were meant for other peers. Only the circuit's actor
+    /// changes it.
+    /// </summary>
+    public bool IsShareFull { get => _isShareFull; set => _isShareFull = value; }
 
     /// <summary>Whether the peer was at another node before.</summary>
     public bool HasMoved { get => _hasMoved; set => _hasMoved = value; }

@@ -75,7 +75,7 @@ public sealed class ManyPeersTests
         {
             time.Advance(Ranking.MaxAge / 50);
             return ++checks > 0;
-        });
+        }, isBusy: _ => false);
 
         for (var i = 0; i < 10; i++)
             ranking.Best();

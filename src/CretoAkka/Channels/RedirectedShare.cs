@@ -1,0 +1,39 @@
+using CretoAkka.Configuration;
+using CretoAkka.Core.Queues;
+using CretoAkka.Payloads;
+
+namespace CretoAkka.Channels;
+
+/// <summary>
+/// Counts the messages in one peer's queue that were meant for other peers. They have a share of the queue, so that
+/// neither they nor the peer's own messages starve. Used only by the actor of the peer's circuit.
+/// </summary>
+internal sealed class RedirectedShare(FallbackSettings settings, OutboundQueue<Outgoing> queue)
+{
+    /// <summary>The share is the limit of the queue, divided by this number.</summary>
+    public const int Divisor = 4;
+
+    private HashSet<Pending<Outgoing>>? _messages;
+    private long _bytes;
+
+    /// <summary>Whether the peer can take more, without dropping any of its own messages.</summary>
+    public bool HasRoom => queue.Footprint - queue.ReservedFootprint < settings.ClosedBytes / Divisor
+        && (_messages?.Count ?? 0) < MessagesOf(settings)
+        && _bytes < settings.QueueBytes / Divisor;
+
+    /// <summary>Returns the number of messages in a share.</summary>
+    public static int MessagesOf(FallbackSettings settings) => Math.Max(1, settings.MaxQueueSize / Divisor);
+
+    public void Add(Pending<Outgoing> message)
+    {
+        (_messages ??= []).Add(message);
+        _bytes += message.Bytes;
+    }
+
+    /// <summary>Records that a message has ended, whether it was redirected or not.</summary>
+    public void OnEnded(Pending<Outgoing> message)
+    {
+        if (_messages?.Remove(message) == true)
+            _bytes -= message.Bytes;
+    }
+}
