@@ -24,20 +24,10 @@ internal sealed class WaitingSenders(CircuitGate gate, NodeContext node, QueueLi
     private const int MaxCreditBytes = 1024 * 1024;
     private const int MinPurge = 64;
 
-    // The report of a stuck target may be out of date, so a call waits for the next one. Calls that follow a refusal do
-    // not wait, or a stuck target would slow down every call.
-    private static readonly TimeSpan WaitForReport = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan RefusalHolds = TimeSpan.FromSeconds(10);
-
-    // The circuit opens one round trip after that report, unless its mode or the isolation budget keeps it closed.
-    private static readonly TimeSpan WaitForTrip = TimeSpan.FromSeconds(2);
-
     private readonly Queue<Waiter>[] _classes = [[], [], []];
     private readonly Queue<Waiter> _unmeasured = [];
+    private readonly StuckTargetPatience _patience = new();
     private int _purgeAt = MinPurge;
-    private TimeSpan? _refusedAt;
-    private TimeSpan _nextScan;
-    private TimeSpan? _tripExpectedBy;
 
     public bool IsEmpty => Count == 0;
 
@@ -51,8 +41,7 @@ internal sealed class WaitingSenders(CircuitGate gate, NodeContext node, QueueLi
     {
         var isRefused = bytes is null || message.Traits!.Expiry <= TimeSpan.Zero;
         (isRefused ? _unmeasured : _classes[message.Traits!.Class.Index]).Enqueue(new(message, bytes ?? 0, now));
-        if (now - _refusedAt < RefusalHolds)
-            _nextScan = now;
+        _patience.OnCall(now);
         if (Count >= _purgeAt)
             Purge();
     }
@@ -88,24 +77,22 @@ internal sealed class WaitingSenders(CircuitGate gate, NodeContext node, QueueLi
     /// <summary>Refuses the calls that wait for a stuck target, but not those that wait for its stand-in.</summary>
     public void RefuseForStuckTarget(string reason, TimeSpan now)
     {
-        if (now < _nextScan) // Each scan visits all calls that go on waiting.
+        var isClosed = gate.Circuit.AdmitsFreely;
+        if (!_patience.TryBeginScan(isClosed, now))
             return;
-        if (!gate.Circuit.AdmitsFreely || _tripExpectedBy is null)
-            _tripExpectedBy = now + WaitForTrip;
-        _nextScan = now + Interval;
-        var mayGoElsewhere = gate.Circuit.AdmitsFreely ? now < _tripExpectedBy : node.HasStandIn();
+        var mayGoElsewhere = isClosed ? _patience.ExpectsTrip(now) : node.HasStandIn();
         var stuck = _classes.SelectMany(static waiters => waiters).Where(
             waiter => !waiter.Message.Request!.IsOver && !(mayGoElsewhere && waiter.Message.Traits!.Substitutable));
-        if (!stuck.Any(waiter => now - _refusedAt < RefusalHolds || now - waiter.Since >= WaitForReport))
+        if (!stuck.Any(waiter => _patience.IsOver(waiter.Since, now)))
             return;
-        _refusedAt = now;
+        _patience.OnRefused(now);
         foreach (var waiter in stuck)
             waiter.Message.Request!.Refuse(reason);
         Purge();
     }
 
-    /// <summary>Records that the target is not stuck.</summary>
-    public void OnTargetWorks() => _tripExpectedBy = null;
+    /// <inheritdoc cref="StuckTargetPatience.OnTargetWorks"/>
+    public void OnTargetWorks() => _patience.OnTargetWorks();
 
     public void RefuseAll(string reason)
     {
