@@ -171,6 +171,27 @@ public sealed class CarrierTests : DetourNetworkTest
     }
 
     [Fact]
+    public void The_nearest_carrier_is_kept_although_the_timeout_must_first_adapt_to_its_path()
+    {
+        Start("abcd", beforeMeeting: () =>
+        {
+            foreach (var end in "ab")
+            {
+                Network.Wire($"{end}", "c").Latency = Network.Wire("c", $"{end}").Latency = Seconds(0.13);
+                Network.Wire($"{end}", "d").Latency = Network.Wire("d", $"{end}").Latency = Seconds(0.17);
+            }
+        });
+        Network.Pass(Seconds(5), Send);
+        Cut();
+
+        Network.Pass(Seconds(10), Send);
+
+        Assert.Equal((2, "c", CircuitState.Closed), (A.EventsOf<CircuitOpened>().Count, Via, State));
+
+        void Send() => A.Circuits.Send("b", new byte[2000]);
+    }
+
+    [Fact]
     public void A_slow_carrier_that_works_is_preferred_to_fast_ones_that_have_failed()
     {
         Start("abcde", withKeys: true);

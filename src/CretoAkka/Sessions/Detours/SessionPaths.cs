@@ -32,6 +32,7 @@ internal sealed class SessionPaths : IDetourPaths
     private readonly CarriedBytes _carried;
     private TimeSpan _nextSessionCheck;
     private long _judgedGeneration;
+    private int _tripsOnPath;
 
     // The direct pings since the last direct answer. A detour begins as if one had been lost.
     private int _directPings;
@@ -205,7 +206,7 @@ internal sealed class SessionPaths : IDetourPaths
         var before = _gate.Peer.Carrier;
         _transport.Detour = carrier is null ? null : _carriers.Through(carrier, _gate.Peer.Id);
         _gate.Peer.Carrier = carrier;
-        _judgedGeneration = _gate.Circuit.Generation + 1; // The next trip may be due to a marker on the previous path.
+        (_judgedGeneration, _tripsOnPath) = (_gate.Circuit.Generation, 0);
         _onChanged();
         _link.ChangePath(isDetour: carrier is not null, now);
         _carriers.Log.Changed(_gate.Peer.Id, before, carrier);
@@ -214,7 +215,8 @@ internal sealed class SessionPaths : IDetourPaths
             OnLinkHealed(now);
     }
 
-    // A carrier can let markers fail and pass all other frames, so that its path never falls silent.
+    // A carrier can let markers fail and pass all other frames, so that its path never falls silent. The first trip
+    // on a path proves nothing: its marker may have left on the previous path, or with that path's shorter timeout.
     private void BlameCarrierForTrip(TimeSpan now)
     {
         var circuit = _gate.Circuit;
@@ -222,7 +224,8 @@ internal sealed class SessionPaths : IDetourPaths
             || circuit.LastFailure == FailureCause.Stuck || circuit.Generation <= _judgedGeneration)
             return;
         _judgedGeneration = circuit.Generation;
-        _finder.OnLoss(now);
+        if (++_tripsOnPath > 1)
+            _finder.OnLoss(now);
     }
 
     // A half-open circuit begins anew without a transition, so nothing else would make the link send its first probe.
