@@ -65,7 +65,7 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
     private TimeSpan DirectTimeout => Times.Max(Timeout, 2 * _detourRoundTrip);
 
     /// <summary>Records that a marker or a ping has left on the path in use.</summary>
-    public void OnAsked(long lastMarker, TimeSpan now, bool isPing = false)
+    public void OnAsked(long lastMarker, bool isPing, TimeSpan now)
     {
         _waitingSince ??= now;
         if (Carrier is null)

@@ -49,7 +49,7 @@ internal sealed class SessionPaths : IDetourPaths
         _onChanged = onChanged;
         _finder = new(this, node.Settings.Session.MinTimeout);
         _carried = new(node.Settings.Session.MinTimeout);
-        transport.WhenAsked = message => _finder.OnAsked(link.Progress.LastMarker, gate.Now, message is Hello);
+        transport.WhenAsked = message => _finder.OnAsked(link.Progress.LastMarker, message is Hello, gate.Now);
     }
 
     public bool IsDetoured => _finder.Carrier is not null;
