@@ -320,7 +320,7 @@ internal sealed class PeerChannel
         if ((activity == PeerActivity.None && !hasGoneOn) || MayBeReplayed(message, sender))
             return;
         var sign = (_inbound?.Process ?? 0) != process ? SignOfLife.NewProcess
-            : wasSilent || hasGoneOn ? SignOfLife.AfterSilence
+            : wasSilent || hasGoneOn ? SignOfLife.AfterPause
             : isStuck ? SignOfLife.None
             : sender is DetourRef ? SignOfLife.ThroughCarrier
             : _gate.Circuit.OpenedBy == OutcomeSource.Session ? SignOfLife.AfterFailedSession

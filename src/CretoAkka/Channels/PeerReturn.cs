@@ -82,6 +82,9 @@ internal enum SignOfLife
     None,
     AfterFailedSession,
     ThroughCarrier,
-    AfterSilence,
+
+    /// <summary>The peer was silent, or its target was stuck, and now goes on.</summary>
+    AfterPause,
+
     NewProcess,
 }
