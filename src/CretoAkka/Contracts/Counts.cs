@@ -10,7 +10,7 @@ namespace CretoAkka.Metrics;
 public readonly struct Counts<TKind> : IEquatable<Counts<TKind>>
     where TKind : struct, Enum
 {
-    private static readonly int Kinds = Enum.GetValues<TKind>().Length;
+    private static readonly TKind[] Kinds = Enum.GetValues<TKind>();
 
     private readonly ImmutableArray<long> _counts;
 
@@ -27,14 +27,14 @@ public readonly struct Counts<TKind> : IEquatable<Counts<TKind>>
     /// <param name="times">How much to add.</param>
     public Counts<TKind> Plus(TKind kind, long times = 1)
     {
-        var counts = _counts.IsDefault ? ImmutableArray.Create(new long[Kinds]) : _counts;
+        var counts = _counts.IsDefault ? ImmutableArray.Create(new long[Kinds.Length]) : _counts;
         return new(counts.SetItem(Index(kind), counts[Index(kind)] + times));
     }
 
     /// <inheritdoc/>
     public bool Equals(Counts<TKind> other)
     {
-        foreach (var kind in Enum.GetValues<TKind>())
+        foreach (var kind in Kinds)
         {
             if (this[kind] != other[kind])
                 return false;
