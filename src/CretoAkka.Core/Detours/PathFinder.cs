@@ -24,6 +24,10 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
     private const int MinSlowFactor = 2;
     private const int MaxSlowFactor = 64;
 
+    // A carrier that works may be much farther away than the member. So whenever a search gives up on a better carrier,
+    // the waits for carriers double, until the detour ends.
+    private const int MaxDistanceFactor = 8;
+
     private readonly FailedCarriers _failed = new();
     private readonly DirectLinkCheck _direct = new();
     private readonly DetourLoad _load = new();
@@ -34,6 +38,7 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
     private (long Number, TimeSpan SentAt)? _timedMarker;
     private TimeSpan? _pingedAt;
     private int _slowFactor = MinSlowFactor;
+    private int _distanceFactor = 1;
     private TimeSpan _detourRoundTrip;
 
     // Until this time, the member's next frame may still be on its way over the direct link.
@@ -59,7 +64,9 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
     public TimeSpan Timeout => Times.Max(minTimeout, 2 * _roundTrip);
 
     public TimeSpan? NextDue => Times.Earliest(
-        _search?.NextDue ?? _waitingSince + Timeout, Carrier is null ? null : _direct.NextPing);
+        _search?.NextDue ?? _waitingSince + PathTimeout, Carrier is null ? null : _direct.NextPing);
+
+    private TimeSpan PathTimeout => _distanceFactor * Timeout;
 
     // A direct link is good enough if it is about as fast as the detour.
     private TimeSpan DirectTimeout => Times.Max(Timeout, 2 * _detourRoundTrip);
@@ -146,10 +153,12 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
     /// <summary>Sends the pings that are due, and changes the path if the time has come.</summary>
     public void Advance(TimeSpan now)
     {
-        if (_waitingSince + Timeout <= now || (Carrier is not null && !paths.CanCarry(Carrier)))
+        if (_waitingSince + PathTimeout <= now || (Carrier is not null && !paths.CanCarry(Carrier)))
             Search(now);
         if (_search?.Advance(_silentFrom, now) is { } found)
         {
+            if (_search.AwaitsBetter)
+                _distanceFactor = Math.Min(2 * _distanceFactor, MaxDistanceFactor);
             if (found.Carrier == Carrier && _search.IsForLoss)
                 _search = null; // There is no better carrier, and the link resends what is lost by itself.
             else
@@ -194,7 +203,7 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
         if (_search is null && Carrier is not null)
             _failed.Add(Carrier);
         var silence = Times.Max(MinSilence, 2 * _roundTrip) + (Carrier is null ? _load.WaitAt(now) : TimeSpan.Zero);
-        return _search ??= new(paths, _failed, Timeout, silence, now);
+        return _search ??= new(paths, _failed, PathTimeout, silence, now);
     }
 
     private void Use(string? carrier, TimeSpan now)
@@ -209,6 +218,7 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
         {
             _direct.End(now);
             _load.End(now);
+            _distanceFactor = 1;
         }
         (Carrier, _search, _waitingSince, _timedMarker, _silentFrom) = (carrier, null, null, null, TimeSpan.Zero);
         _pingedAt = null;

@@ -37,7 +37,13 @@ internal sealed class PathSearch(
     /// <summary>The best path on which the member has answered. Null if it has not answered.</summary>
     public FoundPath? Best { get; private set; }
 
-    public TimeSpan NextDue => Best is { } best ? Times.Min(SwitchAt(best), _nextDirectPing) : _nextRound;
+    /// <summary>Whether a carrier of this round ranks before the best so far, and has not answered yet.</summary>
+    public bool AwaitsBetter => Best is { Carrier: { } best } && _round.Exists(other => failed.Prefers(other, best));
+
+    public TimeSpan NextDue => Best is not null ? Times.Min(SwitchAt, _nextDirectPing) : _nextRound;
+
+    // A carrier that has failed may answer pings faster than one that works, so the others get the whole round.
+    private TimeSpan SwitchAt => AwaitsBetter ? Times.Max(_silentFrom + silence, _roundEnds) : _silentFrom + silence;
 
     public void OnAnswer(string? carrier, TimeSpan now)
     {
@@ -68,9 +74,9 @@ internal sealed class PathSearch(
                 BeginRound(now);
             return null;
         }
-        if (now - SwitchAt(best) > MaxWakeUpDelay)
+        if (now - SwitchAt > MaxWakeUpDelay)
             _silentFrom = now;
-        if (now >= SwitchAt(best))
+        if (now >= SwitchAt)
             return best;
         if (now >= _nextDirectPing) // During a long wait, the direct link may have healed since the round's ping.
         {
@@ -79,12 +85,6 @@ internal sealed class PathSearch(
         }
         return null;
     }
-
-    // A carrier that has failed may answer pings faster than one that works, so the others get the whole round.
-    private TimeSpan SwitchAt(FoundPath best) =>
-        best.Carrier is not null && _round.Exists(other => failed.Prefers(other, best.Carrier))
-            ? Times.Max(_silentFrom + silence, _roundEnds)
-            : _silentFrom + silence;
 
     private void BeginRound(TimeSpan now)
     {

@@ -191,6 +191,24 @@ public sealed class CarrierTests : DetourNetworkTest
         void Send() => A.Circuits.Send("b", new byte[2000]);
     }
 
+    [Theory]
+    [InlineData(0.07)]
+    [InlineData(0.13)]
+    public void A_distant_carrier_replaces_a_near_one_that_drops_frames(double latency)
+    {
+        Start("abcd", withKeys: true, hocon: "creto.session.min-timeout = 200ms", beforeMeeting: () =>
+        {
+            foreach (var other in "abc")
+                Network.Wire($"{other}", "d").Latency = Network.Wire("d", $"{other}").Latency = Seconds(latency);
+        });
+        Break("c", "drops frames");
+        Cut();
+        Stream(10);
+
+        Assert.InRange(Stream(10), TimeSpan.Zero, Seconds(0.3));
+        Assert.Equal(("d", CircuitState.Closed), (Via, State));
+    }
+
     [Fact]
     public void A_slow_carrier_that_works_is_preferred_to_fast_ones_that_have_failed()
     {
