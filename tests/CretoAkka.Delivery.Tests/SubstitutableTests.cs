@@ -101,7 +101,7 @@ public sealed class SubstitutableTests : TwoNodes
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_stand_in_whose_queue_never_empties_still_gets_its_share(bool waitsForRoom)
+    public void A_bulk_transfer_does_not_keep_a_peer_from_standing_in(bool waitsForRoom)
     {
         StartWithDistantStandIn();
         KeepBusy("c", waitsForRoom);
@@ -111,6 +111,27 @@ public sealed class SubstitutableTests : TwoNodes
 
         Assert.Equal(Enumerable.Range(0, 600), AtStandIn);
         Assert.True(A.Circuits.GetMessages("c").Queued > 500);
+    }
+
+    [Theory]
+    [InlineData(10, true)]
+    [InlineData(5000, false)]
+    public void A_relaying_peer_that_reaches_the_addressee_passes_on_all_votes(int votes, bool isBusy)
+    {
+        StartWithDistantStandIn();
+        Network.Wire("c", "b").Latency = Seconds(0.1);
+        Pass(3);
+        if (isBusy)
+            KeepBusy("b", waitsForRoom: true, from: "c");
+
+        for (var i = 0; i < votes; i++)
+        {
+            A.Circuits.Relay("b", i);
+            if (i % 100 == 99)
+                Pass(0.01);
+        }
+
+        Network.PassUntil(() => Numbers.Count() == votes, Seconds(30));
     }
 
     [Fact]
@@ -123,19 +144,6 @@ public sealed class SubstitutableTests : TwoNodes
         Pass(1);
 
         Assert.Equal([1], Numbers);
-    }
-
-    [Fact]
-    public void A_busy_stand_in_gets_no_more_than_its_share_at_a_time()
-    {
-        StartWithDistantStandIn();
-        KeepBusy("c", waitsForRoom: true);
-
-        for (var i = 0; i < 30; i++)
-            Send(i * 100, 100, AnyPeer with { Class = MessageClass.Bulk });
-        Pass(0.1);
-
-        Assert.InRange(A.Circuits.GetHeldMessages().Queued, 2500, 2750);
     }
 
     [Fact]
@@ -179,24 +187,24 @@ public sealed class SubstitutableTests : TwoNodes
         A.Circuits.ForceOpen("b");
     }
 
-    private void Offer(int number, bool isRelayed)
+    private void Offer(int number, bool isRelayed, MessageClass of = MessageClass.Normal)
     {
         if (isRelayed)
-            A.Circuits.Relay("b", number);
+            A.Circuits.Relay("b", number, new() { Class = of });
         else
-            A.Circuits.Send("b", number, AnyPeer);
+            A.Circuits.Send("b", number, AnyPeer with { Class = of });
     }
 
     // Begins a transfer that takes longer than any of these tests.
-    private void KeepBusy(string peer, bool waitsForRoom)
+    private void KeepBusy(string peer, bool waitsForRoom, MessageClass of = MessageClass.Bulk, string from = "a")
     {
-        var part = new byte[4000];
+        var (part, traits, circuits) = (new byte[4000], new MessageTraits { Class = of }, Network.Nodes[from].Circuits);
         for (var i = 0; i < 10_000; i++)
         {
             if (waitsForRoom)
-                _ = A.Circuits.SendAsync(peer, part, Bulk).AsTask();
+                _ = circuits.SendAsync(peer, part, traits).AsTask();
             else
-                A.Circuits.Send(peer, part, Bulk);
+                circuits.Send(peer, part, traits);
         }
         Network.Settle();
     }

@@ -135,6 +135,13 @@ public sealed class OutboundQueue<TItem>
     /// </summary>
     internal bool IsHolding { get => _normal.Hold.IsOn; set => _normal.Hold.IsOn = _bulk.Hold.IsOn = value; }
 
+    /// <summary>Returns the number and the footprint of a class's waiting messages that may be dropped.</summary>
+    internal (int Messages, long Footprint) DroppableOf(MessageClass of)
+    {
+        var queue = _classes[of.Index];
+        return (queue.Droppable, queue.Footprint - queue.ReservedFootprint);
+    }
+
     /// <summary>Returns which messages of a class are held back for a full mailbox.</summary>
     internal ref readonly MailboxHold HoldOf(MessageClass of) => ref _classes[of.Index].Hold;
 

@@ -19,9 +19,6 @@ namespace CretoAkka.Channels;
 /// </summary>
 internal sealed class SendQueue
 {
-    // Messages that are relayed for other peers may fill a quarter of the queue.
-    private const int RelayShare = 4;
-
     private readonly CircuitGate _gate;
     private readonly NodeContext _node;
     private readonly Func<IChannelSender?> _sender;
@@ -63,9 +60,10 @@ internal sealed class SendQueue
     public (int Messages, long Bytes) Burst { get; private set; }
 
     /// <summary>Whether there is room for a message that this node relays for another peer.</summary>
-    public bool HasRoomToRelay => Messages.Stats(MessageClass.Bulk) is var bulk
-        && bulk.Waiting < _node.Settings.Fallback.MaxQueueSize / RelayShare
-        && bulk.WaitingBytes < _node.Settings.Fallback.QueueBytes / RelayShare;
+    /// <remarks>What <c>SendAsync</c> has accepted cannot be displaced, and so does not count.</remarks>
+    public bool HasRoomToRelay => Messages.DroppableOf(MessageClass.Bulk) is var (messages, footprint)
+        && (_gate.Circuit.AdmitsFreely || messages < RedirectedShare.MessagesOf(_node.Settings.Fallback))
+        && footprint < _node.Settings.Fallback.QueueBytes / RedirectedShare.Divisor;
 
     // Null while the peer has no address.
     private IChannelSender? Sender => _sender();
