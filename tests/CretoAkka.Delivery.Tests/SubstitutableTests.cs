@@ -114,6 +114,24 @@ public sealed class SubstitutableTests : TwoNodes
     }
 
     [Theory]
+    [InlineData(MessageClass.Normal, 10, false)]
+    [InlineData(MessageClass.Normal, 10, true)]
+    [InlineData(MessageClass.Bulk, 35, false)]
+    public void A_message_waits_for_its_own_peer_rather_than_behind_a_backlog(MessageClass of, int seconds, bool isRelayed)
+    {
+        StartWithDistantStandIn("creto.session.window.messages = 10");
+        KeepBusy("c", waitsForRoom: true, MessageClass.Normal);
+        Offer(1, isRelayed, of);
+        Pass(seconds);
+        Assert.Equal(1, A.Circuits.GetHeldMessages().Queued);
+
+        A.Circuits.Reset("b");
+        Pass(0.1);
+
+        Assert.Equal([1], Numbers);
+    }
+
+    [Theory]
     [InlineData(10, true)]
     [InlineData(5000, false)]
     public void A_relaying_peer_that_reaches_the_addressee_passes_on_all_votes(int votes, bool isBusy)
@@ -144,6 +162,20 @@ public sealed class SubstitutableTests : TwoNodes
         Pass(1);
 
         Assert.Equal([1], Numbers);
+    }
+
+    [Fact]
+    public void A_stand_in_with_a_backlog_gets_its_share_of_the_messages_that_have_waited_for_30_seconds()
+    {
+        StartWithDistantStandIn("creto.session.window.messages = 10");
+        KeepBusy("c", waitsForRoom: true, MessageClass.Normal);
+
+        Send(0, 900, AnyPeer);
+        Pass(29);
+        Assert.Equal(900, A.Circuits.GetHeldMessages().Queued);
+        Pass(2);
+
+        Assert.Equal(650, A.Circuits.GetHeldMessages().Queued);
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using CretoAkka.Channels;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Latency;
+using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 
 namespace CretoAkka.Fallback;
@@ -13,6 +14,9 @@ namespace CretoAkka.Fallback;
 internal sealed class Alternatives(
     IEnumerable<CircuitGate> gates, PeerId self, NodeClock clock, FallbackSettings bounds)
 {
+    // A message joins a stand-in's backlog after this fraction of max-queue-time.
+    private const int PatienceDivisor = 10;
+
     /// <summary>The maximum number of redirected messages that a peer gets in one batch.</summary>
     public int Room { get; } = RedirectedShare.MessagesOf(bounds);
 
@@ -30,6 +34,20 @@ internal sealed class Alternatives(
 
     /// <summary>Returns whether any healthy peer can take a message at once.</summary>
     public bool HasStandInWithRoom() => gates.Any(gate => IsStandIn(gate) && !IsBusy(gate));
+
+    /// <summary>
+    /// Returns whether to give a message to a stand-in now. That is final, so a message joins a backlog only when its
+    /// own peer has stayed away for long, and never one of a more important class, which could pass it for ever.
+    /// </summary>
+    public bool ShouldTake(CircuitGate standIn, MessageClass of, TimeSpan waited)
+    {
+        var stats = standIn.Peer.Counters.MessageStats;
+        ReadOnlySpan<ClassStats> classes = [stats.Critical, stats.Normal, stats.Bulk];
+        var (messages, bytes) = (0, 0L);
+        foreach (var ahead in classes[..(waited < bounds.MaxQueueTime / PatienceDivisor ? of.Index + 1 : of.Index)])
+            (messages, bytes) = (messages + ahead.Waiting, bytes + ahead.WaitingBytes);
+        return messages < Room && bytes < RoomInBytes;
+    }
 
     /// <summary>Returns the candidates that can replace a peer, healthiest first.</summary>
     public IReadOnlyList<PeerId> Among(IEnumerable<CircuitGate> candidates, PeerId failed) =>

@@ -65,7 +65,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
     private void Route(HeldMessage message)
     {
         var ranking = message.Relayed is null ? _forAnswers : _forRelays;
-        if (!message.IsBacklog && ranking.Best() is { } healthiest)
+        if (!message.IsBacklog && ranking.Best() is { } healthiest && MayLeave(message, healthiest, TimeSpan.Zero))
         {
             Dispatch(message, ranking, healthiest, isAnswered: false);
             return;
@@ -109,18 +109,23 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         var minQueuedBytes = _held.Stats.QueuedBytes - _peers.RoomInBytes;
         for (var i = 0; i < _peers.Room && _held.Stats.QueuedBytes > minQueuedBytes; i++)
         {
-            if (!_held.TryDequeue(isRelay, _clock.Now, out var message))
+            if (_held.Peek(isRelay) is not { } next || !MayLeave(next.Item, healthiest, _clock.Now - next.EnqueuedAt)
+                || !_held.TryDequeue(isRelay, _clock.Now, out var message))
                 return;
             Dispatch(message, ranking, healthiest, isAnswered: true);
         }
     }
+
+    private bool MayLeave(HeldMessage held, CircuitGate healthiest, TimeSpan waited) =>
+        (held.Relayed is null ? _forAnswers : _forRelays).IsEligible(held.Gate)
+        || _peers.ShouldTake(healthiest, held.Message.Traits!.Class, waited);
 
     // If all messages are substitutable and wait here, the peer gets none that it could confirm, and stays cut off.
     // But it may really hang, and the message would then be lost. So it gets only one, and none meant for another peer.
     private void SendProbe(CircuitGate gate)
     {
         _held.Expire(_clock.Now);
-        if (gate.Peer.HasGotProbeJob || _held.NextAddressee != gate || _peers.HasStandIn()
+        if (gate.Peer.HasGotProbeJob || _held.Peek(isRelay: false)?.Item.Gate != gate || _peers.HasStandIn()
             || !_held.TryDequeue(isRelay: false, _clock.Now, out var held))
             return;
         gate.Peer.HasGotProbeJob = true;

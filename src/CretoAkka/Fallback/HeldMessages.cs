@@ -54,8 +54,8 @@ internal sealed class HeldMessages
     /// <summary>Whether a message waits for a peer to answer it, rather than to relay it.</summary>
     public bool AwaitsStandIn => _forAnswers.Count > 0;
 
-    /// <summary>The circuit for which the next message that waits for a stand-in was meant, or null.</summary>
-    public CircuitGate? NextAddressee => _forAnswers.Head?.Item.Gate;
+    /// <summary>Returns the message that <see cref="TryDequeue"/> would remove, or null.</summary>
+    public Pending<HeldMessage>? Peek(bool isRelay) => (isRelay ? _forRelays : _forAnswers).Head;
 
     /// <summary>Begins the grace period of a circuit. Call it before the first message is held.</summary>
     public void BeginGrace(CircuitGate addressee, TimeSpan now)
