@@ -1,3 +1,4 @@
+using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
 
 namespace CretoAkka.Delivery.Tests;
@@ -129,6 +130,27 @@ public sealed class SubstitutableTests : TwoNodes
         Pass(0.1);
 
         Assert.Equal([1], Numbers);
+    }
+
+    [Fact]
+    public void Votes_return_at_once_to_a_peer_that_recovers_while_another_stays_cut_off()
+    {
+        Start(nodes: "abc");
+        Network.Wire("a", "c").IsCut = true;
+        CutUntilOpen();
+        Network.PassUntil(() => A.Circuits.GetState("c") == CircuitState.Open, Seconds(5));
+        for (var i = 0; i < 5000; i++)
+        {
+            A.Circuits.Relay("c", "vote");
+            A.Circuits.Relay("b", i);
+        }
+        Network.Settle();
+
+        Cut(false);
+        Network.PassUntil(() => State == CircuitState.Closed, Seconds(10));
+        Pass(0.5);
+
+        Assert.Equal(Enumerable.Range(0, 5000), Numbers);
     }
 
     [Theory]

@@ -88,6 +88,13 @@ internal sealed class ClassQueue<TItem>(
             yield return link.Value;
     }
 
+    /// <summary>Returns the waiting messages that may not be dropped.</summary>
+    public IEnumerable<Pending<TItem>> Reserved()
+    {
+        for (var link = _reserved.First; link is not null; link = link.Next)
+            yield return link.Value;
+    }
+
     public bool Fits(int bytes) => bytes <= (outbound.MaxMessageBytes ?? policy.MaxBytes);
 
     /// <summary>Accepts a new message. If the queue is full, the oldest messages are dropped to make room.</summary>

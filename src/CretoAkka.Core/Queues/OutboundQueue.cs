@@ -159,6 +159,10 @@ public sealed class OutboundQueue<TItem>
     internal IEnumerable<TItem> Unreserved() =>
         _classes.SelectMany(static queue => queue.Unreserved()).Select(static message => message.Item);
 
+    /// <summary>Returns the wanted waiting messages, by class and then in the order of the queue.</summary>
+    internal IEnumerable<Pending<TItem>> Waiting(Func<TItem, bool> isWanted) => _classes.SelectMany(
+        queue => queue.Unreserved().Concat(queue.Reserved()).Where(m => isWanted(m.Item)).OrderBy(m => m.Position));
+
     /// <summary>Returns the first waiting message of a class, or null if the class has no waiting message.</summary>
     internal Pending<TItem>? HeadOf(MessageClass of) => _classes[of.Index].Head;
 

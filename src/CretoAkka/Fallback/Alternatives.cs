@@ -49,6 +49,9 @@ internal sealed class Alternatives(
         return messages < Room && bytes < RoomInBytes;
     }
 
+    /// <summary>Returns whether a peer is healthy, and has no limit that its held messages could exceed.</summary>
+    public bool TakesBackAll(CircuitGate gate) => !bounds.BoundsClosedPeers && IsStandIn(gate);
+
     /// <summary>Returns the candidates that can replace a peer, healthiest first.</summary>
     public IReadOnlyList<PeerId> Among(IEnumerable<CircuitGate> candidates, PeerId failed) =>
     [

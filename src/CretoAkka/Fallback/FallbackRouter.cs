@@ -43,6 +43,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         (_forAnswers, _forRelays) = (peers.ForAnswers(), peers.ForRelays());
         Receive<HeldMessage>(Route);
         Receive<Retry>(_ => DispatchHeld());
+        Receive<CircuitHasClosed>(closed => OnClosed(closed.Gate));
         Receive<ProbeWanted>(wanted => SendProbe(wanted.Gate));
         Receive<AdvanceWatermark>(mark => _held.AdvanceWatermark(mark, clock.Now));
         Receive<ShutdownFlush.Begin>(_ =>
@@ -89,6 +90,18 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
             message.Sender.Tell(reply, message.Reference);
         if (isFirst || !Timers.IsTimerActive(Retry.Instance))
             ScheduleRetry();
+    }
+
+    // The peer's own messages must not wait behind those of other peers, under the limits of a peer that is cut off.
+    private void OnClosed(CircuitGate gate)
+    {
+        _held.Expire(_clock.Now);
+        if (_peers.TakesBackAll(gate))
+        {
+            foreach (var held in _held.RemoveAll(gate, _clock.Now))
+                Dispatch(held, _forAnswers, gate, isAnswered: true);
+        }
+        DispatchHeld();
     }
 
     private void DispatchHeld()
@@ -180,8 +193,10 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
     /// <summary>Asks the router for one held message, whose confirmation could close a peer's circuit.</summary>
     internal sealed record ProbeWanted(CircuitGate Gate) : ILocalMessage;
 
-    /// <summary>Tells the router to retry the held messages, because a peer may be healthy again.</summary>
-    internal sealed class Retry : ILocalMessage
+    /// <summary>Tells the router that a peer is healthy again.</summary>
+    internal sealed record CircuitHasClosed(CircuitGate Gate) : ILocalMessage;
+
+    private sealed class Retry : ILocalMessage
     {
         public static readonly Retry Instance = new();
     }

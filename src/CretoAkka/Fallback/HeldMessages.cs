@@ -117,27 +117,25 @@ internal sealed class HeldMessages
     public bool TryDequeue(bool isRelay, TimeSpan now, [NotNullWhen(true)] out HeldMessage? held)
     {
         var queue = isRelay ? _forRelays : _forAnswers;
-        held = null;
-        if (!queue.TryDequeue(out var message))
-            return false;
-        var send = message.Item.Message;
-        var payload = send.Payload is Outgoing compact ? compact.Restore() : send.Payload;
-        queue.End(message, payload is null ? PendingOutcome.Exhausted : PendingOutcome.Forwarded);
+        held = queue.Head is { } head ? Remove(queue, head, now) : null;
         PublishStats(now);
-        if (payload is null)
-            return false;
-        // The time that the message has waited here counts toward its expiry.
-        var maxWait = _node.Settings.Fallback.MaxQueueTime - (now - message.EnqueuedAt);
-        var left = message.ExpiresAt - now;
-        held = message.Item with
+        return held is not null;
+    }
+
+    /// <summary>Removes all messages that were meant for one peer.</summary>
+    public IReadOnlyList<HeldMessage> RemoveAll(CircuitGate addressee, TimeSpan now)
+    {
+        List<HeldMessage> removed = [];
+        foreach (var queue in new[] { _forAnswers, _forRelays })
         {
-            Message = send with
+            foreach (var message in queue.Waiting(held => held.Gate == addressee).ToList())
             {
-                Payload = payload,
-                Traits = send.Traits! with { Expiry = left < maxWait ? left : maxWait },
-            },
-        };
-        return true;
+                if (Remove(queue, message, now) is { } held)
+                    removed.Add(held);
+            }
+        }
+        PublishStats(now);
+        return removed;
     }
 
     /// <summary>Drops the messages that have expired.</summary>
@@ -164,6 +162,20 @@ internal sealed class HeldMessages
             _node.MessageLog.Ended(
                 ofPeer.Key, ofPeer.Count(), DropReporter.WhyNotForwarded(PendingOutcome.ShutDown), isExpected: true);
         PublishStats(now);
+    }
+
+    // Returns null if the message cannot be read again. The time that it has waited here counts toward its expiry.
+    private HeldMessage? Remove(OutboundQueue<HeldMessage> queue, Pending<HeldMessage> message, TimeSpan now)
+    {
+        var send = message.Item.Message;
+        var payload = send.Payload is Outgoing compact ? compact.Restore() : send.Payload;
+        queue.End(message, payload is null ? PendingOutcome.Exhausted : PendingOutcome.Forwarded);
+        if (payload is null)
+            return null;
+        var maxWait = _node.Settings.Fallback.MaxQueueTime - (now - message.EnqueuedAt);
+        var left = message.ExpiresAt - now;
+        var traits = send.Traits! with { Expiry = left < maxWait ? left : maxWait };
+        return message.Item with { Message = send with { Payload = payload, Traits = traits } };
     }
 
     // In a backlog, the payload of a held message is its serialized form.
