@@ -24,8 +24,8 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
     private const int MinSlowFactor = 2;
     private const int MaxSlowFactor = 64;
 
-    // A carrier that works may be much farther away than the member. So whenever a search gives up on a better carrier,
-    // the waits for carriers double, until the detour ends.
+    // A carrier that works may be much farther away than the member. So if a search has fallen back on a failed
+    // carrier, and a better one answers after all, the waits for carriers double until the detour ends.
     private const int MaxDistanceFactor = 8;
 
     private readonly FailedCarriers _failed = new();
@@ -39,6 +39,7 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
     private TimeSpan? _pingedAt;
     private int _slowFactor = MinSlowFactor;
     private int _distanceFactor = 1;
+    private bool _hasFallenBack;
     private TimeSpan _detourRoundTrip;
 
     // Until this time, the member's next frame may still be on its way over the direct link.
@@ -143,7 +144,7 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
             Use(null, now);
         }
         else if (_search is not { } search || ping.SentAt < search.StartedAt)
-            return;
+            OnLateAnswer(ping.Carrier);
         else if (ping.Carrier is null && Carrier is null)
             (_search, _waitingSince) = (null, null);
         else
@@ -157,8 +158,7 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
             Search(now);
         if (_search?.Advance(_silentFrom, now) is { } found)
         {
-            if (_search.AwaitsBetter)
-                _distanceFactor = Math.Min(2 * _distanceFactor, MaxDistanceFactor);
+            _hasFallenBack = _failed.Prefers(null, found.Carrier);
             if (found.Carrier == Carrier && _search.IsForLoss)
                 _search = null; // There is no better carrier, and the link resends what is lost by itself.
             else
@@ -182,6 +182,12 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
         if (Carrier is not null)
             Use(null, now);
         (_search, _waitingSince) = (null, null);
+    }
+
+    private void OnLateAnswer(string? carrier)
+    {
+        if (_hasFallenBack && carrier is not null && _failed.Prefers(carrier, Carrier))
+            (_distanceFactor, _hasFallenBack) = (Math.Min(2 * _distanceFactor, MaxDistanceFactor), false);
     }
 
     // One sample can at most double the round trip, because it may be the length of a stall. The samples that follow
@@ -218,7 +224,7 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
         {
             _direct.End(now);
             _load.End(now);
-            _distanceFactor = 1;
+            (_distanceFactor, _hasFallenBack) = (1, false);
         }
         (Carrier, _search, _waitingSince, _timedMarker, _silentFrom) = (carrier, null, null, null, TimeSpan.Zero);
         _pingedAt = null;

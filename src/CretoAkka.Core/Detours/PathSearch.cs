@@ -37,13 +37,7 @@ internal sealed class PathSearch(
     /// <summary>The best path on which the member has answered. Null if it has not answered.</summary>
     public FoundPath? Best { get; private set; }
 
-    /// <summary>Whether a carrier of this round ranks before the best so far, and has not answered yet.</summary>
-    public bool AwaitsBetter => Best is { Carrier: { } best } && _round.Exists(other => failed.Prefers(other, best));
-
-    public TimeSpan NextDue => Best is not null ? Times.Min(SwitchAt, _nextDirectPing) : _nextRound;
-
-    // A carrier that has failed may answer pings faster than one that works, so the others get the whole round.
-    private TimeSpan SwitchAt => AwaitsBetter ? Times.Max(_silentFrom + silence, _roundEnds) : _silentFrom + silence;
+    public TimeSpan NextDue => Best is { } best ? Times.Min(SwitchAt(best), _nextDirectPing) : _nextRound;
 
     public void OnAnswer(string? carrier, TimeSpan now)
     {
@@ -74,9 +68,9 @@ internal sealed class PathSearch(
                 BeginRound(now);
             return null;
         }
-        if (now - SwitchAt > MaxWakeUpDelay)
+        if (now - SwitchAt(best) > MaxWakeUpDelay)
             _silentFrom = now;
-        if (now >= SwitchAt)
+        if (now >= SwitchAt(best))
             return best;
         if (now >= _nextDirectPing) // During a long wait, the direct link may have healed since the round's ping.
         {
@@ -85,6 +79,12 @@ internal sealed class PathSearch(
         }
         return null;
     }
+
+    // A carrier that has failed may answer pings faster than one that works, so the others get the whole round.
+    private TimeSpan SwitchAt(FoundPath best) =>
+        best.Carrier is not null && _round.Exists(other => failed.Prefers(other, best.Carrier))
+            ? Times.Max(_silentFrom + silence, _roundEnds)
+            : _silentFrom + silence;
 
     private void BeginRound(TimeSpan now)
     {

@@ -191,22 +191,43 @@ public sealed class CarrierTests : DetourNetworkTest
         void Send() => A.Circuits.Send("b", new byte[2000]);
     }
 
-    [Theory]
-    [InlineData(0.07)]
-    [InlineData(0.13)]
-    public void A_distant_carrier_replaces_a_near_one_that_drops_frames(double latency)
+    [Fact]
+    public void Members_that_do_not_reach_the_addressee_do_not_slow_down_later_changes_of_carrier()
     {
-        Start("abcd", withKeys: true, hocon: "creto.session.min-timeout = 200ms", beforeMeeting: () =>
+        Start("abcde");
+        Cut("b", "c");
+        Detour();
+        for (var i = 0; i < 4; i++)
         {
-            foreach (var other in "abc")
-                Network.Wire($"{other}", "d").Latency = Network.Wire("d", $"{other}").Latency = Seconds(latency);
+            var wire = Network.Wire(Via!, "b");
+            wire.IsCut = true;
+            Stream(0.15);
+            wire.IsCut = false;
+            Stream(5);
+        }
+
+        Cut(Via!, "b");
+
+        Assert.InRange(Stream(10), TimeSpan.Zero, Seconds(1.5));
+    }
+
+    [Theory]
+    [InlineData("abcd", 0.07)]
+    [InlineData("abcd", 0.13)]
+    [InlineData("abcdef", 0.1)]
+    public void A_distant_carrier_replaces_a_near_one_that_drops_frames(string members, double latency)
+    {
+        Start(members, withKeys: true, hocon: "creto.session.min-timeout = 200ms", beforeMeeting: () =>
+        {
+            foreach (var (near, far) in members[..3].SelectMany(_ => members[3..], (near, far) => ($"{near}", $"{far}")))
+                Network.Wire(near, far).Latency = Network.Wire(far, near).Latency = Seconds(latency);
         });
         Break("c", "drops frames");
         Cut();
         Stream(10);
 
         Assert.InRange(Stream(10), TimeSpan.Zero, Seconds(0.3));
-        Assert.Equal(("d", CircuitState.Closed), (Via, State));
+        Assert.Equal((true, CircuitState.Closed), (Via is "d" or "e" or "f", State));
     }
 
     [Fact]
