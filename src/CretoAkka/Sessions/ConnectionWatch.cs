@@ -1,3 +1,4 @@
+using Akka.Actor;
 using CretoAkka.Calls;
 using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
@@ -46,8 +47,12 @@ internal sealed class ConnectionWatch(CircuitGate gate, IPeerTransport transport
 
     public void OnConnected(TimeSpan now) => (_lostAt, _activeAt, _wasUp) = (null, now, true);
 
-    /// <summary>Records that a message came over the connection.</summary>
-    public void OnReceived(TimeSpan now) => _activeAt = now;
+    /// <summary>Records a message. One that came through a carrier or on another peer's frame does not count.</summary>
+    public void OnReceived(IActorRef sender, TimeSpan now)
+    {
+        if (_own?.LeadsTo(sender) == true)
+            _activeAt = now;
+    }
 
     /// <summary>
     /// Reports a lost connection, or asks to close a silent connection, once the deadline for that has passed.

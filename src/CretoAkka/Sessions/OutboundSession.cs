@@ -132,7 +132,7 @@ internal sealed class OutboundSession : IChannelSender
     /// <summary>Handles an incoming message as a sign that the peer is alive.</summary>
     public void OnPeerActivity(IInbound message, IActorRef sender, PeerActivity activity, TimeSpan now)
     {
-        OnReceived(sender, now);
+        _watch.OnReceived(sender, now);
         _paths?.OnInbound(message, sender, activity, now);
         if (activity != PeerActivity.None)
             _link.Hear(now);
@@ -208,7 +208,7 @@ internal sealed class OutboundSession : IChannelSender
     /// <summary>Handles an answer of the peer.</summary>
     public void OnAnswer(IAnswer answer, IActorRef sender, TimeSpan now)
     {
-        OnReceived(sender, now);
+        _watch.OnReceived(sender, now);
         _link.VoidAfterPause(now);
         if (answer is Welcome welcome && PathPings.Includes(welcome.Ping) && _paths is { } paths)
             HandlePathAnswer(welcome, paths, now);
@@ -216,12 +216,6 @@ internal sealed class OutboundSession : IChannelSender
             HandleAuthenticated(answer, now);
         else
             HandleUnauthenticated(answer, now);
-    }
-
-    private void OnReceived(IActorRef sender, TimeSpan now)
-    {
-        if (sender is not DetourRef)
-            _watch.OnReceived(now);
     }
 
     private void HandlePathAnswer(Welcome m, SessionPaths paths, TimeSpan now)

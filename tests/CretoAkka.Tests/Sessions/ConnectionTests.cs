@@ -1,7 +1,11 @@
 using System.Collections.Concurrent;
+using System.Text;
 using Akka.Actor;
+using CretoAkka.Authentication;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Tests.Support;
+using CretoAkka.Wire;
+using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Sessions;
 
@@ -105,6 +109,29 @@ public sealed class ConnectionTests : IDisposable
         PassUntil(() => _a.Circuits.GetMessages("b").Ledger.Delivered == 10);
 
         Assert.Equal(Enumerable.Range(0, 10), _b.Received);
+    }
+
+    [Fact]
+    public void An_acknowledgement_on_another_peers_frame_does_not_keep_a_silent_connection_open()
+    {
+        _a.Circuits.Connect("c", "/user/replica", new Cable(_b.Circuits, "a") { IsCut = true });
+        Send(0, 1);
+        PassUntil(() => _b.Received.Count == 1);
+        var serializer = new CretoSerializer((ExtendedActorSystem)_a.System);
+        var sent = _toB.Frames.Select(f => serializer.FromBinary(f[(1 + f[0])..], Encoding.ASCII.GetString(f, 1, f[0])));
+        var wrongKey = new SessionKey(new byte[32]);
+        var ack = new Acknowledged("c", new(sent.OfType<Frame>().Last().Nonce, 0, 0, 0, [], [])) { Key = wrongKey };
+        var forged = new Frame("c", 1, 1, 0, 0, "", []) { Key = wrongKey, Ack = ack };
+        var manifest = serializer.Manifest(forged);
+        _toA.IsCut = _toB.IsCut = true;
+
+        for (var second = 0; second < 20; second++)
+        {
+            Pass(TimeSpan.FromSeconds(1));
+            _a.Circuits.Receive("c", [(byte)manifest.Length, .. Encoding.ASCII.GetBytes(manifest), .. serializer.ToBinary(forged)]);
+        }
+
+        Assert.True(_toB.IsAskedToClose);
     }
 
     [Fact]
@@ -283,11 +310,18 @@ public sealed class ConnectionTests : IDisposable
 
         public int Largest { get; private set; }
 
+        public ConcurrentQueue<byte[]> Frames { get; } = [];
+
+        public bool IsAskedToClose { get; private set; }
+
+        public void RequestClose() => IsAskedToClose = true;
+
         public void Send(ReadOnlyMemory<byte> frame)
         {
             if (Throws)
                 throw new IOException("The pipe is broken.");
             (Last, Largest) = (frame, Math.Max(Largest, frame.Length));
+            Frames.Enqueue(frame.ToArray());
             if (!IsCut)
                 to.Receive(from, frame.Span);
         }
