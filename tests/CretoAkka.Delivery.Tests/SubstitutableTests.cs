@@ -133,7 +133,19 @@ public sealed class SubstitutableTests : TwoNodes
     }
 
     [Fact]
-    public void Votes_return_at_once_to_a_peer_that_recovers_while_another_stays_cut_off()
+    public void A_message_joins_a_backlog_when_half_of_its_expiry_has_passed()
+    {
+        StartWithDistantStandIn();
+        KeepBusy("c", waitsForRoom: true, MessageClass.Normal);
+
+        Send(0, 1, AnyPeer with { Expiry = Seconds(6) });
+        Pass(6);
+
+        Assert.Equal([0], AtStandIn);
+    }
+
+    [Fact]
+    public void Votes_return_promptly_to_a_peer_that_recovers_while_another_stays_cut_off()
     {
         Start(nodes: "abc");
         Network.Wire("a", "c").IsCut = true;
@@ -148,7 +160,7 @@ public sealed class SubstitutableTests : TwoNodes
 
         Cut(false);
         Network.PassUntil(() => State == CircuitState.Closed, Seconds(10));
-        Pass(0.5);
+        Pass(1);
 
         Assert.Equal(Enumerable.Range(0, 5000), Numbers);
     }

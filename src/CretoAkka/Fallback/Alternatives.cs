@@ -14,7 +14,7 @@ namespace CretoAkka.Fallback;
 internal sealed class Alternatives(
     IEnumerable<CircuitGate> gates, PeerId self, NodeClock clock, FallbackSettings bounds)
 {
-    // A message joins a stand-in's backlog after this fraction of max-queue-time.
+    // A message joins a stand-in's backlog after this fraction of max-queue-time, or after half of its expiry.
     private const int PatienceDivisor = 10;
 
     /// <summary>The maximum number of redirected messages that a peer gets in one batch.</summary>
@@ -39,12 +39,13 @@ internal sealed class Alternatives(
     /// Returns whether to give a message to a stand-in now. That is final, so a message joins a backlog only when its
     /// own peer has stayed away for long, and never one of a more important class, which could pass it for ever.
     /// </summary>
-    public bool ShouldTake(CircuitGate standIn, MessageClass of, TimeSpan waited)
+    public bool ShouldTake(CircuitGate standIn, MessageTraits traits, TimeSpan waited)
     {
+        var isPatient = waited < bounds.MaxQueueTime / PatienceDivisor && !(waited >= traits.Expiry / 2);
         var stats = standIn.Peer.Counters.MessageStats;
         ReadOnlySpan<ClassStats> classes = [stats.Critical, stats.Normal, stats.Bulk];
         var (messages, bytes) = (0, 0L);
-        foreach (var ahead in classes[..(waited < bounds.MaxQueueTime / PatienceDivisor ? of.Index + 1 : of.Index)])
+        foreach (var ahead in classes[..(traits.Class.Index + (isPatient ? 1 : 0))])
             (messages, bytes) = (messages + ahead.Waiting, bytes + ahead.WaitingBytes);
         return messages < Room && bytes < RoomInBytes;
     }

@@ -131,7 +131,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
 
     private bool MayLeave(HeldMessage held, CircuitGate healthiest, TimeSpan waited) =>
         (held.Relayed is null ? _forAnswers : _forRelays).IsEligible(held.Gate)
-        || _peers.ShouldTake(healthiest, held.Message.Traits!.Class, waited);
+        || _peers.ShouldTake(healthiest, held.Message.Traits!, waited);
 
     // If all messages are substitutable and wait here, the peer gets none that it could confirm, and stays cut off.
     // But it may really hang, and the message would then be lost. So it gets only one, and none meant for another peer.
