@@ -145,6 +145,19 @@ public sealed class SubstitutableTests : TwoNodes
     }
 
     [Fact]
+    public void Held_messages_return_in_batches_because_each_must_be_read_again()
+    {
+        Start();
+        CutUntilOpen();
+        Send(0, 5000, AnyPeer);
+
+        Cut(false);
+        Network.PassUntil(() => State == CircuitState.Closed, Seconds(10));
+
+        Assert.InRange(A.Circuits.GetHeldMessages().Queued, 4000, 4750);
+    }
+
+    [Fact]
     public void Votes_return_promptly_to_a_peer_that_recovers_while_another_stays_cut_off()
     {
         Start(nodes: "abc");

@@ -50,9 +50,6 @@ internal sealed class Alternatives(
         return messages < Room && bytes < RoomInBytes;
     }
 
-    /// <summary>Returns whether a peer is healthy, and has no limit that its held messages could exceed.</summary>
-    public bool TakesBackAll(CircuitGate gate) => !bounds.BoundsClosedPeers && IsStandIn(gate);
-
     /// <summary>Returns the candidates that can replace a peer, healthiest first.</summary>
     public IReadOnlyList<PeerId> Among(IEnumerable<CircuitGate> candidates, PeerId failed) =>
     [
@@ -60,10 +57,12 @@ internal sealed class Alternatives(
             .Select(gate => gate.Peer.Id),
     ];
 
-    private bool IsStandIn(CircuitGate gate) => gate.Peer.TakesMessages && IsHealthy(gate);
+    /// <summary>Returns whether a peer is healthy and accepts messages.</summary>
+    public bool IsStandIn(CircuitGate gate) => gate.Peer.TakesMessages && IsHealthy(gate);
 
+    /// <summary>Returns whether a peer is a stand-in, and has room.</summary>
     // The share includes messages in flight. On a long link they alone can fill it, although the queue is empty.
-    private bool MayAnswer(CircuitGate gate) => IsStandIn(gate) && !(gate.Peer.IsShareFull && IsBusy(gate));
+    public bool MayAnswer(CircuitGate gate) => IsStandIn(gate) && !(gate.Peer.IsShareFull && IsBusy(gate));
 
     private bool IsBusy(CircuitGate gate) =>
         gate.Peer.Counters.MessageStats is { Queued: var messages, QueuedBytes: var bytes }

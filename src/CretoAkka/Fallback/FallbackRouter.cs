@@ -44,6 +44,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         Receive<HeldMessage>(Route);
         Receive<Retry>(_ => DispatchHeld());
         Receive<CircuitHasClosed>(closed => OnClosed(closed.Gate));
+        Receive<ReturningMessages>(Return);
         Receive<ProbeWanted>(wanted => SendProbe(wanted.Gate));
         Receive<AdvanceWatermark>(mark => _held.AdvanceWatermark(mark, clock.Now));
         Receive<ShutdownFlush.Begin>(_ =>
@@ -92,16 +93,19 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
             ScheduleRetry();
     }
 
-    // The peer's own messages must not wait behind those of other peers, under the limits of a peer that is cut off.
     private void OnClosed(CircuitGate gate)
     {
-        _held.Expire(_clock.Now);
-        if (_peers.TakesBackAll(gate))
-        {
-            foreach (var held in _held.RemoveAll(gate, _clock.Now))
-                Dispatch(held, _forAnswers, gate, isAnswered: true);
-        }
+        Return(new(gate, _held, _peers));
         DispatchHeld();
+    }
+
+    private void Return(ReturningMessages returning)
+    {
+        _held.Expire(_clock.Now);
+        foreach (var held in returning.RemoveBatch(_clock.Now))
+            Dispatch(held, _forAnswers, returning.Gate, isAnswered: true);
+        if (!returning.IsOver)
+            Timers.StartSingleTimer(returning.Gate, returning, RoomInterval);
     }
 
     private void DispatchHeld()

@@ -116,26 +116,20 @@ internal sealed class HeldMessages
     /// </summary>
     public bool TryDequeue(bool isRelay, TimeSpan now, [NotNullWhen(true)] out HeldMessage? held)
     {
-        var queue = isRelay ? _forRelays : _forAnswers;
-        held = queue.Head is { } head ? Remove(queue, head, now) : null;
-        PublishStats(now);
-        return held is not null;
+        held = null;
+        return Peek(isRelay) is { } head && TryRemove(head, now, out held);
     }
 
-    /// <summary>Removes all messages that were meant for one peer.</summary>
-    public IReadOnlyList<HeldMessage> RemoveAll(CircuitGate addressee, TimeSpan now)
+    /// <summary>Lists the messages that were meant for one peer. They stay here until they are removed.</summary>
+    public IEnumerable<Pending<HeldMessage>> For(CircuitGate addressee) =>
+        _forAnswers.Waiting(held => held.Gate == addressee).Concat(_forRelays.Waiting(held => held.Gate == addressee));
+
+    /// <summary>Removes a waiting message. Returns false if it cannot be read again.</summary>
+    public bool TryRemove(Pending<HeldMessage> message, TimeSpan now, [NotNullWhen(true)] out HeldMessage? held)
     {
-        List<HeldMessage> removed = [];
-        foreach (var queue in new[] { _forAnswers, _forRelays })
-        {
-            foreach (var message in queue.Waiting(held => held.Gate == addressee).ToList())
-            {
-                if (Remove(queue, message, now) is { } held)
-                    removed.Add(held);
-            }
-        }
+        held = Remove(message.Item.Relayed is null ? _forAnswers : _forRelays, message, now);
         PublishStats(now);
-        return removed;
+        return held is not null;
     }
 
     /// <summary>Drops the messages that have expired.</summary>
