@@ -24,9 +24,10 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
     private const int MinSlowFactor = 2;
     private const int MaxSlowFactor = 64;
 
-    // A carrier that works may be much farther away than the member. So if a search has fallen back on a failed
-    // carrier, and a better one answers after all, the waits for carriers double until the detour ends.
+    // A carrier that works may be much farther away than the member, so an answer that misses its search doubles the
+    // waits for carriers. A pause of the member causes such answers too, so a near carrier soon resets the waits.
     private const int MaxDistanceFactor = 8;
+    private static readonly TimeSpan DistanceMemory = TimeSpan.FromSeconds(15);
 
     private readonly FailedCarriers _failed = new();
     private readonly DirectLinkCheck _direct = new();
@@ -39,7 +40,7 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
     private TimeSpan? _pingedAt;
     private int _slowFactor = MinSlowFactor;
     private int _distanceFactor = 1;
-    private bool _hasFallenBack;
+    private TimeSpan _lateAnswerAt;
     private TimeSpan _detourRoundTrip;
 
     // Until this time, the member's next frame may still be on its way over the direct link.
@@ -95,6 +96,8 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
     {
         _waitingSince = isWaiting ? now : null;
         RecordRoundTrip(roundTrip);
+        if (now - _lateAnswerAt > DistanceMemory && _detourRoundTrip < Timeout)
+            _distanceFactor = 1;
         if (_search is { IsForLoss: false })
             _search = null;
         if (marker >= _timedMarker?.Number)
@@ -144,7 +147,7 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
             Use(null, now);
         }
         else if (_search is not { } search || ping.SentAt < search.StartedAt)
-            OnLateAnswer(ping.Carrier);
+            OnLateAnswer(ping, now);
         else if (ping.Carrier is null && Carrier is null)
             (_search, _waitingSince) = (null, null);
         else
@@ -158,7 +161,6 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
             Search(now);
         if (_search?.Advance(_silentFrom, now) is { } found)
         {
-            _hasFallenBack = _failed.Prefers(null, found.Carrier);
             if (found.Carrier == Carrier && _search.IsForLoss)
                 _search = null; // There is no better carrier, and the link resends what is lost by itself.
             else
@@ -184,10 +186,11 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
         (_search, _waitingSince) = (null, null);
     }
 
-    private void OnLateAnswer(string? carrier)
+    private void OnLateAnswer(in PathPing ping, TimeSpan now)
     {
-        if (_hasFallenBack && carrier is not null && _failed.Prefers(carrier, Carrier))
-            (_distanceFactor, _hasFallenBack) = (Math.Min(2 * _distanceFactor, MaxDistanceFactor), false);
+        if (Carrier is not null && ping.Carrier is not null && ping.Carrier != Carrier
+            && now - ping.SentAt > PathTimeout)
+            (_distanceFactor, _lateAnswerAt) = (Math.Min(2 * _distanceFactor, MaxDistanceFactor), now);
     }
 
     // One sample can at most double the round trip, because it may be the length of a stall. The samples that follow
@@ -224,7 +227,7 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
         {
             _direct.End(now);
             _load.End(now);
-            (_distanceFactor, _hasFallenBack) = (1, false);
+            _distanceFactor = 1;
         }
         (Carrier, _search, _waitingSince, _timedMarker, _silentFrom) = (carrier, null, null, null, TimeSpan.Zero);
         _pingedAt = null;

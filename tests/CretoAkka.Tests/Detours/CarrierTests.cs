@@ -211,6 +211,39 @@ public sealed class CarrierTests : DetourNetworkTest
         Assert.InRange(Stream(10), TimeSpan.Zero, Seconds(1.5));
     }
 
+    [Fact]
+    public void A_distant_carrier_replaces_one_that_passes_only_empty_markers()
+    {
+        Start("abcd", withKeys: true, beforeMeeting: () =>
+        {
+            foreach (var other in "abc")
+                Network.Wire($"{other}", "d").Latency = Network.Wire("d", $"{other}").Latency = Seconds(0.14);
+        });
+        Lie("c", "b", hop => HasMessages(hop)
+            || (Via == "c" && Serializer.FromBinary(hop.Data.ToArray(), hop.Manifest) is Hello { Ping: < 0 }) ? [] : [hop]);
+        A.Circuits.DeclareTraits<int>(_ => new() { Class = Core.Queues.MessageClass.Bulk });
+        Cut();
+
+        Stream(20);
+
+        Assert.Equal("d", Via);
+    }
+
+    [Fact]
+    public void A_pause_of_the_addressee_does_not_slow_down_a_much_later_change_of_carrier()
+    {
+        Start("abcde");
+        Detour();
+        B.IsPaused = true;
+        Stream(3);
+        B.IsPaused = false;
+        Stream(20);
+
+        Cut(Via!, "b");
+
+        Assert.InRange(Stream(10), TimeSpan.Zero, Seconds(1.5));
+    }
+
     [Theory]
     [InlineData("abcd", 0.07)]
     [InlineData("abcd", 0.13)]
