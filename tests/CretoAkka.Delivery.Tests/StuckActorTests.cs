@@ -204,6 +204,28 @@ public sealed class StuckActorTests : TwoNodes
         await Task.WhenAll(sent).WaitAsync(Patience);
     }
 
+    [Fact]
+    public void Heartbeats_do_not_let_SendAsync_fill_the_mailbox_of_a_stand_in()
+    {
+        StartWithSlowTarget();
+        AddStandIn();
+        A.Circuits.ForceOpen("c");
+        Fill();
+        var before = Stats.Ledger.Accepted;
+
+        for (var i = 0; i < 10_000; i++)
+        {
+            _ = A.Circuits.SendAsync("c", "job", new MessageTraits { Substitutable = true }).AsTask();
+            if (i % 200 == 0)
+            {
+                A.Circuits.Send("b", "heartbeat");
+                Pass(0.1);
+            }
+        }
+
+        Assert.InRange(Stats.Ledger.Accepted - before, 1000, 1600);
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(15)]

@@ -111,6 +111,19 @@ internal sealed class QueueLimits(
         (queue.HeadOf(of) is null && queue.HoldOf(of).TakenAlong.Messages == 0)
         || (RoomFor(of) is { Messages: > 0 } room && bytes + Overhead <= room.Bytes);
 
+    /// <summary>Returns the value of <see cref="Peer.OverfilledClasses"/>.</summary>
+    public int OverfilledClasses()
+    {
+        var classes = 0;
+        for (var of = MessageClass.Critical; queue.IsHolding && of <= MessageClass.Bulk; of++)
+        {
+            var (messages, bytes) = queue.HoldOf(of).TakenAlong;
+            if (messages >= Settings.MaxQueueSize || bytes >= Settings.QueueBytes)
+                classes |= 1 << of.Index;
+        }
+        return classes;
+    }
+
     private static TimeSpan? FirstAfter(TimeSpan now, TimeSpan? one, TimeSpan? other) =>
         Times.Earliest(one > now ? one : null, other > now ? other : null);
 }

@@ -199,6 +199,7 @@ internal sealed class SendQueue
     private void PublishStats()
     {
         _gate.Peer.IsShareFull = !_redirected.HasRoom;
+        _gate.Peer.OverfilledClasses = _limits.OverfilledClasses();
         _stats.Publish(Sender?.Counts ?? default);
     }
 

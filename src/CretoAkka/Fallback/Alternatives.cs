@@ -41,6 +41,8 @@ internal sealed class Alternatives(
     /// </summary>
     public bool ShouldTake(CircuitGate standIn, MessageTraits traits, TimeSpan waited)
     {
+        if (traits.IsReserved && (standIn.Peer.OverfilledClasses & (1 << traits.Class.Index)) != 0)
+            return false; // A call of SendAsync to the stand-in itself would wait too.
         var isPatient = waited < bounds.MaxQueueTime / PatienceDivisor && !(waited >= traits.Expiry / 2);
         var stats = standIn.Peer.Counters.MessageStats;
         ReadOnlySpan<ClassStats> classes = [stats.Critical, stats.Normal, stats.Bulk];

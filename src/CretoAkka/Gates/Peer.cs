@@ -28,6 +28,7 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     private volatile bool _hasMoved;
     private volatile bool _hasGotProbeJob;
     private volatile bool _isShareFull;
+    private volatile int _overfilledClasses;
     private volatile bool _hasDirectSession;
     private volatile bool _isDirectLinkSilent;
     private volatile string? _carrier;
@@ -108,6 +109,12 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// changes it.
     /// </summary>
     public bool IsShareFull { get => _isShareFull; set => _isShareFull = value; }
+
+    /// <summary>
+    /// One bit for each message class, by its index: whether a full queue's worth of it has been taken along into the
+    /// target's full mailbox. Only the circuit's actor changes it.
+    /// </summary>
+    public int OverfilledClasses { get => _overfilledClasses; set => _overfilledClasses = value; }
 
     /// <summary>Whether the peer was at another node before.</summary>
     public bool HasMoved { get => _hasMoved; set => _hasMoved = value; }
