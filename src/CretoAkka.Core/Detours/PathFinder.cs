@@ -40,7 +40,7 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
     private TimeSpan? _pingedAt;
     private int _slowFactor = MinSlowFactor;
     private int _distanceFactor = 1;
-    private TimeSpan _lateAnswerAt;
+    private TimeSpan _keepWaitsFrom;
     private TimeSpan _detourRoundTrip;
 
     // Until this time, the member's next frame may still be on its way over the direct link.
@@ -96,7 +96,7 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
     {
         _waitingSince = isWaiting ? now : null;
         RecordRoundTrip(roundTrip);
-        if (now - _lateAnswerAt > DistanceMemory && _detourRoundTrip < Timeout)
+        if (now - _keepWaitsFrom > DistanceMemory && _detourRoundTrip < Timeout)
             _distanceFactor = 1;
         if (_search is { IsForLoss: false })
             _search = null;
@@ -115,6 +115,9 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
         if (Carrier is not null)
             Search(now).IsForLoss = true;
     }
+
+    /// <summary>Keeps the present waits for carriers, because the path in use has not proved itself.</summary>
+    public void KeepWaits(TimeSpan now) => _keepWaitsFrom = now;
 
     /// <summary>Records that the direct connection has ended.</summary>
     public void OnConnectionEnded(TimeSpan now)
@@ -190,7 +193,7 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
     {
         if (Carrier is not null && ping.Carrier is not null && ping.Carrier != Carrier
             && now - ping.SentAt > PathTimeout)
-            (_distanceFactor, _lateAnswerAt) = (Math.Min(2 * _distanceFactor, MaxDistanceFactor), now);
+            (_distanceFactor, _keepWaitsFrom) = (Math.Min(2 * _distanceFactor, MaxDistanceFactor), now);
     }
 
     // One sample can at most double the round trip, because it may be the length of a stall. The samples that follow

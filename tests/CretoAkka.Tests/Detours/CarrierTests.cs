@@ -230,6 +230,24 @@ public sealed class CarrierTests : DetourNetworkTest
     }
 
     [Fact]
+    public void A_distant_carrier_is_found_although_the_open_periods_have_grown_long()
+    {
+        Start("abcd", withKeys: true, beforeMeeting: () =>
+        {
+            foreach (var other in "abc")
+                Network.Wire($"{other}", "d").Latency = Network.Wire("d", $"{other}").Latency = Seconds(0.14);
+        });
+        Lie("c", "b", hop => State == CircuitState.Closed && hop.Manifest is ("F" or "FC") ? [] : [hop]);
+        Cut();
+        Cut("d", "b");
+        Stream(40);
+
+        Cut("d", "b", isCut: false);
+
+        Network.PassUntil(() => Via == "d", Seconds(100), () => A.Circuits.Send("b", "heartbeat", new() { SupersedeKey = "beat", Version = Network.Now.Ticks }));
+    }
+
+    [Fact]
     public void A_pause_of_the_addressee_does_not_slow_down_a_much_later_change_of_carrier()
     {
         Start("abcde");
