@@ -258,6 +258,29 @@ public sealed class SubstitutableTests : TwoNodes
         Assert.Equal(0, A.Circuits.GetMessages("c").Ledger.Overflowed);
     }
 
+    [Fact]
+    public void A_waiting_message_keeps_no_delivered_message_of_another_class_in_memory()
+    {
+        Start(SmallWindow, roundTrip: 0.2);
+        for (var i = 0; i < 200; i++)
+            A.Circuits.Send("b", new byte[4000], Bulk);
+        Send(0, 1, AnyPeer with { Class = MessageClass.Bulk });
+        var jobs = Enumerable.Range(0, 100).Select(_ => SendJob()).ToList();
+        Pass(0.7);
+
+        GC.Collect();
+
+        Assert.Equal((100, true), (Stats.Normal.Ledger.Delivered, Stats.Bulk.Waiting > 0));
+        Assert.InRange(jobs.Count(job => job.IsAlive), 0, 10);
+
+        WeakReference SendJob()
+        {
+            var job = new string('x', 100);
+            A.Circuits.Send("b", job, AnyPeer);
+            return new(job);
+        }
+    }
+
     private void StartWithDistantStandIn(string hocon = "")
     {
         Start($"{SmallWindow}\n{hocon}", "abc");

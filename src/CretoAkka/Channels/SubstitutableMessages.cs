@@ -16,19 +16,24 @@ internal sealed class SubstitutableMessages(CircuitGate gate, NodeContext node, 
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
-    private readonly Queue<(Pending<Outgoing> Message, MessageTraits Traits)> _waiting = [];
+    // One queue for each class. In a single queue, a waiting message would keep later, delivered ones in memory.
+    private readonly Queue<(Pending<Outgoing> Message, MessageTraits Traits)>[] _classes = [[], [], []];
     private TimeSpan _nextRemoval;
 
     /// <summary>When to call <see cref="RemoveDue"/> next. Null if no substitutable message is waiting.</summary>
-    public TimeSpan? NextDue => _waiting.Count > 0 ? _nextRemoval : null;
+    public TimeSpan? NextDue => Array.Exists(_classes, static waiting => waiting.Count > 0) ? _nextRemoval : null;
 
-    public void Add(Pending<Outgoing> message, MessageTraits traits) => _waiting.Enqueue((message, traits));
+    public void Add(Pending<Outgoing> message, MessageTraits traits) =>
+        _classes[traits.Class.Index].Enqueue((message, traits));
 
     /// <summary>Stops tracking the oldest messages if they have already been sent or have ended.</summary>
     public void Prune()
     {
-        while (_waiting.TryPeek(out var oldest) && oldest.Message.State != PendingState.Queued)
-            _waiting.Dequeue();
+        foreach (var waiting in _classes)
+        {
+            while (waiting.TryPeek(out var oldest) && oldest.Message.State != PendingState.Queued)
+                waiting.Dequeue();
+        }
     }
 
     /// <summary>
@@ -43,9 +48,8 @@ internal sealed class SubstitutableMessages(CircuitGate gate, NodeContext node, 
         if (!node.HasStandIn())
             return [];
         List<Send> taken = [];
-        while (_waiting.TryDequeue(out var next))
+        foreach (var (message, traits) in _classes.SelectMany(static waiting => waiting))
         {
-            var (message, traits) = next;
             var left = traits.MaxWait(node.Settings.Fallback.MaxQueueTime) - (now - message.EnqueuedAt);
             if (message.State != PendingState.Queued || left <= TimeSpan.Zero)
                 continue;
@@ -54,6 +58,7 @@ internal sealed class SubstitutableMessages(CircuitGate gate, NodeContext node, 
             var payload = message.Item.ObjectOrSelf; // The router reads it later.
             taken.Add(new(gate.Peer.Id, payload, traits with { Expiry = left }) { Route = route });
         }
+        Array.ForEach(_classes, static waiting => waiting.Clear());
         return taken;
     }
 }
