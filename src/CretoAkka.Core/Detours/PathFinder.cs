@@ -24,8 +24,9 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
     private const int MinSlowFactor = 2;
     private const int MaxSlowFactor = 64;
 
-    // A carrier that works may be much farther away than the member, so an answer that misses its search doubles the
-    // waits for carriers. A pause of the member causes such answers too, so a near carrier soon resets the waits.
+    // A carrier that works may be much farther away than the member. So an answer that misses its search doubles the
+    // rounds of a search until the detour ends, and also the silence that begins one. A pause of the member causes such
+    // answers too, so a near carrier soon resets the silence.
     private const int MaxDistanceFactor = 8;
     private static readonly TimeSpan DistanceMemory = TimeSpan.FromSeconds(15);
 
@@ -39,8 +40,9 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
     private (long Number, TimeSpan SentAt)? _timedMarker;
     private TimeSpan? _pingedAt;
     private int _slowFactor = MinSlowFactor;
-    private int _distanceFactor = 1;
-    private TimeSpan _keepWaitsFrom;
+    private int _roundFactor = 1;
+    private int _silenceFactor = 1;
+    private TimeSpan _lateAnswerAt;
     private TimeSpan _detourRoundTrip;
 
     // Until this time, the member's next frame may still be on its way over the direct link.
@@ -68,7 +70,7 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
     public TimeSpan? NextDue => Times.Earliest(
         _search?.NextDue ?? _waitingSince + PathTimeout, Carrier is null ? null : _direct.NextPing);
 
-    private TimeSpan PathTimeout => _distanceFactor * Timeout;
+    private TimeSpan PathTimeout => _silenceFactor * Timeout;
 
     // A direct link is good enough if it is about as fast as the detour.
     private TimeSpan DirectTimeout => Times.Max(Timeout, 2 * _detourRoundTrip);
@@ -96,8 +98,8 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
     {
         _waitingSince = isWaiting ? now : null;
         RecordRoundTrip(roundTrip);
-        if (now - _keepWaitsFrom > DistanceMemory && _detourRoundTrip < Timeout)
-            _distanceFactor = 1;
+        if (now - _lateAnswerAt > DistanceMemory && _detourRoundTrip < Timeout)
+            _silenceFactor = 1;
         if (_search is { IsForLoss: false })
             _search = null;
         if (marker >= _timedMarker?.Number)
@@ -115,9 +117,6 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
         if (Carrier is not null)
             Search(now).IsForLoss = true;
     }
-
-    /// <summary>Keeps the present waits for carriers, because the path in use has not proved itself.</summary>
-    public void KeepWaits(TimeSpan now) => _keepWaitsFrom = now;
 
     /// <summary>Records that the direct connection has ended.</summary>
     public void OnConnectionEnded(TimeSpan now)
@@ -191,9 +190,10 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
 
     private void OnLateAnswer(in PathPing ping, TimeSpan now)
     {
-        if (Carrier is not null && ping.Carrier is not null && ping.Carrier != Carrier
-            && now - ping.SentAt > PathTimeout)
-            (_distanceFactor, _keepWaitsFrom) = (Math.Min(2 * _distanceFactor, MaxDistanceFactor), now);
+        if (Carrier is null || ping.Carrier is null || ping.Carrier == Carrier || now - ping.SentAt <= PathTimeout)
+            return;
+        _silenceFactor = _roundFactor = Math.Min(2 * _roundFactor, MaxDistanceFactor);
+        _lateAnswerAt = now;
     }
 
     // One sample can at most double the round trip, because it may be the length of a stall. The samples that follow
@@ -215,7 +215,7 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
         if (_search is null && Carrier is not null)
             _failed.Add(Carrier);
         var silence = Times.Max(MinSilence, 2 * _roundTrip) + (Carrier is null ? _load.WaitAt(now) : TimeSpan.Zero);
-        return _search ??= new(paths, _failed, PathTimeout, silence, now);
+        return _search ??= new(paths, _failed, _roundFactor * Timeout, silence, now);
     }
 
     private void Use(string? carrier, TimeSpan now)
@@ -230,7 +230,7 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
         {
             _direct.End(now);
             _load.End(now);
-            _distanceFactor = 1;
+            _roundFactor = _silenceFactor = 1;
         }
         (Carrier, _search, _waitingSince, _timedMarker, _silentFrom) = (carrier, null, null, null, TimeSpan.Zero);
         _pingedAt = null;

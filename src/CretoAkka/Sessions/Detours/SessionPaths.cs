@@ -78,8 +78,6 @@ internal sealed class SessionPaths : IDetourPaths
     public void Advance(TimeSpan now)
     {
         BlameCarrierForTrip(now);
-        if (!_gate.Circuit.AdmitsFreely) // An open period may outlast the time for which the waits are kept.
-            _finder.KeepWaits(now);
         if (MayDetour)
             _finder.Advance(now);
         else if (NextDue <= now || IsDetoured)
