@@ -10,31 +10,37 @@ namespace CretoAkka.Channels;
 /// Delays the node's shutdown until every circuit has sent its queued messages or has given up on its peer. The flush
 /// runs in its own phase of Akka's <see cref="CoordinatedShutdown"/>.
 /// </summary>
+/// <remarks>
+/// The flush has three stages. The circuits come first, because they may pass messages to the fallback router. The
+/// router then passes what it holds to the circuits of healthy peers, so the circuits flush once more.
+/// </remarks>
 internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
 {
-    private int _left;
+    private readonly Queue<IEnumerable<IActorRef>> _stages;
+    private readonly Begin _begin;
+    private readonly IActorRef _asker;
+    private int _awaited;
 
-    public static Props Props(IReadOnlyCollection<IActorRef> circuits, TimeSpan timeout, IActorRef asker) =>
-        Akka.Actor.Props.Create(() => new ShutdownFlush(circuits, timeout, asker));
+    /// <summary>Creates the actor, which begins the flush at once.</summary>
+    /// <param name="circuits">The actors of all circuits. They are enumerated anew for each stage.</param>
+    /// <param name="router">The fallback router.</param>
+    /// <param name="begin">The request to flush.</param>
+    /// <param name="asker">Gets <see cref="Done"/> when the flush is complete, or its time is over.</param>
+    public static Props Props(IEnumerable<IActorRef> circuits, IActorRef router, Begin begin, IActorRef asker) =>
+        Akka.Actor.Props.Create(() => new ShutdownFlush(circuits, router, begin, asker));
 
     /// <summary>For <see cref="Props"/> only.</summary>
-    public ShutdownFlush(IReadOnlyCollection<IActorRef> circuits, TimeSpan timeout, IActorRef asker)
+    public ShutdownFlush(IEnumerable<IActorRef> circuits, IActorRef router, Begin begin, IActorRef asker)
     {
-        _left = circuits.Count;
+        (_stages, _begin, _asker) = (new([circuits, [router], circuits]), begin, asker);
         Receive<Done>(_ =>
         {
-            _left--;
-            EndIfDone(asker);
+            _awaited--;
+            Advance();
         });
-        Receive<TimeOver>(_ =>
-        {
-            _left = 0;
-            EndIfDone(asker);
-        });
-        foreach (var circuit in circuits)
-            circuit.Tell(new Begin(timeout));
-        Timers.StartSingleTimer(TimeOver.Instance, TimeOver.Instance, timeout);
-        EndIfDone(asker);
+        Receive<TimeOver>(_ => End());
+        Timers.StartSingleTimer(TimeOver.Instance, TimeOver.Instance, begin.Timeout);
+        Advance();
     }
 
     /// <inheritdoc/>
@@ -63,11 +69,23 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
         });
     }
 
-    private void EndIfDone(IActorRef asker)
+    private void Advance()
     {
-        if (_left > 0)
-            return;
-        asker.Tell(Done.Instance);
+        while (_awaited == 0 && _stages.TryDequeue(out var stage))
+        {
+            foreach (var actor in stage)
+            {
+                _awaited++;
+                actor.Tell(_begin);
+            }
+        }
+        if (_awaited == 0)
+            End();
+    }
+
+    private void End()
+    {
+        _asker.Tell(Done.Instance);
         Context.Stop(Self);
     }
 
@@ -76,7 +94,7 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
     internal sealed record Begin(TimeSpan Timeout) : ChannelProtocol.IChannelMessage;
 
     /// <summary>The flush is complete.</summary>
-    internal sealed class Done : ILocalMessage
+    internal sealed class Done : ILocalMessage, IDeadLetterSuppression
     {
         public static readonly Done Instance = new();
     }

@@ -32,6 +32,9 @@ internal sealed class Alternatives(
     /// <summary>Returns whether any healthy peer accepts messages, even if its queue has no room just now.</summary>
     public bool HasStandIn() => gates.Any(IsStandIn);
 
+    /// <summary>Returns whether any healthy peer can relay messages, even if its queue has no room just now.</summary>
+    public bool HasRelayingPeer() => gates.Any(gate => gate.Peer.HasSession && IsStandIn(gate));
+
     /// <summary>Returns whether any healthy peer can take a message at once.</summary>
     public bool HasStandInWithRoom() => gates.Any(gate => IsStandIn(gate) && !IsBusy(gate));
 

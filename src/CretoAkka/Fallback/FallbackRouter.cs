@@ -28,6 +28,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
     private readonly Ranking _forAnswers;
     private readonly Ranking _forRelays;
     private bool _hasStandIn;
+    private IActorRef? _shutdown; // The flush that waits for the held messages to leave.
 
     /// <summary>Creates the actor.</summary>
     /// <param name="peers">Finds the peers that can answer or relay a message.</param>
@@ -49,8 +50,8 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         Receive<AdvanceWatermark>(mark => _held.AdvanceWatermark(mark, clock.Now));
         Receive<ShutdownFlush.Begin>(_ =>
         {
-            _held.End(clock.Now);
-            Sender.Tell(ShutdownFlush.Done.Instance);
+            _shutdown = Sender;
+            DispatchHeld();
         });
     }
 
@@ -114,7 +115,18 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         _held.Expire(_clock.Now);
         DispatchHeld(_forAnswers, isRelay: false);
         DispatchHeld(_forRelays, isRelay: true);
+        CheckShutdown();
         ScheduleRetry();
+    }
+
+    // A stopping node waits for the held messages only while a healthy peer can take them.
+    private void CheckShutdown()
+    {
+        if (_shutdown is null || (_held.AwaitsStandIn && _hasStandIn) || (!_held.IsEmpty && _peers.HasRelayingPeer()))
+            return;
+        _held.End(_clock.Now);
+        Context.Parent.Tell(ShutdownFlush.Done.Instance, _shutdown);
+        _shutdown = null;
     }
 
     // Dispatches held messages to a healthy peer. The batch is limited, so that the peer's queue keeps room for its own
@@ -157,10 +169,10 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
 
     private void ScheduleRetry()
     {
-        var delay = _hasStandIn && _held.AwaitsStandIn ? RoomInterval
+        var delay = _shutdown is not null || (_hasStandIn && _held.AwaitsStandIn) ? RoomInterval
             : _forAnswers.WasReused || _forRelays.WasReused ? Ranking.MaxAge
             : Interval;
-        if (_held.IsEmpty)
+        if (_held.IsEmpty && _shutdown is null)
             Timers.Cancel(Retry.Instance);
         else
             Timers.StartSingleTimer(Retry.Instance, Retry.Instance, delay);

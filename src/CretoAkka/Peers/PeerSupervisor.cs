@@ -61,7 +61,8 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         Receive<ActorStopped>(Replace);
         Receive<PauseOver>(static _ => { });
         Receive<ShutdownFlush.Begin>(m => Context.ActorOf(
-            ShutdownFlush.Props([.. peers.Gates.Select(gate => gate.Peer.Actor), peers.Router], m.Timeout, Sender)));
+            ShutdownFlush.Props(peers.Gates.Select(gate => gate.Peer.Actor), peers.Router, m, Sender)));
+        Receive<ShutdownFlush.Done>(done => Sender.Tell(done)); // From the router, behind the messages it passed on.
         Receive<CircuitActor.WithoutAddress>(Return);
         Receive<Broadcast>(m => commands.Broadcast(m.Payload, m.Traits, Route.Of(Sender)));
         Receive<AdvanceWatermark>(peers.AdvanceWatermark);

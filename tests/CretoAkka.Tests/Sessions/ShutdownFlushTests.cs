@@ -10,6 +10,8 @@ namespace CretoAkka.Tests.Sessions;
 [Trait("Decision", "D15")]
 public sealed class ShutdownFlushTests : VirtualNetworkTest
 {
+    private static readonly MessageTraits AnyPeer = new() { Substitutable = true };
+
     [Fact]
     public void Nothing_is_waited_for_where_nothing_waits_though_a_peer_is_dead()
     {
@@ -139,6 +141,59 @@ public sealed class ShutdownFlushTests : VirtualNetworkTest
         a.Circuits.RemovePeer(B);
         Network.Settle();
         AssertOver(answer);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Messages_that_wait_for_a_healthy_stand_in_leave_when_the_node_stops(bool areRelayed)
+    {
+        var (a, b, c) = (Network.Start("a"), Network.Start("b"), Network.Start("c"));
+        Network.Introduce();
+        Network.Pass(Ms(3000));
+        a.Circuits.ForceOpen(B);
+        for (var i = 0; i < 3000; i++)
+        {
+            if (areRelayed)
+                a.Circuits.Relay(B, i);
+            else
+                a.Circuits.Send(B, i, AnyPeer);
+        }
+
+        var answer = Stop(a);
+
+        Network.PassUntil(() => IsOver(answer), Ms(3000));
+        Assert.Equal(3000, a.Circuits.GetMessages("c").Ledger.Delivered);
+        Network.PassUntil(() => (areRelayed ? b : c).Received.Messages.Count == 3000, Ms(1000));
+    }
+
+    [Fact]
+    public void Held_messages_return_to_a_peer_that_has_just_recovered_when_the_node_stops()
+    {
+        var (a, b) = Joined();
+        a.Circuits.ForceOpen(B);
+        for (var i = 0; i < 900; i++)
+            a.Circuits.Send(B, i, AnyPeer);
+        Network.Settle();
+        a.Circuits.Reset(B);
+
+        var answer = Stop(a);
+
+        Network.PassUntil(() => IsOver(answer), Ms(3000));
+        Assert.Equal(900, b.Received.Messages.Count);
+    }
+
+    [Fact]
+    public void Held_messages_that_no_peer_can_take_are_not_waited_for()
+    {
+        var (a, _) = Joined();
+        a.Circuits.ForceOpen(B);
+        a.Circuits.Send(B, "job", AnyPeer);
+        a.Circuits.Relay(B, "vote");
+
+        AssertOver(Stop(a));
+
+        Assert.Equal(2, a.Circuits.GetHeldMessages().Ledger.ShutDown);
     }
 
     private RecordingRef Stop(VirtualNode node, TimeSpan? most = null)
