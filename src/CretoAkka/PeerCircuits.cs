@@ -285,7 +285,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
         {
             Carriers = new(system, name, settings.Session.Detours, members, new(_log, Publish)),
             HighestVersion = setup.WireVersion,
-            TimerTick = config.GetTimeSpan("akka.scheduler.tick-duration"),
+            TimerLateness = SchedulerPrecision.MaxLateness(system),
             HasStandIn = () => _alternatives!.HasStandIn(),
             HasStandInWithRoom = () => _alternatives!.HasStandInWithRoom(),
             HeldMessages = () => _held!.Stats,

@@ -137,7 +137,7 @@ public sealed record SessionPolicy
     internal TimeSpan? DeliveryTimeout { get; init; }
 
     /// <summary>How late this node's timers may fire. An acknowledgement waits that much less.</summary>
-    internal TimeSpan TimerTick { get; init; } = TimeSpan.FromMilliseconds(10);
+    internal TimeSpan TimerLateness { get; init; } = TimeSpan.FromMilliseconds(10);
 
     // A receiver acknowledges at the latest after a quarter of the window, in messages or in bytes, so that a delayed
     // acknowledgement does not stall the sender.
@@ -182,7 +182,7 @@ public sealed record SessionPolicy
     /// <summary>Returns the time after which a receiver sends the acknowledgement of a frame by itself.</summary>
     internal TimeSpan AckWithinFor(AckRequest request) => request == AckRequest.Unstated
         ? AckWithin
-        : Times.Min(AckWithin, Times.Max(TimeSpan.Zero, MaxAckDelay - TimerTick));
+        : Times.Min(AckWithin, Times.Max(TimeSpan.Zero, MaxAckDelay - TimerLateness));
 
     /// <summary>Returns the frame size limit for a given window size, in bytes.</summary>
     internal int FrameBytesFor(int windowBytes) => (int)Math.Max(

@@ -67,8 +67,8 @@ internal sealed record NodeContext(
     /// <summary>Passes messages between members whose direct link has failed.</summary>
     public required Carriers Carriers { get; init; }
 
-    /// <summary>The tick of Akka's scheduler. A timer fires up to this late.</summary>
-    public TimeSpan TimerTick { get; init; }
+    /// <summary>How late this node's timers may fire.</summary>
+    public TimeSpan TimerLateness { get; init; }
 
     /// <summary>Returns whether a healthy peer can take over the messages of a peer that is cut off.</summary>
     public Func<bool> HasStandIn { get; init; } = static () => false;

@@ -30,7 +30,7 @@ internal static class SessionPolicies
             FrameBytes = Math.Min(SessionPolicy.Default.FrameBytes, node.Codec.MaxFrameBytes),
             DeliveryTimeout = session.DeliveryTimeoutFor(gate.Peer.Settings),
             MaxWaitBehindData = gate.Peer.Settings.RequestTimeout,
-            TimerTick = Times.Max(SessionPolicy.Default.TimerTick, node.TimerTick),
+            TimerLateness = Times.Max(SessionPolicy.Default.TimerLateness, node.TimerLateness),
         };
     }
 }
