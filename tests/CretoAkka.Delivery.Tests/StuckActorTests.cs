@@ -213,17 +213,24 @@ public sealed class StuckActorTests : TwoNodes
         Fill();
         var before = Stats.Ledger.Accepted;
 
-        for (var i = 0; i < 10_000; i++)
-        {
-            _ = A.Circuits.SendAsync("c", "job", new MessageTraits { Substitutable = true }).AsTask();
-            if (i % 200 == 0)
-            {
-                A.Circuits.Send("b", "heartbeat");
-                Pass(0.1);
-            }
-        }
+        SendJobsBesideHeartbeats("c");
 
         Assert.InRange(Stats.Ledger.Accepted - before, 1000, 1600);
+    }
+
+    [Fact]
+    public void A_distant_stand_in_gets_the_jobs_for_which_a_near_one_has_no_room_in_its_mailbox()
+    {
+        StartWithSlowTarget();
+        AddStandIn();
+        A.Circuits.AddPeer("d", VirtualNode.AddressOf("d"));
+        A.Circuits.ForceOpen("d");
+        Fill();
+
+        SendJobsBesideHeartbeats("d");
+        Pass(2);
+
+        Assert.InRange(Network.Nodes["c"].Received.Messages.Count, 8400, 9000);
     }
 
     [Theory]
@@ -544,6 +551,19 @@ public sealed class StuckActorTests : TwoNodes
         Pass(seconds);
         foreach (var call in sent)
             await Assert.ThrowsAsync<MessageRefusedException>(() => call.WaitAsync(Patience));
+    }
+
+    private void SendJobsBesideHeartbeats(string addressee)
+    {
+        for (var i = 0; i < 10_000; i++)
+        {
+            _ = A.Circuits.SendAsync(addressee, "job", new MessageTraits { Substitutable = true }).AsTask();
+            if (i % 200 == 0)
+            {
+                A.Circuits.Send("b", "heartbeat");
+                Pass(0.1);
+            }
+        }
     }
 
     private void AddStandIn()

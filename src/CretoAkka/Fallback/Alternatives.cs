@@ -69,9 +69,9 @@ internal sealed class Alternatives(
     // The share includes messages in flight. On a long link they alone can fill it, although the queue is empty.
     public bool MayAnswer(CircuitGate gate) => IsStandIn(gate) && !(gate.Peer.IsShareFull && IsBusy(gate));
 
-    private bool IsBusy(CircuitGate gate) =>
-        gate.Peer.Counters.MessageStats is { Queued: var messages, QueuedBytes: var bytes }
-        && (messages >= Room || bytes >= RoomInBytes);
+    private bool IsBusy(CircuitGate gate) => gate.Peer.OverfilledClasses != 0
+        || (gate.Peer.Counters.MessageStats is { Queued: var messages, QueuedBytes: var bytes }
+            && (messages >= Room || bytes >= RoomInBytes));
 
     private bool IsHealthy(CircuitGate gate) =>
         gate.Peer.Id != self && !gate.IsRetired && gate.Circuit is { AdmitsFreely: true, IsSuspected: false };

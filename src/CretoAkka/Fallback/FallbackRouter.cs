@@ -67,10 +67,9 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
 
     private void Route(HeldMessage message)
     {
-        var ranking = message.Relayed is null ? _forAnswers : _forRelays;
-        if (!message.IsBacklog && ranking.Best() is { } healthiest && MayLeave(message, healthiest, TimeSpan.Zero))
+        if (!message.IsBacklog && Recipient(message, RankingFor(message).Best(), TimeSpan.Zero) is { } recipient)
         {
-            Dispatch(message, ranking, healthiest, isAnswered: false);
+            Dispatch(message, recipient, isAnswered: false);
             return;
         }
         var isFirst = _held.IsEmpty || (message.IsBacklog && !_hasStandIn);
@@ -104,7 +103,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
     {
         _held.Expire(_clock.Now);
         foreach (var held in returning.RemoveBatch(_clock.Now))
-            Dispatch(held, _forAnswers, returning.Gate, isAnswered: true);
+            Dispatch(held, returning.Gate, isAnswered: true);
         if (!returning.IsOver)
             Timers.StartSingleTimer(returning.Gate, returning, RoomInterval);
     }
@@ -133,21 +132,27 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
     // messages.
     private void DispatchHeld(Ranking ranking, bool isRelay)
     {
-        if (_held.IsEmpty || ranking.Best() is not { } healthiest)
+        if (_held.IsEmpty)
             return;
+        var candidates = ranking.Best();
         var minQueuedBytes = _held.Stats.QueuedBytes - _peers.RoomInBytes;
         for (var i = 0; i < _peers.Room && _held.Stats.QueuedBytes > minQueuedBytes; i++)
         {
-            if (_held.Peek(isRelay) is not { } next || !MayLeave(next.Item, healthiest, _clock.Now - next.EnqueuedAt)
+            if (_held.Peek(isRelay) is not { } next
+                || Recipient(next.Item, candidates, _clock.Now - next.EnqueuedAt) is not { } recipient
                 || !_held.TryDequeue(isRelay, _clock.Now, out var message))
                 return;
-            Dispatch(message, ranking, healthiest, isAnswered: true);
+            Dispatch(message, recipient, isAnswered: true);
         }
     }
 
-    private bool MayLeave(HeldMessage held, CircuitGate healthiest, TimeSpan waited) =>
-        (held.Relayed is null ? _forAnswers : _forRelays).IsEligible(held.Gate)
-        || _peers.ShouldTake(healthiest, held.Message.Traits!, waited);
+    // Returns the addressee if it is healthy again, otherwise the healthiest other peer that should take the message.
+    private CircuitGate? Recipient(HeldMessage held, IEnumerable<CircuitGate> candidates, TimeSpan waited) =>
+        RankingFor(held).IsEligible(held.Gate)
+            ? held.Gate
+            : candidates.FirstOrDefault(standIn => _peers.ShouldTake(standIn, held.Message.Traits!, waited));
+
+    private Ranking RankingFor(HeldMessage held) => held.Relayed is null ? _forAnswers : _forRelays;
 
     // If all messages are substitutable and wait here, the peer gets none that it could confirm, and stays cut off.
     // But it may really hang, and the message would then be lost. So it gets only one, and none meant for another peer.
@@ -182,11 +187,9 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         held.Message with { Traits = held.Message.Traits! with { Substitutable = false }, Receipt = isReceiptWanted },
         held.Sender);
 
-    // Sends the message to its addressee if that peer is healthy again, otherwise to the healthiest other peer.
-    private static void Dispatch(HeldMessage held, Ranking ranking, CircuitGate healthiest, bool isAnswered)
+    private static void Dispatch(HeldMessage held, CircuitGate recipient, bool isAnswered)
     {
-        var (message, addressee) = (held.Message, held.Message.Peer);
-        var best = ranking.IsEligible(held.Gate) ? addressee : healthiest.Peer.Id;
+        var (message, addressee, best) = (held.Message, held.Message.Peer, recipient.Peer.Id);
         var sendsReceipt = message.Receipt && (!isAnswered || held.Sender.AcceptsSeveralReplies());
         if (best == addressee)
         {

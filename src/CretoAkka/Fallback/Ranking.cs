@@ -25,6 +25,9 @@ internal sealed class Ranking(
     // for every message.
     private const int PeersPerUse = 16;
 
+    // Limits the work for a message that no peer takes.
+    private const int MaxCandidates = 16;
+
     private Queue<CircuitGate> _order = [];
     private TimeSpan _rankedAt;
     private int _usesLeft;
@@ -38,8 +41,8 @@ internal sealed class Ranking(
     /// <summary>Returns whether a peer may be chosen now.</summary>
     public bool IsEligible(CircuitGate gate) => isEligible(gate);
 
-    /// <summary>Returns the healthiest eligible peer, or null if there is none.</summary>
-    public CircuitGate? Best()
+    /// <summary>Returns the healthiest eligible peers, best first. The result is valid until the next call.</summary>
+    public IEnumerable<CircuitGate> Best()
     {
         WasReused = _usesLeft-- > 0 && clock.Now - _rankedAt < MaxAge;
         if (!WasReused)
@@ -51,6 +54,6 @@ internal sealed class Ranking(
         }
         while (_order.TryPeek(out var first) && !isEligible(first))
             _order.Dequeue();
-        return _order.TryPeek(out var best) ? best : null;
+        return _order.Take(MaxCandidates).Where(isEligible);
     }
 }
