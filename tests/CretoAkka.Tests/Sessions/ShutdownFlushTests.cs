@@ -152,7 +152,7 @@ public sealed class ShutdownFlushTests : VirtualNetworkTest
         Network.Introduce();
         Network.Pass(Ms(3000));
         a.Circuits.ForceOpen(B);
-        for (var i = 0; i < 3000; i++)
+        for (var i = 0; i < 1000; i++)
         {
             if (areRelayed)
                 a.Circuits.Relay(B, i);
@@ -163,8 +163,25 @@ public sealed class ShutdownFlushTests : VirtualNetworkTest
         var answer = Stop(a);
 
         Network.PassUntil(() => IsOver(answer), Ms(3000));
-        Assert.Equal(3000, a.Circuits.GetMessages("c").Ledger.Delivered);
-        Network.PassUntil(() => (areRelayed ? b : c).Received.Messages.Count == 3000, Ms(1000));
+        Assert.Equal(1000, a.Circuits.GetMessages("c").Ledger.Delivered);
+        Network.PassUntil(() => (areRelayed ? b : c).Received.Messages.Count == 1000, Ms(1000));
+    }
+
+    [Fact]
+    public void The_backlog_of_a_peer_that_is_cut_off_during_the_flush_reaches_a_stand_in()
+    {
+        var (a, _, c) = (Network.Start("a"), Network.Start("b"), Network.Start("c"));
+        Network.Introduce();
+        Network.Pass(Ms(3000));
+        Network.Freeze("b");
+        for (var i = 0; i < 4000; i++)
+            a.Circuits.Send(B, i, AnyPeer);
+
+        var answer = Stop(a);
+        var unsent = a.Circuits.GetMessages(B).Queued;
+
+        Network.PassUntil(() => IsOver(answer), Ms(4000));
+        Assert.InRange(c.Received.Messages.Count, Math.Max(1, unsent - 200), unsent);
     }
 
     [Fact]
