@@ -281,6 +281,28 @@ public sealed class SubstitutableTests : TwoNodes
         }
     }
 
+    [Fact]
+    public void A_waiting_message_keeps_no_superseded_message_in_memory()
+    {
+        Start(SmallWindow, roundTrip: 0.2);
+        for (var i = 0; i < 200; i++)
+            A.Circuits.Send("b", new byte[4000]);
+        Send(0, 1, AnyPeer);
+
+        var jobs = Enumerable.Range(1, 3000).Select(SendVersion).ToList();
+        Pass(0.01);
+        GC.Collect();
+
+        Assert.InRange(jobs.Count(job => job.IsAlive), 0, 500);
+
+        WeakReference SendVersion(int version)
+        {
+            var job = new string('x', 10);
+            A.Circuits.Send("b", job, AnyPeer with { SupersedeKey = "job", Version = version });
+            return new(job);
+        }
+    }
+
     private void StartWithDistantStandIn(string hocon = "")
     {
         Start($"{SmallWindow}\n{hocon}", "abc");

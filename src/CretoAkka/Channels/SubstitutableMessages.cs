@@ -26,13 +26,19 @@ internal sealed class SubstitutableMessages(CircuitGate gate, NodeContext node, 
     public void Add(Pending<Outgoing> message, MessageTraits traits) =>
         _classes[traits.Class.Index].Enqueue((message, traits));
 
-    /// <summary>Stops tracking the oldest messages if they have already been sent or have ended.</summary>
+    /// <summary>Stops tracking messages that have been sent or have ended, so that they do not stay in memory.</summary>
     public void Prune()
     {
         foreach (var waiting in _classes)
         {
             while (waiting.TryPeek(out var oldest) && oldest.Message.State != PendingState.Queued)
                 waiting.Dequeue();
+            // Messages also end behind a waiting one, for example if they are superseded.
+            for (var left = waiting.Count > 2 * queue.Count ? waiting.Count : 0; left > 0; left--)
+            {
+                if (waiting.Dequeue() is { Message.State: PendingState.Queued } kept)
+                    waiting.Enqueue(kept);
+            }
         }
     }
 
