@@ -285,7 +285,9 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
         {
             Carriers = new(system, name, settings.Session.Detours, members, new(_log, Publish)),
             HighestVersion = setup.WireVersion,
-            TimerLateness = SchedulerPrecision.MaxLateness(system),
+            TimerLateness = AckTimer.IsNeeded(system)
+                ? AckTimer.MaxLateness
+                : config.GetTimeSpan("akka.scheduler.tick-duration"),
             HasStandIn = () => _alternatives!.HasStandIn(),
             HasStandInWithRoom = () => _alternatives!.HasStandInWithRoom(),
             HeldMessages = () => _held!.Stats,

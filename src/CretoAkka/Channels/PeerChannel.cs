@@ -52,6 +52,7 @@ internal sealed class PeerChannel
     private IChannelOwner _owner;
     private SessionPolicy _policy;
     private WakeUp _timer;
+    private AckTimer? _ackTimer;
     private TimerReceiver? _timerReceiver;
     private bool _isFlushScheduled;
     private bool _hasSuccessor;
@@ -108,6 +109,8 @@ internal sealed class PeerChannel
     public void Detach()
     {
         _timer.Cancel();
+        _ackTimer?.Dispose();
+        _ackTimer = null;
         _shutdown?.Complete();
         _inbound?.SendAck(_gate.Now, mayWait: false);
     }
@@ -193,6 +196,7 @@ internal sealed class PeerChannel
                 break;
             case TimerDue:
                 _timer.Cancel();
+                _ackTimer?.Reset();
                 break;
             case RelayRequested relay:
                 _owner.Context.Parent.Tell(new RelayToPeer(relay.Message));
@@ -243,6 +247,8 @@ internal sealed class PeerChannel
         var now = _gate.Now;
         var next = Times.Earliest(Sender?.NextDue(now), Times.Earliest(_inbound?.NextDue, Queue.NextDue(now)));
         _timer.Set(_owner.Context, TimerReceiver, TimerDue.Instance, next, now);
+        if (_inbound?.AckDueAt is { } ackDueAt && AckTimer.IsNeeded(_owner.Context.System))
+            (_ackTimer ??= CreateAckTimer()).Set(ackDueAt, now);
     }
 
     /// <summary>
@@ -366,6 +372,12 @@ internal sealed class PeerChannel
         var activity = (_inbound ??= CreateInbound()).Handle(inbound, sender, now);
         _session?.OnPeerActivity(inbound, sender, activity, now);
         return activity;
+    }
+
+    private AckTimer CreateAckTimer()
+    {
+        var receiver = TimerReceiver;
+        return new(TimeProvider.System, () => receiver.Tell(TimerDue.Instance, receiver), _owner.Context.System.Log);
     }
 
     private InboundSession CreateInbound()

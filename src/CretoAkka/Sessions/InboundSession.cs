@@ -43,6 +43,9 @@ internal sealed class InboundSession(
     /// </summary>
     public TimeSpan? NextDue => Times.Earliest(_nextWork, _nextAck);
 
+    /// <summary>When the waiting acknowledgement must leave. Null if there is none.</summary>
+    public TimeSpan? AckDueAt => _nextAck;
+
     /// <summary>The address of the node that sends the frames. Null before the first frame.</summary>
     public Address? Address => _sender.IsNobody() ? null : _sender.Path.Address;
 

@@ -1,5 +1,4 @@
 using CretoAkka.Configuration;
-using CretoAkka.Core;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Gates;
 
@@ -30,7 +29,7 @@ internal static class SessionPolicies
             FrameBytes = Math.Min(SessionPolicy.Default.FrameBytes, node.Codec.MaxFrameBytes),
             DeliveryTimeout = session.DeliveryTimeoutFor(gate.Peer.Settings),
             MaxWaitBehindData = gate.Peer.Settings.RequestTimeout,
-            TimerLateness = Times.Max(SessionPolicy.Default.TimerLateness, node.TimerLateness),
+            TimerLateness = node.TimerLateness,
         };
     }
 }
