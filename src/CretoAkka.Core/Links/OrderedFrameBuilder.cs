@@ -206,6 +206,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         var hasNewMarker = acknowledgement.Marker > Markers.Log.LastAnswered;
         if (acknowledgement.Marker >= Markers.Log.LastAnswered)
             _picker.Mailbox = acknowledgement.Mailbox;
+        LastWaitingMarker = Math.Max(LastWaitingMarker, acknowledgement.WaitingMarker);
         var markers = hasNewMarker ? SettleMarkers(acknowledgement, now) : [];
         var hasProgress = false;
         foreach (var report in acknowledgement.Streams)
@@ -423,10 +424,11 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         Markers.Log.CountArrived(acknowledgement.Marker, Math.Max(0, acknowledgement.Arrived - _arrived));
         _arrived = acknowledgement.Arrived;
         var delay = Policy.DelaysAcks ? Times.Min(acknowledgement.Delay, SessionPolicy.MaxAckDelay) : TimeSpan.Zero;
+        var pause = Markers.Log.Pause(LastWaitingMarker, now - delay);
         var markers = Markers.Log.Settle(acknowledgement.Marker, now, Policy, judged: null, delay);
         if (markers is [.., var latest])
             _roundTrip.OnSettled(latest, now);
-        return markers;
+        return pause is null || markers.Count < 2 ? markers : [markers[0] with { Latency = pause }, .. markers.Skip(1)];
     }
 
     // Returns whether the report acknowledges something new.

@@ -123,6 +123,17 @@ internal sealed class MarkerLog
         return AnsweredThrough;
     }
 
+    /// <summary>
+    /// Returns how long the oldest marker has waited, if it has expired although it is known to have arrived. After a
+    /// pause of the peer, one acknowledgement covers many markers, and only the oldest shows how long the pause was.
+    /// </summary>
+    /// <param name="lastWaiting">The last marker that the peer has reported as waiting for a confirmation.</param>
+    /// <param name="now">When the acknowledgement arrived.</param>
+    public TimeSpan? Pause(long lastWaiting, TimeSpan now) =>
+        _entries is [{ Expired: true, Missing: 0 } oldest, ..] && (oldest.Sends > 0 || oldest.Number <= lastWaiting)
+            ? now - oldest.SentAt
+            : null;
+
     /// <summary>Removes the acknowledged marker and all earlier markers, and returns their outcomes.</summary>
     /// <param name="marker">The acknowledged marker.</param>
     /// <param name="now">When the acknowledgement arrived.</param>

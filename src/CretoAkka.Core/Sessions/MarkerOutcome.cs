@@ -29,7 +29,8 @@ public enum MarkerOutcome
 /// <param name="Outcome">The marker's outcome.</param>
 /// <param name="Latency">
 /// The time from sending the marker to its acknowledgement, even if the acknowledgement was late. Null if the marker
-/// was acknowledged only implicitly, by the acknowledgement of a later marker.
+/// was acknowledged only implicitly, by the acknowledgement of a later marker, unless it was the first to wait for
+/// a peer that had paused.
 /// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct SettledMarker(long Number, MarkerOutcome Outcome, TimeSpan? Latency);
