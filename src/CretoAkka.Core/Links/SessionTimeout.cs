@@ -33,9 +33,9 @@ internal sealed class SessionTimeout(LinkCircuit circuit)
     private TimeSpan UnstableLimit =>
         circuit.IsClosed && _minLatency is { } latency ? latency * TimeoutPerLatency : TimeSpan.MaxValue;
 
-    public void RecordLatency(TimeSpan latency, TimeSpan now)
+    public void RecordLatency(TimeSpan latency, bool isOfTarget, TimeSpan now)
     {
-        _stalls.Record(latency, Bounded(circuit.AdaptiveTimeout), now);
+        _stalls.Record(latency, Bounded(circuit.AdaptiveTimeout), now, isOfTarget);
         _isUnstable &= !circuit.IsClosed || now - circuit.Silence.ClosedAt < circuit.OpenTimeout;
         _minLatency = _isUnstable ? Times.Earliest(_minLatency, latency) : null;
     }

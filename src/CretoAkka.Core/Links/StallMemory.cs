@@ -42,7 +42,11 @@ internal sealed class StallMemory
     /// <param name="latency">The latency.</param>
     /// <param name="timeout">The current adaptive timeout, not yet clamped by <see cref="Steady"/>.</param>
     /// <param name="now">The current monotonic time.</param>
-    public void Record(TimeSpan latency, TimeSpan timeout, TimeSpan now)
+    /// <param name="isOfTarget">
+    /// Whether the marker waited for the target's confirmation. The peer's process then kept answering, so it is not
+    /// flapping, and any two separate stalls are a repeat.
+    /// </param>
+    public void Record(TimeSpan latency, TimeSpan timeout, TimeSpan now, bool isOfTarget = false)
     {
         if (now - _lastStall > Retention)
             Clear();
@@ -51,7 +55,7 @@ internal sealed class StallMemory
             : (now + Period, timeout, _shortest.Current);
         if (latency <= Usual * MinFactor || latency > Usual * MaxFactor)
             return;
-        _isRepeated |= now - _lastStall >= MinGap;
+        _isRepeated |= now - _lastStall >= (isOfTarget ? latency : MinGap);
         _lastStall = now;
     }
 
