@@ -219,6 +219,27 @@ public sealed class StuckActorTests : TwoNodes
     }
 
     [Fact]
+    public void A_full_mailbox_does_not_slow_the_votes_that_its_node_relays()
+    {
+        StartWithSlowTarget();
+        AddStandIn();
+        B.Circuits.AddPeer("c", VirtualNode.AddressOf("c"));
+        SetRoundTrip(0.2);
+        Fill();
+        for (var i = 0; i < 1000; i++)
+            A.Circuits.Send("b", "state", new() { SupersedeKey = $"{i}" });
+        A.Circuits.Send("b", "heartbeat");
+        A.Circuits.ForceOpen("c");
+        Pass(0.5);
+
+        for (var i = 0; i < 40; i++, Pass(0.01))
+            Enumerable.Range(0, 100).ToList().ForEach(vote => A.Circuits.Relay("c", vote, Critical));
+        Pass(1);
+
+        Assert.Equal(4000, Network.Nodes["c"].Received.Messages.Count);
+    }
+
+    [Fact]
     public void A_distant_stand_in_gets_the_jobs_for_which_a_near_one_has_no_room_in_its_mailbox()
     {
         StartWithSlowTarget();

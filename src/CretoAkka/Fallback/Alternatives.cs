@@ -27,7 +27,7 @@ internal sealed class Alternatives(
     public Ranking ForAnswers() => new(gates, clock, MayAnswer, IsBusy);
 
     /// <summary>Returns a ranking of the healthy peers that can relay a message and have room in their queue.</summary>
-    public Ranking ForRelays() => new(gates, clock, gate => gate.Peer.HasSession && MayAnswer(gate), IsBusy);
+    public Ranking ForRelays() => new(gates, clock, gate => gate.Peer.HasSession && MayAnswer(gate), HasBacklog);
 
     /// <summary>Returns whether any healthy peer accepts messages, even if its queue has no room just now.</summary>
     public bool HasStandIn() => gates.Any(IsStandIn);
@@ -67,11 +67,13 @@ internal sealed class Alternatives(
 
     /// <summary>Returns whether a peer is a stand-in, and has room.</summary>
     // The share includes messages in flight. On a long link they alone can fill it, although the queue is empty.
-    public bool MayAnswer(CircuitGate gate) => IsStandIn(gate) && !(gate.Peer.IsShareFull && IsBusy(gate));
+    public bool MayAnswer(CircuitGate gate) => IsStandIn(gate) && !(gate.Peer.IsShareFull && HasBacklog(gate));
 
-    private bool IsBusy(CircuitGate gate) => gate.Peer.OverfilledClasses != 0
-        || (gate.Peer.Counters.MessageStats is { Queued: var messages, QueuedBytes: var bytes }
-            && (messages >= Room || bytes >= RoomInBytes));
+    private bool IsBusy(CircuitGate gate) => HasBacklog(gate) || gate.Peer.OverfilledClasses != 0;
+
+    private bool HasBacklog(CircuitGate gate) =>
+        gate.Peer.Counters.MessageStats is { Queued: var messages, QueuedBytes: var bytes }
+        && (messages >= Room || bytes >= RoomInBytes);
 
     private bool IsHealthy(CircuitGate gate) =>
         gate.Peer.Id != self && !gate.IsRetired && gate.Circuit is { AdmitsFreely: true, IsSuspected: false };
