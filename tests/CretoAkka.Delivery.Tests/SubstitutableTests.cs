@@ -293,7 +293,7 @@ public sealed class SubstitutableTests : TwoNodes
         Pass(0.01);
         GC.Collect();
 
-        Assert.InRange(jobs.Count(job => job.IsAlive), 0, 500);
+        Assert.InRange(jobs.Count(job => job.IsAlive), 0, 30);
 
         WeakReference SendVersion(int version)
         {

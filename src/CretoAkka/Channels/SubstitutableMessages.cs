@@ -14,10 +14,13 @@ namespace CretoAkka.Channels;
 /// </summary>
 internal sealed class SubstitutableMessages(CircuitGate gate, NodeContext node, OutboundQueue<Outgoing> queue)
 {
+    private const int Slack = 16;
+
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
     // One queue for each class. In a single queue, a waiting message would keep later, delivered ones in memory.
     private readonly Queue<(Pending<Outgoing> Message, MessageTraits Traits)>[] _classes = [[], [], []];
+    private readonly int[] _minCounts = [0, 0, 0];
     private TimeSpan _nextRemoval;
 
     /// <summary>When to call <see cref="RemoveDue"/> next. Null if no substitutable message is waiting.</summary>
@@ -26,19 +29,21 @@ internal sealed class SubstitutableMessages(CircuitGate gate, NodeContext node, 
     public void Add(Pending<Outgoing> message, MessageTraits traits) =>
         _classes[traits.Class.Index].Enqueue((message, traits));
 
-    /// <summary>Stops tracking messages that have been sent or have ended, so that they do not stay in memory.</summary>
+    /// <summary>Stops tracking messages that have been sent or have ended, so that their memory is freed.</summary>
     public void Prune()
     {
-        foreach (var waiting in _classes)
+        for (var of = 0; of < _classes.Length; of++)
         {
+            ref var waiting = ref _classes[of];
             while (waiting.TryPeek(out var oldest) && oldest.Message.State != PendingState.Queued)
                 waiting.Dequeue();
-            // Messages also end behind a waiting one, for example if they are superseded.
-            for (var left = waiting.Count > 2 * queue.Count ? waiting.Count : 0; left > 0; left--)
-            {
-                if (waiting.Dequeue() is { Message.State: PendingState.Queued } kept)
-                    waiting.Enqueue(kept);
-            }
+            // Messages also end behind a waiting one, for example if they are superseded. Look for those whenever the
+            // number of messages has doubled.
+            _minCounts[of] = Math.Min(_minCounts[of], waiting.Count);
+            if (waiting.Count <= 2 * _minCounts[of] + Slack)
+                continue;
+            waiting = new(waiting.Where(static entry => entry.Message.State == PendingState.Queued));
+            _minCounts[of] = waiting.Count;
         }
     }
 
