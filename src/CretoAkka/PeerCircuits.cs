@@ -285,9 +285,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
         {
             Carriers = new(system, name, settings.Session.Detours, members, new(_log, Publish)),
             HighestVersion = setup.WireVersion,
-            TimerLateness = AckTimer.IsNeeded(system)
-                ? AckTimer.MaxLateness
-                : config.GetTimeSpan("akka.scheduler.tick-duration"),
+            TimerLateness = AckTimer.MaxLateness(system),
             HasStandIn = () => _alternatives!.HasStandIn(),
             HasStandInWithRoom = () => _alternatives!.HasStandInWithRoom(),
             HeldMessages = () => _held!.Stats,

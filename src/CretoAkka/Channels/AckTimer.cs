@@ -9,8 +9,7 @@ namespace CretoAkka.Channels;
 /// </summary>
 internal sealed class AckTimer : IDisposable
 {
-    /// <summary>How late this timer may fire on a machine that is not overloaded.</summary>
-    public static readonly TimeSpan MaxLateness = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan Precision = TimeSpan.FromMilliseconds(5);
 
     private readonly ITimer _timer;
     private TimeSpan? _at;
@@ -35,6 +34,10 @@ internal sealed class AckTimer : IDisposable
 
     /// <summary>Returns whether an actor system needs this timer. A scheduler for tests keeps its own time.</summary>
     public static bool IsNeeded(ActorSystem system) => system.Scheduler is HashedWheelTimerScheduler;
+
+    /// <summary>Returns how late the wake-up for an acknowledgement may be, unless the machine is overloaded.</summary>
+    public static TimeSpan MaxLateness(ActorSystem system) =>
+        IsNeeded(system) ? Precision : system.Settings.Config.GetTimeSpan("akka.scheduler.tick-duration");
 
     /// <summary>Sets the timer, unless it is already set to fire early enough.</summary>
     public void Set(TimeSpan at, TimeSpan now)
