@@ -152,7 +152,12 @@ public sealed class FollowedFileTests : IAsyncLifetime
         Assert.Equal("Settings changed: creto.circuit-breaker.timeout 5s -> 9s", await NextAsync());
     }
 
-    private void Write(string more) => File.WriteAllText(_file.FullName, $"{_text}\n{more}\n");
+    // Replaces the file in one step. A read that found it half written would be refused for another reason.
+    private void Write(string more)
+    {
+        File.WriteAllText(_directory["next"], $"{_text}\n{more}\n");
+        File.Move(_directory["next"], _file.FullName, overwrite: true);
+    }
 
     private async Task<string> NextAsync() => await _log.Reader.ReadAsync().AsTask().WaitAsync(Await.Limit);
 
