@@ -2,7 +2,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Delivery.Tests;
 
-/// <summary>A healthy peer pauses for a second now and then, and answers all waiting markers together.</summary>
+/// <summary>A healthy peer pauses now and then, and answers all waiting markers together.</summary>
 [Trait("Decision", "D18")]
 public sealed class RepeatedPauseTests : TwoNodes
 {
@@ -29,7 +29,23 @@ public sealed class RepeatedPauseTests : TwoNodes
         Assert.InRange(A.Circuits.GetStats("b").Trips, 0, 2);
     }
 
-    private void Work(int seconds, bool confirms)
+    [Fact]
+    public void Stalls_that_are_shorter_than_the_timeout_count_as_latency()
+    {
+        Start();
+
+        for (var pause = 0; pause < 8; pause++)
+        {
+            Work(1, confirms: false);
+            Network.Wire("a", "b").IsFrozen = true;
+            Work(0.3, confirms: false);
+            Network.Wire("a", "b").IsFrozen = false;
+        }
+
+        Assert.InRange(A.Circuits.GetLatencyStats("b").P99, Seconds(0.2), Seconds(0.35));
+    }
+
+    private void Work(double seconds, bool confirms)
     {
         for (var i = 0; i < seconds * 50; i++)
         {

@@ -33,12 +33,13 @@ internal sealed class MarkerLog
     /// <param name="deadline">When the marker fails.</param>
     /// <param name="sends">The number of messages that were sent, or sent again, since the last marker.</param>
     /// <param name="through">The highest sequence number sent so far.</param>
-    public long Add(TimeSpan now, TimeSpan deadline, long sends, long through)
+    /// <param name="mayWait">Whether the peer may delay the acknowledgement.</param>
+    public long Add(TimeSpan now, TimeSpan deadline, long sends, long through, bool mayWait = false)
     {
         while (_entries.Count >= MaxEntries && _entries[0].Expired)
             _entries.RemoveAt(0);
 
-        _entries.Add(new Entry(++Last, now, deadline, sends, through));
+        _entries.Add(new Entry(++Last, now, deadline, sends, through) { MayWait = mayWait });
         Waiting++;
         NextDeadline = NextDeadline < deadline ? NextDeadline : deadline;
         return Last;
@@ -124,14 +125,15 @@ internal sealed class MarkerLog
     }
 
     /// <summary>
-    /// Returns how long the oldest marker has waited, if it has expired although it is known to have arrived. After a
-    /// pause of the peer, one acknowledgement covers many markers, and only the oldest shows how long the pause was.
+    /// Returns how long the oldest marker has taken, if it has arrived and the peer has let its answer wait. After a
+    /// pause, one acknowledgement covers many such markers, and only the oldest shows how long the pause was.
     /// </summary>
     /// <param name="lastWaiting">The last marker that the peer has reported as waiting for a confirmation.</param>
     /// <param name="now">When the acknowledgement arrived.</param>
     public TimeSpan? Pause(long lastWaiting, TimeSpan now) =>
-        _entries is [{ Expired: true, Missing: 0 } oldest, ..] && (oldest.Sends > 0 || oldest.Number <= lastWaiting)
-            ? now - oldest.SentAt
+        _entries is [var oldest, ..]
+        && (oldest is { MayWait: true, Sends: > 0, Missing: 0 } || oldest.Number <= lastWaiting)
+            ? Times.Max(now - oldest.SentAt, TimeSpan.Zero)
             : null;
 
     /// <summary>Removes the acknowledged marker and all earlier markers, and returns their outcomes.</summary>
@@ -196,6 +198,7 @@ internal sealed class MarkerLog
         public TimeSpan Deadline { get; set; } = deadline;
         public long Sends => sends;
         public long Through => through;
+        public bool MayWait { get; init; }
         public long Missing { get; set; }
         public bool Expired { get; set; }
 

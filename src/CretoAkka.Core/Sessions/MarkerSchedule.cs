@@ -65,7 +65,7 @@ internal sealed class MarkerSchedule
         var isOffSchedule =
             intoInterval < TimeSpan.Zero || intoInterval >= policy.MarkerInterval(timeout) || Log.Last == 0;
         _scheduledFrom = isOffSchedule ? now : due;
-        var number = Log.Add(now, now + timeout + ackDelay, _sendsSinceMarker, through);
+        var number = Log.Add(now, now + timeout + ackDelay, _sendsSinceMarker, through, ackDelay > TimeSpan.Zero);
         _sendsSinceMarker = 0;
         return number;
     }
