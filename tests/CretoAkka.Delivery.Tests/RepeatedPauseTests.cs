@@ -9,17 +9,18 @@ public sealed class RepeatedPauseTests : TwoNodes
     private int _confirmed;
 
     [Theory]
-    [InlineData("handed-over", 10)]
-    [InlineData("processed", 10)]
-    [InlineData("processed", 0)]
-    public void The_timeout_adapts_after_two_pauses(string ack, int idleSeconds)
+    [InlineData("handed-over", 10, 5)]
+    [InlineData("processed", 10, 5)]
+    [InlineData("processed", 0, 5)]
+    [InlineData("processed", 0, 0)]
+    public void The_timeout_adapts_after_two_pauses(string ack, int idleSeconds, int busySeconds)
     {
         Start($"creto.session.ack = {ack}");
 
         for (var pause = 0; pause < 8; pause++)
         {
             Pass(idleSeconds);
-            Work(5, confirms: true);
+            Work(busySeconds, confirms: true);
             Network.Freeze("b", ack == "handed-over");
             Work(1, confirms: false);
             Network.Freeze("b", false);

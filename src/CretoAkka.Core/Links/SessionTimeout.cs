@@ -36,6 +36,8 @@ internal sealed class SessionTimeout(LinkCircuit circuit)
     public void RecordLatency(TimeSpan latency, bool isOfTarget, TimeSpan now)
     {
         _stalls.Record(latency, Bounded(circuit.AdaptiveTimeout), now, isOfTarget);
+        if (isOfTarget && latency > circuit.Policy.Session.MinTimeout)
+            _isUnstable = false; // The target was slow, but the peer's process kept answering.
         _isUnstable &= !circuit.IsClosed || now - circuit.Silence.ClosedAt < circuit.OpenTimeout;
         _minLatency = _isUnstable ? Times.Earliest(_minLatency, latency) : null;
     }
