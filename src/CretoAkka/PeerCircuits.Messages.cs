@@ -92,7 +92,7 @@ public sealed partial class PeerCircuits
     /// </summary>
     /// <remarks>
     /// A message passes through at most one other peer. If no peer can relay it, the message waits until a peer can, or
-    /// until the addressee is reachable again.
+    /// until the addressee is reachable again. Relayed messages may arrive out of order.
     /// </remarks>
     /// <param name="peer">The peer that receives the message.</param>
     /// <param name="payload">
