@@ -1,3 +1,4 @@
+using CretoAkka.Core.Circuits;
 using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Delivery.Tests;
@@ -8,26 +9,62 @@ public sealed class RepeatedPauseTests : TwoNodes
 {
     private int _confirmed;
 
-    [Theory]
-    [InlineData("handed-over", 10, 5)]
-    [InlineData("processed", 10, 5)]
-    [InlineData("processed", 0, 5)]
-    [InlineData("processed", 0, 0)]
-    public void The_timeout_adapts_after_two_pauses(string ack, int idleSeconds, int busySeconds)
+    private long Trips => A.Circuits.GetStats("b").Trips;
+
+    [Fact]
+    public void The_timeout_adapts_after_two_pauses_of_the_process()
     {
-        Start($"creto.session.ack = {ack}");
+        Start();
 
         for (var pause = 0; pause < 8; pause++)
         {
-            Pass(idleSeconds);
-            Work(busySeconds, confirms: true);
-            Network.Freeze("b", ack == "handed-over");
+            Pass(10);
+            Work(6, confirms: false);
+            Network.Freeze("b");
             Work(1, confirms: false);
             Network.Freeze("b", false);
-            Work(1, confirms: true);
         }
 
-        Assert.InRange(A.Circuits.GetStats("b").Trips, 0, 2);
+        Assert.InRange(Trips, 0, 2);
+    }
+
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(1, 8)]
+    [InlineData(2, 2)]
+    [InlineData(6, 2)]
+    public void Only_the_first_slow_message_opens_the_circuit_and_a_hang_is_noticed_as_fast(int slow, int fast)
+    {
+        Start("creto.session.ack = processed");
+        Work(slow, confirms: false);
+        Work(10, confirms: true);
+        var tripsOfFirst = Trips;
+
+        for (var pause = 0; pause < 4; pause++)
+        {
+            Work(slow, confirms: false);
+            Work(fast, confirms: true);
+        }
+        Assert.Equal(tripsOfFirst, Trips);
+
+        Network.Freeze("b");
+        Work(1.1, confirms: false);
+
+        Assert.Equal(CircuitState.Open, State);
+    }
+
+    [Fact]
+    public void A_slow_message_is_forgotten_after_two_minutes()
+    {
+        Start("creto.session.ack = processed");
+        Work(2, confirms: false);
+        Work(1, confirms: true);
+        Pass(121);
+        Assert.Equal(CircuitState.Closed, State);
+
+        Work(1.1, confirms: false);
+
+        Assert.NotEqual(CircuitState.Closed, State);
     }
 
     [Fact]
@@ -44,6 +81,28 @@ public sealed class RepeatedPauseTests : TwoNodes
         }
 
         Assert.InRange(A.Circuits.GetLatencyStats("b").P99, Seconds(0.2), Seconds(0.35));
+    }
+
+    [Fact]
+    public void A_flapping_link_is_not_taken_for_a_slow_target_although_markers_wait_after_each_outage()
+    {
+        Start("creto.session.ack = processed");
+        for (var outage = 0; outage < 8; outage++)
+        {
+            Network.Freeze("b");
+            Work(1.5, confirms: false);
+            Network.Freeze("b", false);
+            Work(0.1, confirms: false);
+            Work(1.4, confirms: true);
+        }
+        for (var i = 0; i < 20 && State != CircuitState.Closed; i++)
+            Work(0.5, confirms: true);
+        Assert.Equal(CircuitState.Closed, State);
+
+        Network.Freeze("b");
+        Work(1.1, confirms: false);
+
+        Assert.Equal(CircuitState.Open, State);
     }
 
     private void Work(double seconds, bool confirms)

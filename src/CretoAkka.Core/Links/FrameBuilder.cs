@@ -14,9 +14,6 @@ internal abstract class FrameBuilder<TItem>(Outbox<TItem> outbox, long incarnati
 
     public abstract MarkerSchedule Markers { get; }
 
-    /// <summary>The last marker that the peer has reported as waiting for a confirmation. 0 if there is none.</summary>
-    public long LastWaitingMarker { get; protected set; }
-
     /// <summary>Whether the peer discards a message that arrives before an earlier message of its class.</summary>
     public virtual bool KeepsOrder => false;
 

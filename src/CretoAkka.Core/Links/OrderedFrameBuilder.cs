@@ -206,8 +206,9 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         var hasNewMarker = acknowledgement.Marker > Markers.Log.LastAnswered;
         if (acknowledgement.Marker >= Markers.Log.LastAnswered)
             _picker.Mailbox = acknowledgement.Mailbox;
-        LastWaitingMarker = Math.Max(LastWaitingMarker, acknowledgement.WaitingMarker);
         var markers = hasNewMarker ? SettleMarkers(acknowledgement, now) : [];
+        if (acknowledgement.WaitingMarker != 0)
+            Markers.Log.OnWaiting(acknowledgement.WaitingMarker, now);
         var hasProgress = false;
         foreach (var report in acknowledgement.Streams)
             hasProgress |= Apply(report, now);
@@ -424,7 +425,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         Markers.Log.CountArrived(acknowledgement.Marker, Math.Max(0, acknowledgement.Arrived - _arrived));
         _arrived = acknowledgement.Arrived;
         var delay = Policy.DelaysAcks ? Times.Min(acknowledgement.Delay, SessionPolicy.MaxAckDelay) : TimeSpan.Zero;
-        var pause = Markers.Log.Pause(LastWaitingMarker, now - delay);
+        var pause = Markers.Log.Pause(now - delay);
         var markers = Markers.Log.Settle(acknowledgement.Marker, now, Policy, judged: null, delay);
         if (markers is [.., var latest])
             _roundTrip.OnSettled(latest, now);

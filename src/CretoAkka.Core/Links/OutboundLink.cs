@@ -597,7 +597,7 @@ public sealed class OutboundLink<TItem, TPermit>
     {
         _whileOpen.OnSettled(marker, now);
         if (marker.Latency is { } latency)
-            _circuit.Timeouts.RecordLatency(latency, isOfTarget: marker.Number <= _session?.LastWaitingMarker, now);
+            _circuit.Timeouts.RecordLatency(latency, now);
         if (!_markers.Settle(marker, IsTargetStuck, now))
             return;
         ProbeAgain();

@@ -33,11 +33,9 @@ internal sealed class SessionTimeout(LinkCircuit circuit)
     private TimeSpan UnstableLimit =>
         circuit.IsClosed && _minLatency is { } latency ? latency * TimeoutPerLatency : TimeSpan.MaxValue;
 
-    public void RecordLatency(TimeSpan latency, bool isOfTarget, TimeSpan now)
+    public void RecordLatency(TimeSpan latency, TimeSpan now)
     {
-        _stalls.Record(latency, Bounded(circuit.AdaptiveTimeout), now, isOfTarget);
-        if (isOfTarget && latency > circuit.Policy.Session.MinTimeout)
-            _isUnstable = false; // The target was slow, but the peer's process kept answering.
+        _stalls.Record(latency, Bounded(circuit.AdaptiveTimeout), now);
         _isUnstable &= !circuit.IsClosed || now - circuit.Silence.ClosedAt < circuit.OpenTimeout;
         _minLatency = _isUnstable ? Times.Earliest(_minLatency, latency) : null;
     }

@@ -42,11 +42,7 @@ internal sealed class StallMemory
     /// <param name="latency">The latency.</param>
     /// <param name="timeout">The current adaptive timeout, not yet clamped by <see cref="Steady"/>.</param>
     /// <param name="now">The current monotonic time.</param>
-    /// <param name="isOfTarget">
-    /// Whether the marker waited for the target's confirmation. The peer's process then kept answering, so it is not
-    /// flapping, and any two separate stalls are a repeat.
-    /// </param>
-    public void Record(TimeSpan latency, TimeSpan timeout, TimeSpan now, bool isOfTarget = false)
+    public void Record(TimeSpan latency, TimeSpan timeout, TimeSpan now)
     {
         if (now - _lastStall > Retention)
             Clear();
@@ -55,7 +51,7 @@ internal sealed class StallMemory
             : (now + Period, timeout, _shortest.Current);
         if (latency <= Usual * MinFactor || latency > Usual * MaxFactor)
             return;
-        _isRepeated |= now - _lastStall >= (isOfTarget ? latency : MinGap);
+        _isRepeated |= now - _lastStall >= MinGap;
         _lastStall = now;
     }
 

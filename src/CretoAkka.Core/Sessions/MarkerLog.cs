@@ -12,6 +12,7 @@ internal sealed class MarkerLog
     private const int MaxEntries = 64;
 
     private readonly List<Entry> _entries = [];
+    private TargetPauses? _targetPauses;
 
     /// <summary>The number of the last marker sent, or 0 if no marker was sent.</summary>
     public long Last { get; private set; }
@@ -125,15 +126,27 @@ internal sealed class MarkerLog
     }
 
     /// <summary>
-    /// Returns how long the oldest marker has taken, if it has arrived and the peer has let its answer wait. After a
-    /// pause, one acknowledgement covers many such markers, and only the oldest shows how long the pause was.
+    /// Records that the markers up to this one have arrived, and wait for a confirmation of the peer's target.
     /// </summary>
-    /// <param name="lastWaiting">The last marker that the peer has reported as waiting for a confirmation.</param>
+    public void OnWaiting(long marker, TimeSpan now)
+    {
+        var timeout = (_targetPauses ??= new()).TimeoutAt(now);
+        foreach (var entry in _entries)
+        {
+            if (entry.Number <= marker && entry.ReportedAt is null)
+                (entry.ReportedAt, entry.Deadline) = (now, Times.Max(entry.Deadline, now + timeout));
+        }
+        Recount();
+    }
+
+    /// <summary>
+    /// Returns how long the oldest marker took to reach the peer, if the peer has let its answer wait. After a pause,
+    /// one acknowledgement covers many such markers, and only the oldest shows how long the pause was.
+    /// </summary>
     /// <param name="now">When the acknowledgement arrived.</param>
-    public TimeSpan? Pause(long lastWaiting, TimeSpan now) =>
-        _entries is [var oldest, ..]
-        && (oldest is { MayWait: true, Sends: > 0, Missing: 0 } || oldest.Number <= lastWaiting)
-            ? Times.Max(now - oldest.SentAt, TimeSpan.Zero)
+    public TimeSpan? Pause(TimeSpan now) =>
+        _entries is [({ MayWait: true, Sends: > 0, Missing: 0 } or { ReportedAt: not null }) and var oldest, ..]
+            ? Times.Max((oldest.ReportedAt ?? now) - oldest.SentAt, TimeSpan.Zero)
             : null;
 
     /// <summary>Removes the acknowledged marker and all earlier markers, and returns their outcomes.</summary>
@@ -156,6 +169,8 @@ internal sealed class MarkerLog
         if (count == 0)
             return [];
 
+        if (_entries[0].ReportedAt is { } reportedAt)
+            _targetPauses!.Record(now - reportedAt, now);
         var settled = new SettledMarker[count];
         for (var i = 0; i < count; i++)
             settled[i] = _entries[i].Settle(marker, now - ackDelay, policy, judged);
@@ -199,6 +214,9 @@ internal sealed class MarkerLog
         public long Sends => sends;
         public long Through => through;
         public bool MayWait { get; init; }
+
+        // When the peer reported that this marker waits for a confirmation.
+        public TimeSpan? ReportedAt { get; set; }
         public long Missing { get; set; }
         public bool Expired { get; set; }
 
