@@ -154,8 +154,10 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
             (_overtaken ??= new()).Add(oldest with { At = WaitsSince(oldest) });
         }
         _timeoutsRestartedAt = now;
-        while (_waitingMarkers?.TryDequeue(out var waiting) == true)
+        // A sender of version 4 learns that the target is slow only from markers that wait for the whole backlog.
+        while (_request != AckRequest.Unstated && _waitingMarkers?.TryDequeue(out var waiting) == true)
             Answer(waiting.Marker, now);
+        AnswerWaitingMarkers(now);
     }
 
     /// <summary>

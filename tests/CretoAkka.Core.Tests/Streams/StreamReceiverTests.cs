@@ -138,8 +138,21 @@ public sealed class StreamReceiverTests
     }
 
     [Fact]
+    public void A_sender_of_version_4_gets_each_marker_answered_when_the_deliveries_before_it_are_confirmed()
+    {
+        for (var i = 1; i <= 3; i++)
+        {
+            Deliver(i);
+            _receiver.OnMarker(i, Now);
+        }
+
+        Assert.Equal([1, 2, 3], Enumerable.Range(1, 3).Select(delivery => MarkerAfterConfirming(delivery)));
+    }
+
+    [Fact]
     public void Markers_behind_unconfirmed_deliveries_wait_for_the_next_confirmation()
     {
+        UseVersion5();
         for (var i = 1; i <= 100; i++)
         {
             Deliver(i);
@@ -154,6 +167,7 @@ public sealed class StreamReceiverTests
     [InlineData(6, 0)]
     public void A_confirmation_of_an_earlier_session_releases_only_markers_and_one_of_a_future_delivery_nothing(long delivery, long marker)
     {
+        UseVersion5();
         Deliver(5);
         _receiver.OnMarker(1, Now);
 
@@ -171,6 +185,8 @@ public sealed class StreamReceiverTests
 
         Assert.Equal([(1, 0), (1L, 1)], _receiver.CreateAck(default).Streams.Select(report => (report.Through, report.Exceptions.Length)));
     }
+
+    private void UseVersion5() => _receiver.OnFrame(new(MessageClass.Normal, 0, new(1, 1, 1)) { Ack = AckRequest.Immediate });
 
     private void Arrive(int weight) => _receiver.OnFrame(new(MessageClass.Normal, 0, new(1, 1, 1)) { Weight = weight });
 
