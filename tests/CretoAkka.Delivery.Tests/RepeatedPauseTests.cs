@@ -54,6 +54,20 @@ public sealed class RepeatedPauseTests : TwoNodes
     }
 
     [Fact]
+    public void A_delivery_that_times_out_does_not_count_as_a_slow_message()
+    {
+        Start("creto.session.ack = processed");
+
+        for (var i = 0; i < 10; i++)
+        {
+            Send(i, 1);
+            Pass(20);
+        }
+
+        Assert.Empty(A.EventsOf<CircuitClosed>());
+    }
+
+    [Fact]
     public void A_slow_message_is_forgotten_after_two_minutes()
     {
         Start("creto.session.ack = processed");

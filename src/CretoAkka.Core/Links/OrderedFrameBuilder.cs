@@ -24,6 +24,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     private readonly List<Numbered<TItem>> _messages = [];
 
     private RoundTripMeter _roundTrip = new();
+    private readonly TargetPauses _targetPauses = new();
 
     // The receiver's running total of arrived frame weights (StreamPosition.Weight), as reported with the last
     // acknowledged marker.
@@ -206,12 +207,15 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         var hasNewMarker = acknowledgement.Marker > Markers.Log.LastAnswered;
         if (acknowledgement.Marker >= Markers.Log.LastAnswered)
             _picker.Mailbox = acknowledgement.Mailbox;
+        var (waitingSince, delivered) = (hasNewMarker ? Markers.Log.WaitingSince : null, _delivered);
         var markers = hasNewMarker ? SettleMarkers(acknowledgement, now) : [];
-        if (acknowledgement.WaitingMarker != 0)
-            Markers.Log.OnWaiting(acknowledgement.WaitingMarker, now);
         var hasProgress = false;
         foreach (var report in acknowledgement.Streams)
             hasProgress |= Apply(report, now);
+        if (waitingSince is { } since && _delivered > delivered) // Otherwise the deliveries have only timed out.
+            _targetPauses.Record(now - since, now);
+        if (acknowledgement.WaitingMarker != 0)
+            Markers.Log.OnWaiting(acknowledgement.WaitingMarker, _targetPauses.TimeoutAt(now), now);
         if (hasProgress || markers is [.., { Outcome: MarkerOutcome.Late }])
             PostponeMarkers(Policy.MaxTimeout, now);
         RewindLost(Math.Max(acknowledgement.Marker, acknowledgement.WaitingMarker), now);

@@ -12,7 +12,6 @@ internal sealed class MarkerLog
     private const int MaxEntries = 64;
 
     private readonly List<Entry> _entries = [];
-    private TargetPauses? _targetPauses;
 
     /// <summary>The number of the last marker sent, or 0 if no marker was sent.</summary>
     public long Last { get; private set; }
@@ -25,6 +24,9 @@ internal sealed class MarkerLog
 
     /// <summary>How many unacknowledged markers have not yet passed their deadline.</summary>
     public int Waiting { get; private set; }
+
+    /// <summary>Since when the oldest marker is known to wait for a confirmation. Null if it is not.</summary>
+    public TimeSpan? WaitingSince => _entries.Count > 0 ? _entries[0].ReportedAt : null;
 
     /// <summary>The earliest deadline that has not expired yet, or null if no marker is waiting.</summary>
     public TimeSpan? NextDeadline { get; private set; }
@@ -128,9 +130,11 @@ internal sealed class MarkerLog
     /// <summary>
     /// Records that the markers up to this one have arrived, and wait for a confirmation of the peer's target.
     /// </summary>
-    public void OnWaiting(long marker, TimeSpan now)
+    /// <param name="marker">The last waiting marker.</param>
+    /// <param name="timeout">How long the confirmation may take from now on. No deadline becomes earlier.</param>
+    /// <param name="now">When the report arrived.</param>
+    public void OnWaiting(long marker, TimeSpan timeout, TimeSpan now)
     {
-        var timeout = (_targetPauses ??= new()).TimeoutAt(now);
         foreach (var entry in _entries)
         {
             if (entry.Number <= marker && entry.ReportedAt is null)
@@ -169,8 +173,6 @@ internal sealed class MarkerLog
         if (count == 0)
             return [];
 
-        if (_entries[0].ReportedAt is { } reportedAt)
-            _targetPauses!.Record(now - reportedAt, now);
         var settled = new SettledMarker[count];
         for (var i = 0; i < count; i++)
             settled[i] = _entries[i].Settle(marker, now - ackDelay, policy, judged);

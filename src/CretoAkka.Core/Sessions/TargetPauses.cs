@@ -16,11 +16,12 @@ internal sealed class TargetPauses
     private TimeSpan _previous;
     private TimeSpan _periodEnds;
 
-    /// <summary>Records how long a marker has waited for a confirmation.</summary>
+    /// <summary>Records how long a marker has waited for a confirmation, unless that was an outage.</summary>
     public void Record(TimeSpan pause, TimeSpan now)
     {
         Advance(now);
-        _current = Times.Max(_current, pause);
+        if (pause < MaxTimeout)
+            _current = Times.Max(_current, pause);
     }
 
     /// <summary>Returns how long a marker may wait for a confirmation.</summary>
