@@ -28,33 +28,59 @@ public sealed class RepeatedPauseTests : TwoNodes
         Assert.InRange(Trips, 0, 2);
     }
 
-    [Theory]
-    [InlineData(1, 1)]
-    [InlineData(1, 8)]
-    [InlineData(2, 2)]
-    [InlineData(6, 2)]
-    public void Only_the_first_slow_message_opens_the_circuit_and_a_hang_is_noticed_as_fast(int slow, int fast)
+    [Fact]
+    public void The_timeout_also_adapts_to_pauses_of_the_process_that_begin_while_the_target_works()
     {
         Start("creto.session.ack = processed");
-        Work(slow, confirms: false);
-        Work(10, confirms: true);
-        var tripsOfFirst = Trips;
 
-        for (var pause = 0; pause < 4; pause++)
+        for (var pause = 0; pause < 8; pause++)
         {
-            Work(slow, confirms: false);
-            Work(fast, confirms: true);
+            Pass(10);
+            Work(6, confirms: true);
+            Work(0.2, confirms: false);
+            Network.Freeze("b");
+            Work(1, confirms: false);
+            Network.Freeze("b", false);
+            Work(1, confirms: true);
         }
-        Assert.Equal(tripsOfFirst, Trips);
 
-        Network.Freeze("b");
-        Work(1.1, confirms: false);
-
-        Assert.Equal(CircuitState.Open, State);
+        Assert.InRange(Trips, 0, 2);
     }
 
     [Fact]
-    public void A_delivery_that_times_out_does_not_count_as_a_slow_message()
+    public void Slow_messages_that_are_minutes_apart_open_the_circuit_only_twice()
+    {
+        Start("creto.session.ack = processed");
+
+        for (var pause = 0; pause < 4; pause++)
+        {
+            Work(1, confirms: false);
+            Work(1, confirms: true);
+            Pass(130);
+        }
+
+        Assert.Equal(2, Trips);
+    }
+
+    [Fact]
+    public void The_timeout_of_calls_includes_the_time_of_a_backlog()
+    {
+        Start("creto.session.ack = processed");
+
+        for (var i = 0; i < 100; i++)
+        {
+            Send(i, 1);
+            Pass(0.1);
+            if (i >= 3)
+                Confirm(B.Received.Messages[i - 3]);
+        }
+
+        Assert.InRange(A.Circuits.GetTimeout("b"), Seconds(0.6), Seconds(2));
+        Assert.Equal(0, Trips);
+    }
+
+    [Fact]
+    public void A_target_that_confirms_nothing_stays_cut_off_although_its_deliveries_time_out()
     {
         Start("creto.session.ack = processed");
 
@@ -65,20 +91,6 @@ public sealed class RepeatedPauseTests : TwoNodes
         }
 
         Assert.Empty(A.EventsOf<CircuitClosed>());
-    }
-
-    [Fact]
-    public void A_slow_message_is_forgotten_after_two_minutes()
-    {
-        Start("creto.session.ack = processed");
-        Work(2, confirms: false);
-        Work(1, confirms: true);
-        Pass(121);
-        Assert.Equal(CircuitState.Closed, State);
-
-        Work(1.1, confirms: false);
-
-        Assert.NotEqual(CircuitState.Closed, State);
     }
 
     [Fact]
@@ -126,10 +138,10 @@ public sealed class RepeatedPauseTests : TwoNodes
             A.Circuits.Send("b", i);
             Pass(0.02);
             for (var got = B.Received.Messages; confirms && _confirmed < got.Count; _confirmed++)
-            {
-                if (got[_confirmed] is Circuits.CircuitProtocol.Delivery delivery)
-                    B.Circuits.GetActor("a").Tell(new Processed("a", delivery.Number), Akka.Actor.ActorRefs.NoSender);
-            }
+                Confirm(got[_confirmed]);
         }
     }
+
+    private void Confirm(object message) => B.Circuits.GetActor("a").Tell(
+        new Processed("a", ((Circuits.CircuitProtocol.Delivery)message).Number), Akka.Actor.ActorRefs.NoSender);
 }

@@ -24,7 +24,6 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     private readonly List<Numbered<TItem>> _messages = [];
 
     private RoundTripMeter _roundTrip = new();
-    private readonly TargetPauses _targetPauses = new();
 
     // The receiver's running total of arrived frame weights (StreamPosition.Weight), as reported with the last
     // acknowledged marker.
@@ -207,16 +206,14 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         var hasNewMarker = acknowledgement.Marker > Markers.Log.LastAnswered;
         if (acknowledgement.Marker >= Markers.Log.LastAnswered)
             _picker.Mailbox = acknowledgement.Mailbox;
-        var (waitingSince, delivered) = (hasNewMarker ? Markers.Log.WaitingSince : null, _delivered);
+        var delivered = _delivered;
         var markers = hasNewMarker ? SettleMarkers(acknowledgement, now) : [];
         var hasProgress = false;
         foreach (var report in acknowledgement.Streams)
             hasProgress |= Apply(report, now);
-        if (waitingSince is { } since && _delivered > delivered) // Otherwise the deliveries have only timed out.
-            _targetPauses.Record(now - since, now);
-        if (acknowledgement.WaitingMarker != 0)
-            Markers.Log.OnWaiting(acknowledgement.WaitingMarker, _targetPauses.TimeoutAt(now), now);
-        if (hasProgress || markers is [.., { Outcome: MarkerOutcome.Late }])
+        if (acknowledgement.WaitingMarker != 0 && _delivered > delivered)
+            PostponeMarkers(TimeSpan.MaxValue, now); // The target is working through a backlog, which may be long.
+        else if (hasProgress || markers is [.., { Outcome: MarkerOutcome.Late }])
             PostponeMarkers(Policy.MaxTimeout, now);
         RewindLost(Math.Max(acknowledgement.Marker, acknowledgement.WaitingMarker), now);
         _picker.WithdrawBlockedReplies(now);
@@ -429,7 +426,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         Markers.Log.CountArrived(acknowledgement.Marker, Math.Max(0, acknowledgement.Arrived - _arrived));
         _arrived = acknowledgement.Arrived;
         var delay = Policy.DelaysAcks ? Times.Min(acknowledgement.Delay, SessionPolicy.MaxAckDelay) : TimeSpan.Zero;
-        var pause = Markers.Log.Pause(now - delay);
+        var pause = Markers.Log.OldestLatency(now - delay);
         var markers = Markers.Log.Settle(acknowledgement.Marker, now, Policy, judged: null, delay);
         if (markers is [.., var latest])
             _roundTrip.OnSettled(latest, now);

@@ -25,9 +25,6 @@ internal sealed class MarkerLog
     /// <summary>How many unacknowledged markers have not yet passed their deadline.</summary>
     public int Waiting { get; private set; }
 
-    /// <summary>Since when the oldest marker is known to wait for a confirmation. Null if it is not.</summary>
-    public TimeSpan? WaitingSince => _entries.Count > 0 ? _entries[0].ReportedAt : null;
-
     /// <summary>The earliest deadline that has not expired yet, or null if no marker is waiting.</summary>
     public TimeSpan? NextDeadline { get; private set; }
 
@@ -128,30 +125,14 @@ internal sealed class MarkerLog
     }
 
     /// <summary>
-    /// Records that the markers up to this one have arrived, and wait for a confirmation of the peer's target.
-    /// </summary>
-    /// <param name="marker">The last waiting marker.</param>
-    /// <param name="timeout">How long the confirmation may take from now on. No deadline becomes earlier.</param>
-    /// <param name="now">When the report arrived.</param>
-    public void OnWaiting(long marker, TimeSpan timeout, TimeSpan now)
-    {
-        foreach (var entry in _entries)
-        {
-            if (entry.Number <= marker && entry.ReportedAt is null)
-                (entry.ReportedAt, entry.Deadline) = (now, Times.Max(entry.Deadline, now + timeout));
-        }
-        Recount();
-    }
-
-    /// <summary>
-    /// Returns how long the oldest marker took to reach the peer, if the peer has let its answer wait. After a pause,
-    /// one acknowledgement covers many such markers, and only the oldest shows how long the pause was.
+    /// Returns the latency of the oldest marker, if it rode on a message that has arrived. The peer may let the answer
+    /// to such a marker wait. After a pause, one acknowledgement then covers many markers, and only the oldest shows
+    /// how long the pause was.
     /// </summary>
     /// <param name="now">When the acknowledgement arrived.</param>
-    public TimeSpan? Pause(TimeSpan now) =>
-        _entries is [({ MayWait: true, Sends: > 0, Missing: 0 } or { ReportedAt: not null }) and var oldest, ..]
-            ? Times.Max((oldest.ReportedAt ?? now) - oldest.SentAt, TimeSpan.Zero)
-            : null;
+    public TimeSpan? OldestLatency(TimeSpan now) => _entries is [{ MayWait: true, Sends: > 0, Missing: 0 } oldest, ..]
+        ? Times.Max(now - oldest.SentAt, TimeSpan.Zero)
+        : null;
 
     /// <summary>Removes the acknowledged marker and all earlier markers, and returns their outcomes.</summary>
     /// <param name="marker">The acknowledged marker.</param>
@@ -216,9 +197,6 @@ internal sealed class MarkerLog
         public long Sends => sends;
         public long Through => through;
         public bool MayWait { get; init; }
-
-        // When the peer reported that this marker waits for a confirmation.
-        public TimeSpan? ReportedAt { get; set; }
         public long Missing { get; set; }
         public bool Expired { get; set; }
 

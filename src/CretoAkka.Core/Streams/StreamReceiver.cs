@@ -9,10 +9,10 @@ namespace CretoAkka.Core.Streams;
 /// a confirmation. It decides when to acknowledge. Not thread-safe.
 /// </summary>
 /// <remarks>
-/// A marker that finds unconfirmed deliveries is acknowledged with the target's next confirmation, which shows that the
-/// target is working. That confirmation also restarts the timeout of the deliveries that still wait their turn. An
-/// unconfirmed delivery is called overtaken once the target has confirmed a later one. Overtaken deliveries do not
-/// delay markers, and only a late confirmation restarts their timeout.
+/// A marker is acknowledged once the deliveries before it are confirmed, so its latency includes the target's time.
+/// Each confirmation restarts the timeout of the deliveries that still wait their turn. An unconfirmed delivery is
+/// called overtaken once the target has confirmed a later one. Overtaken deliveries do not delay markers, and only a
+/// late confirmation restarts their timeout.
 /// </remarks>
 internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long incarnation)
 {
@@ -154,9 +154,6 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
             (_overtaken ??= new()).Add(oldest with { At = WaitsSince(oldest) });
         }
         _timeoutsRestartedAt = now;
-        // A sender of version 4 learns that the target is slow only from markers that wait for the whole backlog.
-        while (_request != AckRequest.Unstated && _waitingMarkers?.TryDequeue(out var waiting) == true)
-            Answer(waiting.Marker, now);
         AnswerWaitingMarkers(now);
     }
 

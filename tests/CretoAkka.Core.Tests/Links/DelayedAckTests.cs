@@ -75,7 +75,7 @@ public sealed class DelayedAckTests : OrderedLinkWorld
         Send(isAlone ? [] : ["second"]);
         Acknowledge();
         StandStill(Ms(100));
-        Peer.Process(1, Now);
+        Peer.Process(isAlone ? 1 : 2, Now);
 
         Assert.Equal(Ms(wait), AckDueIn);
         Assert.Equal((2, Ms(wait)), Peer.CreateAck(Now + Ms(wait)) is var ack ? (ack.Marker, ack.Delay) : default);

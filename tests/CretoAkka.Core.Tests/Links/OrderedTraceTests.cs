@@ -438,7 +438,6 @@ public sealed class OrderedTraceTests : OrderedLinkWorld
             1.8 ping 2 of session 101
             1.96 woken for nothing
             2 a ended: Delivered
-            2 late after 0.04 s
             2 late
             2 late after 0.24 s
             """);

@@ -150,28 +150,28 @@ public sealed class StreamReceiverTests
     }
 
     [Fact]
-    public void Markers_behind_unconfirmed_deliveries_wait_for_the_next_confirmation()
+    public void Markers_wait_for_the_deliveries_before_them_and_the_latest_is_reported()
     {
         UseVersion5();
-        for (var i = 1; i <= 100; i++)
+        for (var i = 1; i <= 10; i++)
         {
             Deliver(i);
             _receiver.OnMarker(i, Now);
         }
 
-        Assert.Equal([0, 100], new[] { _receiver.CreateAck(default).Marker, MarkerAfterConfirming(1) });
+        Assert.Equal([0, 1], new[] { _receiver.CreateAck(default).Marker, MarkerAfterConfirming(1) });
+        Assert.Equal(10, _receiver.CreateAck(default).WaitingMarker);
     }
 
     [Theory]
-    [InlineData(4, 1)]
-    [InlineData(6, 0)]
-    public void A_confirmation_of_an_earlier_session_releases_only_markers_and_one_of_a_future_delivery_nothing(long delivery, long marker)
+    [InlineData(4)]
+    [InlineData(6)]
+    public void A_confirmation_of_an_earlier_session_or_of_a_future_delivery_releases_nothing(long delivery)
     {
-        UseVersion5();
         Deliver(5);
         _receiver.OnMarker(1, Now);
 
-        Assert.Equal(marker, MarkerAfterConfirming(delivery));
+        Assert.Equal(0, MarkerAfterConfirming(delivery));
         Assert.Equal(0, Report.Through);
     }
 
