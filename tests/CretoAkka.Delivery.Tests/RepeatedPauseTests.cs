@@ -63,6 +63,17 @@ public sealed class RepeatedPauseTests : TwoNodes
     }
 
     [Fact]
+    public void A_report_that_the_target_is_still_busy_brings_no_probe_forward()
+    {
+        Start("creto.session.ack = processed");
+
+        Work(1.6, confirms: false);
+        Work(1, confirms: true);
+
+        Assert.Equal((1, CircuitState.Closed), (A.EventsOf<CircuitOpened>().Count, State));
+    }
+
+    [Fact]
     public void The_timeout_of_calls_includes_the_time_of_a_backlog()
     {
         Start("creto.session.ack = processed");

@@ -253,8 +253,10 @@ public sealed class OutboundLink<TItem, TPermit>
             case AckVerdict.Accepted:
                 foreach (var marker in markers)
                     Settle(marker, now);
-                if (!isProven || hasDelivered || markers.Count > 0)
-                    Hear(now); // An authenticated ack without news may be a replay, so it is no sign of life.
+                // An authenticated ack without news may be a replay. One that only reports a waiting marker says that
+                // the target is still busy, so an early probe would fail.
+                if (hasDelivered || markers.Count > 0 || (!isProven && acknowledgement.WaitingMarker == 0))
+                    Hear(now);
                 return AckVerdict.Accepted;
             case AckVerdict.OtherIncarnation when !isProven:
                 Restart(acknowledgement.Incarnation, now);

@@ -435,11 +435,11 @@ public sealed class OrderedTraceTests : OrderedLinkWorld
             1.76 frame [] from 1 with marker 12
             1.8 silence after 1 s
             1.8 the circuit is Open
-            1.8 ping 2 of session 101
             1.96 woken for nothing
             2 a ended: Delivered
             2 late
             2 late after 0.24 s
+            2 ping 2 of session 101
             """);
     }
 
