@@ -18,15 +18,15 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
 {
     private const int MaxExpiredPerTimeout = 32;
 
-    // Markers come from the network, so the number of stored markers must be bounded. Dropping the oldest is safe,
-    // because a later marker also covers earlier markers.
+    // Markers come from the network, so the number of stored markers must be bounded. At the limit, a new marker
+    // replaces the newest one, which it covers. If it replaced the oldest, none would be answered during a backlog.
     private const int MaxWaitingMarkers = 64;
     private const int MinStored = 16_384;
 
     private readonly InboundStream[] _streams =
         [new(MessageClass.Critical), new(MessageClass.Normal), new(MessageClass.Bulk)];
 
-    private Queue<(ArrivedMarker Marker, long LastDelivery)>? _waitingMarkers;
+    private List<(ArrivedMarker Marker, long LastDelivery)>? _waitingMarkers;
     private OvertakenDeliveries? _overtaken;
     private TimeSpan _timeoutsRestartedAt;
     private (long Through, TimeSpan EndAt)? _orphans;
@@ -108,8 +108,8 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
             return;
         }
         if ((_waitingMarkers ??= []).Count == MaxWaitingMarkers)
-            _waitingMarkers.Dequeue();
-        _waitingMarkers.Enqueue((marker, _lastDelivery));
+            _waitingMarkers.RemoveAt(MaxWaitingMarkers - 1);
+        _waitingMarkers.Add((marker, _lastDelivery));
         if (_request == AckRequest.Unstated)
             return;
         // The message whose confirmation would release the marker may be lost, so the sender must learn of that now.
@@ -244,8 +244,11 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
 
     private void AnswerWaitingMarkers(TimeSpan now)
     {
-        while (_waitingMarkers?.TryPeek(out var next) == true && !(OldestOpen()?.Delivery <= next.LastDelivery))
-            Answer(_waitingMarkers.Dequeue().Marker, now);
+        while (_waitingMarkers is [var next, ..] && !(OldestOpen()?.Delivery <= next.LastDelivery))
+        {
+            _waitingMarkers.RemoveAt(0);
+            Answer(next.Marker, now);
+        }
     }
 
     private void Answer(ArrivedMarker marker, TimeSpan now)

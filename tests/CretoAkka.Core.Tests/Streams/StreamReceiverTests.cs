@@ -186,6 +186,18 @@ public sealed class StreamReceiverTests
         Assert.Equal([(1, 0), (1L, 1)], _receiver.CreateAck(default).Streams.Select(report => (report.Through, report.Exceptions.Length)));
     }
 
+    [Fact]
+    public void Markers_are_answered_during_a_backlog_that_holds_more_markers_than_are_stored()
+    {
+        for (var number = 1; number <= 300; number++)
+        {
+            Deliver(number);
+            _receiver.OnMarker(number, Now);
+        }
+
+        Assert.Equal([1, 63, 300], new[] { MarkerAfterConfirming(1), MarkerAfterConfirming(299), MarkerAfterConfirming(300) });
+    }
+
     private void UseVersion5() => _receiver.OnFrame(new(MessageClass.Normal, 0, new(1, 1, 1)) { Ack = AckRequest.Immediate });
 
     private void Arrive(int weight) => _receiver.OnFrame(new(MessageClass.Normal, 0, new(1, 1, 1)) { Weight = weight });
