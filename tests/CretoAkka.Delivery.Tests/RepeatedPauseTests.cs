@@ -105,6 +105,21 @@ public sealed class RepeatedPauseTests : TwoNodes
     }
 
     [Fact]
+    public void A_target_that_confirms_nothing_is_cut_off_although_bulk_messages_reach_it()
+    {
+        Start("creto.session.ack = processed");
+        A.Circuits.DeclareTraits<byte[]>(_ => new() { Class = Core.Queues.MessageClass.Bulk });
+
+        for (var i = 0; i < 75; i++)
+        {
+            A.Circuits.Send("b", i % 5 == 0 ? i : new byte[1000]);
+            Pass(0.2);
+        }
+
+        Assert.NotEqual(0, Trips);
+    }
+
+    [Fact]
     public void Stalls_that_are_shorter_than_the_timeout_count_as_latency()
     {
         Start();

@@ -206,12 +206,16 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         var hasNewMarker = acknowledgement.Marker > Markers.Log.LastAnswered;
         if (acknowledgement.Marker >= Markers.Log.LastAnswered)
             _picker.Mailbox = acknowledgement.Mailbox;
-        var delivered = _delivered;
         var markers = hasNewMarker ? SettleMarkers(acknowledgement, now) : [];
-        var hasProgress = false;
+        var (hasProgress, hasConfirmed) = (false, false);
         foreach (var report in acknowledgement.Streams)
+        {
+            // Bulk messages and replies are delivered without a confirmation, so they say nothing about the target.
+            var (wasWaiting, delivered) = (_streams[report.Class.Index].AwaitsConfirmation, _delivered);
             hasProgress |= Apply(report, now);
-        if (acknowledgement.WaitingMarker != 0 && _delivered > delivered)
+            hasConfirmed |= wasWaiting && _delivered > delivered;
+        }
+        if (acknowledgement.WaitingMarker != 0 && hasConfirmed)
             PostponeMarkers(TimeSpan.MaxValue, now); // The target is working through a backlog, which may be long.
         else if (hasProgress || markers is [.., { Outcome: MarkerOutcome.Late }])
             PostponeMarkers(Policy.MaxTimeout, now);

@@ -79,6 +79,9 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     /// <summary>Whether the stream waits for a missing target, and none of its frames is on the way.</summary>
     public bool IsAtRest => Deferral == Deferral.NoTarget && !_isRetryInFlight && After == _received;
 
+    /// <summary>Whether the oldest segment has arrived, and waits for the target's confirmation.</summary>
+    public bool AwaitsConfirmation => _first <= _received;
+
     /// <summary>Whether segments wait to be sent again.</summary>
     public bool IsRewound => _next <= Last;
 
