@@ -110,7 +110,8 @@ public sealed class RepeatedPauseTests : TwoNodes
         Start("creto.session.ack = processed");
         A.Circuits.DeclareTraits<byte[]>(_ => new() { Class = Core.Queues.MessageClass.Bulk });
 
-        for (var i = 0; i < 75; i++)
+        // Like any other progress, bulk messages postpone a marker for up to session.max-timeout, which is 30 seconds.
+        for (var i = 0; i < 200; i++)
         {
             A.Circuits.Send("b", i % 5 == 0 ? i : new byte[1000]);
             Pass(0.2);
