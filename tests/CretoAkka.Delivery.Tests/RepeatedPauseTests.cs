@@ -91,6 +91,22 @@ public sealed class RepeatedPauseTests : TwoNodes
     }
 
     [Fact]
+    public void A_circuit_that_opens_during_a_long_backlog_closes_when_the_target_goes_on()
+    {
+        Start("creto.session.ack = processed");
+        Send(0, 1000);
+        Network.PassUntil(() => State == CircuitState.Open, Seconds(5));
+
+        foreach (var delivery in B.Received.Messages.Take(50))
+        {
+            Confirm(delivery);
+            Pass(0.1);
+        }
+
+        Assert.Equal(CircuitState.Closed, State);
+    }
+
+    [Fact]
     public void A_target_that_confirms_nothing_stays_cut_off_although_its_deliveries_time_out()
     {
         Start("creto.session.ack = processed");

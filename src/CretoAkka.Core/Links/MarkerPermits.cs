@@ -103,6 +103,19 @@ internal sealed class MarkerPermits<TPermit>(LinkCircuit<TPermit> circuit)
         return marker.Outcome == MarkerOutcome.Success && !isTargetStuck;
     }
 
+    /// <summary>Reports the markers up to the given one as successes, before they are acknowledged.</summary>
+    /// <returns>Whether any of them had no outcome yet.</returns>
+    public bool SucceedThrough(long marker, TimeSpan now)
+    {
+        var before = _permits.Count;
+        foreach (var (number, permit) in _permits)
+        {
+            if (number <= marker && _permits.Remove(number))
+                Gate.Succeed(permit, latency: null, now);
+        }
+        return _permits.Count < before;
+    }
+
     /// <summary>Reports markers whose deadline has passed as failures.</summary>
     public void Fail(IReadOnlyList<ExpiredMarker> expired, TimeSpan now)
     {

@@ -221,7 +221,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
             PostponeMarkers(Policy.MaxTimeout, now);
         RewindLost(Math.Max(acknowledgement.Marker, acknowledgement.WaitingMarker), now);
         _picker.WithdrawBlockedReplies(now);
-        return new(AckVerdict.Accepted, markers, hasProgress);
+        return new(AckVerdict.Accepted, markers, hasProgress, hasConfirmed);
     }
 
     public override void Requeue(TimeSpan now) => Outbox.Requeue(_streams.SelectMany(s => s.Messages()), now);

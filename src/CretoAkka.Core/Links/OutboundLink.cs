@@ -243,7 +243,7 @@ public sealed class OutboundLink<TItem, TPermit>
     {
         ExpireMarkers(now);
         var wasStuck = IsTargetStuck;
-        var (verdict, markers, hasDelivered) = _session!.OnAck(acknowledgement, now);
+        var (verdict, markers, hasDelivered, hasConfirmed) = _session!.OnAck(acknowledgement, now);
         if (wasStuck && !IsTargetStuck)
             _pings.PingAt(now);
         else if (!wasStuck && IsTargetStuck && markers.Count == 0)
@@ -253,6 +253,9 @@ public sealed class OutboundLink<TItem, TPermit>
             case AckVerdict.Accepted:
                 foreach (var marker in markers)
                     Settle(marker, now);
+                // A probe may wait behind the target's backlog for longer than the circuit stays half-open.
+                if (hasConfirmed && !_circuit.IsClosed && _markers.SucceedThrough(acknowledgement.WaitingMarker, now))
+                    OnSuccess();
                 // An authenticated ack without news may be a replay. One that only reports a waiting marker says that
                 // the target is still busy, so an early probe would fail.
                 if (hasDelivered || markers.Count > 0 || (!isProven && acknowledgement.WaitingMarker == 0))
@@ -600,8 +603,12 @@ public sealed class OutboundLink<TItem, TPermit>
         _whileOpen.OnSettled(marker, now);
         if (marker.Latency is { } latency)
             _circuit.Timeouts.RecordLatency(latency, now);
-        if (!_markers.Settle(marker, IsTargetStuck, now))
-            return;
+        if (_markers.Settle(marker, IsTargetStuck, now))
+            OnSuccess();
+    }
+
+    private void OnSuccess()
+    {
         ProbeAgain();
         _restarts.OnSuccess();
         _hasVoidedForPath = false;
