@@ -42,6 +42,27 @@ public sealed class MarkerDeadlineTests : OrderedLinkWorld
     }
 
     [Fact]
+    public void A_peer_that_confirms_messages_but_never_answers_a_marker_cannot_make_markers_pile_up()
+    {
+        Open(roundTrip: 0.1);
+        (Peer.NeedsConfirmation, Peer.Target.IsPaused) = (true, true);
+        var answered = PeersAck().Marker;
+        Send("first");
+        Acknowledge();
+
+        for (var i = 0; i < 9000 && Circuit.FailureRuns.Session == 0; i++)
+        {
+            Send($"{i}");
+            Pass(T / 5);
+            Arrive();
+            Peer.Process(1, Now);
+            Take(PeersAck() with { Marker = answered, WaitingMarker = Frames.FindLast(frame => frame.Marker > 0)!.Marker });
+        }
+
+        Assert.InRange(Frames.Count(frame => frame.Marker > 0), 8192, 8300);
+    }
+
+    [Fact]
     public void Messages_of_the_peer_postpone_a_marker_for_at_most_the_request_timeout()
     {
         Open(roundTrip: 0.1);
