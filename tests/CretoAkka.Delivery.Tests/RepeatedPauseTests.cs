@@ -107,6 +107,22 @@ public sealed class RepeatedPauseTests : TwoNodes
     }
 
     [Fact]
+    public void Messages_in_the_backlog_of_a_steady_target_do_not_expire()
+    {
+        Start("creto.session { ack = processed, delivery-timeout = 2s }");
+        Send(0, 100, new() { Expiry = Seconds(1) });
+        Pass(0.1);
+
+        foreach (var delivery in B.Received.Messages)
+        {
+            Confirm(delivery);
+            Pass(0.1);
+        }
+
+        Assert.Equal((100, 0), (Stats.Ledger.Delivered, Trips));
+    }
+
+    [Fact]
     public void A_target_that_confirms_nothing_stays_cut_off_although_its_deliveries_time_out()
     {
         Start("creto.session.ack = processed");

@@ -219,6 +219,8 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
             hasProgress |= Apply(report, now);
             hasConfirmed |= wasWaiting && _delivered > delivered;
         }
+        if (hasConfirmed)
+            Outbox.OnConfirmed(now);
         if (acknowledgement.WaitingMarker != 0 && hasConfirmed && Markers.Log.Waiting < MaxPostponedMarkers)
             PostponeMarkers(TimeSpan.MaxValue, now); // The target is working through a backlog, which may be long.
         else if (hasProgress || markers is [.., { Outcome: MarkerOutcome.Late }])
