@@ -52,7 +52,13 @@ internal sealed class MarkerPermits<TPermit>(LinkCircuit<TPermit> circuit)
         return !LacksPermit;
     }
 
-    public void Add(long marker, TPermit permit) => _permits[marker] = permit;
+    /// <summary>Adds a marker's permit, and gives back that of the marker which the log has forgotten.</summary>
+    public void Add(long marker, TPermit permit, TimeSpan now)
+    {
+        _permits[marker] = permit;
+        if (_permits.Remove(marker - MarkerLog.MaxWaiting, out var forgotten))
+            Gate.Ignore(forgotten, now);
+    }
 
     /// <summary>
     /// Drops the permits of the markers in flight, because the circuit has changed its state. Acknowledgements of those

@@ -15,10 +15,6 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     // A marker measures the round-trip time only if at most this many bytes are in transit ahead of it.
     private const int QuietBytes = 4 * 1024;
 
-    // Limits the memory for a peer that confirms messages and answers no marker. At the shortest default interval, this
-    // many markers cover a backlog of more than ten minutes.
-    private const int MaxPostponedMarkers = 8192;
-
     private readonly ulong _nonce;
     private readonly OutboundStream<TItem>[] _streams =
         [new(MessageClass.Critical), new(MessageClass.Normal), new(MessageClass.Bulk)];
@@ -221,7 +217,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         }
         if (hasConfirmed)
             Outbox.OnConfirmed(now);
-        if (acknowledgement.WaitingMarker != 0 && hasConfirmed && Markers.Log.Waiting < MaxPostponedMarkers)
+        if (acknowledgement.WaitingMarker != 0 && hasConfirmed)
             PostponeMarkers(TimeSpan.MaxValue, now); // The target is working through a backlog, which may be long.
         else if (hasProgress || markers is [.., { Outcome: MarkerOutcome.Late }])
             PostponeMarkers(Policy.MaxTimeout, now);

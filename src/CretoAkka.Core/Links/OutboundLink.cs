@@ -591,7 +591,7 @@ public sealed class OutboundLink<TItem, TPermit>
             isMarked = _markers.TryAdmit(session.MarkerDueAt(_circuit.Timeout) - lead, now, out permit);
         }
         if (isMarked)
-            _markers.Add(session.Mark(frames ??= new(1), _circuit.Timeout, now), permit!);
+            _markers.Add(session.Mark(frames ??= new(1), _circuit.Timeout, now), permit!, now);
         if (frames is not null)
             session.Send(frames);
         if (isMarked && _circuit.IsClosed && session.Build(int.MaxValue, now) is { } more)

@@ -7,6 +7,12 @@ namespace CretoAkka.Core.Sessions;
 /// </remarks>
 internal sealed class MarkerLog
 {
+    /// <summary>
+    /// The oldest marker is forgotten when this many wait. They pile up during a long backlog, or if a peer confirms
+    /// messages but answers no marker.
+    /// </summary>
+    public const int MaxWaiting = 8192;
+
     // Expired markers are kept to measure the latency of late acknowledgements. They are discarded once the log has
     // this many entries.
     private const int MaxEntries = 64;
@@ -38,6 +44,11 @@ internal sealed class MarkerLog
     {
         while (_entries.Count >= MaxEntries && _entries[0].Expired)
             _entries.RemoveAt(0);
+        if (_entries.Count == MaxWaiting)
+        {
+            _entries.RemoveAt(0);
+            Recount();
+        }
 
         _entries.Add(new Entry(++Last, now, deadline, sends, through) { MayWait = mayWait });
         Waiting++;

@@ -42,7 +42,7 @@ public sealed class MarkerDeadlineTests : OrderedLinkWorld
     }
 
     [Fact]
-    public void A_peer_that_confirms_messages_but_never_answers_a_marker_cannot_make_markers_pile_up()
+    public void A_peer_that_confirms_messages_but_never_answers_a_marker_makes_the_link_forget_all_but_8192()
     {
         Open(roundTrip: 0.1);
         (Peer.NeedsConfirmation, Peer.Target.IsPaused) = (true, true);
@@ -50,7 +50,7 @@ public sealed class MarkerDeadlineTests : OrderedLinkWorld
         Send("first");
         Acknowledge();
 
-        for (var i = 0; i < 9000 && Circuit.FailureRuns.Session == 0; i++)
+        for (var i = 0; i < 7000; i++)
         {
             Send($"{i}");
             Pass(T / 5);
@@ -59,7 +59,7 @@ public sealed class MarkerDeadlineTests : OrderedLinkWorld
             Take(PeersAck() with { Marker = answered, WaitingMarker = Frames.FindLast(frame => frame.Marker > 0)!.Marker });
         }
 
-        Assert.InRange(Frames.Count(frame => frame.Marker > 0), 8192, 8300);
+        Assert.Equal((Link.Progress.LastMarker - answered - 8192, 0), (Ignored, Circuit.FailureRuns.Session));
     }
 
     [Fact]
