@@ -123,6 +123,20 @@ public sealed class RepeatedPauseTests : TwoNodes
     }
 
     [Fact]
+    public void A_target_that_confirms_nothing_stays_cut_off_although_the_chunks_of_its_messages_arrive()
+    {
+        Start("creto.session.ack = processed");
+
+        for (var i = 0; i < 120; i++)
+        {
+            A.Circuits.Send("b", new byte[50_000]);
+            Pass(1);
+        }
+
+        Assert.Empty(A.EventsOf<CircuitClosed>());
+    }
+
+    [Fact]
     public void A_target_that_confirms_nothing_stays_cut_off_although_its_deliveries_time_out()
     {
         Start("creto.session.ack = processed");

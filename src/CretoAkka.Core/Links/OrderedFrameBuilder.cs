@@ -210,10 +210,9 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         var (hasProgress, hasConfirmed) = (false, false);
         foreach (var report in acknowledgement.Streams)
         {
-            // Bulk messages and replies are delivered without a confirmation, so they say nothing about the target.
-            var (wasWaiting, delivered) = (_streams[report.Class.Index].AwaitsConfirmation, _delivered);
+            var before = _streams[report.Class.Index].Confirmations;
             hasProgress |= Apply(report, now);
-            hasConfirmed |= wasWaiting && _delivered > delivered;
+            hasConfirmed |= _streams[report.Class.Index].Confirmations > before;
         }
         if (hasConfirmed)
             Outbox.OnConfirmed(now);

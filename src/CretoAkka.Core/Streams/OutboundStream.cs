@@ -79,8 +79,11 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     /// <summary>Whether the stream waits for a missing target, and none of its frames is on the way.</summary>
     public bool IsAtRest => Deferral == Deferral.NoTarget && !_isRetryInFlight && After == _received;
 
-    /// <summary>Whether the oldest segment has arrived, and waits for the target's confirmation.</summary>
-    public bool AwaitsConfirmation => _first <= _received;
+    /// <summary>
+    /// Grows when a report shows that the target has confirmed a message that was waiting for it. Chunks, replies and
+    /// bulk messages are delivered without the target, so they do not count.
+    /// </summary>
+    public long Confirmations { get; private set; }
 
     /// <summary>Whether segments wait to be sent again.</summary>
     public bool IsRewound => _next <= Last;
@@ -245,6 +248,7 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     public (int Segments, long Bytes) OnReport(
         in StreamReport report, Action<Segment<TItem>, DeliveryStatus> settle, SessionPolicy policy, TimeSpan now)
     {
+        var awaited = _first <= _received ? _first : 0; // It has arrived, so only the target can be holding it up.
         if (report.Received >= _received)
         {
             _isRetryInFlight &= report.Received == _received && report.Deferral != Deferral.None;
@@ -257,7 +261,10 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
         {
             var segment = this[_first];
             this[_first] = default;
-            if (!TrySettle(segment, exceptions.StatusOf(_first), settle))
+            var status = exceptions.StatusOf(_first);
+            if (_first == awaited && segment.IsWanted && status is DeliveryStatus.Delivered or DeliveryStatus.Open)
+                Confirmations++; // An open delivery was overtaken by a confirmation.
+            if (!TrySettle(segment, status, settle))
                 (_open ??= []).Add(new(_first, segment, now));
             else
                 ended = (ended.Segments + 1, ended.Bytes + segment.Bytes);
@@ -331,6 +338,8 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
             var status = number <= through ? exceptions.StatusOf(number) : DeliveryStatus.Open;
             if (status == DeliveryStatus.Delivered)
                 _openRoom.OnConfirmed(since, now);
+            if (status == DeliveryStatus.Delivered && segment.IsWanted)
+                Confirmations++;
             if (TrySettle(segment, status, settle))
                 bytes += segment.Bytes;
             else
