@@ -127,7 +127,7 @@ public sealed class RepeatedPauseTests : TwoNodes
     {
         Start("creto.session.ack = processed");
 
-        for (var i = 0; i < 120; i++)
+        for (var i = 0; i < 280; i++)
         {
             A.Circuits.Send("b", new byte[50_000]);
             Pass(1);

@@ -42,6 +42,9 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     // The number of segments that the peer reported as delivered. Segments that were given up do not count.
     private long _delivered;
 
+    // The number of deliveries that the peer has ended without a confirmation.
+    private long _unconfirmed;
+
     public OrderedFrameBuilder(Outbox<TItem> outbox, ulong nonce, long incarnation)
         : base(outbox, incarnation) =>
         (_nonce, _settle, _picker) = (nonce, Settle, new(outbox, _streams, IsWindowFull));
@@ -207,7 +210,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         if (acknowledgement.Marker >= Markers.Log.LastAnswered)
             _picker.Mailbox = acknowledgement.Mailbox;
         var markers = hasNewMarker ? SettleMarkers(acknowledgement, now) : [];
-        var (hasProgress, hasConfirmed) = (false, false);
+        var (hasProgress, hasConfirmed, unconfirmed) = (false, false, _unconfirmed);
         foreach (var report in acknowledgement.Streams)
         {
             var before = _streams[report.Class.Index].Confirmations;
@@ -216,6 +219,8 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         }
         if (hasConfirmed)
             Outbox.OnConfirmed(now);
+        else if (_unconfirmed > unconfirmed) // These markers have waited for the delivery timeout, not for the target.
+            markers = [.. markers.Select(static marker => marker with { Latency = null })];
         if (acknowledgement.WaitingMarker != 0 && hasConfirmed)
             PostponeMarkers(TimeSpan.MaxValue, now); // The target is working through a backlog, which may be long.
         else if (hasProgress || markers is [.., { Outcome: MarkerOutcome.Late }])
@@ -455,6 +460,8 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     private void Settle(Segment<TItem> segment, DeliveryStatus status)
     {
+        if (status == DeliveryStatus.Unconfirmed)
+            _unconfirmed++;
         if (status != DeliveryStatus.Delivered)
         {
             Outbox.Fail(segment.Message, status);
