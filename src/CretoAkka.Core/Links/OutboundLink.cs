@@ -146,7 +146,8 @@ public sealed class OutboundLink<TItem, TPermit>
     {
         _outbox.Queue.IsHolding = _session is { Mailbox: not MailboxState.Normal }
             && _circuit.Mode is not (CircuitMode.Off or CircuitMode.ObserveOnly)
-            && !_circuit.IsStopping;
+            && !_circuit.IsStopping
+            && (IsTargetStuck || !_outbox.HasWaitedLong(now));
         _session?.UpdateProbes(now);
         if (!_circuit.IsCurrent)
             return;

@@ -31,6 +31,21 @@ public sealed class FullMailboxTests : OrderedLinkWorld
     }
 
     [Fact]
+    public void A_message_that_is_held_back_for_a_slow_target_leaves_before_it_is_too_old()
+    {
+        Send("reserved", 10, new MessageLabel { IsReserved = true });
+
+        for (var i = 0; i < 60 && !Sent.Any(); i++)
+        {
+            Exchange(5 * T);
+            Peer.Process(1, Now);
+        }
+
+        Assert.Equal(["reserved"], Sent);
+        Assert.InRange(Now, 225 * T, 235 * T);
+    }
+
+    [Fact]
     public void Any_other_message_leaves_at_once_and_takes_the_earlier_ones_along()
     {
         Send("keyed", 10, Keyed);
