@@ -146,8 +146,9 @@ public sealed class OutboundLink<TItem, TPermit>
     {
         _outbox.Queue.IsHolding = _session is { Mailbox: not MailboxState.Normal }
             && _circuit.Mode is not (CircuitMode.Off or CircuitMode.ObserveOnly)
-            && !_circuit.IsStopping
-            && (IsTargetStuck || !_outbox.HasWaitedLong(now));
+            && !_circuit.IsStopping;
+        if (!IsTargetStuck)
+            _outbox.Queue.ReleaseLongHeld(now);
         _session?.UpdateProbes(now);
         if (!_circuit.IsCurrent)
             return;

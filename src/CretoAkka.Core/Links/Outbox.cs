@@ -52,17 +52,6 @@ internal sealed class Outbox<TItem>(
     public bool IsExpired(Pending<TItem> message, TimeSpan now) =>
         message.ExpiresAt <= now || now - message.EnqueuedAt >= circuit.Policy.Bounds.MaxAge;
 
-    /// <summary>
-    /// Returns whether a message that a full mailbox may hold back has used up most of its maximum age. It must leave
-    /// then, because the hold must not cost a slow target a message.
-    /// </summary>
-    public bool HasWaitedLong(TimeSpan now)
-    {
-        var oldest = Times.Earliest(
-            queue.HeadOf(MessageClass.Normal)?.EnqueuedAt, queue.HeadOf(MessageClass.Bulk)?.EnqueuedAt);
-        return now - oldest >= circuit.Policy.Bounds.MaxAge * 0.75;
-    }
-
     /// <summary>Ends a message that the peer cannot deliver.</summary>
     public void Fail(Pending<TItem> message, DeliveryStatus status)
     {

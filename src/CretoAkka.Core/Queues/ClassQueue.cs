@@ -23,6 +23,9 @@ internal sealed class ClassQueue<TItem>(
     private ReplyIndex<TItem>? _replies;
     private Queue<Pending<TItem>>? _excessKeyed; // Computed once a recent message was to be dropped.
     private MailboxHold _hold;
+
+    // No held message is older. The head alone does not show that, because a fresh version may have replaced it.
+    private TimeSpan? _heldSince;
     private PendingLedger _ledger;
     private long _bytes;
     private long _reservedBytes;
@@ -117,6 +120,16 @@ internal sealed class ClassQueue<TItem>(
         }
         InsertWaiting(message, ref ended);
         Shrink(message, now, ref ended);
+    }
+
+    /// <summary>Releases the held messages before they are too old, so that the hold costs none of them.</summary>
+    public void ReleaseLongHeld(TimeSpan now)
+    {
+        _heldSince = _hold.HoldsLast && Head is { } head ? Times.Earliest(_heldSince, head.EnqueuedAt) : null;
+        if (!(now - _heldSince >= policy.MaxAge * 0.75))
+            return;
+        _hold.Release();
+        _heldSince = null;
     }
 
     /// <summary>Counts a message that was not accepted.</summary>

@@ -36,6 +36,9 @@ internal struct MailboxHold
             _lastUnheld = message.Sequence;
     }
 
+    /// <summary>Lets the messages that are held now leave, as if a later message took them along.</summary>
+    public void Release() => _lastUnheld = _last;
+
     public void OnSent<TItem>(Pending<TItem> message)
     {
         if (IsOn && GainsByWaiting(message))

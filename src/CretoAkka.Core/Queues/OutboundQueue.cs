@@ -217,6 +217,13 @@ public sealed class OutboundQueue<TItem>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="of"/> is not a defined value.</exception>
     public void Refuse(MessageClass of) => _classes[of.Index].Refuse();
 
+    /// <inheritdoc cref="ClassQueue{TItem}.ReleaseLongHeld"/>
+    internal void ReleaseLongHeld(TimeSpan now)
+    {
+        _normal.ReleaseLongHeld(now);
+        _bulk.ReleaseLongHeld(now);
+    }
+
     private IReadOnlyList<Ended<TItem>> Settle(List<Ended<TItem>>? ended)
     {
         UpdateBusy();

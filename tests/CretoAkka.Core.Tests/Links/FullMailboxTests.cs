@@ -46,6 +46,38 @@ public sealed class FullMailboxTests : OrderedLinkWorld
     }
 
     [Fact]
+    public void A_fresh_version_at_the_head_does_not_hide_the_age_of_the_messages_behind_it()
+    {
+        Send("version 0", 10, Keyed);
+        Send("reserved", 10, new MessageLabel { IsReserved = true });
+
+        for (var i = 1; i < 50; i++)
+        {
+            Send($"version {i}", 10, Keyed with { Version = i });
+            Exchange(5 * T);
+            Peer.Process(1, Now);
+        }
+
+        Assert.Contains("reserved", Sent);
+    }
+
+    [Fact]
+    public void An_old_message_releases_only_its_own_class()
+    {
+        Send("bulk", 10, new MessageLabel { IsReserved = true, Class = MessageClass.Bulk });
+
+        for (var i = 0; i < 50; i++)
+        {
+            if (i == 40)
+                Send("normal", 10, new MessageLabel { IsReserved = true });
+            Exchange(5 * T);
+            Peer.Process(1, Now);
+        }
+
+        Assert.Equal(["bulk"], Sent);
+    }
+
+    [Fact]
     public void Any_other_message_leaves_at_once_and_takes_the_earlier_ones_along()
     {
         Send("keyed", 10, Keyed);
