@@ -123,6 +123,17 @@ public sealed class RepeatedPauseTests : TwoNodes
     }
 
     [Fact]
+    public void Messages_that_the_peer_has_do_not_expire_while_its_target_works_for_others()
+    {
+        Start("creto.session { ack = processed, delivery-timeout = 2s }");
+
+        Send(0, 500, new() { Expiry = Seconds(1) });
+        Pass(6);
+
+        Assert.Equal(0, Stats.Ledger.Expired);
+    }
+
+    [Fact]
     public void A_target_that_confirms_nothing_stays_cut_off_although_the_chunks_of_its_messages_arrive()
     {
         Start("creto.session.ack = processed");

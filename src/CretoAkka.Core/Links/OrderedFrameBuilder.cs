@@ -217,9 +217,9 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
             hasProgress |= Apply(report, now);
             hasConfirmed |= _streams[report.Class.Index].Confirmations > before;
         }
-        if (hasConfirmed)
-            Outbox.OnConfirmed(now);
-        else if (_unconfirmed > unconfirmed) // These markers have waited for the delivery timeout, not for the target.
+        if (hasConfirmed || acknowledgement.WaitingMarker != 0)
+            Outbox.OnBacklogReported(now);
+        if (!hasConfirmed && _unconfirmed > unconfirmed) // The delivery timeout has released these markers.
             markers = [.. markers.Select(static marker => marker with { Latency = null })];
         if (acknowledgement.WaitingMarker != 0 && hasConfirmed)
             PostponeMarkers(TimeSpan.MaxValue, now); // The target is working through a backlog, which may be long.
