@@ -90,6 +90,11 @@ internal sealed class CircuitGate
         _ => PeerReach.Reached,
     };
 
+    /// <summary>Whether no call has succeeded since the closed circuit's last failed call. Needs no lock.</summary>
+    public bool HasLatestCallFailed =>
+        _published is { Circuit.FailureRuns.Calls: > 0 } published
+        && published.Counter.Count == Volatile.Read(ref _flushed);
+
     /// <inheritdoc cref="PeerReport.Via"/>
     public PeerId? Via => Peer.Carrier is { } name && Reach == PeerReach.Reached ? name : (PeerId?)null;
 

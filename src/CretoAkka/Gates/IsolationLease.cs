@@ -21,12 +21,12 @@ internal sealed class IsolationLease(PeerId peer, SharedBudget? budget)
     public bool IsCharged => budget?.Charges.Contains(peer.Value) is true;
 
     /// <summary>
-    /// Whether the peer is a member and this node currently reaches too few members for a quorum. Needs no lock.
+    /// Whether the peer is a member, and the members that answer this node's calls are no quorum. Needs no lock.
     /// </summary>
     public bool IsNeededForQuorum =>
         budget?.Now.Membership is { } members
         && members.WeightOf(peer.Value) > 0
-        && budget.Reached(members) < members.Rule.Quorum;
+        && budget.Answering(members) < members.Rule.Quorum;
 
     /// <summary>Tries to acquire a slot in the isolation budget, so that the circuit may open.</summary>
     /// <returns>The reason why the circuit may not open, or None if it may open.</returns>

@@ -79,6 +79,9 @@ internal sealed class SharedBudget(
     /// <summary>Returns the total weight of the members that this node can reach, including its own weight.</summary>
     public Int128 Reached(Membership members) => Reached(members, Now, without: null);
 
+    /// <summary>Like <see cref="Reached(Membership)"/>, but without the members whose latest call failed.</summary>
+    public Int128 Answering(Membership members) => Reached(members, Now, without: null, mustAnswer: true);
+
     // Whether an operator's command would cut off a reachable peer and leave less than a quorum. A peer counts as cut
     // off as soon as it holds a slot, even before its circuit opens. Otherwise two concurrent commands could each pass
     // this check and together lose the quorum.
@@ -90,13 +93,14 @@ internal sealed class SharedBudget(
         && Reached(members, budget, without: request.Peer) < members.Rule.Quorum;
 
     // A member that was never added as a peer counts as reached, because this node knows of no failure of that member.
-    private Int128 Reached(Membership members, IsolationBudget budget, string? without)
+    private Int128 Reached(Membership members, IsolationBudget budget, string? without, bool mustAnswer = false)
     {
         var sum = (Int128)members.WeightOf(members.Self);
         foreach (var (peer, weight) in members.Weights)
         {
             if (peer != members.Self && peer != without && !budget.TryGet(peer, out _)
-                && find(peer) is not { Reach: not PeerReach.Reached })
+                && (find(peer) is not { } gate
+                    || (gate.Reach == PeerReach.Reached && !(mustAnswer && gate.HasLatestCallFailed))))
                 sum += weight;
         }
         return sum;

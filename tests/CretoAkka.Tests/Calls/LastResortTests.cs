@@ -31,6 +31,30 @@ public sealed class LastResortTests() : CallingNodeTest(ThreeMembers + "\ncreto.
         Assert.Equal((CircuitState.HalfOpen, TransitionCause.LastResort), (State("b"), Circuits.GetStats("b").Cause));
     }
 
+    [Fact]
+    public void One_failed_call_to_a_member_that_the_quorum_needs_starts_the_last_resort()
+    {
+        Trip("b");
+        Pass(5);
+
+        Calls("c", Outcome.Failure, 1);
+
+        Assert.Equal(PeerReach.Reached, Circuits.FindPeer("c")!.Reach);
+        Assert.True(Call("b", Outcome.Success));
+    }
+
+    [Fact]
+    public void One_answered_call_to_that_member_ends_the_last_resort()
+    {
+        Trip("b");
+        Pass(5);
+
+        Calls("c", Outcome.Failure, 4);
+        Calls("c", Outcome.Success, 1);
+
+        Assert.False(Call("b", Outcome.Success));
+    }
+
     [Theory]
     [InlineData(Outcome.Failure)]
     [InlineData(Outcome.Neutral)]
