@@ -56,6 +56,9 @@ internal abstract class PermitSlot(SlotTable table)
     /// <summary>Whether the slot holds a permit that has not ended.</summary>
     public bool IsRunning => (Volatile.Read(ref _word) & Running) != 0;
 
+    /// <summary>Whether the running permit is for a health check.</summary>
+    public bool IsCheck => _samples is null;
+
     /// <summary>How long the permit is valid.</summary>
     public TimeSpan Timeout => _timeout;
 

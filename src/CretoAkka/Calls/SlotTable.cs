@@ -58,7 +58,8 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
 
     /// <inheritdoc/>
     public HashSet<CircuitGate> Called() => Volatile.Read(ref _slots)
-        .Where(static slot => slot is { IsRunning: true }).Select(static slot => slot!.Gate).ToHashSet();
+        .Where(static slot => slot is { IsRunning: true, IsCheck: false })
+        .Select(static slot => slot!.Gate).ToHashSet();
 
     /// <summary>
     /// Shortens the sweep interval if necessary, so that a deadline with this timeout is noticed in time.

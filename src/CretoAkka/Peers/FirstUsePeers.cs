@@ -40,7 +40,7 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
 
     /// <summary>
     /// Examines a limited number of peers, and returns one that is gone or else the idle one that was least recently
-    /// used. Returns null if it finds neither.
+    /// used. An idle peer whose latest use failed is the last choice. Returns null if it finds none.
     /// </summary>
     /// <param name="mayBeIdle">Whether an idle peer will do.</param>
     /// <param name="now">The current time.</param>
@@ -57,8 +57,7 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
                 return gate;
             _entries.RemoveFirst();
             _entries.AddLast(node); // Rotate the list, so that the next search starts with other peers.
-            if (mayBeIdle && mayLeave && gate.Circuit.FailureRuns.Longest == 0
-                && (idle is null || LastUse(gate) < LastUse(idle)))
+            if (mayBeIdle && mayLeave && (idle is null || Rank(gate).CompareTo(Rank(idle)) < 0))
                 idle = gate;
         }
         return idle;
@@ -95,13 +94,16 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
         || (gate.Peer.Liveness.HeardAt is not null && gate.Peer.IsSilent(settings.Session.KeepAlive, now)
             && !(now - gate.Latency.LastAnswer <= settings.Session.KeepAlive));
 
+    private static (bool IsFailing, TimeSpan LastUse) Rank(CircuitGate gate) =>
+        (gate.Circuit.FailureRuns.Longest > 0, LastUse(gate));
+
     private static TimeSpan LastUse(CircuitGate gate) => Times.Max(
         gate.Circuit.EnteredAt, Times.Max(gate.Latency.LastAnswer ?? default, gate.Peer.Liveness.HeardAt ?? default));
 
     // Uses are noticed by comparing counters, because a call must not pay for reading the clock.
     private sealed class Entry(CircuitGate gate)
     {
-        private (long Count, TimeSpan? HeardAt)? _uses;
+        private (long Count, TimeSpan? HeardAt, TimeSpan? AnsweredAt)? _uses;
         private TimeSpan _since;
 
         public CircuitGate Gate => gate;
@@ -109,9 +111,11 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
         public TimeSpan UnusedSince(TimeSpan now)
         {
             var (stats, heardAt) = (gate.Stats(), gate.Peer.Liveness.HeardAt);
-            // The outcomes of a client include those of this node's own pings, which are no uses.
-            var outcomes = heardAt is null ? stats.Successes + stats.Failures + stats.Neutral + stats.Stale : 0;
-            var uses = (outcomes + stats.Rejected + gate.Peer.Counters.MessageStats.Ledger.Accepted, heardAt);
+            // Pings and health checks have outcomes too, but are no uses.
+            var isProbed = heardAt is not null || gate.Peer.HealthCheck is not null;
+            var outcomes = isProbed ? 0 : stats.Successes + stats.Failures + stats.Neutral + stats.Stale;
+            var count = outcomes + stats.Rejected + gate.Peer.Counters.MessageStats.Ledger.Accepted;
+            var uses = (count, heardAt, gate.Latency.LastAnswer);
             if (_uses != uses)
                 (_uses, _since) = (uses, now);
             return _since;

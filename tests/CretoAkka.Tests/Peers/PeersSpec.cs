@@ -33,6 +33,22 @@ public class PeersSpec() : CircuitTestKit(maxPeers: 2)
     }
 
     [Fact]
+    public void A_peer_whose_last_call_failed_is_evicted_last_and_keeps_its_failures()
+    {
+        Circuits.RecordFailure("1");
+        Pass(TimeSpan.FromSeconds(1));
+        Circuits.RecordSuccess("2");
+        Circuits.AddPeer("3");
+        Assert.Equal(["1", "3"], Circuits.GetStats().Keys.Select(peer => peer.Value).Order());
+
+        Circuits.RecordSuccess("4");
+        Assert.Equal(["3", "4"], Circuits.GetStats().Keys.Select(peer => peer.Value).Order());
+
+        Fail("1", 2);
+        Assert.Equal(CircuitState.Open, Circuits.GetState("1"));
+    }
+
+    [Fact]
     public void A_success_without_a_latency_is_a_use()
     {
         Circuits.RecordSuccess("1");

@@ -1,0 +1,39 @@
+using CretoAkka.Calls;
+using CretoAkka.Core.Circuits;
+using CretoAkka.Tests.Support;
+
+namespace CretoAkka.Tests.Calls;
+
+/// <summary>A peer that was added on first use, has a health check, and has gone.</summary>
+[Trait("Decision", "D19")]
+public sealed class CheckedPeerTests : CallingNodeTest
+{
+    public CheckedPeerTests()
+        : base("""
+            creto.session { keep-alive = 250ms, probe-interval = 100ms, min-timeout = 200ms }
+            creto.quorum.retain-record = 5s
+            creto.circuit-breaker { max-peers = 1, timeout = 1s }
+            """)
+    {
+        Calls("pod", Outcome.Success, 1);
+        Circuits.SetHealthCheck(Circuits.Find("pod")!, _ => new TaskCompletionSource<bool>().Task);
+        Pass(2);
+        Assert.Equal(CircuitState.Open, State("pod"));
+    }
+
+    [Fact]
+    public void Its_checks_do_not_keep_it_from_being_forgotten()
+    {
+        Pass(10);
+
+        Assert.Null(Circuits.FindPeer("pod"));
+    }
+
+    [Fact]
+    public void A_running_check_does_not_keep_it_from_being_replaced()
+    {
+        Assert.True(Call("new", Outcome.Success));
+
+        Assert.Null(Circuits.FindPeer("pod"));
+    }
+}
