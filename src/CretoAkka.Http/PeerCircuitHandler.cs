@@ -1,13 +1,12 @@
-using CretoAkka.Calls;
-
 namespace CretoAkka.Http;
 
 /// <summary>Sends each request through the circuit of its peer. Thread-safe.</summary>
 /// <remarks>
 /// <para>
 /// If the circuit refuses a request or the request times out, the handler throws an <see cref="HttpRequestException"/>,
-/// which every HTTP client expects. Its inner exception is a <see cref="CircuitOpenException"/>, a
-/// <see cref="CircuitTimeoutException"/> or a <see cref="PeerLimitException"/>.
+/// which every HTTP client expects. Its inner exception is a <see cref="CircuitOpenException"/> or a
+/// <see cref="CircuitTimeoutException"/>. Only a refusal has <see cref="HttpRequestError.ConnectionError"/>, because a
+/// request that timed out may have arrived. Any other request ends as it would without the handler.
 /// </para>
 /// <para>
 /// A call ends when the response headers arrive. A body that is streamed afterwards has no timeout and does not affect
@@ -25,7 +24,7 @@ public sealed class PeerCircuitHandler : DelegatingHandler
 {
     private readonly PeerCircuits _circuits;
     private readonly PeerCircuitHandlerOptions _options;
-    private readonly CallOptions _call;
+    private readonly RequestJudge _judge;
     private readonly HttpHealthChecks? _checks;
     private readonly bool _ownsChecks;
 
@@ -47,12 +46,7 @@ public sealed class PeerCircuitHandler : DelegatingHandler
     {
         ArgumentNullException.ThrowIfNull(circuits);
         (_circuits, _options, _ownsChecks) = (circuits, options, pipeline is null);
-        _call = new()
-        {
-            CancellationFailsAfter = options.CancellationFailsAfter,
-            ClassifyResult = response =>
-                options.IsFailure((HttpResponseMessage)response!) ? Outcome.Failure : Outcome.Success,
-        };
+        _judge = new(options, circuits.Clients.Log);
         if (options.HealthCheckPath is not null)
             _checks = new(circuits, options, pipeline ?? (() => this));
         _checks?.WatchListedPeers();
@@ -76,51 +70,39 @@ public sealed class PeerCircuitHandler : DelegatingHandler
         base.Dispose(disposing);
     }
 
+    private static HttpRequestException Translate(Exception error) => new(
+        error is CircuitOpenException ? HttpRequestError.ConnectionError : HttpRequestError.Unknown,
+        error.Message,
+        error);
+
     private async Task<HttpResponseMessage> CallAsync(
         HttpRequestMessage request,
         Func<HttpRequestMessage, CancellationToken, Task<HttpResponseMessage>> send,
         CancellationToken caller)
     {
         ArgumentNullException.ThrowIfNull(request);
-        if (request.RequestUri is not { IsAbsoluteUri: true })
-            throw new InvalidOperationException("A request needs an absolute URI, or its client a BaseAddress.");
+        if (request.RequestUri is not { IsAbsoluteUri: true } uri || HasTwinInside())
+            return await send(request, caller).ConfigureAwait(false);
         PeerHeader.Write(request, _circuits.Self);
         if (HttpHealthChecks.IsCheck(request))
             return await send(request, caller).ConfigureAwait(false);
 
         var peer = _options.PeerOf(request);
-        Task<HttpResponseMessage>? sent = null;
-        try
-        {
-            var call = _circuits.ExecuteAsync(peer, token => sent = send(request, token), caller, OptionsOf(request));
-            _checks?.Watch(peer, request);
-            return await call.ConfigureAwait(false);
-        }
-        catch (Exception e)
-        {
-            _ = DiscardAsync(sent);
-            if (e is CircuitOpenException or CircuitTimeoutException or PeerLimitException)
-                throw new HttpRequestException(HttpRequestError.ConnectionError, e.Message, e);
-            throw;
-        }
+        var call = _circuits.Clients.RunAsync(
+            peer, token => send(request, token), _judge.OptionsOf(request, uri), Translate, caller);
+        _checks?.Watch(peer, request);
+        return await call.ConfigureAwait(false);
     }
 
-    private CallOptions OptionsOf(HttpRequestMessage request)
+    // A request must count once. The factory puts a client's own handlers inside those of the defaults, so the inner
+    // handler has the options that were meant for this client.
+    private bool HasTwinInside()
     {
-        var (kind, timeout) = (_options.KindOf?.Invoke(request), _options.TimeoutOf?.Invoke(request));
-        return kind is null && timeout is null
-            ? _call
-            : _call with { Kind = kind, Timeout = timeout == Timeout.InfiniteTimeSpan ? TimeSpan.MaxValue : timeout };
-    }
-
-    // Disposes a response that arrives after its call has ended. The response would otherwise hold its connection
-    // forever.
-    private static async Task DiscardAsync(Task<HttpResponseMessage>? sent)
-    {
-        if (sent is null)
-            return;
-        await ((Task)sent).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (sent.IsCompletedSuccessfully)
-            (await sent.ConfigureAwait(false)).Dispose();
+        for (var inner = InnerHandler; inner is DelegatingHandler next; inner = next.InnerHandler)
+        {
+            if (next is PeerCircuitHandler twin && twin._circuits == _circuits)
+                return true;
+        }
+        return false;
     }
 }

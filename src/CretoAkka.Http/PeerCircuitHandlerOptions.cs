@@ -20,27 +20,48 @@ public sealed class PeerCircuitHandlerOptions
     public Func<HttpRequestMessage, string?>? KindOf { get; set; }
 
     /// <summary>
-    /// Returns how long a request may wait for the headers of its response, or null for the peer's timeout. Return
+    /// Returns how long a request may wait for the headers of its response, or null for the default. Return
     /// <see cref="Timeout.InfiniteTimeSpan"/> for a request whose response begins only after a long upload or wait.
     /// </summary>
+    /// <remarks>
+    /// By default a request with a kind gets the adaptive timeout of that kind. Any other request gets the peer's
+    /// timeout, but at least <c>adaptive-timeout.base-timeout</c>.
+    /// </remarks>
     public Func<HttpRequestMessage, TimeSpan?>? TimeoutOf { get; set; }
 
     /// <summary>
-    /// Returns whether a response is a failure of the peer. The default: status 408, and 500 or above. The caller gets
-    /// the response in any case.
+    /// Returns whether a response is a failure of the peer. The default: status 408, status 500 or above, and gRPC's
+    /// status <c>Unavailable</c> in the headers. The caller gets the response in any case.
     /// </summary>
     public Func<HttpResponseMessage, bool> IsFailure { get; set; } = static response =>
-        response.StatusCode is HttpStatusCode.RequestTimeout or >= HttpStatusCode.InternalServerError;
+        response.StatusCode is HttpStatusCode.RequestTimeout or >= HttpStatusCode.InternalServerError
+        || (response.Headers.NonValidated.TryGetValues("grpc-status", out var status) && status.ToString() == "14");
+
+    /// <summary>
+    /// Returns how an exception of a request counts for the peer, or null for the default. The caller gets the
+    /// exception in any case.
+    /// </summary>
+    /// <remarks>
+    /// By default, a failed connection to the peer is a failure, and a request body that cannot be written is not. Any
+    /// other exception is a failure only if it comes after <see cref="CancellationFailsAfter"/>. The function is not
+    /// called for health checks, for the handler's own timeouts, or after the caller has cancelled.
+    /// </remarks>
+    public Func<Exception, Outcome?>? ClassifyException { get; set; }
 
     /// <summary>
     /// A request that its caller cancels after at least this time counts as a failure of the peer. If null, a
-    /// cancellation never counts as a failure. The default is 1 s.
+    /// cancellation never counts as a failure. The default is 1 s, and does not apply to a request whose timeout is
+    /// infinite. A value that you set applies to all requests.
     /// </summary>
     /// <remarks>
-    /// A handler cannot distinguish <see cref="HttpClient.Timeout"/> or a gRPC deadline from any other cancellation.
-    /// Set this value a little below the shortest of those timeouts.
+    /// A handler cannot distinguish <see cref="HttpClient.Timeout"/> from any other cancellation. Set this value a
+    /// little below that timeout.
     /// </remarks>
-    public TimeSpan? CancellationFailsAfter { get; set; } = TimeSpan.FromSeconds(1);
+    public TimeSpan? CancellationFailsAfter
+    {
+        get;
+        set => (field, HasOwnCancellationTime) = (value, true);
+    } = TimeSpan.FromSeconds(1);
 
     /// <summary>
     /// The path to which health checks send a GET, such as <c>/health</c>. Null turns health checks off.
@@ -55,6 +76,9 @@ public sealed class PeerCircuitHandlerOptions
     /// be in this list.
     /// </summary>
     public IList<Uri> Peers { get; } = [];
+
+    /// <summary>Whether the application has set <see cref="CancellationFailsAfter"/>.</summary>
+    internal bool HasOwnCancellationTime { get; private set; }
 
     internal PeerCircuitHandlerOptions Validate(string parameter) =>
         Problem() is { } problem ? throw new ArgumentException(problem, parameter) : this;

@@ -3,7 +3,7 @@ using CretoAkka.Peers;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Options;
+using Microsoft.Extensions.Http;
 
 namespace CretoAkka.Http;
 
@@ -32,12 +32,10 @@ public static class PeerCircuitHttpExtensions
         var options = new PeerCircuitHandlerOptions();
         configure?.Invoke(options);
         options.Validate(nameof(configure));
-        var name = builder.Name ?? Options.DefaultName; // The builder for the defaults of all clients has no name.
-        return builder.AddHttpMessageHandler(services =>
-        {
-            var factory = services.GetRequiredService<IHttpMessageHandlerFactory>();
-            return new PeerCircuitHandler(CircuitsOf(services), options, () => factory.CreateHandler(name));
-        });
+        builder.Services.Configure<HttpClientFactoryOptions>(
+            builder.Name,
+            client => client.HttpMessageHandlerBuilderActions.Add(new HandlerRegistration(options).AddHandler));
+        return builder;
     }
 
     /// <summary>
@@ -58,17 +56,12 @@ public static class PeerCircuitHttpExtensions
         this IApplicationBuilder app, Func<HttpContext, string?>? peerOf = null)
     {
         ArgumentNullException.ThrowIfNull(app);
-        var (circuits, read) = (CircuitsOf(app.ApplicationServices), peerOf ?? PeerHeader.Read);
+        var (circuits, read) = (HostCircuits.Of(app.ApplicationServices), peerOf ?? PeerHeader.Read);
         return app.Use(next => context =>
         {
             if (read(context) is { Length: > 0 and <= PeerId.MaxLength } peer)
-                circuits.Hint(peer, PeerHint.MayBeBack);
+                circuits?.Hint(peer, PeerHint.MayBeBack);
             return next(context);
         });
     }
-
-    private static PeerCircuits CircuitsOf(IServiceProvider services) =>
-        services.GetService<PeerCircuits>()
-        ?? PeerCircuits.Get(services.GetService<ActorSystem>() ?? throw new InvalidOperationException(
-            "The host has no circuits. Register an ActorSystem, for example with AddAkka, or a PeerCircuits."));
 }

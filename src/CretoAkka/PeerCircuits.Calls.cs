@@ -13,6 +13,9 @@ public sealed partial class PeerCircuits
 {
     private readonly IActorRef _checks;
 
+    /// <summary>Runs the requests of HTTP and gRPC clients.</summary>
+    internal ClientCalls Clients { get; }
+
     /// <summary>
     /// Calls a peer: runs <paramref name="operation"/> if the peer's circuit admits the call, and ends the call at its
     /// deadline.

@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using System.Net;
+using CretoAkka.Calls;
 using CretoAkka.Core.Circuits;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -52,7 +53,7 @@ public sealed class HandlerTests : HttpTest
         var refusal = await Assert.ThrowsAsync<HttpRequestException>(() => client.GetAsync("/health"));
 
         Assert.Equal(Server.Peer, Assert.IsType<CircuitOpenException>(refusal.InnerException).Peer);
-        Assert.Equal(0, Server.Count("/health"));
+        Assert.Equal((HttpRequestError.ConnectionError, 0), (refusal.HttpRequestError, Server.Count("/health")));
         Assert.True((await client.GetAsync(other.At("/health"))).IsSuccessStatusCode);
     }
 
@@ -69,18 +70,20 @@ public sealed class HandlerTests : HttpTest
     }
 
     [Fact]
-    public async Task A_peer_beyond_the_limit_is_an_HttpRequestException()
+    public async Task A_peer_beyond_the_limit_gets_its_requests_with_one_warning()
     {
         Array.ForEach(["a", "b", "c"], peer => Circuits.AddPeer(peer));
         using var client = Client();
 
-        var refusal = await Assert.ThrowsAsync<HttpRequestException>(() => client.GetAsync("/health"));
+        await client.GetAsync("/health");
+        await client.GetAsync("/health");
 
-        Assert.IsType<PeerLimitException>(refusal.InnerException);
+        Assert.Equal(2, Server.Count("/health"));
+        Assert.Contains("max-peers", Assert.Single(Warnings), StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task A_timeout_is_an_HttpRequestException()
+    public async Task A_timeout_is_an_HttpRequestException_that_does_not_claim_that_nothing_was_sent()
     {
         Server.Hangs = true;
         using var client = Client();
@@ -90,6 +93,68 @@ public sealed class HandlerTests : HttpTest
 
         var timeout = await Assert.ThrowsAsync<HttpRequestException>(() => request);
         Assert.IsType<CircuitTimeoutException>(timeout.InnerException);
+        Assert.Equal(HttpRequestError.Unknown, timeout.HttpRequestError);
+    }
+
+    [Fact]
+    public async Task Fast_requests_of_a_kind_shorten_the_timeout_of_that_kind()
+    {
+        using var client = Client(new() { KindOf = _ => "vote" });
+        for (var i = 0; i < 20; i++)
+            await client.GetAsync("/health");
+        Pass(0.2);
+        Server.Hangs = true;
+        var request = client.GetAsync("/health");
+
+        Pass(0.2);
+
+        await Assert.ThrowsAsync<HttpRequestException>(() => request);
+    }
+
+    [Fact]
+    public async Task A_refused_connection_is_a_failure()
+    {
+        using var dead = new DeadPort();
+        using var client = Client();
+
+        await Assert.ThrowsAsync<HttpRequestException>(() => client.GetAsync(dead.Address));
+
+        Assert.Equal(1, Circuits.GetStats(dead.Address.Authority).Failures);
+    }
+
+    [Fact]
+    public async Task A_cancelled_request_without_a_timeout_is_a_failure_if_the_application_has_set_the_time()
+    {
+        Server.Hangs = true;
+        using var client = Client(
+            new() { TimeoutOf = _ => Timeout.InfiniteTimeSpan, CancellationFailsAfter = TimeSpan.FromSeconds(1) });
+        var request = client.GetAsync("/health");
+        Pass(1);
+
+        client.CancelPendingRequests();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => request);
+        Assert.Equal(1, Stats.Timeouts);
+    }
+
+    [Theory]
+    [InlineData(0.95, null, 0)]
+    [InlineData(1, null, 1)]
+    [InlineData(0, Outcome.Failure, 1)]
+    [InlineData(1, Outcome.Neutral, 0)]
+    public async Task An_exception_of_another_handler_is_a_failure_if_it_is_late_or_the_application_says_so(
+        double after, Outcome? verdict, int failures)
+    {
+        var other = new DeafHandler();
+        var options = new PeerCircuitHandlerOptions { ClassifyException = _ => verdict };
+        using var client = new HttpClient(new PeerCircuitHandler(Circuits, options) { InnerHandler = other });
+        var request = client.GetAsync(Server.Address);
+        Pass(after);
+
+        other.Response.SetException(new TimeoutException());
+
+        await Assert.ThrowsAsync<TimeoutException>(() => request);
+        Assert.Equal((failures, 1 - failures), (Stats.Failures, Stats.Neutral));
     }
 
     [Fact]

@@ -18,6 +18,50 @@ public sealed class HostTests : HttpTest
     }
 
     [Fact]
+    public async Task With_the_handler_in_the_defaults_too_a_request_counts_once_and_the_clients_options_win()
+    {
+        await using var services = Services(
+            options => options.IsFailure = _ => true,
+            more => more.ConfigureHttpClientDefaults(all => all.AddPeerCircuitHandler()));
+
+        await services.GetRequiredService<IHttpClientFactory>().CreateClient("peers").GetAsync(Server.At("/health"));
+
+        Assert.Equal((1, 0), (Stats.Failures, Stats.Successes));
+    }
+
+    [Fact]
+    public async Task Requests_pass_while_the_actor_system_stops_and_afterwards()
+    {
+        var answer = new TaskCompletionSource<string>();
+        await using var slow = await Server.StartAsync(app => app.MapGet("/", () => answer.Task));
+        await using var services = Services(_ => { });
+        using var client = Client();
+        var running = client.GetStringAsync(slow.Address);
+        await slow.ReceivesAsync("/");
+
+        await System.Terminate();
+        await Await.ThatAsync(() => HasTerminated, "the circuits have ended");
+        answer.SetResult("answer");
+
+        Assert.Equal("answer", await running);
+        Assert.Equal("answer", await client.GetStringAsync(slow.Address));
+        Assert.Equal(
+            "answer", await services.GetRequiredService<IHttpClientFactory>().CreateClient("peers").GetStringAsync(slow.Address));
+    }
+
+    [Fact]
+    public async Task The_first_request_of_a_host_passes_after_its_actor_system_has_stopped()
+    {
+        var stopped = Akka.Actor.ActorSystem.Create("stopped", "akka.loglevel = OFF");
+        await stopped.Terminate();
+        await using var services = Services(_ => { }, more => more.AddSingleton(stopped));
+
+        await services.GetRequiredService<IHttpClientFactory>().CreateClient("peers").GetAsync(Server.At("/health"));
+
+        Assert.Equal(1, Server.Count("/health"));
+    }
+
+    [Fact]
     public async Task A_listed_peer_that_hangs_is_cut_off_without_a_request_and_closed_when_it_answers_a_check()
     {
         await using var services = Services(options =>
@@ -130,18 +174,21 @@ public sealed class HostTests : HttpTest
         Assert.Contains("Register an ActorSystem", error.Message, StringComparison.Ordinal);
     }
 
+    private bool HasTerminated => Circuits.ExecuteAsync("b", _ => ValueTask.FromResult(0)).AsTask().IsCompletedSuccessfully is false;
+
     private bool PassAndSee(CircuitState state)
     {
         Pass(0.05);
         return Stats.State == state;
     }
 
-    private ServiceProvider Services(Action<PeerCircuitHandlerOptions> configure)
+    private ServiceProvider Services(Action<PeerCircuitHandlerOptions> configure, Action<IServiceCollection>? more = null)
     {
         var services = new ServiceCollection().AddSingleton(System);
         services.AddHttpClient("peers")
             .ConfigurePrimaryHttpMessageHandler(() => new SocketsHttpHandler { UseProxy = false })
             .AddPeerCircuitHandler(configure);
+        more?.Invoke(services);
         return services.BuildServiceProvider();
     }
 }

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Testing;
 
@@ -8,7 +9,7 @@ namespace CretoAkka.Http.Tests;
 public abstract class HttpTest : IAsyncLifetime
 {
     private const string Hocon = """
-        akka.loglevel = ERROR
+        akka { loglevel = WARNING, loggers = [] }
         creto.node = "node ü/1"
         creto.session { keep-alive = 250ms, probe-interval = 250ms, min-timeout = 200ms }
         creto.circuit-breaker {
@@ -18,9 +19,13 @@ public abstract class HttpTest : IAsyncLifetime
         }
         """;
 
-    protected HttpTest()
+    private readonly RecordingRef _warnings;
+
+    protected HttpTest(string hocon = "")
     {
-        System = ActorSystem.Create("test", VirtualCircuits.Setup(hocon: Hocon));
+        System = ActorSystem.Create("test", VirtualCircuits.Setup(hocon: $"{Hocon}\n{hocon}"));
+        _warnings = new(System);
+        System.EventStream.Subscribe(_warnings, typeof(Warning));
         Virtual = VirtualCircuits.Of(System);
     }
 
@@ -31,6 +36,8 @@ public abstract class HttpTest : IAsyncLifetime
     protected PeerCircuits Circuits => Virtual.Circuits;
 
     protected CircuitStats Stats => Circuits.GetStats(Server.Peer);
+
+    protected IEnumerable<string> Warnings => _warnings.Messages.OfType<Warning>().Select(warning => $"{warning.Message}");
 
     private protected Server Server { get; private set; } = null!;
 

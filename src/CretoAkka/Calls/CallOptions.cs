@@ -77,6 +77,17 @@ public record CallOptions
     /// <remarks>For an operation with a result, use <see cref="CallOptions{T}.FallbackResult"/>.</remarks>
     public Func<CircuitRejection, CancellationToken, ValueTask>? Fallback { get; init; }
 
+    /// <summary>
+    /// Whether the call gets at least the base timeout, unless it has a timeout or the latencies of a kind. The calls
+    /// of a general client go to fast and slow endpoints, so earlier calls say little about the next one.
+    /// </summary>
+    internal bool HasTimeoutFloor { get; init; }
+
+    /// <summary>
+    /// Decides whether a timeout or a late cancellation is a failure of the peer. If null, it is. It must not throw.
+    /// </summary>
+    internal Func<Outcome>? ClassifyTimeout { get; init; }
+
     /// <summary>Whether the outcome depends on how long the call took.</summary>
     internal bool NeedsTime =>
         ClassifyTimedException is not null || ClassifyTimedResult is not null || CancellationFailsAfter is not null;

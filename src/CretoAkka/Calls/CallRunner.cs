@@ -108,8 +108,9 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
     {
         var samples = options?.Kind is { Length: > 0 } kind ? RecorderOf(gate, kind) : gate.Latency;
         var isClosed = gate.TryAdmitFreely(out var admission);
-        var timeout = options?.Timeout
-            ?? (isClosed && !samples.IsRecovering ? samples.Timeout : TimeoutAfterOutage(gate, samples));
+        var hasFloor = !isClosed || samples.IsRecovering
+            || (options is { HasTimeoutFloor: true } && samples == gate.Latency);
+        var timeout = options?.Timeout ?? (hasFloor ? AtLeastBaseTimeout(gate, samples) : samples.Timeout);
         TimeSpan? now = isClosed ? null : clock.Now;
         var refusing = now is { } at ? gate.Admit(at, timeout, out admission) : null;
         call = new(admission, samples, now, timeout);
@@ -117,8 +118,8 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
     }
 
     // After an outage a peer has to catch up, so its calls are slower than the samples from which its timeout was
-    // computed. Allow at least the base timeout.
-    private static TimeSpan TimeoutAfterOutage(CircuitGate gate, LatencyRecorder samples) =>
+    // computed. See also CallOptions.HasTimeoutFloor.
+    private static TimeSpan AtLeastBaseTimeout(CircuitGate gate, LatencyRecorder samples) =>
         gate.Peer.Settings.AdaptiveTimeout is { BaseTimeout: var minimum } && minimum > samples.Timeout
             ? minimum
             : samples.Timeout;

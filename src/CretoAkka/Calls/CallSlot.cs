@@ -193,6 +193,9 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     }
 
     /// <inheritdoc/>
+    protected override Outcome ClassifyTimeout() => _options?.ClassifyTimeout?.Invoke() ?? Outcome.Failure;
+
+    /// <inheritdoc/>
     protected override void Closed() =>
         Abandon(new OperationCanceledException("The actor system has terminated."));
 
@@ -313,7 +316,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     {
         var now = Now;
         var isLate = now - StartedAt >= _options?.CancellationFailsAfter;
-        Report(isLate ? Outcome.Failure : Outcome.Neutral, FailureCause.Timeout, now);
+        Report(isLate ? ClassifyTimeout() : Outcome.Neutral, FailureCause.Timeout, now);
     }
 
     // The caller may cancel while Begin is starting the call on another thread, and each thread could miss the other's

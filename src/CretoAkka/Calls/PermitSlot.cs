@@ -257,7 +257,10 @@ internal abstract class PermitSlot(SlotTable table)
     }
 
     /// <summary>Reports a timeout to the gate. Called after a sweep has ended the permit at its deadline.</summary>
-    protected virtual void Expire() => Report(Outcome.Failure, FailureCause.Timeout, FirstDeadline);
+    protected virtual void Expire() => Report(ClassifyTimeout(), FailureCause.Timeout, FirstDeadline);
+
+    /// <summary>Returns how the timeout of the running permit counts.</summary>
+    protected virtual Outcome ClassifyTimeout() => Outcome.Failure;
 
     /// <summary>Called after <see cref="Close"/> has ended a running permit.</summary>
     protected virtual void Closed()

@@ -1,0 +1,51 @@
+using Akka.Event;
+using CretoAkka.Calls;
+
+namespace CretoAkka.Http;
+
+/// <summary>Decides how long a request may take, and how its end counts for its peer. Thread-safe.</summary>
+internal sealed class RequestJudge(PeerCircuitHandlerOptions options, ILoggingAdapter log)
+{
+    private int _hasLoggedRedirect;
+
+    /// <summary>Returns whether a request has gone on to another host. A redirect changes the request's URI.</summary>
+    public static bool IsRedirected(HttpRequestMessage request, Uri sentTo) => Uri.Compare(
+        request.RequestUri, sentTo, UriComponents.SchemeAndServer, UriFormat.UriEscaped,
+        StringComparison.OrdinalIgnoreCase) != 0;
+
+    /// <summary>Returns the settings for the call of a request that has not been sent yet.</summary>
+    public CallOptions OptionsOf(HttpRequestMessage request, Uri uri)
+    {
+        var timeout = options.TimeoutOf?.Invoke(request);
+        var isEndless = timeout == Timeout.InfiniteTimeSpan;
+        var failsAfter = isEndless && !options.HasOwnCancellationTime ? null : options.CancellationFailsAfter;
+        return new()
+        {
+            Kind = options.KindOf?.Invoke(request),
+            Timeout = isEndless ? TimeSpan.MaxValue : timeout,
+            HasTimeoutFloor = true,
+            CancellationFailsAfter = failsAfter,
+            ClassifyResult = response =>
+                options.IsFailure((HttpResponseMessage)response!) ? Blame(request, uri) : Outcome.Success,
+            ClassifyTimeout = () => Blame(request, uri),
+            ClassifyTimedException = (error, duration) => options.ClassifyException?.Invoke(error)
+                ?? (IsFailure(error, isLate: duration >= failsAfter) ? Blame(request, uri) : Outcome.Neutral),
+        };
+    }
+
+    // A late exception may be the timeout of another handler, which is then the only sign that the peer hangs.
+    private static bool IsFailure(Exception error, bool isLate) =>
+        isLate ? !RequestErrors.IsOfBody(error) : RequestErrors.IsOfConnection(error);
+
+    private Outcome Blame(HttpRequestMessage request, Uri uri)
+    {
+        if (!IsRedirected(request, uri))
+            return Outcome.Failure;
+        if (Interlocked.Exchange(ref _hasLoggedRedirect, 1) == 0)
+            log.Info(
+                "A request to {Peer} went on to another host and failed there. Such a failure does not count for the "
+                + "peer. If a handler changes the address, add that handler before PeerCircuitHandler",
+                uri.Authority);
+        return Outcome.Neutral;
+    }
+}
