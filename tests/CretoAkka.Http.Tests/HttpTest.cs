@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Testing;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace CretoAkka.Http.Tests;
 
@@ -58,4 +59,15 @@ public abstract class HttpTest : IAsyncLifetime
 
     protected HttpClient Client(PeerCircuitHandlerOptions? options = null) =>
         new(Handler(options)) { BaseAddress = Server.Address };
+
+    /// <summary>Returns the services of a host whose client "peers" has the handler.</summary>
+    protected ServiceProvider Services(Action<PeerCircuitHandlerOptions> configure, Action<IServiceCollection>? more = null)
+    {
+        var services = new ServiceCollection().AddSingleton(System);
+        more?.Invoke(services);
+        services.AddHttpClient("peers")
+            .ConfigurePrimaryHttpMessageHandler(() => new SocketsHttpHandler { UseProxy = false })
+            .AddPeerCircuitHandler(configure);
+        return services.BuildServiceProvider();
+    }
 }
