@@ -2,30 +2,27 @@ using CretoAkka.Gates;
 
 namespace CretoAkka.Http;
 
-/// <summary>
-/// Sets up health checks, as HTTP GET requests, for the peers of one <see cref="PeerCircuitHandler"/>. Thread-safe.
-/// </summary>
+/// <summary>Sets up the health checks of the peers that one client calls or lists. Thread-safe.</summary>
 /// <remarks>
 /// Each check is stored with its peer and not in this class, so a removed peer leaves nothing behind.
 /// </remarks>
 /// <param name="circuits">The circuits of this node.</param>
 /// <param name="options">The options of the handler.</param>
-/// <param name="pipeline">
-/// Returns the handler pipeline through which a check is sent, so that the check uses the client's certificates and
-/// tokens.
+/// <param name="createClient">
+/// Creates the client through which a check is sent, so that the check uses the client's certificates and tokens.
 /// </param>
 internal sealed class HttpHealthChecks(
-    PeerCircuits circuits, PeerCircuitHandlerOptions options, Func<HttpMessageHandler> pipeline)
+    PeerCircuits circuits, PeerCircuitHandlerOptions options, Func<HttpMessageInvoker> createClient)
 {
-    private static readonly HttpRequestOptionsKey<bool> CheckKey = new("CretoAkka.HealthCheck");
+    private volatile bool _isStopped;
 
-    /// <summary>Whether a request is a health check, which its circuit has already admitted.</summary>
-    public static bool IsCheck(HttpRequestMessage request) => request.Options.TryGetValue(CheckKey, out _);
+    public PeerCircuits Circuits => circuits;
 
-    /// <summary>
-    /// Starts checking the peers listed in the options. If an older handler already checks a peer, this handler takes
-    /// the check over.
-    /// </summary>
+    public PeerCircuitHandlerOptions Options => options;
+
+    public HttpMessageInvoker CreateClient() => createClient();
+
+    /// <summary>Adds the peers that the options list, and checks them. Takes over from an older handler.</summary>
     public void WatchListedPeers()
     {
         foreach (var address in options.Peers)
@@ -35,65 +32,68 @@ internal sealed class HttpHealthChecks(
             if (peer == circuits.Self)
                 continue;
             circuits.AddPeer(peer);
-            if (circuits.Find(peer) is { } gate && CheckOf(gate) is { } older)
-                older.Owner = this;
-            else
-                Watch(peer, request);
+            Watch(peer, new(this, address, Call: null));
         }
     }
 
-    /// <summary>Starts checking a known peer, using this request's address and HTTP version.</summary>
-    public void Watch(PeerId peer, HttpRequestMessage request)
+    /// <summary>Returns where a request is about to go. A redirect changes the request, so call this first.</summary>
+    public CheckEndpoint EndpointOf(HttpRequestMessage request) =>
+        new(this, request.RequestUri!, new(request.Headers.Host, request.Version, request.VersionPolicy));
+
+    /// <summary>Checks a known peer at this endpoint, unless it has a session or a check of the application.</summary>
+    public void Watch(PeerId peer, CheckEndpoint endpoint)
     {
-        if (circuits.Find(peer) is not { Peer.IsPinged: false } gate)
+        if (_isStopped || circuits.Find(peer) is not { Peer.IsPinged: false } gate)
             return;
-        if (CheckOf(gate) is { } check)
-            check.SetEndpoint(request);
+        if (EndpointsOf(gate) is { } known)
+            known.Add(endpoint);
         else if (gate.Peer.HealthCheck is null)
-            circuits.SetHealthCheck(gate, new Check(this, Endpoint.Of(request)).AskAsync);
+            circuits.SetHealthCheck(gate, new Endpoints(endpoint).Begin);
     }
 
-    /// <summary>Stops the health checks that this object owns, but not those that a newer handler took over.</summary>
+    /// <summary>Stops checking through this client. A peer that another client lists or calls stays checked.</summary>
     public void Stop()
     {
+        _isStopped = true;
         foreach (var gate in circuits.PeerNames.Select(circuits.Find).OfType<CircuitGate>())
         {
-            if (CheckOf(gate)?.Owner == this)
+            if (EndpointsOf(gate)?.Current.Owner._isStopped is true)
                 circuits.SetHealthCheck(gate, null);
         }
     }
 
-    private static Check? CheckOf(CircuitGate gate) => gate.Peer.HealthCheck?.Ask.Target as Check;
+    private static Endpoints? EndpointsOf(CircuitGate gate) => gate.Peer.HealthCheck?.Begin.Target as Endpoints;
 
-    private async Task<bool> AskAsync(Endpoint endpoint, CancellationToken token)
+    // The endpoints of one peer. That of the latest request is preferred, because requests are known to go there.
+    private sealed class Endpoints(CheckEndpoint first)
     {
-        var uri = new Uri(endpoint.Uri.GetLeftPart(UriPartial.Authority) + options.HealthCheckPath);
-        using var request = new HttpRequestMessage(HttpMethod.Get, uri)
+        private volatile CheckEndpoint? _listed = first.Call is null ? first : null;
+        private volatile CheckEndpoint _latest = first;
+
+        public CheckEndpoint Current =>
+            _latest is { Call: not null, Owner._isStopped: false } called ? called : _listed ?? _latest;
+
+        public HttpCheckRun Begin() => new(Current);
+
+        public void Add(CheckEndpoint endpoint)
         {
-            Version = endpoint.Version,
-            VersionPolicy = endpoint.Policy,
-        };
-        request.Options.Set(CheckKey, true);
-        using var invoker = new HttpMessageInvoker(pipeline(), disposeHandler: false);
-        using var response = await invoker.SendAsync(request, token).ConfigureAwait(false);
-        return !options.IsFailure(response);
-    }
-
-    private sealed class Check(HttpHealthChecks owner, Endpoint endpoint)
-    {
-        private volatile HttpHealthChecks _owner = owner;
-        private volatile Endpoint _endpoint = endpoint;
-
-        public HttpHealthChecks Owner { get => _owner; set => _owner = value; }
-
-        public Task<bool> AskAsync(CancellationToken token) => _owner.AskAsync(_endpoint, token);
-
-        public void SetEndpoint(HttpRequestMessage request) => _endpoint = Endpoint.Of(request);
-    }
-
-    private sealed record Endpoint(Uri Uri, Version Version, HttpVersionPolicy Policy)
-    {
-        public static Endpoint Of(HttpRequestMessage request) =>
-            new(request.RequestUri!, request.Version, request.VersionPolicy);
+            if (endpoint.Call is null)
+                _listed = endpoint;
+            else
+                _latest = endpoint;
+        }
     }
 }
+
+/// <summary>Where the health check of a peer goes.</summary>
+/// <param name="Owner">The checks of the client that calls or lists the peer.</param>
+/// <param name="Uri">An address of the peer. Its path is not used.</param>
+/// <param name="Call">How the client called the peer. Null if the peer is only listed.</param>
+internal sealed record CheckEndpoint(HttpHealthChecks Owner, Uri Uri, CallStyle? Call)
+{
+    /// <summary>Returns the address of a path at this endpoint.</summary>
+    public Uri At(string? path) => new(Uri.GetLeftPart(UriPartial.Authority) + path);
+}
+
+/// <summary>The parts of a request that a check must share to reach the same server.</summary>
+internal readonly record struct CallStyle(string? Host, Version Version, HttpVersionPolicy Policy);

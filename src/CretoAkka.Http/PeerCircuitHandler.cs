@@ -34,23 +34,19 @@ public sealed class PeerCircuitHandler : DelegatingHandler
     /// <exception cref="ArgumentException">An option is not valid.</exception>
     /// <exception cref="PeerLimitException">One of the peers in the options may not be added.</exception>
     public PeerCircuitHandler(PeerCircuits circuits, PeerCircuitHandlerOptions? options = null)
-        : this(circuits, (options ?? new()).Validate(nameof(options)), pipeline: null)
     {
+        ArgumentNullException.ThrowIfNull(circuits);
+        (_circuits, _options, _ownsChecks) = (circuits, (options ?? new()).Validate(nameof(options)), true);
+        _judge = new(_options, circuits.Clients.Log);
+        if (_options.HealthCheckPath is not null)
+            _checks = new(circuits, _options, () => new HttpMessageInvoker(this, disposeHandler: false));
+        _checks?.WatchListedPeers();
     }
 
     // For IHttpClientFactory, which replaces its handlers every few minutes. The health checks must outlive each
-    // handler, so this handler does not stop them when it is disposed. Each check calls `pipeline` to get the factory's
-    // current handlers.
-    internal PeerCircuitHandler(
-        PeerCircuits circuits, PeerCircuitHandlerOptions options, Func<HttpMessageHandler>? pipeline)
-    {
-        ArgumentNullException.ThrowIfNull(circuits);
-        (_circuits, _options, _ownsChecks) = (circuits, options, pipeline is null);
-        _judge = new(options, circuits.Clients.Log);
-        if (options.HealthCheckPath is not null)
-            _checks = new(circuits, options, pipeline ?? (() => this));
-        _checks?.WatchListedPeers();
-    }
+    // handler, so this handler does not stop them when it is disposed.
+    internal PeerCircuitHandler(PeerCircuits circuits, PeerCircuitHandlerOptions options, HttpHealthChecks? checks) =>
+        (_circuits, _options, _checks, _judge) = (circuits, options, checks, new(options, circuits.Clients.Log));
 
     /// <inheritdoc/>
     protected override Task<HttpResponseMessage> SendAsync(
@@ -84,13 +80,13 @@ public sealed class PeerCircuitHandler : DelegatingHandler
         if (request.RequestUri is not { IsAbsoluteUri: true } uri || HasTwinInside())
             return await send(request, caller).ConfigureAwait(false);
         PeerHeader.Write(request, _circuits.Self);
-        if (HttpHealthChecks.IsCheck(request))
-            return await send(request, caller).ConfigureAwait(false);
+        if (HttpCheckRun.Of(request) is { } check)
+            return await check.SendAsync(request, () => send(request, caller)).ConfigureAwait(false);
 
-        var peer = _options.PeerOf(request);
+        var (peer, endpoint) = (_options.PeerOf(request), _checks?.EndpointOf(request));
         var call = _circuits.Clients.RunAsync(
             peer, token => send(request, token), _judge.OptionsOf(request, uri), Translate, caller);
-        _checks?.Watch(peer, request);
+        endpoint?.Owner.Watch(peer, endpoint); // The call has added the peer.
         return await call.ConfigureAwait(false);
     }
 

@@ -68,6 +68,10 @@ public sealed class PeerCircuitHandlerOptions
     /// <see cref="IsFailure"/> classifies the response. A peer that already has a session or another health check does
     /// not get this check.
     /// </summary>
+    /// <remarks>
+    /// A check also fails if it times out or its connection fails. Any other exception says nothing about the peer.
+    /// While this node has members but reaches no quorum, any response passes.
+    /// </remarks>
     public string? HealthCheckPath { get; set; }
 
     /// <summary>

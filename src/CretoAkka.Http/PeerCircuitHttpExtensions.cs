@@ -32,9 +32,9 @@ public static class PeerCircuitHttpExtensions
         var options = new PeerCircuitHandlerOptions();
         configure?.Invoke(options);
         options.Validate(nameof(configure));
+        var registration = new HandlerRegistration(options, builder.Name);
         builder.Services.Configure<HttpClientFactoryOptions>(
-            builder.Name,
-            client => client.HttpMessageHandlerBuilderActions.Add(new HandlerRegistration(options).AddHandler));
+            builder.Name, client => client.HttpMessageHandlerBuilderActions.Add(registration.AddHandler));
         return builder;
     }
 

@@ -242,7 +242,7 @@ public sealed partial class PeerCircuits
         if (check is not null && gate.Peer.IsPinged)
             throw new ArgumentException(
                 $"Peer '{peer}' has a session, so the library pings it and it needs no health check.", nameof(peer));
-        SetHealthCheck(gate, check);
+        SetHealthCheck(gate, check is null ? null : () => new FunctionCheckRun(check));
     }
 
     /// <summary>
@@ -264,7 +264,7 @@ public sealed partial class PeerCircuits
     /// Sets the health check of a known peer. Unlike the public overload, this one does not protect a peer that was
     /// added on first use from eviction.
     /// </summary>
-    internal void SetHealthCheck(CircuitGate gate, Func<CancellationToken, Task<bool>>? check)
+    internal void SetHealthCheck(CircuitGate gate, Func<ICheckRun>? check)
     {
         gate.Peer.HealthCheck = check is null ? null : new(check, _checks);
         if (check is not null)

@@ -77,6 +77,10 @@ public sealed partial class PeerCircuits
     /// </param>
     public void SetPrimary(PeerId primary, long view) => _primary.Tell(new PrimaryWatch.Begin(primary, view));
 
+    /// <summary>Whether members are declared, and those that this node reaches are no quorum.</summary>
+    internal bool LacksQuorum =>
+        _budget.Now.Membership is { } members && _budget.Reached(members) < members.Rule.Quorum;
+
     /// <summary>Returns the membership, and which members are isolated, suspected or proven faulty.</summary>
     public QuorumStats GetQuorum()
     {

@@ -1,10 +1,18 @@
+using System.Collections.Concurrent;
+using System.Net;
 using CretoAkka.Core.Circuits;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace CretoAkka.Http.Tests;
 
 public sealed class HealthCheckTests : HttpTest
 {
+    private readonly ConcurrentDictionary<string, string> _headers = [];
+
+    private long Outcomes => Stats.Successes + Stats.Failures + Stats.Neutral;
+
     [Fact]
     public async Task A_listed_peer_that_hangs_is_cut_off_without_a_request_and_closed_when_it_answers_a_check()
     {
@@ -62,6 +70,245 @@ public sealed class HealthCheckTests : HttpTest
         Pass(0.25);
 
         Assert.Equal((1, 0), (checks, Server.Count("/health")));
+    }
+
+    [Theory]
+    [InlineData("/status/503", "status 503")]
+    [InlineData("/abort", "HttpRequestException")]
+    public async Task The_warning_about_a_circuit_that_checks_have_opened_says_why_the_last_one_failed(string path, string why)
+    {
+        using var client = Client(new() { HealthCheckPath = path, Peers = { Server.Address } });
+
+        await CheckAsync(times: 2);
+
+        Assert.Contains(why, await WarningAsync("-> Open"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_warning_names_the_setting_if_the_last_check_took_too_long()
+    {
+        Server.Hangs = true;
+        using var client = Client(new() { HealthCheckPath = "/health", Peers = { Server.Address } });
+
+        Pass(0.75);
+
+        Assert.Contains("min-timeout", await WarningAsync("-> Open"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_warning_also_shows_the_exception_of_a_check_of_the_application()
+    {
+        Circuits.SetHealthCheck(Server.Peer, _ => throw new InvalidOperationException("no database"));
+
+        await CheckAsync(times: 2);
+
+        Assert.Contains("no database", await WarningAsync("-> Open"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_check_that_gets_a_4xx_passes_with_one_warning()
+    {
+        using var client = Client(new() { HealthCheckPath = "/missing", Peers = { Server.Address } });
+
+        await CheckAsync(times: 3);
+
+        Assert.Equal(3, Stats.Successes);
+        Assert.Contains("404", await WarningAsync(Server.Peer.Value), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("outer handler")]
+    [InlineData("inner handler")]
+    [InlineData("connect callback")]
+    [InlineData("IsFailure")]
+    public async Task A_check_that_cannot_work_counts_for_nothing_and_causes_one_warning(string thrower)
+    {
+        var services = new ServiceCollection().AddSingleton(System);
+        var sockets = new SocketsHttpHandler { UseProxy = false, ConnectCallback = thrower == "connect callback" ? (_, _) => throw Broken() : null };
+        services.AddHttpClient("peers").ConfigurePrimaryHttpMessageHandler(() => sockets)
+            .AddHttpMessageHandler(() => new FuncHandler((_, send) => thrower == "outer handler" ? throw Broken() : send()))
+            .AddPeerCircuitHandler(options =>
+            {
+                ListServer(options);
+                options.IsFailure = _ => throw Broken();
+            })
+            .AddHttpMessageHandler(() => new FuncHandler((_, send) => thrower == "inner handler" ? throw Broken() : send()));
+        await using var provider = services.BuildServiceProvider();
+        provider.GetRequiredService<IHttpClientFactory>().CreateClient("peers");
+
+        await CheckAsync(times: 3);
+
+        Assert.Equal((CircuitState.Closed, 3), (Stats.State, Stats.Neutral));
+        Assert.Contains("cannot work", await WarningAsync(Server.Peer.Value), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Calls_close_a_circuit_that_checks_have_opened_once_the_checks_say_nothing_any_more()
+    {
+        var isBroken = false;
+        var inner = new FuncHandler((request, send) => Volatile.Read(ref isBroken) && request.RequestUri!.AbsolutePath != "/health" ? throw Broken() : send())
+        {
+            InnerHandler = new SocketsHttpHandler { UseProxy = false },
+        };
+        using var client = new HttpClient(new PeerCircuitHandler(Circuits, new() { HealthCheckPath = "/status/503", Peers = { Server.Address } }) { InnerHandler = inner });
+        await CheckAsync(times: 2);
+
+        Volatile.Write(ref isBroken, true);
+        Pass(5);
+
+        Assert.Equal(CircuitState.HalfOpen, Stats.State);
+        for (var i = 0; i < 3; i++)
+            await client.GetAsync(Server.At("/health"));
+        Assert.Equal((CircuitState.Closed, 1), (Stats.State, Stats.Trips));
+    }
+
+    [Fact]
+    public async Task Outer_handlers_see_status_200_while_the_circuit_gets_the_real_result()
+    {
+        var seen = new ConcurrentQueue<HttpStatusCode>();
+        var outer = new FuncHandler(async (_, send) =>
+        {
+            var response = await send();
+            seen.Enqueue(response.StatusCode);
+            return response;
+        });
+        await using var services = Services(
+            options => ListServer(options, "/abort"), more => more.AddHttpClient("peers").AddHttpMessageHandler(() => outer));
+        services.GetRequiredService<IHttpClientFactory>().CreateClient("peers");
+
+        await CheckAsync(times: 2);
+
+        Assert.Equal(CircuitState.Open, Stats.State);
+        Assert.Equal([HttpStatusCode.OK, HttpStatusCode.OK], seen);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_check_has_the_Host_of_the_last_request_and_its_address_before_a_redirect(bool isSynchronous)
+    {
+        await using var leader = await Server.StartAsync();
+        using var client = Client(new() { HealthCheckPath = "/health" });
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"/redirect?to={leader.At("/status/200")}") { Headers = { Host = "node-2.test" } };
+        using var response = isSynchronous ? client.Send(request) : await client.SendAsync(request);
+
+        await CheckAsync();
+
+        Assert.Equal((1, 0, "node-2.test"), (Server.Count("/health"), leader.Count("/health"), _headers["Host"]));
+    }
+
+    [Fact]
+    public async Task With_the_handler_in_the_defaults_a_check_uses_the_client_that_called_the_peer()
+    {
+        var services = new ServiceCollection().AddSingleton(System);
+        services.ConfigureHttpClientDefaults(all => all.AddPeerCircuitHandler(options => options.HealthCheckPath = "/health"));
+        services.AddHttpClient("peers", client => client.DefaultRequestHeaders.Add("Key", "secret"))
+            .ConfigurePrimaryHttpMessageHandler(() => new SocketsHttpHandler { UseProxy = false });
+        await using var provider = services.BuildServiceProvider();
+        await provider.GetRequiredService<IHttpClientFactory>().CreateClient("peers").GetAsync(Server.At("/status/200"));
+        _headers.Clear();
+
+        await CheckAsync();
+
+        Assert.Equal("secret", _headers["Key"]);
+    }
+
+    [Fact]
+    public async Task A_check_goes_to_its_own_peer_although_an_outer_handler_chooses_the_address()
+    {
+        await using var other = await Server.StartAsync();
+        var addresses = new Queue<Uri>([Server.Address, other.Address]);
+        var balancer = new FuncHandler((request, send) =>
+        {
+            request.RequestUri = new(addresses.Dequeue(), request.RequestUri!.PathAndQuery);
+            return send();
+        });
+        await using var services = Services(
+            options => options.HealthCheckPath = "/health", more => more.AddHttpClient("peers").AddHttpMessageHandler(() => balancer));
+        await services.GetRequiredService<IHttpClientFactory>().CreateClient("peers").GetAsync(Server.At("/status/200"));
+
+        await CheckAsync();
+
+        Assert.Equal((1, 0), (Server.Count("/health"), other.Count("/health")));
+    }
+
+    [Fact]
+    public async Task A_check_that_is_redirected_to_a_dead_host_counts_for_nothing()
+    {
+        using var dead = new DeadPort();
+        using var client = Client(new() { HealthCheckPath = $"/redirect?to={dead.Address}", Peers = { Server.Address } });
+
+        await CheckAsync();
+
+        Assert.Equal(1, Stats.Neutral);
+    }
+
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 0)]
+    public async Task Without_a_quorum_any_response_passes_a_check(bool isOtherCutOff, int failures)
+    {
+        // Of four members, this node needs two others.
+        Circuits.SetMembership(1, [Circuits.Self, Server.Peer, "b", "c"]);
+        if (isOtherCutOff)
+            Array.ForEach(["b", "c"], peer => Circuits.ForceOpen(peer, overrideBudget: true));
+        using var client = Client(new() { HealthCheckPath = "/status/503", Peers = { Server.Address } });
+
+        await CheckAsync();
+
+        Assert.Equal((failures, 1 - failures), (Stats.Failures, Stats.Successes));
+    }
+
+    [Fact]
+    public async Task A_listed_peer_that_was_removed_stays_removed_when_the_factory_builds_another_handler()
+    {
+        var services = new ServiceCollection().AddSingleton(System).ConfigureHttpClientDefaults(all => all.AddPeerCircuitHandler(o => ListServer(o)));
+        await using var provider = services.BuildServiceProvider();
+        provider.GetRequiredService<IHttpClientFactory>().CreateClient("first");
+        Assert.True(Circuits.RemovePeer(Server.Peer));
+
+        provider.GetRequiredService<IHttpClientFactory>().CreateClient("second");
+
+        Assert.Null(Circuits.FindPeer(Server.Peer));
+    }
+
+    private protected override Task<Server> StartServerAsync() => Server.StartAsync(app =>
+    {
+        app.Use((context, next) =>
+        {
+            foreach (var (name, value) in context.Request.Headers)
+                _headers[name] = value.ToString();
+            return next(context);
+        });
+        app.MapGet("/abort", (HttpContext context) => context.Abort());
+        app.MapGet("/redirect", (string to) => Results.Redirect(to));
+    });
+
+    private static InvalidOperationException Broken() => new("This cannot work.");
+
+    private void ListServer(PeerCircuitHandlerOptions options, string path = "/health")
+    {
+        options.HealthCheckPath = path;
+        options.Peers.Add(Server.Address);
+    }
+
+    // Lets checks of a closed circuit run. The clock stands still while a check is on its way, so none times out.
+    private async Task CheckAsync(int times = 1)
+    {
+        for (var i = 0; i < times; i++)
+        {
+            var before = Outcomes;
+            Pass(0.25);
+            await Await.ThatAsync(() => Outcomes > before, "the check ends");
+        }
+    }
+
+    private async Task<string> WarningAsync(string words)
+    {
+        await Await.ThatAsync(() => Warnings.Any(Matches), $"a warning contains '{words}'");
+        return Assert.Single(Warnings, Matches);
+
+        bool Matches(string warning) => warning.Contains(words, StringComparison.Ordinal);
     }
 
     private bool PassAndSee(CircuitState state)

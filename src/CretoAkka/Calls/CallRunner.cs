@@ -14,11 +14,6 @@ namespace CretoAkka.Calls;
 /// </summary>
 internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slots, ILoggingAdapter log)
 {
-    private static readonly CallOptions CheckOptions = new()
-    {
-        ClassifyResult = static isAlive => isAlive is true ? Outcome.Success : Outcome.Failure,
-    };
-
     private int _hasWarnedOfKinds;
 
     /// <summary>Runs an operation. The task carries refusals, timeouts and exceptions.</summary>
@@ -72,10 +67,20 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         var (now, timeout) = (clock.Now, peers.Settings.Session.MinTimeout);
         if (!gate.TryAdmitCheck(now, timeout, out var admission))
             return false;
+        var run = check.Begin();
+        var options = new CallOptions
+        {
+            ClassifyResult = _ => Judge(),
+            ClassifyException = _ => Judge(),
+            ClassifyTimeout = Judge,
+        };
         var running = Start(
-            gate, new(admission, Samples: null, now, timeout), static (ask, token) => new ValueTask<bool>(ask(token)),
-            check.Ask, CheckOptions, CancellationToken.None);
-        return (await Await(running).ConfigureAwait(false)).Value;
+            gate, new(admission, Samples: null, now, timeout),
+            static (run, token) => Nothing.Of(new(run.RunAsync(token))), run, options, CancellationToken.None);
+        await Await(running).ConfigureAwait(false);
+        return run.Result.Outcome == Outcome.Success;
+
+        Outcome Judge() => Record(gate, check, run.Result);
     }
 
     /// <summary>Asks for a permit that the application completes itself.</summary>
@@ -100,6 +105,20 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         if (permit.Slot is not PlainSlot slot || !slot.BelongsTo(slots))
             return CompletionReply.UnknownPermit;
         return slot.TryEnd(permit.Version) ? slot.Finish(outcome) : CompletionReply.Stale;
+    }
+
+    // A failed check gets no warning here, because the warning about the circuit that it opens says why.
+    private Outcome Record(CircuitGate gate, HealthCheck check, CheckResult result)
+    {
+        if (check.Record(result) && result.Outcome != Outcome.Failure)
+            log.Warning(
+                "A health check of {Peer} {Verdict}: {Why}. Correct the check, or turn it off",
+                gate.Peer.Id,
+                result.Outcome == Outcome.Success ? "passes, but may miss a fault" : "says nothing about that peer",
+                Printable.Line(result.Problem!));
+        if (result.Outcome == Outcome.Neutral && gate.Circuit.OpenedBy == OutcomeSource.Session)
+            gate.MayBeBack(); // Checks have opened the circuit and cannot close it, so calls must.
+        return result.Outcome;
     }
 
     // Returns null if the call is admitted, otherwise the circuit that refuses it.

@@ -63,7 +63,12 @@ internal sealed class CircuitAnnouncer(CircuitContext shared, Subscriptions subs
 
     private void Publish(CircuitTransition t)
     {
-        log.Warning("Circuit {Peer} {From} -> {To} because of {Cause}", t.Peer, t.From, t.To, t.Cause);
+        if (t.CheckFailure is null)
+            log.Warning("Circuit {Peer} {From} -> {To} because of {Cause}", t.Peer, t.From, t.To, t.Cause);
+        else
+            log.Warning(
+                "Circuit {Peer} {From} -> {To} because of {Cause}. The last health check failed: {Why}",
+                t.Peer, t.From, t.To, t.Cause, Printable.Line(t.CheckFailure));
         CircuitTelemetry.Change(t.Peer, t.From, t.To, t.Cause);
         shared.Node.Publish(t.To switch
         {

@@ -308,7 +308,7 @@ internal sealed class CircuitGate
             if (IsLastResort(_circuit, entered))
                 Commit(_circuit.Step(CircuitInput.LastResort(), entered, _policy), entered);
             var probes = _circuit.State == CircuitState.HalfOpen ? _probes ??= new(_probeInterval) : null;
-            var isAdmitted = probes?.Allows(_circuit, Peer.HealthCheck is not null, now) is not false
+            var isAdmitted = probes?.Allows(_circuit, Peer.HealthCheck is { IsInconclusive: false }, now) is not false
                 && Commit(_circuit.Step(CircuitInput.Admit(timeout), entered, _policy), entered)
                     == CircuitReply.Admitted;
             admission = new(_circuit.Generation, _circuit.State == CircuitState.Closed ? _published.Counter : null);
@@ -608,13 +608,18 @@ internal sealed class CircuitGate
     }
 
     /// <summary>Asks to run a health check. While the circuit is open, a check needs no permit.</summary>
+    /// <remarks>
+    /// An inconclusive check gets no permit from a half-open circuit either. It would start the circuit's deadline, and
+    /// the circuit would then open again although nothing has failed.
+    /// </remarks>
     public bool TryAdmitCheck(TimeSpan now, TimeSpan timeout, out Admission admission)
     {
-        if (TryAdmitProbe(now, timeout, out admission))
+        var isObserver = Circuit.State == CircuitState.HalfOpen && Peer.HealthCheck is { IsInconclusive: true };
+        if (!isObserver && TryAdmitProbe(now, timeout, out admission))
             return true;
         var circuit = Circuit;
         admission = new(circuit.Generation, null, HasPermit: false);
-        return circuit is { State: CircuitState.Open, Mode: CircuitMode.Automatic };
+        return isObserver || circuit is { State: CircuitState.Open, Mode: CircuitMode.Automatic };
     }
 
     /// <summary>Records the outcome of a health check.</summary>
@@ -905,8 +910,9 @@ internal sealed class CircuitGate
             kind.BeginRecovery(answers);
     }
 
-    private CircuitTransition TransitionFrom(CircuitState before, Circuit after, TimeSpan now) =>
-        new(Peer.Id, before, after.State, after.Cause, after.LastFailure, StatsLocked(now));
+    private CircuitTransition TransitionFrom(CircuitState before, Circuit after, TimeSpan now) => new(
+        Peer.Id, before, after.State, after.Cause, after.LastFailure, StatsLocked(now),
+        after is { State: CircuitState.Open, OpenedBy: OutcomeSource.Session } ? Peer.HealthCheck?.LastFailure : null);
 
     private void Tell(IGateNotice notice)
     {

@@ -13,13 +13,15 @@ internal interface IGateNotice : ILocalMessage
 }
 
 /// <summary>The circuit has changed its state or its mode.</summary>
+/// <remarks>If health checks have opened the circuit, <c>CheckFailure</c> says why the last one failed.</remarks>
 internal sealed record CircuitTransition(
     PeerId Peer,
     CircuitState From,
     CircuitState To,
     TransitionCause Cause,
     FailureCause LastFailure,
-    CircuitStats Stats) : IGateNotice;
+    CircuitStats Stats,
+    string? CheckFailure = null) : IGateNotice;
 
 /// <summary>The circuit would have opened, but its mode is ObserveOnly.</summary>
 internal sealed record TripNotTaken(PeerId Peer, TransitionCause Cause, CircuitStats Stats) : IGateNotice;

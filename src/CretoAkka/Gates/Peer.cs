@@ -204,10 +204,3 @@ internal interface IReplyTargets
 /// <param name="IsUnnamed">Whether other nodes may use the same name.</param>
 /// <param name="KeepAlive">How often the node checks an idle session.</param>
 internal sealed record PeerOrigin(Address? Address, bool IsUnnamed, TimeSpan KeepAlive);
-
-/// <summary>A function of the application that checks whether a peer is alive.</summary>
-/// <param name="Ask">The function.</param>
-/// <param name="Actor">
-/// The actor that calls the function. The gate notifies this actor when the circuit becomes half-open.
-/// </param>
-internal sealed record HealthCheck(Func<CancellationToken, Task<bool>> Ask, IActorRef Actor);

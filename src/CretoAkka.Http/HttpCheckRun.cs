@@ -1,0 +1,107 @@
+using System.Net;
+using System.Runtime.ExceptionServices;
+using CretoAkka.Calls;
+using CretoAkka.Gates;
+
+namespace CretoAkka.Http;
+
+/// <summary>
+/// One health check of a peer: a GET request that passes all handlers of a client. The result is taken where the
+/// request passes the <see cref="PeerCircuitHandler"/>. Thread-safe.
+/// </summary>
+internal sealed class HttpCheckRun(CheckEndpoint endpoint) : ICheckRun
+{
+    private static readonly HttpRequestOptionsKey<HttpCheckRun> Key = new("CretoAkka.HealthCheck");
+
+    private static readonly CheckResult NotSent =
+        new(Outcome.Neutral, $"another handler kept it from reaching {nameof(PeerCircuitHandler)}");
+
+    private volatile Attempt? _attempt;
+
+    // The first result counts, although an outer handler may send the request several times.
+    private Ending? _ending;
+
+    /// <inheritdoc/>
+    public CheckResult Result => Volatile.Read(ref _ending)?.Result ?? _attempt?.Blame(CheckResult.TimedOut) ?? NotSent;
+
+    /// <summary>Returns the check to which a request belongs, or null if it is a request of the application.</summary>
+    public static HttpCheckRun? Of(HttpRequestMessage request) =>
+        request.Options.TryGetValue(Key, out var run) ? run : null;
+
+    /// <inheritdoc/>
+    public async Task RunAsync(CancellationToken token)
+    {
+        try
+        {
+            using var client = endpoint.Owner.CreateClient();
+            using var request = CreateRequest(client as HttpClient);
+            using var response = await client.SendAsync(request, token).ConfigureAwait(false);
+        }
+        catch (Exception e)
+        {
+            End(_attempt is null ? CheckResult.Of(Outcome.Neutral, e) : Result, e);
+        }
+        if (Volatile.Read(ref _ending)?.Error is { } error)
+            ExceptionDispatchInfo.Throw(error);
+    }
+
+    /// <summary>Sends the check through the inner handlers, and keeps its result.</summary>
+    /// <returns>
+    /// Always status 200. Otherwise the checks of a dead peer would open a breaker that all hosts of the client share.
+    /// </returns>
+    public async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, Func<Task<HttpResponseMessage>> send)
+    {
+        if (endpoint.Call is { } call) // An outer handler, such as a load balancer, may have chosen another host.
+            (request.RequestUri, request.Headers.Host) = (endpoint.At(request.RequestUri!.PathAndQuery), call.Host);
+        var attempt = _attempt = new(request, request.RequestUri!);
+        try
+        {
+            using var response = await send().ConfigureAwait(false);
+            End(attempt.Blame(Judge(response)), error: null);
+        }
+        catch (Exception e)
+        {
+            End(attempt.Blame(Judge(e)), e);
+        }
+        return new(HttpStatusCode.OK) { RequestMessage = request };
+    }
+
+    private static CheckResult Judge(Exception error) => error is OperationCanceledException
+        ? CheckResult.Of(Outcome.Failure, error) // Only a timeout cancels a check.
+        : CheckResult.Of(RequestErrors.IsOfConnection(error) ? Outcome.Failure : Outcome.Neutral, error);
+
+    private CheckResult Judge(HttpResponseMessage response)
+    {
+        var problem = FormattableString.Invariant($"it got status {(int)response.StatusCode}");
+        // The path may be the peer's readiness check, which fails until that peer has a quorum, and so until this node
+        // lets it in again.
+        if (endpoint.Owner.Options.IsFailure(response))
+            return endpoint.Owner.Circuits.LacksQuorum ? CheckResult.Passed : new(Outcome.Failure, problem);
+        return (int)response.StatusCode is >= 400 and < 500 ? new(Outcome.Success, problem) : CheckResult.Passed;
+    }
+
+    private HttpRequestMessage CreateRequest(HttpClient? client)
+    {
+        var request = new HttpRequestMessage(HttpMethod.Get, endpoint.At(endpoint.Owner.Options.HealthCheckPath));
+        if (endpoint.Call is { } call)
+            (request.Headers.Host, request.Version, request.VersionPolicy) = call;
+        else if (client is not null)
+            (request.Version, request.VersionPolicy) = (client.DefaultRequestVersion, client.DefaultVersionPolicy);
+        request.Options.Set(Key, this);
+        return request;
+    }
+
+    private void End(CheckResult result, Exception? error) =>
+        Interlocked.CompareExchange(ref _ending, new(result, error), null);
+
+    private sealed record Ending(CheckResult Result, Exception? Error);
+
+    private sealed record Attempt(HttpRequestMessage Request, Uri SentTo)
+    {
+        // The failure of a host to which the peer has redirected the check is not the peer's.
+        public CheckResult Blame(CheckResult result) =>
+            result.Outcome == Outcome.Failure && RequestJudge.IsRedirected(Request, SentTo)
+                ? new(Outcome.Neutral, $"it went on to {Request.RequestUri?.Authority}, where {result.Problem}")
+                : result;
+    }
+}
