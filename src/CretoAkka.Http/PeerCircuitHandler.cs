@@ -77,7 +77,7 @@ public sealed class PeerCircuitHandler : DelegatingHandler
         CancellationToken caller)
     {
         ArgumentNullException.ThrowIfNull(request);
-        if (request.RequestUri is not { IsAbsoluteUri: true } uri || HasTwinInside())
+        if (request.RequestUri is not { IsAbsoluteUri: true } uri || IsIntercepted(request) || HasTwinInside())
             return await send(request, caller).ConfigureAwait(false);
         PeerHeader.Write(request, _circuits.Self);
         if (HttpCheckRun.Of(request) is { } check)
@@ -89,6 +89,11 @@ public sealed class PeerCircuitHandler : DelegatingHandler
         endpoint?.Owner.Watch(peer, endpoint); // The call has added the peer.
         return await call.ConfigureAwait(false);
     }
+
+    // The content type tells the gRPC call from other requests in its flow, such as one for a token.
+    private bool IsIntercepted(HttpRequestMessage request) => _circuits.Clients.IsIntercepted
+        && request.Content?.Headers.ContentType?.MediaType is { } type
+        && type.StartsWith("application/grpc", StringComparison.Ordinal);
 
     // A request must count once. The factory puts a client's own handlers inside those of the defaults, so the inner
     // handler has the options that were meant for this client.

@@ -1,3 +1,4 @@
+using CretoAkka.Calls;
 using Microsoft.AspNetCore.Http;
 
 namespace CretoAkka.Http;
@@ -5,7 +6,7 @@ namespace CretoAkka.Http;
 /// <summary>The header in which a request names the node that sent it. The name is not authenticated.</summary>
 internal static class PeerHeader
 {
-    private const string Name = "Creto-Peer";
+    private const string Name = ClientCalls.SenderHeader;
 
     /// <summary>Writes the sender's name into the request. A peer's name may be any text, so it is escaped.</summary>
     public static void Write(HttpRequestMessage request, PeerId sender)

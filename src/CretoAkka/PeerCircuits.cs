@@ -89,7 +89,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
         _peers = new PeerTable(settings, clock, _budget, new MetricsExport(meter, _log), _slots, _log);
         _sender = new BackpressureSender(_node, clock);
         _calls = new CallRunner(_peers, clock, _slots, _log);
-        Clients = new ClientCalls(_calls, _slots, _log);
+        Clients = new ClientCalls(_peers, _calls, _slots, _log);
         _alternatives = new Alternatives(_peers.Gates, _node.Name, clock, settings.Fallback);
         _held = new HeldMessages(_node);
 

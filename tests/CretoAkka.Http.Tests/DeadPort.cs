@@ -8,7 +8,7 @@ internal sealed class DeadPort : IDisposable
 {
     private readonly Socket _socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
 
-    public DeadPort() => _socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+    public DeadPort(int port = 0) => _socket.Bind(new IPEndPoint(IPAddress.Loopback, port));
 
     public Uri Address => new($"http://{_socket.LocalEndPoint}");
 

@@ -49,6 +49,16 @@ public sealed class GrpcTests : HttpTest
     }
 
     [Fact]
+    public async Task Unavailable_in_the_headers_of_a_response_is_a_failure()
+    {
+        using var channel = Channel();
+
+        await Assert.ThrowsAsync<RpcException>(() => new Echo.EchoClient(channel).OnceAsync(new() { Text = "Unavailable" }).ResponseAsync);
+
+        Assert.Equal(1, Stats.Failures);
+    }
+
+    [Fact]
     public async Task A_health_check_speaks_the_HTTP_version_of_the_calls()
     {
         using var channel = Channel(new() { HealthCheckPath = "/health" });
@@ -79,16 +89,4 @@ public sealed class GrpcTests : HttpTest
 
     private GrpcChannel Channel(PeerCircuitHandlerOptions? options = null) =>
         GrpcChannel.ForAddress(Server.Address, new() { HttpHandler = Handler(options), DisposeHttpClient = true });
-
-    private sealed class EchoService : Echo.EchoBase
-    {
-        public override Task<Word> Once(Word request, ServerCallContext context) => Task.FromResult(request);
-
-        public override async Task Chat(
-            IAsyncStreamReader<Word> requestStream, IServerStreamWriter<Word> responseStream, ServerCallContext context)
-        {
-            await foreach (var word in requestStream.ReadAllAsync())
-                await responseStream.WriteAsync(word);
-        }
-    }
 }

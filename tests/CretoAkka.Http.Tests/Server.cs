@@ -27,12 +27,13 @@ internal sealed class Server : IAsyncDisposable
     public static async Task<Server> StartAsync(
         Action<WebApplication>? map = null,
         Action<IServiceCollection>? services = null,
-        HttpProtocols protocols = HttpProtocols.Http1)
+        HttpProtocols protocols = HttpProtocols.Http1,
+        int port = 0)
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.WebHost.ConfigureKestrel(
-            kestrel => kestrel.Listen(IPAddress.Loopback, 0, listen => listen.Protocols = protocols));
+            kestrel => kestrel.Listen(IPAddress.Loopback, port, listen => listen.Protocols = protocols));
         services?.Invoke(builder.Services);
         var server = new Server { _app = builder.Build() };
         server._app.Use(server.ReceiveAsync);

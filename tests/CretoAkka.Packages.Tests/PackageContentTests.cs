@@ -55,6 +55,7 @@ public sealed class PackageContentTests(PackageFeed feed)
         }
         Assert.Equal(["Akka", "Akka.Remote", "CretoAkka.Core", "Google.Protobuf"], Dependencies("CretoAkka"));
         Assert.Empty(Dependencies("CretoAkka.Core"));
+        Assert.Equal(["CretoAkka", "Grpc.Net.ClientFactory"], Dependencies("CretoAkka.Grpc"));
         Assert.Equal(["Akka.TestKit", "CretoAkka"], Dependencies("CretoAkka.Testing"));
     }
 

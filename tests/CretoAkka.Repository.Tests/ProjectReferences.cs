@@ -14,6 +14,7 @@ internal static class ProjectReferences
         ["CretoAkka.Prometheus"] = ["CretoAkka"],
         ["CretoAkka.Hosting"] = ["CretoAkka"],
         ["CretoAkka.Http"] = ["CretoAkka"],
+        ["CretoAkka.Grpc"] = ["CretoAkka"],
         ["CretoAkka.Dashboard"] = ["CretoAkka"],
         ["CretoAkka.Persistence"] = ["CretoAkka"],
         ["CretoAkka.Testing"] = ["CretoAkka"],

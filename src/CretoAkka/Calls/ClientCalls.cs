@@ -1,5 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Akka.Event;
+using CretoAkka.Diagnostics;
+using CretoAkka.Peers;
 
 namespace CretoAkka.Calls;
 
@@ -11,9 +13,16 @@ namespace CretoAkka.Calls;
 /// So unlike <c>ExecuteAsync</c>, a request does not fail because the actor system has terminated or the peer cannot be
 /// added, and a cancelled request ends with the client's own exception.
 /// </remarks>
-internal sealed class ClientCalls(CallRunner calls, SlotTable slots, ILoggingAdapter log)
+internal sealed class ClientCalls(PeerTable peers, CallRunner calls, SlotTable slots, ILoggingAdapter log)
 {
+    /// <summary>The header in which a request names the node that sent it.</summary>
+    public const string SenderHeader = "Creto-Peer";
+
+    private readonly AsyncLocal<bool> _isIntercepted = new();
     private int _hasWarnedOfLimit;
+
+    /// <summary>Whether the current flow began in <see cref="Intercept"/>, so that its call is counted there.</summary>
+    public bool IsIntercepted => _isIntercepted.Value;
 
     /// <summary>Whether the actor system has terminated, so that requests pass without a circuit.</summary>
     public bool IsClosed => slots.IsClosed;
@@ -65,6 +74,38 @@ internal sealed class ClientCalls(CallRunner calls, SlotTable slots, ILoggingAda
             throw;
         }
         return await (request.Sent is null ? send(caller) : request.EndAsync(caller)).ConfigureAwait(false);
+    }
+
+    /// <summary>Asks the circuit of a peer to admit a stream. Returns null if the stream needs no circuit.</summary>
+    /// <exception cref="CircuitOpenException">The circuit refuses the stream.</exception>
+    public ClientStream? BeginStream(PeerId peer)
+    {
+        if (IsClosed)
+            return null;
+        if (peers.TryGetOrAdd(peer) is not { } gate)
+        {
+            WarnOfLimit(peers.Full(peer));
+            return null;
+        }
+        if (gate.AdmitWithoutPermit() is not { } refusing)
+            return new(gate);
+        CircuitTelemetry.Refuse(refusing, peer);
+        throw new CircuitOpenException(gate.Rejection(refusing, gate.Now));
+    }
+
+    /// <summary>Starts a gRPC call so that an HTTP handler below it does not count it again.</summary>
+    public T Intercept<T>(Func<T> start)
+    {
+        var before = _isIntercepted.Value;
+        _isIntercepted.Value = true;
+        try
+        {
+            return start();
+        }
+        finally
+        {
+            _isIntercepted.Value = before;
+        }
     }
 
     private void WarnOfLimit(PeerLimitException limit)

@@ -304,11 +304,8 @@ internal sealed class CircuitGate
     {
         lock (_lock)
         {
-            var entered = AdvanceTime();
-            if (IsLastResort(_circuit, entered))
-                Commit(_circuit.Step(CircuitInput.LastResort(), entered, _policy), entered);
-            var probes = _circuit.State == CircuitState.HalfOpen ? _probes ??= new(_probeInterval) : null;
-            var isAdmitted = probes?.Allows(_circuit, Peer.HealthCheck is { IsInconclusive: false }, now) is not false
+            var probes = AdvanceToCall(out var entered);
+            var isAdmitted = probes?.Allows(_circuit, IsChecked, now) is not false
                 && Commit(_circuit.Step(CircuitInput.Admit(timeout), entered, _policy), entered)
                     == CircuitReply.Admitted;
             admission = new(_circuit.Generation, _circuit.State == CircuitState.Closed ? _published.Counter : null);
@@ -322,6 +319,33 @@ internal sealed class CircuitGate
                 ProbeFlow.Begin(this);
             return null;
         }
+    }
+
+    /// <summary>Asks to start work that has no deadline, and therefore must not occupy the permit of a probe.</summary>
+    /// <returns>Null if the work is admitted. Otherwise the circuit that refused it.</returns>
+    public Circuit? AdmitWithoutPermit()
+    {
+        if (TryAdmitFreely(out _))
+            return null;
+        lock (_lock)
+        {
+            var probes = AdvanceToCall(out var now);
+            if (probes?.Allows(_circuit, IsChecked, now) ?? _circuit.AdmitsFreely)
+                return null;
+            _counters.IncrementRejected();
+            return _circuit;
+        }
+    }
+
+    private bool IsChecked => Peer.HealthCheck is { IsInconclusive: false };
+
+    // Applies the transitions that are due when a call comes. Returns the probes if the circuit is then half-open.
+    private CallProbes? AdvanceToCall(out TimeSpan now)
+    {
+        now = AdvanceTime();
+        if (IsLastResort(_circuit, now))
+            Commit(_circuit.Step(CircuitInput.LastResort(), now, _policy), now);
+        return _circuit.State == CircuitState.HalfOpen ? _probes ??= new(_probeInterval) : null;
     }
 
     /// <summary>Records that the call which was just admitted is a permit that the application completes.</summary>
@@ -418,7 +442,8 @@ internal sealed class CircuitGate
     /// How long the work took. Null if it was not measured, in which case the work is assumed to have started one
     /// timeout ago.
     /// </param>
-    public CompletionReply ReportSuccess(TimeSpan? latency = null)
+    /// <param name="startedAt">When the work began, if that is known but its duration is no latency sample.</param>
+    public CompletionReply ReportSuccess(TimeSpan? latency = null, TimeSpan? startedAt = null)
     {
         if (latency is { } measured)
             Latency.Record(measured, LatencyStatus.Success, Now);
@@ -442,7 +467,7 @@ internal sealed class CircuitGate
             }
             if (_circuit.State == CircuitState.Open && Peer is { TakesMessages: true, HasSession: false })
                 Tell(new SuccessWhileOpen(Peer.Id)); // The peer is not pinged, so no ping can detect its recovery.
-            var success = CircuitInput.ReportSuccess(now - (latency ?? Latency.Timeout));
+            var success = CircuitInput.ReportSuccess(startedAt ?? now - (latency ?? Latency.Timeout));
             return Settle(_circuit.Step(success, now, _policy), Outcome.Success, default, now);
         }
     }

@@ -1,0 +1,39 @@
+using CretoAkka.Calls;
+using Grpc.Core;
+
+namespace CretoAkka.Grpc;
+
+/// <summary>Translates between the errors of gRPC and those of a circuit.</summary>
+internal static class CallErrors
+{
+    /// <summary>Returns the error that the caller gets for a refusal or a timeout.</summary>
+    public static RpcException Translate(Exception error) => new(new Status(
+        error is CircuitOpenException ? StatusCode.Unavailable : StatusCode.DeadlineExceeded, error.Message, error));
+
+    /// <summary>Returns whether an error comes from <see cref="Translate"/>.</summary>
+    public static bool IsOwn(Status status) => status.DebugException is CircuitOpenException or CircuitTimeoutException;
+
+    /// <summary>Returns how an error counts for the peer, regardless of when it came.</summary>
+    public static Outcome OutcomeOf(Exception error) =>
+        error is RpcException rpc ? OutcomeOf(rpc.Status) : Outcome.Neutral;
+
+    /// <inheritdoc cref="OutcomeOf(Exception)"/>
+    public static Outcome OutcomeOf(Status status) => status switch
+    {
+        { StatusCode: StatusCode.Unavailable } => Outcome.Failure,
+        { StatusCode: StatusCode.Cancelled or StatusCode.DeadlineExceeded } => Outcome.Neutral,
+        { DebugException: null } => Outcome.Success, // The peer has answered, if only with an error.
+        _ => Outcome.Neutral,
+    };
+
+    /// <summary>Marks a task's exception as observed, because a caller need not await each part of a call.</summary>
+    public static Task<T> Observed<T>(Task<T> task)
+    {
+        _ = task.ContinueWith(
+            static failed => failed.Exception,
+            CancellationToken.None,
+            TaskContinuationOptions.OnlyOnFaulted | TaskContinuationOptions.ExecuteSynchronously,
+            TaskScheduler.Default);
+        return task;
+    }
+}

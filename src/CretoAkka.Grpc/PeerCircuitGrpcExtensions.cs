@@ -1,0 +1,32 @@
+using Grpc.Core.Interceptors;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace CretoAkka.Grpc;
+
+/// <summary>
+/// Connects a host's gRPC clients to its circuits: the <see cref="PeerCircuits"/> service if it is registered, and
+/// otherwise the circuits of the <c>ActorSystem</c> service.
+/// </summary>
+public static class PeerCircuitGrpcExtensions
+{
+    /// <summary>Adds a <see cref="PeerCircuitInterceptor"/> to a client. Add it after all other interceptors.</summary>
+    /// <param name="builder">The builder that <c>AddGrpcClient</c> returned.</param>
+    /// <param name="peer">The name of the peer that the client calls.</param>
+    /// <param name="configure">Sets options. If null, the defaults apply.</param>
+    /// <returns>The same <paramref name="builder"/>.</returns>
+    /// <exception cref="ArgumentException">The name is empty, or an option is not valid.</exception>
+    public static IHttpClientBuilder AddPeerCircuitInterceptor(
+        this IHttpClientBuilder builder, PeerId peer, Action<PeerCircuitInterceptorOptions>? configure = null)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentException.ThrowIfNullOrEmpty(peer.Value, nameof(peer));
+        var options = new PeerCircuitInterceptorOptions();
+        configure?.Invoke(options);
+        return builder.AddInterceptor(services => HostCircuits.Of(services) is { } circuits
+            ? new PeerCircuitInterceptor(circuits, peer, options)
+            : new PassThrough());
+    }
+
+    // For a client that is first used while its host stops.
+    private sealed class PassThrough : Interceptor;
+}

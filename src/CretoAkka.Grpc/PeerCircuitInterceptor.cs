@@ -1,0 +1,155 @@
+using CretoAkka.Calls;
+using Grpc.Core;
+using Grpc.Core.Interceptors;
+using CallOptions = CretoAkka.Calls.CallOptions;
+
+namespace CretoAkka.Grpc;
+
+/// <summary>Sends the calls of a gRPC client through the circuit of one peer. Thread-safe.</summary>
+/// <remarks>
+/// <para>
+/// The status <see cref="StatusCode.Unavailable"/> is a failure of the peer. A call that the circuit refuses fails with
+/// that status too, and has a <see cref="CircuitOpenException"/> as its <see cref="Status.DebugException"/>.
+/// </para>
+/// <para>
+/// gRPC enforces the deadline of a call. A unary call without a deadline gets the peer's timeout, but at least
+/// <c>adaptive-timeout.base-timeout</c>, and then fails with <see cref="StatusCode.DeadlineExceeded"/>. A stream has no
+/// timeout. Its first response is a success, and nothing after that affects the circuit.
+/// </para>
+/// </remarks>
+/// <example>
+/// <code>
+/// using var channel = Grpc.Net.Client.GrpcChannel.ForAddress("http://127.0.0.1:5002");
+/// var invoker = Grpc.Core.Interceptors.ChannelExtensions.Intercept(
+///     channel, new PeerCircuitInterceptor(circuits, "node-2"));
+/// </code>
+/// </example>
+public sealed class PeerCircuitInterceptor : Interceptor
+{
+    private readonly ClientCalls _calls;
+    private readonly PeerId _peer;
+    private readonly Metadata.Entry _sender;
+    private readonly CallOptions _withoutDeadline;
+    private readonly CallOptions _withDeadline;
+
+    /// <summary>Creates an interceptor for the calls to one peer.</summary>
+    /// <param name="circuits">The circuits of this node.</param>
+    /// <param name="peer">The name of the peer. It is added at its first call if it is unknown.</param>
+    /// <param name="options">The options, or null for the defaults.</param>
+    /// <exception cref="ArgumentException">The name is empty.</exception>
+    public PeerCircuitInterceptor(PeerCircuits circuits, PeerId peer, PeerCircuitInterceptorOptions? options = null)
+    {
+        ArgumentNullException.ThrowIfNull(circuits);
+        ArgumentException.ThrowIfNullOrEmpty(peer.Value, nameof(peer));
+        (_calls, _peer) = (circuits.Clients, peer);
+        _sender = new(ClientCalls.SenderHeader, Uri.EscapeDataString(circuits.Self.Value));
+        var failsAfter = (options ?? new()).CancellationFailsAfter;
+        _withoutDeadline = new()
+        {
+            HasTimeoutFloor = true,
+            CancellationFailsAfter = failsAfter,
+            ClassifyTimedException = (error, duration) =>
+                IsExpired(error) && duration >= failsAfter ? Outcome.Failure : CallErrors.OutcomeOf(error),
+        };
+        _withDeadline = _withoutDeadline with { Timeout = TimeSpan.MaxValue };
+    }
+
+    /// <inheritdoc/>
+    public override TResponse BlockingUnaryCall<TRequest, TResponse>(
+        TRequest request,
+        ClientInterceptorContext<TRequest, TResponse> context,
+        BlockingUnaryCallContinuation<TRequest, TResponse> continuation) => RunAsync(
+            context, token => Task.FromResult(Start(context, token, next => continuation(request, next))))
+            .GetAwaiter().GetResult();
+
+    /// <inheritdoc/>
+    public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(
+        TRequest request,
+        ClientInterceptorContext<TRequest, TResponse> context,
+        AsyncUnaryCallContinuation<TRequest, TResponse> continuation) => new UnaryCall<TResponse>(
+            token => Start(context, token, next => continuation(request, next)), send => RunAsync(context, send))
+            .ToCall();
+
+    /// <inheritdoc/>
+    public override AsyncServerStreamingCall<TResponse> AsyncServerStreamingCall<TRequest, TResponse>(
+        TRequest request,
+        ClientInterceptorContext<TRequest, TResponse> context,
+        AsyncServerStreamingCallContinuation<TRequest, TResponse> continuation)
+    {
+        if (Admit<TRequest, TResponse>(out var stream) is { } refused)
+            return refused.AsServerStreaming();
+        var call = Start(context, context.Options.CancellationToken, next => continuation(request, next));
+        var headers = call.ResponseHeadersAsync;
+        var watch = new StreamWatch(stream, call, headers, call.GetStatus);
+        return new(watch.Watch(call.ResponseStream), headers, call.GetStatus, call.GetTrailers, watch.End);
+    }
+
+    /// <inheritdoc/>
+    public override AsyncClientStreamingCall<TRequest, TResponse> AsyncClientStreamingCall<TRequest, TResponse>(
+        ClientInterceptorContext<TRequest, TResponse> context,
+        AsyncClientStreamingCallContinuation<TRequest, TResponse> continuation)
+    {
+        if (Admit<TRequest, TResponse>(out var stream) is { } refused)
+            return refused.AsClientStreaming();
+        var call = Start(context, context.Options.CancellationToken, next => continuation(next));
+        var headers = call.ResponseHeadersAsync;
+        var watch = new StreamWatch(stream, call, headers, call.GetStatus);
+        var response = CallErrors.Observed(watch.WatchAsync(call.ResponseAsync));
+        return new(call.RequestStream, response, headers, call.GetStatus, call.GetTrailers, watch.End);
+    }
+
+    /// <inheritdoc/>
+    public override AsyncDuplexStreamingCall<TRequest, TResponse> AsyncDuplexStreamingCall<TRequest, TResponse>(
+        ClientInterceptorContext<TRequest, TResponse> context,
+        AsyncDuplexStreamingCallContinuation<TRequest, TResponse> continuation)
+    {
+        if (Admit<TRequest, TResponse>(out var stream) is { } refused)
+            return refused.AsDuplexStreaming();
+        var call = Start(context, context.Options.CancellationToken, next => continuation(next));
+        var headers = call.ResponseHeadersAsync;
+        var watch = new StreamWatch(stream, call, headers, call.GetStatus);
+        var responses = watch.Watch(call.ResponseStream);
+        return new(call.RequestStream, responses, headers, call.GetStatus, call.GetTrailers, watch.End);
+    }
+
+    // With ThrowOperationCanceledOnCancellation, a channel reports a deadline as a cancellation.
+    private static bool IsExpired(Exception error) =>
+        error is RpcException { StatusCode: StatusCode.DeadlineExceeded } or OperationCanceledException;
+
+    private Task<TResponse> RunAsync<TRequest, TResponse>(
+        ClientInterceptorContext<TRequest, TResponse> context, Func<CancellationToken, Task<TResponse>> send)
+        where TRequest : class
+        where TResponse : class
+    {
+        var options = context.Options.Deadline < DateTime.MaxValue ? _withDeadline : _withoutDeadline;
+        return _calls.RunAsync(_peer, send, options, CallErrors.Translate, context.Options.CancellationToken);
+    }
+
+    // Returns null if the stream may start.
+    private RefusedStream<TRequest, TResponse>? Admit<TRequest, TResponse>(out ClientStream? stream)
+    {
+        try
+        {
+            stream = _calls.BeginStream(_peer);
+            return null;
+        }
+        catch (CircuitOpenException refusal)
+        {
+            stream = null;
+            return new(refusal);
+        }
+    }
+
+    // The headers are copied, because the caller may share its own between calls.
+    private TCall Start<TRequest, TResponse, TCall>(
+        ClientInterceptorContext<TRequest, TResponse> context,
+        CancellationToken token,
+        Func<ClientInterceptorContext<TRequest, TResponse>, TCall> start)
+        where TRequest : class
+        where TResponse : class
+    {
+        Metadata headers = [.. (context.Options.Headers ?? []).Where(header => header.Key != _sender.Key), _sender];
+        var options = context.Options.WithHeaders(headers).WithCancellationToken(token);
+        return _calls.Intercept(() => start(new(context.Method, context.Host, options)));
+    }
+}

@@ -1,0 +1,20 @@
+namespace CretoAkka.Grpc;
+
+/// <summary>Options of a <see cref="PeerCircuitInterceptor"/>. The interceptor reads them when it is created.</summary>
+public sealed class PeerCircuitInterceptorOptions
+{
+    /// <summary>
+    /// A unary call that exceeds its deadline or is cancelled counts as a failure of the peer if it has run for at
+    /// least this time. If null, neither ever counts. The default is 1 s.
+    /// </summary>
+    /// <remarks>Set this value a little below the deadline that a healthy peer always meets.</remarks>
+    /// <exception cref="ArgumentOutOfRangeException">The value is negative.</exception>
+    public TimeSpan? CancellationFailsAfter
+    {
+        get;
+        set => field = value < TimeSpan.Zero
+            ? throw new ArgumentOutOfRangeException(
+                nameof(value), value, $"{nameof(CancellationFailsAfter)} must not be negative. Null turns it off.")
+            : value;
+    } = TimeSpan.FromSeconds(1);
+}

@@ -1,0 +1,87 @@
+using CretoAkka.Calls;
+using Grpc.Core;
+
+namespace CretoAkka.Grpc;
+
+/// <summary>
+/// Reports the first response of a streaming call to its circuit, or the error that comes before it. Thread-safe.
+/// </summary>
+/// <remarks>
+/// gRPC does not announce the end of a call. So this class watches everything in which an error may show: the headers,
+/// the responses, and the status when the call is disposed.
+/// </remarks>
+internal sealed class StreamWatch
+{
+    private readonly ClientStream? _stream;
+    private readonly Func<Status> _status;
+    private readonly IDisposable _call;
+
+    /// <summary>Begins to watch a call.</summary>
+    /// <param name="stream">Takes the outcome. Null if the call has no circuit.</param>
+    /// <param name="call">The call.</param>
+    /// <param name="headers">The response headers of the call.</param>
+    /// <param name="status">Returns the status of the call, and throws if the call is still running.</param>
+    public StreamWatch(ClientStream? stream, IDisposable call, Task<Metadata> headers, Func<Status> status)
+    {
+        (_stream, _call, _status) = (stream, call, status);
+        _ = WatchHeadersAsync(headers);
+    }
+
+    /// <summary>Returns a task that ends like the given one, after its outcome has been reported.</summary>
+    public async Task<T> WatchAsync<T>(Task<T> response)
+    {
+        try
+        {
+            var result = await response.ConfigureAwait(false);
+            _stream?.Report(Outcome.Success);
+            return result;
+        }
+        catch (Exception e)
+        {
+            _stream?.Report(CallErrors.OutcomeOf(e));
+            throw;
+        }
+    }
+
+    /// <summary>Returns a reader whose first result is reported.</summary>
+    public IAsyncStreamReader<T> Watch<T>(IAsyncStreamReader<T> responses) => new Reader<T>(responses, this);
+
+    /// <summary>Disposes the call.</summary>
+    public void End()
+    {
+        try
+        {
+            if (_stream is { HasOutcome: false })
+                _stream.Report(CallErrors.OutcomeOf(_status()));
+        }
+        catch (InvalidOperationException)
+        {
+            _stream!.Report(Outcome.Neutral); // The call is still running.
+        }
+        finally
+        {
+            _call.Dispose();
+        }
+    }
+
+    private async Task WatchHeadersAsync(Task<Metadata> headers)
+    {
+        try
+        {
+            await headers.ConfigureAwait(false);
+        }
+        catch (Exception e)
+        {
+            _stream?.Report(CallErrors.OutcomeOf(e));
+        }
+    }
+
+    private sealed class Reader<T>(IAsyncStreamReader<T> inner, StreamWatch watch) : IAsyncStreamReader<T>
+    {
+        public T Current => inner.Current;
+
+        public Task<bool> MoveNext(CancellationToken cancellationToken) => watch._stream is { HasOutcome: false }
+            ? watch.WatchAsync(inner.MoveNext(cancellationToken))
+            : inner.MoveNext(cancellationToken);
+    }
+}

@@ -1,0 +1,339 @@
+using CretoAkka.Core.Circuits;
+using CretoAkka.Grpc;
+using CretoAkka.Peers;
+using Grpc.Core;
+using Grpc.Core.Interceptors;
+using Grpc.Net.Client;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace CretoAkka.Http.Tests;
+
+/// <summary>The interceptor of CretoAkka.Grpc, with real channels and servers. The base timeout is two seconds.</summary>
+public sealed class InterceptorTests : HttpTest, IDisposable
+{
+    private static readonly DateTime Distant = new(2200, 1, 1, 0, 0, 0, DateTimeKind.Utc);
+
+    private readonly EchoService _service = new();
+    private readonly List<GrpcChannel> _channels = [];
+
+    public enum Kind
+    {
+        Blocking,
+        Unary,
+        ServerStreaming,
+        ClientStreaming,
+        Duplex,
+    }
+
+    public static TheoryData<Kind> Kinds => [.. Enum.GetValues<Kind>()];
+
+    public static TheoryData<Kind> UnaryKinds => [Kind.Blocking, Kind.Unary];
+
+    public static TheoryData<Kind> StreamKinds => [Kind.ServerStreaming, Kind.ClientStreaming, Kind.Duplex];
+
+    private (long Successes, long Failures) Counts => (Stats.Successes, Stats.Failures);
+
+    [Theory]
+    [MemberData(nameof(Kinds))]
+    public async Task A_call_to_a_healthy_peer_ends_as_it_would_without_the_interceptor(Kind kind)
+    {
+        (string Word, CallOptions Options)[] calls =
+        [
+            ("hello", new([new("key", "value")])),
+            ("NotFound", default),
+            ("Internal", default),
+            ("hello", new(cancellationToken: new(canceled: true))),
+            ("hello", new(deadline: DateTime.UnixEpoch)),
+        ];
+        var (plain, ours) = (new Echo.EchoClient(Channel()), Intercepted());
+
+        foreach (var (word, options) in calls)
+            Assert.Equal(await CallAsync(plain, kind, word, options), await CallAsync(ours, kind, word, options));
+
+        Assert.Equal((3, 0), Counts);
+    }
+
+    [Theory]
+    [MemberData(nameof(Kinds))]
+    public async Task Unavailable_opens_the_circuit_and_the_next_call_is_refused_without_being_sent(Kind kind)
+    {
+        var echo = Intercepted();
+        Assert.Equal("Unavailable", await CallAsync(echo, kind, "Unavailable"));
+        Assert.Equal("Unavailable", await CallAsync(echo, kind, "Unavailable"));
+
+        Assert.Equal("Unavailable CircuitOpenException", await CallAsync(echo, kind));
+
+        Assert.Equal((2, 1), (Server.Count(PathOf(kind)), Stats.Rejected));
+    }
+
+    [Theory]
+    [MemberData(nameof(Kinds))]
+    public async Task A_peer_that_dies_is_cut_off_and_calls_close_its_circuit_after_it_has_restarted(Kind kind)
+    {
+        Echo.EchoClient echo;
+        int port;
+        await using (var first = await StartAsync())
+        {
+            (echo, port) = (Intercepted(address: first.Address), first.Address.Port);
+            Assert.Equal("hello", await CallAsync(echo, kind));
+        }
+        using (new DeadPort(port))
+            await CallUntilAsync(CircuitState.Open);
+
+        await using var second = await StartAsync(port);
+        await CallUntilAsync(CircuitState.Closed);
+
+        Assert.Equal("hello", await CallAsync(echo, kind));
+
+        Task CallUntilAsync(CircuitState state) => Await.ThatAsync(
+            async () =>
+            {
+                if (state == CircuitState.Closed)
+                    Circuits.Hint(Server.Peer, PeerHint.MayBeBack);
+                Pass(0.3);
+                await CallAsync(echo, kind);
+                return Stats.State == state;
+            },
+            $"the circuit is {state}",
+            Await.Limit);
+    }
+
+    [Theory]
+    [MemberData(nameof(UnaryKinds))]
+    public async Task A_unary_call_without_a_deadline_gets_the_base_timeout_although_earlier_calls_were_fast(Kind kind)
+    {
+        var echo = Intercepted();
+        for (var i = 0; i < 20; i++)
+            await CallAsync(echo, kind);
+        Pass(0.2);
+
+        Assert.Equal("hello", await HoldAsync(echo, kind, 1.9));
+        Server.Hangs = true;
+        var hung = CallAsync(echo, kind);
+        await Server.ReceivesAsync(PathOf(kind), 22);
+        Pass(5);
+
+        Assert.Equal(("DeadlineExceeded CircuitTimeoutException", 1), (await hung, Stats.Timeouts));
+    }
+
+    [Theory]
+    [MemberData(nameof(UnaryKinds))]
+    public async Task A_unary_call_with_a_deadline_gets_no_other_timeout(Kind kind) =>
+        Assert.Equal("hello", await HoldAsync(Intercepted(), kind, 10, options: new(deadline: Distant)));
+
+    [Theory]
+    [InlineData(Kind.Unary, 0.95, 0)]
+    [InlineData(Kind.Unary, 1, 1)]
+    [InlineData(Kind.Blocking, 1, 1)]
+    [InlineData(Kind.ServerStreaming, 1, 0)]
+    public async Task DeadlineExceeded_is_a_failure_only_of_a_unary_call_that_has_run_for_a_second(Kind kind, double seconds, int failures)
+    {
+        Assert.Equal("DeadlineExceeded", await HoldAsync(Intercepted(), kind, seconds, "DeadlineExceeded", new(deadline: Distant)));
+
+        Assert.Equal((0, failures), Counts);
+    }
+
+    [Theory]
+    [MemberData(nameof(StreamKinds))]
+    public async Task A_stream_has_no_timeout_and_its_wait_is_no_latency(Kind kind)
+    {
+        Assert.Equal("hello", await HoldAsync(Intercepted(), kind, 10));
+
+        Pass(0.2);
+        Assert.Equal(((1, 0), 0), (Counts, Circuits.GetLatencyStats(Server.Peer).Samples));
+    }
+
+    [Fact]
+    public async Task Quiet_streams_neither_block_the_probes_of_a_half_open_circuit_nor_open_it_again()
+    {
+        Virtual.Bring(Server.Peer, CircuitState.HalfOpen);
+        var echo = Intercepted();
+        var quiet = Enumerable.Range(0, 10).Select(_ => echo.Chat()).ToList();
+        await Server.ReceivesAsync(PathOf(Kind.Duplex), 10);
+
+        Pass(40);
+        for (var i = 0; i < 3; i++)
+            await CallAsync(echo, Kind.Unary);
+
+        Assert.Equal((CircuitState.Closed, 1), (Stats.State, Stats.Trips));
+        quiet.ForEach(chat => chat.Dispose());
+    }
+
+    [Fact]
+    public async Task A_stream_outlasts_an_open_circuit_and_an_error_after_its_first_response_does_not_count()
+    {
+        using var chat = Intercepted().Chat();
+        await chat.RequestStream.WriteAsync(new() { Text = "hello" });
+        Assert.True(await chat.ResponseStream.MoveNext());
+        Circuits.ForceOpen(Server.Peer);
+
+        await chat.RequestStream.WriteAsync(new() { Text = "Unavailable" });
+
+        Assert.Equal("as asked", (await Assert.ThrowsAsync<RpcException>(() => chat.ResponseStream.MoveNext())).Status.Detail);
+        Assert.Equal((1, 0), Counts);
+    }
+
+    [Fact]
+    public async Task A_stream_to_a_dead_peer_is_a_failure_although_nobody_reads_it()
+    {
+        using var dead = new DeadPort();
+
+        using var chat = Intercepted(address: dead.Address).Chat();
+
+        await Await.ThatAsync(() => Stats.Failures == 1, "the failure is counted");
+    }
+
+    [Fact]
+    public async Task The_status_and_the_headers_of_a_call_show_its_timeout_or_its_refusal()
+    {
+        Server.Hangs = true;
+        var echo = Intercepted();
+        using var hung = echo.OnceAsync(new());
+        Pass(2);
+        Circuits.ForceOpen(Server.Peer);
+        using var refused = echo.OnceAsync(new());
+
+        foreach (var (call, status) in new[] { (hung, StatusCode.DeadlineExceeded), (refused, StatusCode.Unavailable) })
+        {
+            Assert.Equal(status, (await Assert.ThrowsAsync<RpcException>(() => call.ResponseHeadersAsync)).StatusCode);
+            Assert.Equal((status, 0), (call.GetStatus().StatusCode, call.GetTrailers().Count));
+        }
+    }
+
+    [Fact]
+    public async Task A_call_keeps_its_headers_and_trailers_and_names_its_sender()
+    {
+        Metadata shared = [new("key", "value")];
+
+        using var call = Intercepted().OnceAsync(new() { Text = "hello" }, shared);
+        await call;
+
+        Assert.Equal(("hello", "value"), (call.GetTrailers().GetValue("echo"), _service.Headers!.GetValue("key")));
+        Assert.Equal(Circuits.Self.Value, Uri.UnescapeDataString(_service.Headers.GetValue("creto-peer")!));
+        Assert.Single(shared);
+    }
+
+    [Fact]
+    public void A_call_on_a_disposed_channel_throws_at_once_and_is_no_failure()
+    {
+        var echo = Intercepted();
+        _channels[0].Dispose();
+
+        Assert.Throws<ObjectDisposedException>(() => echo.OnceAsync(new()));
+
+        Assert.Equal((0, 0), Counts);
+    }
+
+    [Theory]
+    [MemberData(nameof(Kinds))]
+    public async Task A_client_from_the_factory_counts_a_call_once_although_it_has_the_handler_too(Kind kind)
+    {
+        var services = new ServiceCollection().AddSingleton(System).ConfigureHttpClientDefaults(all => all.AddPeerCircuitHandler());
+        services.AddGrpcClient<Echo.EchoClient>(client => client.Address = Server.Address)
+            .ConfigurePrimaryHttpMessageHandler(() => new SocketsHttpHandler { UseProxy = false })
+            .AddPeerCircuitInterceptor(Server.Peer);
+        await using var provider = services.BuildServiceProvider();
+        var echo = provider.GetRequiredService<Echo.EchoClient>();
+
+        Assert.Equal("hello", await HoldAsync(echo, kind, 5, options: new(deadline: Distant)));
+        await CallAsync(echo, kind, "Unavailable");
+
+        Assert.Equal((1, 1), Counts);
+    }
+
+    [Theory]
+    [MemberData(nameof(Kinds))]
+    public async Task Calls_pass_after_the_actor_system_has_stopped(Kind kind)
+    {
+        var echo = Intercepted();
+
+        await System.Terminate();
+
+        Assert.Equal("hello", await CallAsync(echo, kind));
+    }
+
+    public void Dispose() => _channels.ForEach(channel => channel.Dispose());
+
+    private protected override Task<Server> StartServerAsync() => StartAsync();
+
+    private static string PathOf(Kind kind) =>
+        "/Echo/" + kind switch { Kind.ServerStreaming => "Watch", Kind.ClientStreaming => "Upload", Kind.Duplex => "Chat", _ => "Once" };
+
+    // Returns the answer, or the status with the type of the library's exception.
+    private static async Task<string> CallAsync(Echo.EchoClient echo, Kind kind, string text = "hello", CallOptions options = default)
+    {
+        try
+        {
+            return (await AnswerAsync(echo, kind, new() { Text = text }, options)).Text;
+        }
+        catch (RpcException e)
+        {
+            var own = e.Status.DebugException is CircuitOpenException or CircuitTimeoutException ? e.Status.DebugException : null;
+            return $"{e.StatusCode} {own?.GetType().Name}".TrimEnd();
+        }
+    }
+
+    private static async Task<Word> AnswerAsync(Echo.EchoClient echo, Kind kind, Word word, CallOptions options)
+    {
+        switch (kind)
+        {
+            case Kind.Blocking:
+                return await Task.Factory.StartNew(() => echo.Once(word, options), default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+            case Kind.Unary:
+                return await echo.OnceAsync(word, options);
+            case Kind.ServerStreaming:
+                using (var watch = echo.Watch(word, options))
+                    return await watch.ResponseStream.ReadAllAsync().SingleAsync();
+            case Kind.ClientStreaming:
+                using (var upload = echo.Upload(options))
+                {
+                    await WriteAsync(upload.RequestStream, word);
+                    return await upload;
+                }
+            default:
+                using (var chat = echo.Chat(options))
+                {
+                    await WriteAsync(chat.RequestStream, word);
+                    return await chat.ResponseStream.ReadAllAsync().SingleAsync();
+                }
+        }
+    }
+
+    private static async Task WriteAsync(IClientStreamWriter<Word> requests, Word word)
+    {
+        await requests.WriteAsync(word);
+        await requests.CompleteAsync();
+    }
+
+    private async Task<string> HoldAsync(Echo.EchoClient echo, Kind kind, double seconds, string text = "hello", CallOptions options = default)
+    {
+        var (ready, before) = (new TaskCompletionSource(), Server.Count(PathOf(kind)));
+        _service.Ready = ready.Task;
+        var call = CallAsync(echo, kind, text, options);
+        await Server.ReceivesAsync(PathOf(kind), before + 1);
+        Pass(seconds);
+        ready.SetResult();
+        return await call;
+    }
+
+    private Task<Server> StartAsync(int port = 0) =>
+        Server.StartAsync(app => app.MapGrpcService<EchoService>(), s => s.AddSingleton(_service).AddGrpc(), HttpProtocols.Http2, port);
+
+    private GrpcChannel Channel(Uri? address = null)
+    {
+        var backoff = TimeSpan.FromMilliseconds(10);
+        _channels.Add(GrpcChannel.ForAddress(address ?? Server.Address, new()
+        {
+            HttpHandler = new SocketsHttpHandler { UseProxy = false },
+            DisposeHttpClient = true,
+            InitialReconnectBackoff = backoff,
+            MaxReconnectBackoff = backoff,
+        }));
+        return _channels[^1];
+    }
+
+    // The peer has the same name at any address, so that Stats describes it.
+    private Echo.EchoClient Intercepted(Uri? address = null) => new(Channel(address).Intercept(new PeerCircuitInterceptor(Circuits, Server.Peer)));
+}
