@@ -76,10 +76,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
         _registrations = new RegistrationCheck(_node.Codec, system.Scheduler, _log);
         _slots = new SlotTable(clock, settings.Peers.Values.Append(settings.Default).Min(LatencyActor.TickOf));
 
-        var isolation = new LocalIsolation(
-            () => _peers!.Gates,
-            settings.Quorum.LocalIsolationWindow,
-            isSuspected => Supervisor?.Tell(new PeerSupervisor.IsolationChanged(isSuspected)));
+        var isolation = CreateIsolation(settings.Quorum);
         _budget = new SharedBudget(
             settings.Isolation,
             peer => _peers!.Find(peer),
@@ -113,6 +110,11 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
 
         Begin(settings, setup);
     }
+
+    private LocalIsolation CreateIsolation(QuorumSettings quorum) => new(
+        () => _peers.Gates,
+        quorum.LocalIsolationWindow,
+        isSuspected => Supervisor?.Tell(new PeerSupervisor.IsolationChanged(isSuspected)));
 
     private static void RequireKeysForDetours(CretoSettings settings, PeerCircuitsSetup setup)
     {
