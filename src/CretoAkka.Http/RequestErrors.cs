@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using CretoAkka.Calls;
 
 namespace CretoAkka.Http;
 
@@ -9,12 +10,24 @@ namespace CretoAkka.Http;
 /// </remarks>
 internal static class RequestErrors
 {
-    /// <summary>Returns whether the body of the request could not be written.</summary>
-    public static bool IsOfBody(Exception error) => HasPassed(error, "System.Net.Http.HttpContent.");
+    // Where HTTP/1.1, HTTP/2 and HTTP/3 send a body.
+    private static readonly string[] Sending =
+        ["System.Net.Http.HttpContent.", "Http2Stream.SendRequestBodyAsync", "Http3RequestStream.SendContentAsync"];
+
+    /// <summary>Returns whether the caller could not produce the body of the request.</summary>
+    /// <remarks>That is not so if the upload was cancelled from outside, or while it waited for the peer.</remarks>
+    public static bool IsOfBody(Exception error) =>
+        ExceptionChain.HasPassed(error, Sending)
+        && !ExceptionChain.HasPassed(error, "Http2Stream.SendDataAsync")
+        && !ExceptionChain.Of(error).TakeWhile(static outer => !ExceptionChain.HasFrame(outer, Sending))
+            .Any(static outer => outer is OperationCanceledException);
 
     /// <summary>Returns whether the connection to the host of the request has failed.</summary>
+    /// <remarks>
+    /// A write that fails does not count, because a healthy server closes the connection when it rejects a large body.
+    /// </remarks>
     public static bool IsOfConnection(Exception error) =>
-        IsNetworkError(error) && !IsOfBody(error) && !HasPassed(error, "System.Net.Http.HttpClient.");
+        IsNetworkError(error) && !ExceptionChain.HasPassed(error, [.. Sending, "System.Net.Http.HttpClient."]);
 
     // The inner exception decides, because .NET calls whatever a connect callback throws a ConnectionError.
     private static bool IsNetworkError(Exception error) => error switch
@@ -22,17 +35,8 @@ internal static class RequestErrors
         HttpRequestException { InnerException: null } plain => plain.HttpRequestError
             is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError
             or HttpRequestError.ResponseEnded or HttpRequestError.InvalidResponse or HttpRequestError.HttpProtocolError,
-        HttpRequestException => Chain(error).Any(static cause => cause is SocketException or IOException),
+        HttpRequestException => ExceptionChain.Of(error).Any(static cause => cause is SocketException or IOException),
         OperationCanceledException { InnerException: TimeoutException } => true, // SocketsHttpHandler.ConnectTimeout
         _ => false,
     };
-
-    private static bool HasPassed(Exception error, string type) =>
-        Chain(error).Any(cause => cause.StackTrace?.Contains(type, StringComparison.Ordinal) is true);
-
-    private static IEnumerable<Exception> Chain(Exception? error)
-    {
-        for (; error is not null; error = error.InnerException)
-            yield return error;
-    }
 }

@@ -59,6 +59,19 @@ public sealed class GrpcTests : HttpTest
     }
 
     [Fact]
+    public async Task A_body_that_cannot_be_read_is_no_failure_over_HTTP_2()
+    {
+        using var client = Client();
+        (client.DefaultRequestVersion, client.DefaultVersionPolicy) = (new(2, 0), HttpVersionPolicy.RequestVersionExact);
+        var body = new System.IO.Pipelines.Pipe();
+        await body.Writer.CompleteAsync(new IOException("The disk has failed."));
+
+        await Assert.ThrowsAsync<HttpRequestException>(() => client.PostAsync(Once, new StreamContent(body.Reader.AsStream())));
+
+        Assert.Equal((0, 1), (Stats.Failures, Stats.Neutral));
+    }
+
+    [Fact]
     public async Task A_health_check_speaks_the_HTTP_version_of_the_calls()
     {
         using var channel = Channel(new() { HealthCheckPath = "/health" });

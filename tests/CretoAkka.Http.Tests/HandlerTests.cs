@@ -112,6 +112,24 @@ public sealed class HandlerTests : HttpTest
     }
 
     [Fact]
+    public async Task An_upload_that_a_hung_peer_does_not_take_is_a_failure_when_another_handler_ends_it_late()
+    {
+        using var timeout = new CancellationTokenSource();
+        using var sockets = new HttpMessageInvoker(new SocketsHttpHandler { UseProxy = false });
+        var other = new FuncHandler((request, _) => sockets.SendAsync(request, timeout.Token));
+        using var client = new HttpClient(new PeerCircuitHandler(Circuits) { InnerHandler = other });
+        Server.Hangs = true;
+        var upload = client.PostAsync(Server.At("/upload"), new ByteArrayContent(new byte[25_000_000]));
+        await Server.ReceivesAsync("/upload");
+        Pass(1);
+
+        await timeout.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => upload);
+        Assert.Equal(1, Stats.Failures);
+    }
+
+    [Fact]
     public async Task A_refused_connection_is_a_failure()
     {
         using var dead = new DeadPort();

@@ -1,0 +1,20 @@
+namespace CretoAkka.Calls;
+
+/// <summary>Looks at an exception together with its inner exceptions.</summary>
+internal static class ExceptionChain
+{
+    /// <summary>Returns an exception and its causes, the outermost first.</summary>
+    public static IEnumerable<Exception> Of(Exception? error)
+    {
+        for (; error is not null; error = error.InnerException)
+            yield return error;
+    }
+
+    /// <summary>Returns whether the stack trace of the exception, or of a cause, contains one of the names.</summary>
+    public static bool HasPassed(Exception? error, params string[] names) =>
+        Of(error).Any(cause => HasFrame(cause, names));
+
+    /// <summary>Returns whether the stack trace of the exception itself contains one of the names.</summary>
+    public static bool HasFrame(Exception error, string[] names) =>
+        error.StackTrace is { } trace && Array.Exists(names, name => trace.Contains(name, StringComparison.Ordinal));
+}
