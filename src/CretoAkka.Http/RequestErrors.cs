@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using CretoAkka.Calls;
 
@@ -32,6 +33,8 @@ internal static class RequestErrors
     // The inner exception decides, because .NET calls whatever a connect callback throws a ConnectionError.
     private static bool IsNetworkError(Exception error) => error switch
     {
+        HttpRequestException { HttpRequestError: HttpRequestError.ProxyTunnelError, StatusCode: { } status } =>
+            status >= HttpStatusCode.InternalServerError,
         HttpRequestException { InnerException: null } plain => plain.HttpRequestError
             is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError
             or HttpRequestError.ResponseEnded or HttpRequestError.InvalidResponse or HttpRequestError.HttpProtocolError,

@@ -129,6 +129,20 @@ public sealed class HandlerTests : HttpTest
         Assert.Equal(1, Stats.Failures);
     }
 
+    [Theory]
+    [InlineData(503, 1)]
+    [InlineData(403, 0)]
+    public async Task A_tunnel_that_a_proxy_does_not_open_is_a_failure_if_the_status_is_5xx(int status, int failures)
+    {
+        await using var proxy = await Server.StartAsync(app => app.Run(context => Results.StatusCode(status).ExecuteAsync(context)));
+        var sockets = new SocketsHttpHandler { Proxy = new WebProxy(proxy.Address) };
+        using var client = new HttpClient(new PeerCircuitHandler(Circuits) { InnerHandler = sockets });
+
+        var error = await Assert.ThrowsAsync<HttpRequestException>(() => client.GetAsync($"https://{Server.Peer.Value}/"));
+
+        Assert.Equal((HttpRequestError.ProxyTunnelError, failures), (error.HttpRequestError, Stats.Failures));
+    }
+
     [Fact]
     public async Task A_refused_connection_is_a_failure()
     {
