@@ -9,8 +9,12 @@ internal sealed class RequestJudge(PeerCircuitHandlerOptions options, ILoggingAd
     private int _hasLoggedRedirect;
 
     /// <summary>Returns whether a request has gone on to another host. A redirect changes the request's URI.</summary>
+    /// <remarks>Another port is another node of the same machine, unless it is the step from HTTP to HTTPS.</remarks>
     public static bool IsRedirected(HttpRequestMessage request, Uri sentTo) => Uri.Compare(
-        request.RequestUri, sentTo, UriComponents.SchemeAndServer, UriFormat.UriEscaped,
+        request.RequestUri,
+        sentTo,
+        request.RequestUri?.Scheme == sentTo.Scheme ? UriComponents.HostAndPort : UriComponents.Host,
+        UriFormat.UriEscaped,
         StringComparison.OrdinalIgnoreCase) != 0;
 
     /// <summary>Returns the settings for the call of a request that has not been sent yet.</summary>

@@ -144,6 +144,18 @@ public sealed class HandlerTests : HttpTest
     }
 
     [Fact]
+    public async Task A_failure_after_a_redirect_to_the_https_port_of_the_same_host_counts()
+    {
+        using var dead = new DeadPort();
+        await using var peer = await Server.StartAsync(app => app.MapGet("/", () => Results.Redirect($"https://{dead.Address.Authority}/")));
+        using var client = Client();
+
+        await Assert.ThrowsAsync<HttpRequestException>(() => client.GetAsync(peer.Address));
+
+        Assert.Equal(1, Circuits.GetStats(peer.Peer).Failures);
+    }
+
+    [Fact]
     public async Task A_refused_connection_is_a_failure()
     {
         using var dead = new DeadPort();
