@@ -22,6 +22,9 @@ namespace CretoAkka.Http;
 /// </example>
 public sealed class PeerCircuitHandler : DelegatingHandler
 {
+    // Where a peer has redirected a request. A retry handler then sends the request to that address.
+    private static readonly HttpRequestOptionsKey<(PeerId Peer, Uri? To)> Redirect = new("CretoAkka.Redirect");
+
     private readonly PeerCircuits _circuits;
     private readonly PeerCircuitHandlerOptions _options;
     private readonly RequestJudge _judge;
@@ -84,10 +87,20 @@ public sealed class PeerCircuitHandler : DelegatingHandler
             return await check.SendAsync(request, () => send(request, caller)).ConfigureAwait(false);
 
         var (peer, endpoint) = (_options.PeerOf(request), _checks?.EndpointOf(request));
-        var call = _circuits.Clients.RunAsync(
-            peer, token => send(request, token), _judge.OptionsOf(request, uri), Translate, caller);
-        endpoint?.Owner.Watch(peer, endpoint); // The call has added the peer.
-        return await call.ConfigureAwait(false);
+        if (request.Options.TryGetValue(Redirect, out var earlier) && earlier == (peer, uri))
+            return await send(request, caller).ConfigureAwait(false);
+        try
+        {
+            var call = _circuits.Clients.RunAsync(
+                peer, token => send(request, token), _judge.OptionsOf(request, uri), Translate, caller);
+            endpoint?.Owner.Watch(peer, endpoint); // The call has added the peer.
+            return await call.ConfigureAwait(false);
+        }
+        finally
+        {
+            if (RequestJudge.IsRedirected(request, uri))
+                request.Options.Set(Redirect, (peer, request.RequestUri));
+        }
     }
 
     // The content type tells the gRPC call from other requests in its flow, such as one for a token.

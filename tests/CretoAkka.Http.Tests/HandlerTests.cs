@@ -156,6 +156,23 @@ public sealed class HandlerTests : HttpTest
     }
 
     [Fact]
+    public async Task The_retry_of_a_request_that_was_redirected_does_not_count_for_the_named_peer()
+    {
+        await using var follower = await Server.StartAsync(app => app.MapGet("/", () => Results.Redirect($"{Server.At("/status/503")}")));
+        var retry = new FuncHandler(async (_, send) =>
+        {
+            (await send()).Dispose();
+            return await send();
+        });
+        retry.InnerHandler = Handler(new() { PeerOf = _ => "follower" });
+        using var client = new HttpClient(retry);
+
+        await client.GetAsync(follower.Address);
+
+        Assert.Equal((2, 0), (Server.Count("/status/503"), Circuits.GetStats("follower").Failures));
+    }
+
+    [Fact]
     public async Task A_refused_connection_is_a_failure()
     {
         using var dead = new DeadPort();
