@@ -30,7 +30,6 @@ public sealed class PeerCircuitInterceptor : Interceptor
     private readonly PeerId _peer;
     private readonly Metadata.Entry _sender;
     private readonly CallOptions _withoutDeadline;
-    private readonly CallOptions _withDeadline;
 
     /// <summary>Creates an interceptor for the calls to one peer.</summary>
     /// <param name="circuits">The circuits of this node.</param>
@@ -51,7 +50,6 @@ public sealed class PeerCircuitInterceptor : Interceptor
             ClassifyTimedException = (error, duration) =>
                 IsExpired(error) && duration >= failsAfter ? Outcome.Failure : CallErrors.OutcomeOf(error),
         };
-        _withDeadline = _withoutDeadline with { Timeout = TimeSpan.MaxValue };
     }
 
     /// <inheritdoc/>
@@ -121,7 +119,14 @@ public sealed class PeerCircuitInterceptor : Interceptor
         where TRequest : class
         where TResponse : class
     {
-        var options = context.Options.Deadline < DateTime.MaxValue ? _withDeadline : _withoutDeadline;
+        // gRPC enforces a deadline itself, and by the system's clock.
+        var options = context.Options.Deadline is { } deadline && deadline < DateTime.MaxValue
+            ? _withoutDeadline with
+            {
+                Timeout = TimeSpan.MaxValue,
+                MaxWait = deadline - TimeProvider.System.GetUtcNow().UtcDateTime,
+            }
+            : _withoutDeadline;
         return _calls.RunAsync(_peer, send, options, CallErrors.Translate, context.Options.CancellationToken);
     }
 

@@ -27,6 +27,7 @@ internal sealed class RequestJudge(PeerCircuitHandlerOptions options, ILoggingAd
         {
             Kind = options.KindOf?.Invoke(request),
             Timeout = isEndless ? TimeSpan.MaxValue : timeout,
+            MaxWait = isEndless ? TimeSpan.MaxValue : timeout,
             HasTimeoutFloor = true,
             CancellationFailsAfter = failsAfter,
             ClassifyResult = response =>

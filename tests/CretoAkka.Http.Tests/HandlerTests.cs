@@ -173,6 +173,21 @@ public sealed class HandlerTests : HttpTest
     }
 
     [Fact]
+    public async Task Long_polls_do_not_keep_other_requests_from_closing_the_circuit()
+    {
+        await using var peer = await Server.StartAsync(app => app.MapGet("/poll", (CancellationToken aborted) => new TaskCompletionSource().Task.WaitAsync(aborted)));
+        Virtual.Bring(peer.Peer, CircuitState.HalfOpen);
+        using var client = Client(new() { TimeoutOf = request => request.RequestUri!.AbsolutePath == "/poll" ? Timeout.InfiniteTimeSpan : null });
+        var polls = Enumerable.Range(0, 4).Select(_ => client.GetAsync(peer.At("/poll"))).ToList();
+
+        for (var i = 0; i < 3; i++)
+            await client.GetAsync(peer.At("/health"));
+
+        Assert.Equal(CircuitState.Closed, Circuits.GetState(peer.Peer));
+        Assert.DoesNotContain(polls, poll => poll.IsCompleted);
+    }
+
+    [Fact]
     public async Task A_refused_connection_is_a_failure()
     {
         using var dead = new DeadPort();

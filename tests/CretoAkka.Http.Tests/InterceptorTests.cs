@@ -175,6 +175,22 @@ public sealed class InterceptorTests : HttpTest, IDisposable
         Assert.Equal((1, 0), Counts);
     }
 
+    [Theory]
+    [InlineData("hello", CircuitState.Closed)]
+    [InlineData("Unavailable", CircuitState.Open)]
+    public async Task Unary_calls_with_a_distant_deadline_need_no_permit_and_still_decide_a_half_open_circuit(string text, CircuitState state)
+    {
+        Virtual.Bring(Server.Peer, CircuitState.HalfOpen);
+        var (echo, ready) = (Intercepted(), new TaskCompletionSource());
+        _service.Ready = ready.Task;
+
+        var polls = Task.WhenAll(Enumerable.Range(0, 5).Select(_ => CallAsync(echo, Kind.Unary, text, new(deadline: Distant))));
+        ready.SetResult();
+
+        Assert.All(await polls, result => Assert.Equal(text, result));
+        Assert.Equal(state, Stats.State);
+    }
+
     [Fact]
     public async Task A_stream_to_a_dead_peer_is_a_failure_although_nobody_reads_it()
     {

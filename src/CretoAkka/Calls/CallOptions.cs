@@ -88,6 +88,12 @@ public record CallOptions
     /// </summary>
     internal Func<Outcome>? ClassifyTimeout { get; init; }
 
+    /// <summary>
+    /// How long the caller may wait. If that is longer than a probe's timeout, the call takes no permit from a
+    /// half-open circuit, because a few long polls would otherwise keep the circuit from closing.
+    /// </summary>
+    internal TimeSpan? MaxWait { get; init; }
+
     /// <summary>Whether the outcome depends on how long the call took.</summary>
     internal bool NeedsTime =>
         ClassifyTimedException is not null || ClassifyTimedResult is not null || CancellationFailsAfter is not null;

@@ -131,9 +131,18 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
             || (options is { HasTimeoutFloor: true } && samples == gate.Latency);
         var timeout = options?.Timeout ?? (hasFloor ? AtLeastBaseTimeout(gate, samples) : samples.Timeout);
         TimeSpan? now = isClosed ? null : clock.Now;
-        var refusing = now is { } at ? gate.Admit(at, timeout, out admission) : null;
+        var refusing = now is { } at ? AdmitProbe(gate, options, at, timeout, out admission) : null;
         call = new(admission, samples, now, timeout);
         return refusing;
+    }
+
+    private static Circuit? AdmitProbe(
+        CircuitGate gate, CallOptions? options, TimeSpan now, TimeSpan timeout, out Admission admission)
+    {
+        if (!(options?.MaxWait > AtLeastBaseTimeout(gate, gate.Latency)))
+            return gate.Admit(now, timeout, out admission);
+        admission = new(gate.Circuit.Generation, Counter: null, HasPermit: false);
+        return gate.AdmitWithoutPermit();
     }
 
     // After an outage a peer has to catch up, so its calls are slower than the samples from which its timeout was

@@ -15,11 +15,7 @@ internal sealed class ClientStream(CircuitGate gate)
     /// <summary>Reports how the stream has begun. Only the first report counts.</summary>
     public void Report(Outcome outcome)
     {
-        if (Interlocked.Exchange(ref _hasOutcome, 1) != 0)
-            return;
-        if (outcome == Outcome.Success)
-            gate.ReportSuccess(latency: null, _startedAt);
-        else if (outcome == Outcome.Failure)
-            gate.ReportFailure(_startedAt, FailureCause.Exception);
+        if (Interlocked.Exchange(ref _hasOutcome, 1) == 0)
+            gate.CompleteWithoutPermit(outcome, FailureCause.Exception, _startedAt);
     }
 }

@@ -472,6 +472,14 @@ internal sealed class CircuitGate
         }
     }
 
+    /// <summary>Records the outcome of work that <see cref="AdmitWithoutPermit"/> has admitted.</summary>
+    public CompletionReply CompleteWithoutPermit(Outcome outcome, FailureCause cause, TimeSpan began) => outcome switch
+    {
+        Outcome.Success => ReportSuccess(latency: null, began),
+        Outcome.Failure => ReportFailure(began, cause),
+        _ => CompletionReply.Recorded,
+    };
+
     /// <summary>Records a failure that the application reported without a permit.</summary>
     /// <param name="startedAt">When the failed work began, on the node's clock. Null means now.</param>
     /// <param name="cause">The kind of failure.</param>
@@ -953,7 +961,8 @@ internal sealed class CircuitGate
 /// <param name="Generation">The circuit's generation at admission.</param>
 /// <param name="Counter">The counter that takes a success without a lock. Null for a probe.</param>
 /// <param name="HasPermit">
-/// False for a health check that runs while the circuit is open. Its outcome is not counted as a success or failure.
+/// False for a long poll in a half-open circuit, and for a health check whose outcome is not counted as a success or
+/// failure.
 /// </param>
 internal readonly record struct Admission(long Generation, GenerationCounter? Counter, bool HasPermit = true);
 
