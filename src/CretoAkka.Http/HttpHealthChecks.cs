@@ -31,7 +31,14 @@ internal sealed class HttpHealthChecks(
             var peer = options.PeerOf(request);
             if (peer == circuits.Self)
                 continue;
-            circuits.AddPeer(peer);
+            try
+            {
+                circuits.AddPeer(peer);
+            }
+            catch (InvalidOperationException e) when (e is not PeerLimitException)
+            {
+                return; // Akka creates no more actors, because the node is stopping.
+            }
             Watch(peer, new(this, address, Call: null));
         }
     }

@@ -1,3 +1,4 @@
+using Akka.Actor;
 using CretoAkka.Core.Circuits;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
@@ -50,9 +51,31 @@ public sealed class HostTests : HttpTest
     }
 
     [Fact]
+    public async Task The_first_request_to_a_peer_passes_while_the_last_actors_stop()
+    {
+        using var release = new ManualResetEventSlim();
+        System.ActorOf(Props.Create(() => new SlowToStop(release)));
+        var supervisorEnded = Circuits.Supervisor.WatchAsync();
+        Virtual.Settle();
+        var terminated = System.Terminate();
+        try
+        {
+            await supervisorEnded;
+            using var client = Client(new() { HealthCheckPath = "/health", Peers = { Server.Address } });
+
+            Assert.True((await client.GetAsync("/status/200")).IsSuccessStatusCode);
+        }
+        finally
+        {
+            release.Set();
+            await terminated;
+        }
+    }
+
+    [Fact]
     public async Task The_first_request_of_a_host_passes_after_its_actor_system_has_stopped()
     {
-        var stopped = Akka.Actor.ActorSystem.Create("stopped", "akka.loglevel = OFF");
+        var stopped = ActorSystem.Create("stopped", "akka.loglevel = OFF");
         await stopped.Terminate();
         await using var services = Services(_ => { }, more => more.AddSingleton(stopped));
 
@@ -116,4 +139,9 @@ public sealed class HostTests : HttpTest
     }
 
     private bool HasTerminated => Circuits.ExecuteAsync("b", _ => ValueTask.FromResult(0)).AsTask().IsCompletedSuccessfully is false;
+
+    private sealed class SlowToStop(ManualResetEventSlim release) : ReceiveActor
+    {
+        protected override void PostStop() => release.Wait();
+    }
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Akka.Event;
 using CretoAkka.Diagnostics;
+using CretoAkka.Gates;
 using CretoAkka.Peers;
 
 namespace CretoAkka.Calls;
@@ -58,9 +59,9 @@ internal sealed class ClientCalls(PeerTable peers, CallRunner calls, SlotTable s
         {
             throw translate(refusal);
         }
-        catch (PeerLimitException limit) when (request.Sent is null)
+        catch (InvalidOperationException notAdded) when (request.Sent is null)
         {
-            WarnOfLimit(limit);
+            WarnIfAtLimit(notAdded);
         }
         catch (OperationCanceledException)
         {
@@ -80,13 +81,8 @@ internal sealed class ClientCalls(PeerTable peers, CallRunner calls, SlotTable s
     /// <exception cref="CircuitOpenException">The circuit refuses the stream.</exception>
     public ClientStream? BeginStream(PeerId peer)
     {
-        if (IsClosed)
+        if (IsClosed || TryGetOrAdd(peer) is not { } gate)
             return null;
-        if (peers.TryGetOrAdd(peer) is not { } gate)
-        {
-            WarnOfLimit(peers.Full(peer));
-            return null;
-        }
         if (gate.AdmitWithoutPermit() is not { } refusing)
             return new(gate);
         CircuitTelemetry.Refuse(refusing, peer);
@@ -108,9 +104,23 @@ internal sealed class ClientCalls(PeerTable peers, CallRunner calls, SlotTable s
         }
     }
 
-    private void WarnOfLimit(PeerLimitException limit)
+    private CircuitGate? TryGetOrAdd(PeerId peer)
     {
-        if (Interlocked.Exchange(ref _hasWarnedOfLimit, 1) == 0)
+        try
+        {
+            return peers.GetOrAdd(peer);
+        }
+        catch (InvalidOperationException notAdded)
+        {
+            WarnIfAtLimit(notAdded);
+            return null;
+        }
+    }
+
+    // The other reason why a peer cannot be added is that Akka creates no more actors, because the node is stopping.
+    private void WarnIfAtLimit(InvalidOperationException notAdded)
+    {
+        if (notAdded is PeerLimitException limit && Interlocked.Exchange(ref _hasWarnedOfLimit, 1) == 0)
             log.Warning("Requests to peers that cannot be added are sent without a circuit. {Why}", limit.Message);
     }
 
