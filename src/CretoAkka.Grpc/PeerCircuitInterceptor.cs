@@ -48,7 +48,7 @@ public sealed class PeerCircuitInterceptor : Interceptor
             HasTimeoutFloor = true,
             CancellationFailsAfter = failsAfter,
             ClassifyTimedException = (error, duration) =>
-                IsExpired(error) && duration >= failsAfter ? Outcome.Failure : CallErrors.OutcomeOf(error),
+                IsUnanswered(error) && duration >= failsAfter ? Outcome.Failure : CallErrors.OutcomeOf(error),
         };
     }
 
@@ -110,9 +110,8 @@ public sealed class PeerCircuitInterceptor : Interceptor
         return new(call.RequestStream, responses, headers, call.GetStatus, call.GetTrailers, watch.End);
     }
 
-    // With ThrowOperationCanceledOnCancellation, a channel reports a deadline as a cancellation.
-    private static bool IsExpired(Exception error) =>
-        error is RpcException { StatusCode: StatusCode.DeadlineExceeded } or OperationCanceledException;
+    // Whatever has ended a call without an answer, that may be the only sign that the peer hangs.
+    private static bool IsUnanswered(Exception error) => CallErrors.OutcomeOf(error) != Outcome.Success;
 
     private Task<TResponse> RunAsync<TRequest, TResponse>(
         ClientInterceptorContext<TRequest, TResponse> context, Func<CancellationToken, Task<TResponse>> send)

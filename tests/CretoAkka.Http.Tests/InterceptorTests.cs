@@ -191,6 +191,21 @@ public sealed class InterceptorTests : HttpTest, IDisposable
         Assert.Equal(state, Stats.State);
     }
 
+    [Theory]
+    [InlineData(0.95, 0)]
+    [InlineData(1, 1)]
+    public async Task A_unary_call_that_is_disposed_unanswered_is_a_failure_after_a_second(double seconds, int failures)
+    {
+        Server.Hangs = true;
+        var call = Intercepted().OnceAsync(new());
+        Pass(seconds);
+
+        call.Dispose();
+
+        await Assert.ThrowsAsync<RpcException>(() => call.ResponseAsync);
+        Assert.Equal((0, failures), Counts);
+    }
+
     [Fact]
     public async Task A_stream_to_a_dead_peer_is_a_failure_although_nobody_reads_it()
     {
