@@ -20,7 +20,7 @@ internal static class CallErrors
     /// <inheritdoc cref="OutcomeOf(Exception)"/>
     public static Outcome OutcomeOf(Status status) => status switch
     {
-        { StatusCode: StatusCode.Unavailable } => Outcome.Failure,
+        { StatusCode: StatusCode.Unavailable } => IsLocal(status.DebugException) ? Outcome.Neutral : Outcome.Failure,
         { StatusCode: StatusCode.Cancelled or StatusCode.DeadlineExceeded } => Outcome.Neutral,
         { DebugException: null } => Outcome.Success, // The peer has answered, if only with an error.
         _ => Outcome.Neutral,
@@ -36,4 +36,9 @@ internal static class CallErrors
             TaskScheduler.Default);
         return task;
     }
+
+    // gRPC calls every socket error and IOException Unavailable, also those of a parser and of call credentials.
+    private static bool IsLocal(Exception? error) =>
+        (error is IOException && error.GetType().Namespace?.StartsWith("System.", StringComparison.Ordinal) is not true)
+        || ExceptionChain.HasPassed(error, "ReadCredential");
 }

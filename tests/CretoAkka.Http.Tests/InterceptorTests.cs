@@ -207,6 +207,30 @@ public sealed class InterceptorTests : HttpTest, IDisposable
     }
 
     [Fact]
+    public async Task Credentials_that_cannot_be_fetched_are_no_failure_of_the_peer()
+    {
+        using var tokenServer = new DeadPort();
+        using var tokens = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        var credentials = CallCredentials.FromInterceptor((_, _) => tokens.GetStringAsync(tokenServer.Address));
+
+        Assert.Equal("Unavailable", await CallAsync(Intercepted(), Kind.Unary, options: new(credentials: credentials)));
+
+        Assert.Equal((0, 0), Counts);
+    }
+
+    [Fact]
+    public async Task A_response_that_cannot_be_parsed_is_no_failure_of_the_peer()
+    {
+        var garbled = Marshallers.Create<Word>(_ => [], _ => Word.Parser.ParseFrom([0xFF]));
+        var invoker = Channel().Intercept(new PeerCircuitInterceptor(Circuits, Server.Peer));
+
+        var error = await Assert.ThrowsAsync<RpcException>(
+            () => invoker.AsyncUnaryCall(new Method<Word, Word>(MethodType.Unary, "Echo", "Once", garbled, garbled), null, default, new()).ResponseAsync);
+
+        Assert.Equal((StatusCode.Unavailable, 0), (error.StatusCode, Stats.Failures));
+    }
+
+    [Fact]
     public async Task A_stream_to_a_dead_peer_is_a_failure_although_nobody_reads_it()
     {
         using var dead = new DeadPort();
@@ -359,6 +383,7 @@ public sealed class InterceptorTests : HttpTest, IDisposable
         {
             HttpHandler = new SocketsHttpHandler { UseProxy = false },
             DisposeHttpClient = true,
+            UnsafeUseInsecureChannelCallCredentials = true,
             InitialReconnectBackoff = backoff,
             MaxReconnectBackoff = backoff,
         }));
