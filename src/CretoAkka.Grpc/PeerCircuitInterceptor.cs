@@ -93,7 +93,7 @@ public sealed class PeerCircuitInterceptor : Interceptor
         var headers = call.ResponseHeadersAsync;
         var watch = new StreamWatch(stream, call, headers, call.GetStatus);
         var response = CallErrors.Observed(watch.WatchAsync(call.ResponseAsync));
-        return new(call.RequestStream, response, headers, call.GetStatus, call.GetTrailers, watch.End);
+        return new(watch.Watch(call.RequestStream), response, headers, call.GetStatus, call.GetTrailers, watch.End);
     }
 
     /// <inheritdoc/>
@@ -107,7 +107,7 @@ public sealed class PeerCircuitInterceptor : Interceptor
         var headers = call.ResponseHeadersAsync;
         var watch = new StreamWatch(stream, call, headers, call.GetStatus);
         var responses = watch.Watch(call.ResponseStream);
-        return new(call.RequestStream, responses, headers, call.GetStatus, call.GetTrailers, watch.End);
+        return new(watch.Watch(call.RequestStream), responses, headers, call.GetStatus, call.GetTrailers, watch.End);
     }
 
     // Whatever has ended a call without an answer, that may be the only sign that the peer hangs.

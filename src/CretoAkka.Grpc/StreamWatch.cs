@@ -8,7 +8,7 @@ namespace CretoAkka.Grpc;
 /// </summary>
 /// <remarks>
 /// gRPC does not announce the end of a call. So this class watches everything in which an error may show: the headers,
-/// the responses, and the status when the call is disposed.
+/// the responses, the writes, and the status when the call is disposed.
 /// </remarks>
 internal sealed class StreamWatch
 {
@@ -46,6 +46,9 @@ internal sealed class StreamWatch
     /// <summary>Returns a reader whose first result is reported.</summary>
     public IAsyncStreamReader<T> Watch<T>(IAsyncStreamReader<T> responses) => new Reader<T>(responses, this);
 
+    /// <summary>Returns a writer whose failure is reported. A successful write says nothing about the peer.</summary>
+    public IClientStreamWriter<T> Watch<T>(IClientStreamWriter<T> requests) => new Writer<T>(requests, this);
+
     /// <summary>Disposes the call.</summary>
     public void End()
     {
@@ -74,6 +77,33 @@ internal sealed class StreamWatch
         {
             _stream?.Report(CallErrors.OutcomeOf(e));
         }
+    }
+
+    private Task WatchWrite(Task write) => _stream is { HasOutcome: false } ? WatchWriteAsync(write) : write;
+
+    private async Task WatchWriteAsync(Task write)
+    {
+        try
+        {
+            await write.ConfigureAwait(false);
+        }
+        catch (RpcException e)
+        {
+            _stream!.Report(CallErrors.OutcomeOf(e));
+            throw;
+        }
+    }
+
+    private sealed class Writer<T>(IClientStreamWriter<T> inner, StreamWatch watch) : IClientStreamWriter<T>
+    {
+        public WriteOptions? WriteOptions { get => inner.WriteOptions; set => inner.WriteOptions = value; }
+
+        public Task WriteAsync(T message) => watch.WatchWrite(inner.WriteAsync(message));
+
+        public Task WriteAsync(T message, CancellationToken cancellationToken) =>
+            watch.WatchWrite(inner.WriteAsync(message, cancellationToken));
+
+        public Task CompleteAsync() => watch.WatchWrite(inner.CompleteAsync());
     }
 
     private sealed class Reader<T>(IAsyncStreamReader<T> inner, StreamWatch watch) : IAsyncStreamReader<T>

@@ -231,6 +231,17 @@ public sealed class InterceptorTests : HttpTest, IDisposable
     }
 
     [Fact]
+    public async Task A_write_that_fails_is_a_failure_although_the_channel_would_try_again()
+    {
+        var invoker = Channel().Intercept(new BetweenAttempts()).Intercept(new PeerCircuitInterceptor(Circuits, Server.Peer));
+
+        using (var chat = new Echo.EchoClient(invoker).Chat())
+            await Assert.ThrowsAsync<RpcException>(() => chat.RequestStream.WriteAsync(new()));
+
+        Assert.Equal((0, 1), Counts);
+    }
+
+    [Fact]
     public async Task A_stream_to_a_dead_peer_is_a_failure_although_nobody_reads_it()
     {
         using var dead = new DeadPort();
@@ -392,4 +403,25 @@ public sealed class InterceptorTests : HttpTest, IDisposable
 
     // The peer has the same name at any address, so that Stats describes it.
     private Echo.EchoClient Intercepted(Uri? address = null) => new(Channel(address).Intercept(new PeerCircuitInterceptor(Circuits, Server.Peer)));
+
+    // A call under a retry policy, during its back-off: its write has failed, and it has no status yet. A real channel
+    // is in that state only if the write wins a race with the first attempt.
+    private sealed class BetweenAttempts : Interceptor
+    {
+        public override AsyncDuplexStreamingCall<TRequest, TResponse> AsyncDuplexStreamingCall<TRequest, TResponse>(
+            ClientInterceptorContext<TRequest, TResponse> context, AsyncDuplexStreamingCallContinuation<TRequest, TResponse> continuation)
+        {
+            var call = continuation(context);
+            return new(new FailingWriter<TRequest>(), call.ResponseStream, call.ResponseHeadersAsync, call.GetStatus, call.GetTrailers, call.Dispose);
+        }
+    }
+
+    private sealed class FailingWriter<T> : IClientStreamWriter<T>
+    {
+        public WriteOptions? WriteOptions { get; set; }
+
+        public Task WriteAsync(T message) => Task.FromException(new RpcException(new(StatusCode.Unavailable, "no connection")));
+
+        public Task CompleteAsync() => Task.CompletedTask;
+    }
 }
