@@ -18,11 +18,15 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint) : ICheckRun
 
     private volatile Attempt? _attempt;
 
+    // The result of a 401. It counts unless an outer handler repeats the request with a new token.
+    private volatile CheckResult? _challenged;
+
     // The first result counts, although an outer handler may send the request several times.
     private Ending? _ending;
 
     /// <inheritdoc/>
-    public CheckResult Result => Volatile.Read(ref _ending)?.Result ?? _attempt?.Blame(CheckResult.TimedOut) ?? NotSent;
+    public CheckResult Result =>
+        Volatile.Read(ref _ending)?.Result ?? _challenged ?? _attempt?.Blame(CheckResult.TimedOut) ?? NotSent;
 
     /// <summary>Returns the check to which a request belongs, or null if it is a request of the application.</summary>
     public static HttpCheckRun? Of(HttpRequestMessage request) =>
@@ -47,22 +51,31 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint) : ICheckRun
 
     /// <summary>Sends the check through the inner handlers, and keeps its result.</summary>
     /// <returns>
-    /// Always status 200. Otherwise the checks of a dead peer would open a breaker that all hosts of the client share.
+    /// Status 200. Otherwise the checks of a dead peer would open a breaker that all hosts of the client share. Only a
+    /// 401 is returned as it is, because a handler may need it to renew its token.
     /// </returns>
     public async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, Func<Task<HttpResponseMessage>> send)
     {
         if (endpoint.Call is { } call) // An outer handler, such as a load balancer, may have chosen another host.
             (request.RequestUri, request.Headers.Host) = (endpoint.At(request.RequestUri!.PathAndQuery), call.Host);
         var attempt = _attempt = new(request, request.RequestUri!);
+        HttpResponseMessage? response = null;
         try
         {
-            using var response = await send().ConfigureAwait(false);
-            End(attempt.Blame(Judge(response)), error: null);
+            response = await send().ConfigureAwait(false);
+            var result = attempt.Blame(Judge(response));
+            if (response.StatusCode == HttpStatusCode.Unauthorized)
+            {
+                _challenged = result;
+                return response;
+            }
+            End(result, error: null);
         }
         catch (Exception e)
         {
             End(attempt.Blame(Judge(e)), e);
         }
+        response?.Dispose();
         return new(HttpStatusCode.OK) { RequestMessage = request };
     }
 

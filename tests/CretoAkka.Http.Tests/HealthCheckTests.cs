@@ -233,6 +233,29 @@ public sealed class HealthCheckTests : HttpTest
     }
 
     [Fact]
+    public async Task An_outer_handler_sees_a_401_and_the_check_that_it_repeats_counts()
+    {
+        var renew = new FuncHandler(async (request, send) =>
+        {
+            var response = await send();
+            request.RequestUri = Server.At("/health"); // Stands for the new token.
+            return response.StatusCode == HttpStatusCode.Unauthorized ? await send() : response;
+        });
+        await using var services = Services(
+            options =>
+            {
+                ListServer(options, "/status/401");
+                options.IsFailure = response => !response.IsSuccessStatusCode;
+            },
+            more => more.AddHttpClient("peers").AddHttpMessageHandler(() => renew));
+        services.GetRequiredService<IHttpClientFactory>().CreateClient("peers");
+
+        await CheckAsync();
+
+        Assert.Equal((1, 0), (Stats.Successes, Stats.Failures));
+    }
+
+    [Fact]
     public async Task A_check_that_is_redirected_to_a_dead_host_counts_for_nothing()
     {
         using var dead = new DeadPort();
