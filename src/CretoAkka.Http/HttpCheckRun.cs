@@ -38,6 +38,7 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint) : ICheckRun
         try
         {
             using var client = endpoint.Owner.CreateClient();
+            (client as HttpClient)?.Timeout = Timeout.InfiniteTimeSpan; // The check has a timeout of its own.
             using var request = CreateRequest(client as HttpClient);
             using var response = await client.SendAsync(request, token).ConfigureAwait(false);
         }

@@ -256,6 +256,17 @@ public sealed class HealthCheckTests : HttpTest
     }
 
     [Fact]
+    public async Task The_timeout_of_the_client_does_not_limit_a_check()
+    {
+        await using var services = Services(options => ListServer(options), more => more.AddHttpClient("peers", client => client.Timeout = TimeSpan.FromTicks(1)));
+        services.GetRequiredService<IHttpClientFactory>().CreateClient("peers");
+
+        await CheckAsync();
+
+        Assert.Equal(1, Stats.Successes);
+    }
+
+    [Fact]
     public async Task A_check_that_is_redirected_to_a_dead_host_counts_for_nothing()
     {
         using var dead = new DeadPort();
