@@ -80,13 +80,18 @@ public sealed class PeerCircuitHandler : DelegatingHandler
         CancellationToken caller)
     {
         ArgumentNullException.ThrowIfNull(request);
-        if (request.RequestUri is not { IsAbsoluteUri: true } uri || IsIntercepted(request) || HasTwinInside())
+        if (request.RequestUri is not { IsAbsoluteUri: true } uri || HasTwinInside())
             return await send(request, caller).ConfigureAwait(false);
         PeerHeader.Write(request, _circuits.Self);
         if (HttpCheckRun.Of(request) is { } check)
             return await check.SendAsync(request, () => send(request, caller)).ConfigureAwait(false);
 
         var (peer, endpoint) = (_options.PeerOf(request), _checks?.EndpointOf(request));
+        if (IsIntercepted(request))
+        {
+            endpoint?.Owner.Watch(peer, endpoint);
+            return await send(request, caller).ConfigureAwait(false);
+        }
         if (request.Options.TryGetValue(Redirect, out var earlier) && earlier == (peer, uri))
             return await send(request, caller).ConfigureAwait(false);
         try

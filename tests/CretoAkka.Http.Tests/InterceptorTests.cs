@@ -242,6 +242,18 @@ public sealed class InterceptorTests : HttpTest, IDisposable
     }
 
     [Fact]
+    public async Task The_health_checks_of_a_handler_speak_the_HTTP_version_of_intercepted_calls()
+    {
+        using var handler = Handler(new() { HealthCheckPath = "/health", Peers = { Server.Address } });
+        using var channel = GrpcChannel.ForAddress(Server.Address, new() { HttpHandler = handler });
+        await CallAsync(new(channel.Intercept(new PeerCircuitInterceptor(Circuits, Server.Peer))), Kind.Unary);
+
+        Pass(0.25);
+
+        await Server.ReceivesAsync("/health");
+    }
+
+    [Fact]
     public async Task A_stream_to_a_dead_peer_is_a_failure_although_nobody_reads_it()
     {
         using var dead = new DeadPort();
