@@ -150,7 +150,8 @@ public sealed class HealthCheckTests : HttpTest
         {
             InnerHandler = new SocketsHttpHandler { UseProxy = false },
         };
-        using var client = new HttpClient(new PeerCircuitHandler(Circuits, new() { HealthCheckPath = "/status/503", Peers = { Server.Address } }) { InnerHandler = inner });
+        var options = new PeerCircuitHandlerOptions { HealthCheckPath = "/status/503", Peers = { Server.Address } };
+        using var client = new HttpClient(new PeerCircuitHandler(Circuits, options) { InnerHandler = inner });
         await CheckAsync(times: 2);
 
         Volatile.Write(ref isBroken, true);
