@@ -506,18 +506,20 @@ public sealed class StuckActorTests : TwoNodes
         Assert.All("acd", name => Assert.Equal([new QuorumProtocol.PrimarySuspected("b", 1)], advice[$"{name}"].Messages));
     }
 
-    [Fact]
-    public void Votes_that_wait_too_long_for_a_slow_actor_expire_at_their_sender_and_are_reported()
+    [Theory]
+    [InlineData(1, 5)]
+    [InlineData(null, 0)]
+    public void Votes_that_wait_for_a_slow_actor_expire_only_by_their_own_expiry_and_are_then_reported(int? expiry, int expired)
     {
         StartWithSlowTarget("creto.circuit-breaker.fallback.max-queue-time = 3s");
         var dropped = new RecordingRef(A.System);
         A.System.EventStream.Subscribe(dropped, typeof(Akka.Event.Dropped));
         Fill();
         for (var i = 0; i < 5; i++)
-            Send(i, 1, new() { SupersedeKey = $"vote {i}" });
+            Send(i, 1, new() { SupersedeKey = $"vote {i}", Expiry = expiry * Seconds(1) });
         Pass(4);
 
-        Assert.Equal((CircuitState.Closed, 5, 5), (State, Stats.Ledger.Expired, dropped.Messages.Count));
+        Assert.Equal((CircuitState.Closed, expired, expired, 0), (State, Stats.Ledger.Expired, dropped.Messages.Count, Stats.Ledger.Pending));
     }
 
     [Fact]
