@@ -24,8 +24,9 @@ internal sealed class ClassQueue<TItem>(
     private Queue<Pending<TItem>>? _excessKeyed; // Computed once a recent message was to be dropped.
     private MailboxHold _hold;
 
-    // No held message is older. The head alone does not show that, because a fresh version may have replaced it.
+    // The earliest enqueue time that the head has had during this hold. A fresh version may since have replaced it.
     private TimeSpan? _heldSince;
+
     private PendingLedger _ledger;
     private long _bytes;
     private long _reservedBytes;
@@ -122,7 +123,7 @@ internal sealed class ClassQueue<TItem>(
         Shrink(message, now, ref ended);
     }
 
-    /// <summary>Releases the held messages before they are too old, so that the hold costs none of them.</summary>
+    /// <summary>Releases the held messages once the hold has lasted for most of their maximum age.</summary>
     public void ReleaseLongHeld(TimeSpan now)
     {
         _heldSince = _hold.HoldsLast && Head is { } head ? Times.Earliest(_heldSince, head.EnqueuedAt) : null;
