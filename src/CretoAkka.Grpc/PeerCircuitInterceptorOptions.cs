@@ -4,8 +4,8 @@ namespace CretoAkka.Grpc;
 public sealed class PeerCircuitInterceptorOptions
 {
     /// <summary>
-    /// A unary call that exceeds its deadline or is cancelled counts as a failure of the peer if it has run for at
-    /// least this time. If null, neither ever counts. The default is 1 s.
+    /// A unary call that ends without an answer, for example at its deadline or by cancellation, counts as a failure of
+    /// the peer if it has run for at least this time. If null, such a call does not count. The default is 1 s.
     /// </summary>
     /// <remarks>Set this value a little below the deadline that a healthy peer always meets.</remarks>
     /// <exception cref="ArgumentOutOfRangeException">The value is negative.</exception>
