@@ -37,7 +37,7 @@ internal static class CallErrors
         return task;
     }
 
-    // gRPC calls every socket error and IOException Unavailable, also those of a parser and of call credentials.
+    // gRPC reports any socket error or IOException as Unavailable, even one from a parser or from call credentials.
     private static bool IsLocal(Exception? error) =>
         (error is IOException && error.GetType().Namespace?.StartsWith("System.", StringComparison.Ordinal) is not true)
         || ExceptionChain.HasPassed(error, "ReadCredential");

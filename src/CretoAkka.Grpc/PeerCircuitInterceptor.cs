@@ -110,7 +110,7 @@ public sealed class PeerCircuitInterceptor : Interceptor
         return new(watch.Watch(call.RequestStream), responses, headers, call.GetStatus, call.GetTrailers, watch.End);
     }
 
-    // Whatever has ended a call without an answer, that may be the only sign that the peer hangs.
+    // A local timeout or a disposal may end the call first, and is then the only sign that the peer hangs.
     private static bool IsUnanswered(Exception error) => CallErrors.OutcomeOf(error) != Outcome.Success;
 
     private Task<TResponse> RunAsync<TRequest, TResponse>(

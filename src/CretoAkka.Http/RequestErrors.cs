@@ -16,7 +16,7 @@ internal static class RequestErrors
         ["System.Net.Http.HttpContent.", "Http2Stream.SendRequestBodyAsync", "Http3RequestStream.SendContentAsync"];
 
     /// <summary>Returns whether the caller could not produce the body of the request.</summary>
-    /// <remarks>That is not so if the upload was cancelled from outside, or while it waited for the peer.</remarks>
+    /// <remarks>Returns false if the upload was cancelled from outside, or failed in an HTTP/2 write.</remarks>
     public static bool IsOfBody(Exception error) =>
         ExceptionChain.HasPassed(error, Sending)
         && !ExceptionChain.HasPassed(error, "Http2Stream.SendDataAsync")

@@ -9,7 +9,7 @@ internal sealed class RequestJudge(PeerCircuitHandlerOptions options, ILoggingAd
     private int _hasLoggedRedirect;
 
     /// <summary>Returns whether a request has gone on to another host. A redirect changes the request's URI.</summary>
-    /// <remarks>Another port is another node of the same machine, unless it is the step from HTTP to HTTPS.</remarks>
+    /// <remarks>A different port counts as another host, unless the redirect also changes the scheme.</remarks>
     public static bool IsRedirected(HttpRequestMessage request, Uri sentTo) => Uri.Compare(
         request.RequestUri,
         sentTo,

@@ -263,7 +263,7 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
             this[_first] = default;
             var status = exceptions.StatusOf(_first);
             if (_first == awaited && segment.IsWanted && status is DeliveryStatus.Delivered or DeliveryStatus.Open)
-                Confirmations++; // An open delivery was overtaken by a confirmation.
+                Confirmations++; // Open means that the target has confirmed a later message.
             if (!TrySettle(segment, status, settle))
                 (_open ??= []).Add(new(_first, segment, now));
             else

@@ -321,7 +321,7 @@ internal sealed class CircuitGate
         }
     }
 
-    /// <summary>Asks to start work that has no deadline, and therefore must not occupy the permit of a probe.</summary>
+    /// <summary>Asks to start a stream or a long poll, which would occupy a probe's permit for too long.</summary>
     /// <returns>Null if the work is admitted. Otherwise the circuit that refused it.</returns>
     public Circuit? AdmitWithoutPermit()
     {
