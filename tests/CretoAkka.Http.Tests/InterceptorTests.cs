@@ -93,7 +93,14 @@ public sealed class InterceptorTests : HttpTest, IDisposable
                 if (state == CircuitState.Closed)
                     Circuits.Hint(Server.Peer, PeerHint.MayBeBack);
                 Pass(0.3);
-                await CallAsync(echo, kind);
+                try
+                {
+                    await CallAsync(echo, kind);
+                }
+                catch (IOException) when (state == CircuitState.Open)
+                {
+                    // gRPC throws this itself if a stream writes to the connection just as the server closes it.
+                }
                 return Stats.State == state;
             },
             $"the circuit is {state}",
