@@ -23,10 +23,6 @@ internal sealed class ClassQueue<TItem>(
     private ReplyIndex<TItem>? _replies;
     private Queue<Pending<TItem>>? _excessKeyed; // Computed once a recent message was to be dropped.
     private MailboxHold _hold;
-
-    // The earliest enqueue time that the head has had during this hold. A fresh version may since have replaced it.
-    private TimeSpan? _heldSince;
-
     private PendingLedger _ledger;
     private long _bytes;
     private long _reservedBytes;
@@ -123,14 +119,14 @@ internal sealed class ClassQueue<TItem>(
         Shrink(message, now, ref ended);
     }
 
-    /// <summary>Releases the held messages once the hold has lasted for most of their maximum age.</summary>
+    /// <summary>Releases the held messages that have used up most of their maximum age.</summary>
+    // The head need not be the oldest message, because a new version takes the position of the one that it replaces.
     public void ReleaseLongHeld(TimeSpan now)
     {
-        _heldSince = _hold.HoldsLast && Head is { } head ? Times.Earliest(_heldSince, head.EnqueuedAt) : null;
-        if (!(now - _heldSince >= policy.MaxAge * 0.75))
+        if (!_hold.TryBeginAgeCheck(policy.MaxAge, now))
             return;
-        _hold.Release();
-        _heldSince = null;
+        foreach (var message in Reserved().Concat(Unreserved()))
+            _hold.ReleaseIfOld(message, policy.MaxAge, now);
     }
 
     /// <summary>Counts a message that was not accepted.</summary>

@@ -13,6 +13,7 @@ internal struct MailboxHold
     // The sequence numbers of the latest message, and of the latest message that is never held back.
     private long _last;
     private long _lastUnheld;
+    private TimeSpan _agesCheckedAt;
 
     /// <summary>Whether messages are held back. Turning it off clears <see cref="TakenAlong"/>.</summary>
     public bool IsOn
@@ -36,8 +37,21 @@ internal struct MailboxHold
             _lastUnheld = message.Sequence;
     }
 
-    /// <summary>Lets the messages that are held now leave, as if a later message took them along.</summary>
-    public void Release() => _lastUnheld = _last;
+    /// <summary>Returns whether to check the ages of the waiting messages now. A check visits all of them.</summary>
+    public bool TryBeginAgeCheck(TimeSpan maxAge, TimeSpan now)
+    {
+        if (!HoldsLast || now - _agesCheckedAt < maxAge / 32)
+            return false;
+        _agesCheckedAt = now;
+        return true;
+    }
+
+    /// <summary>Lets a message leave before the hold makes it expire. It takes the earlier messages along.</summary>
+    public void ReleaseIfOld<TItem>(Pending<TItem> message, TimeSpan maxAge, TimeSpan now)
+    {
+        if (now - message.EnqueuedAt >= maxAge * 0.75)
+            _lastUnheld = Math.Max(_lastUnheld, message.Position);
+    }
 
     public void OnSent<TItem>(Pending<TItem> message)
     {

@@ -62,6 +62,55 @@ public sealed class FullMailboxTests : OrderedLinkWorld
     }
 
     [Fact]
+    public void A_long_hold_releases_no_message_that_is_kept_fresh()
+    {
+        for (var i = 0; i < 60; i++)
+        {
+            Send($"version {i}", 10, Keyed with { Version = i });
+            Exchange(5 * T);
+            Peer.Process(1, Now);
+        }
+
+        Assert.Empty(Sent);
+    }
+
+    [Fact]
+    public void An_old_message_takes_only_the_earlier_messages_along()
+    {
+        Send("earlier", 10, Keyed);
+        Send("old", 10, new MessageLabel { IsReserved = true });
+
+        for (var i = 1; i < 50; i++)
+        {
+            if (i == 40)
+            {
+                Send("earlier, refreshed", 10, Keyed with { Version = 1 });
+                Send("later", 10, new MessageLabel { IsReserved = true });
+            }
+            Exchange(5 * T);
+            Peer.Process(1, Now);
+        }
+
+        Assert.Equal(["earlier, refreshed", "old"], Sent);
+    }
+
+    [Fact]
+    public void A_pause_of_the_hold_does_not_hide_the_age_of_a_message()
+    {
+        var queue = new OutboundQueue<string>(OutboundPolicy.Default) { IsHolding = true };
+        queue.Enqueue("version 0", 10, Keyed, TimeSpan.Zero);
+        queue.Enqueue("old", 10, new MessageLabel { IsReserved = true }, TimeSpan.Zero);
+        queue.Enqueue("version 1", 10, Keyed with { Version = 1 }, 200 * T);
+        queue.IsHolding = false;
+        queue.ReleaseLongHeld(200 * T);
+        queue.IsHolding = true;
+
+        queue.ReleaseLongHeld(240 * T);
+
+        Assert.False(queue.HoldOf(MessageClass.Normal).Holds(queue.HeadOf(MessageClass.Normal)!));
+    }
+
+    [Fact]
     public void An_old_message_releases_only_its_own_class()
     {
         Send("bulk", 10, new MessageLabel { IsReserved = true, Class = MessageClass.Bulk });
