@@ -123,14 +123,27 @@ public sealed class RepeatedPauseTests : TwoNodes
     }
 
     [Fact]
-    public void Messages_that_the_peer_has_do_not_expire_while_its_target_works_for_others()
+    public void Messages_that_the_peer_has_do_not_expire_and_make_room_for_those_that_wait()
     {
         Start("creto.session { ack = processed, delivery-timeout = 2s }");
 
         Send(0, 500, new() { Expiry = Seconds(1) });
+        Send(500, 3000);
         Pass(6);
 
         Assert.Equal(0, Stats.Ledger.Expired);
+    }
+
+    [Fact]
+    public void The_circuit_of_an_idle_sender_closes_when_the_backlog_that_the_target_lost_has_expired()
+    {
+        Start("creto.session.ack = processed");
+
+        Send(0, 1500, new() { Expiry = Seconds(5) });
+        Network.PassUntil(() => State == CircuitState.Open, Seconds(5));
+        Pass(35);
+
+        Assert.Equal(CircuitState.Closed, State);
     }
 
     [Fact]

@@ -217,8 +217,9 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
             hasProgress |= Apply(report, now);
             hasConfirmed |= _streams[report.Class.Index].Confirmations > before;
         }
-        if (hasConfirmed || acknowledgement.WaitingMarker != 0)
-            Outbox.OnBacklogReported(now);
+        // If no message waits, none can show that the target has lost its backlog. Only expiry then ends the wait.
+        if (hasConfirmed || (acknowledgement.WaitingMarker != 0 && Queue.Count > 0))
+            Outbox.KeepInFlight(now);
         if (!hasConfirmed && _unconfirmed > unconfirmed) // The delivery timeout has released these markers.
             markers = [.. markers.Select(static marker => marker with { Latency = null })];
         if (acknowledgement.WaitingMarker != 0 && hasConfirmed)

@@ -14,7 +14,7 @@ internal sealed class Outbox<TItem>(
     Action<bool, TimeSpan> countBulk)
 {
     private TimeSpan _inFlightCheckedAt;
-    private TimeSpan? _backlogReportedAt;
+    private TimeSpan? _keptAt;
 
     public LinkCircuit Circuit => circuit;
 
@@ -77,8 +77,11 @@ internal sealed class Outbox<TItem>(
     /// </summary>
     public void CountBulk(bool arrived, TimeSpan now) => countBulk(arrived, now);
 
-    /// <summary>Records that the peer has messages that wait for its target's confirmation.</summary>
-    public void OnBacklogReported(TimeSpan now) => _backlogReportedAt = now;
+    /// <summary>
+    /// Keeps the messages in flight from expiring for one delivery timeout, because they wait for the peer's target.
+    /// Giving them up would only open the window for more.
+    /// </summary>
+    public void KeepInFlight(TimeSpan now) => _keptAt = now;
 
     /// <summary>Drops the messages that have expired.</summary>
     public void Expire(TimeSpan now)
@@ -91,8 +94,7 @@ internal sealed class Outbox<TItem>(
         // Messages in flight must expire too, or they would be kept forever if the peer never comes back. While the
         // circuit is closed they get more time, because their acknowledgement is probably on its way.
         var more = circuit.Policy.Session.DeliveryTimeout ?? circuit.OpenTimeout;
-        // A peer that reports a backlog ends those deliveries itself. Giving them up would open the window for more.
-        if (!(now - _backlogReportedAt < more))
+        if (!(now - _keptAt < more))
             transport.Ended(queue.ExpireInFlight(circuit.IsClosed ? now - more : now));
     }
 }
