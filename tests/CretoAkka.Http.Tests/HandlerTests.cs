@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using System.Net;
+using System.Runtime.ExceptionServices;
 using CretoAkka.Calls;
 using CretoAkka.Core.Circuits;
 using Microsoft.AspNetCore.Builder;
@@ -126,6 +127,34 @@ public sealed class HandlerTests : HttpTest
         await timeout.CancelAsync();
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => upload);
+        Assert.Equal(1, Stats.Failures);
+    }
+
+    [Fact]
+    public async Task A_hung_upload_is_a_failure_although_the_other_handler_records_its_own_call_stack_as_Polly_does()
+    {
+        using var timeout = new CancellationTokenSource();
+        using var sockets = new HttpMessageInvoker(new SocketsHttpHandler { UseProxy = false });
+        var other = new FuncHandler(async (request, _) =>
+        {
+            try
+            {
+                return await sockets.SendAsync(request, timeout.Token).ConfigureAwait(false);
+            }
+            catch (OperationCanceledException error)
+            {
+                throw ExceptionDispatchInfo.SetCurrentStackTrace(new TimeoutException("Too slow.", error));
+            }
+        });
+        using var client = new HttpClient(new PeerCircuitHandler(Circuits) { InnerHandler = other });
+        Server.Hangs = true;
+        var upload = client.PostAsync(Server.At("/upload"), new ByteArrayContent(new byte[25_000_000]));
+        await Server.ReceivesAsync("/upload");
+        Pass(1);
+
+        await timeout.CancelAsync();
+
+        await Assert.ThrowsAsync<TimeoutException>(() => upload);
         Assert.Equal(1, Stats.Failures);
     }
 

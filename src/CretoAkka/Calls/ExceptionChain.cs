@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace CretoAkka.Calls;
 
 /// <summary>Looks at an exception together with its inner exceptions.</summary>
@@ -15,6 +17,13 @@ internal static class ExceptionChain
         Of(error).Any(cause => HasFrame(cause, names));
 
     /// <summary>Returns whether the stack trace of the exception itself contains one of the names.</summary>
-    public static bool HasFrame(Exception error, string[] names) =>
-        error.StackTrace is { } trace && Array.Exists(names, name => trace.Contains(name, StringComparison.Ordinal));
+    /// <remarks>
+    /// <see cref="Exception.StackTrace"/> would include a call stack that the thrower has recorded, as Polly does. That
+    /// stack holds the methods whose completion led to the throw, although the exception has not passed them.
+    /// </remarks>
+    public static bool HasFrame(Exception error, string[] names)
+    {
+        var trace = new StackTrace(error).ToString();
+        return Array.Exists(names, name => trace.Contains(name, StringComparison.Ordinal));
+    }
 }
