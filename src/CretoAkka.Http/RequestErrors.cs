@@ -16,19 +16,19 @@ internal static class RequestErrors
         ["System.Net.Http.HttpContent.", "Http2Stream.SendRequestBodyAsync", "Http3RequestStream.SendContentAsync"];
 
     /// <summary>Returns whether the caller could not produce the body of the request.</summary>
-    /// <remarks>Returns false if the upload was cancelled from outside, or failed in an HTTP/2 write.</remarks>
+    /// <remarks>Returns false if the upload was cancelled from outside.</remarks>
     public static bool IsOfBody(Exception error) =>
-        ExceptionChain.HasPassed(error, Sending)
-        && !ExceptionChain.HasPassed(error, "Http2Stream.SendDataAsync")
+        MayBeOfBody(error)
         && !ExceptionChain.Of(error).TakeWhile(static outer => !ExceptionChain.HasFrame(outer, Sending))
             .Any(static outer => outer is OperationCanceledException);
 
     /// <summary>Returns whether the connection to the host of the request has failed.</summary>
-    /// <remarks>
-    /// A write that fails does not count, because a healthy server closes the connection when it rejects a large body.
-    /// </remarks>
     public static bool IsOfConnection(Exception error) =>
-        IsNetworkError(error) && !ExceptionChain.HasPassed(error, [.. Sending, "System.Net.Http.HttpClient."]);
+        IsNetworkError(error) && !MayBeOfBody(error) && !ExceptionChain.HasPassed(error, "System.Net.Http.HttpClient.");
+
+    // Includes a failed write of HTTP/1.1, where a healthy server rejects a large body by closing the connection.
+    private static bool MayBeOfBody(Exception error) =>
+        ExceptionChain.HasPassed(error, Sending) && !ExceptionChain.HasPassed(error, "Http2Stream.SendDataAsync");
 
     // The inner exception decides, because .NET calls whatever a connect callback throws a ConnectionError.
     private static bool IsNetworkError(Exception error) => error switch

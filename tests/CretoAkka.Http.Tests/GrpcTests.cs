@@ -72,6 +72,23 @@ public sealed class GrpcTests : HttpTest
     }
 
     [Fact]
+    public async Task A_connection_that_ends_during_an_upload_is_a_failure_over_HTTP_2()
+    {
+        await using var dying = await Server.StartAsync(protocols: HttpProtocols.Http2);
+        var (peer, address) = (dying.Peer, dying.At("/upload"));
+        using var client = Client();
+        (client.DefaultRequestVersion, client.DefaultVersionPolicy) = (new(2, 0), HttpVersionPolicy.RequestVersionExact);
+        dying.Hangs = true;
+        var upload = client.PostAsync(address, new ByteArrayContent(new byte[8_000_000]));
+        await dying.ReceivesAsync("/upload");
+
+        await dying.DisposeAsync();
+
+        await Assert.ThrowsAsync<HttpRequestException>(() => upload);
+        Assert.Equal(1, Circuits.GetStats(peer).Failures);
+    }
+
+    [Fact]
     public async Task A_health_check_speaks_the_HTTP_version_of_the_calls()
     {
         using var channel = Channel(new() { HealthCheckPath = "/health" });
