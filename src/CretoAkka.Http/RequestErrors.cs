@@ -11,9 +11,14 @@ namespace CretoAkka.Http;
 /// </remarks>
 internal static class RequestErrors
 {
-    // Where HTTP/1.1, HTTP/2 and HTTP/3 send a body.
+    // Where a handler buffers a body, and where HTTP/1.1, HTTP/2 and HTTP/3 send it.
     private static readonly string[] Sending =
-        ["System.Net.Http.HttpContent.", "Http2Stream.SendRequestBodyAsync", "Http3RequestStream.SendContentAsync"];
+    [
+        "System.Net.Http.HttpContent.",
+        "HttpConnection.SendRequestContentAsync",
+        "Http2Stream.SendRequestBodyAsync",
+        "Http3RequestStream.SendContentAsync",
+    ];
 
     /// <summary>Returns whether the caller could not produce the body of the request.</summary>
     /// <remarks>Returns false if the upload was cancelled from outside.</remarks>

@@ -158,6 +158,23 @@ public sealed class HandlerTests : HttpTest
         Assert.Equal(1, Stats.Failures);
     }
 
+    [Fact]
+    public async Task A_body_that_ends_before_its_length_is_no_failure_although_it_ends_late()
+    {
+        using var client = Client();
+        var body = new Pipe();
+        Server.Hangs = true;
+        await body.Writer.WriteAsync(new byte[50_000]);
+        var upload = client.PostAsync("/upload", new StreamContent(body.Reader.AsStream()) { Headers = { ContentLength = 200_000 } });
+        await Server.ReceivesAsync("/upload");
+        Pass(1);
+
+        await body.Writer.CompleteAsync();
+
+        await Assert.ThrowsAsync<HttpRequestException>(() => upload);
+        Assert.Equal((0, 1), (Stats.Failures, Stats.Neutral));
+    }
+
     [Theory]
     [InlineData(503, 1)]
     [InlineData(403, 0)]
