@@ -207,6 +207,6 @@ internal readonly record struct LinkProgress(
 /// <param name="Verdict">Whether the acknowledgement was accepted, or why it was rejected.</param>
 /// <param name="Markers">The markers that were acknowledged.</param>
 /// <param name="HasDelivered">Whether any message was acknowledged for the first time.</param>
-/// <param name="HasConfirmed">Whether the target confirmed a message that was known to be waiting for it.</param>
+/// <param name="HasConfirmed">Whether the target confirmed a waiting message of this session, or one ahead.</param>
 internal readonly record struct AckOutcome(
     AckVerdict Verdict, IReadOnlyList<SettledMarker> Markers, bool HasDelivered, bool HasConfirmed = false);

@@ -44,6 +44,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     // The number of deliveries that the peer has ended without a confirmation.
     private long _unconfirmed;
+    private long _backlogProgress;
 
     public OrderedFrameBuilder(Outbox<TItem> outbox, ulong nonce, long incarnation)
         : base(outbox, incarnation) =>
@@ -217,11 +218,13 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
             hasProgress |= Apply(report, now);
             hasConfirmed |= _streams[report.Class.Index].Confirmations > before;
         }
+        if (!hasConfirmed && _unconfirmed > unconfirmed) // The delivery timeout has released these markers.
+            markers = [.. markers.Select(static marker => marker with { Latency = null })];
+        hasConfirmed |= acknowledgement.BacklogProgress > _backlogProgress;
+        _backlogProgress = Math.Max(_backlogProgress, acknowledgement.BacklogProgress);
         // If no message waits, none can show that the target has lost its backlog. Only expiry then ends the wait.
         if (hasConfirmed || (acknowledgement.WaitingMarker != 0 && Queue.Count > 0))
             Outbox.KeepInFlight(now);
-        if (!hasConfirmed && _unconfirmed > unconfirmed) // The delivery timeout has released these markers.
-            markers = [.. markers.Select(static marker => marker with { Latency = null })];
         if (acknowledgement.WaitingMarker != 0 && hasConfirmed)
             PostponeMarkers(TimeSpan.MaxValue, now); // The target is working through a backlog, which may be long.
         else if (hasProgress || markers is [.., { Outcome: MarkerOutcome.Late }])

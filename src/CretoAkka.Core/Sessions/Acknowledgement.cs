@@ -71,6 +71,12 @@ public readonly record struct Acknowledgement(
     internal long WaitingMarker { get; init; }
 
     /// <summary>
+    /// A number that grows when the target confirms messages that are ahead of this session's, such as those of other
+    /// senders. It is no flag, because an acknowledgement can be replayed. Used from wire version 5 on.
+    /// </summary>
+    internal long BacklogProgress { get; init; }
+
+    /// <summary>
     /// Returns whether the content is valid. The lengths of the lists are checked first, so an oversized list is never
     /// scanned.
     /// </summary>

@@ -10,9 +10,9 @@ namespace CretoAkka.Core.Streams;
 /// </summary>
 /// <remarks>
 /// A marker is acknowledged once the deliveries before it are confirmed, so its latency includes the target's time.
-/// Each confirmation restarts the timeout of the deliveries that still wait their turn. An unconfirmed delivery is
-/// called overtaken once the target has confirmed a later one. Overtaken deliveries do not delay markers, and only a
-/// late confirmation restarts their timeout.
+/// Each confirmation, also for another sender, restarts the timeout of the deliveries that still wait their turn. An
+/// unconfirmed delivery is called overtaken once the target has confirmed a later one. Overtaken deliveries do not
+/// delay markers, and only a late confirmation restarts their timeout.
 /// </remarks>
 internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long incarnation)
 {
@@ -32,6 +32,7 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     private (long Through, TimeSpan EndAt)? _orphans;
     private long _lastDelivery;
     private long _expired;
+    private (long Steps, TimeSpan At) _backlogProgress;
 
     // The total weight of the frames that have arrived, in order or not. The sender compares it with the weight that it
     // sent to get the loss rate.
@@ -52,6 +53,9 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
 
     /// <summary>Whether the next acknowledgement is the first to answer a marker.</summary>
     public bool OwesAnswer { get; private set; }
+
+    /// <summary>The progress of the target that got the latest delivery to confirm.</summary>
+    public TargetProgress? Target { get; set; }
 
     private TimeSpan AckWithin => policy.AckWithinFor(_request);
 
@@ -145,8 +149,12 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
             return;
         if (_overtaken?.Confirm(delivery, now) is { } late)
             End(late, DeliveryStatus.Delivered, now);
+        if (OldestOpen()?.Delivery > delivery)
+            Target?.OnConfirmed(deliveredAt: null, now);
         while (OldestOpen() is { } oldest && oldest.Delivery <= delivery)
         {
+            Target?.OnConfirmed(oldest.At, now);
+            _backlogProgress.At = now; // The sender learns of this confirmation from the stream's report.
             this[oldest.Class].Open.Dequeue();
             End(oldest, oldest.Delivery == delivery ? DeliveryStatus.Delivered : DeliveryStatus.Open, now);
             if (oldest.Delivery == delivery)
@@ -174,6 +182,7 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     /// <summary>Ends the deliveries that were not confirmed in time, and returns how many there were.</summary>
     public int Expire(TimeSpan timeout, TimeSpan now)
     {
+        ObserveBacklog();
         var count = _orphans?.EndAt <= now ? EndOrphans(now) : 0;
         for (; _overtaken?.Oldest?.At + timeout <= now; count++)
             End(_overtaken!.RemoveOldest(), DeliveryStatus.Unconfirmed, now);
@@ -191,6 +200,7 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     public Acknowledgement CreateAck(TimeSpan now)
     {
         (AckDueAt, _unacknowledged, OwesAnswer) = (null, default, false);
+        ObserveBacklog();
         var reports = ImmutableArray.CreateBuilder<StreamReport>(_streams.Count(static stream => stream.HasReport));
         foreach (var stream in _streams)
         {
@@ -202,8 +212,20 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
             Streams = reports.MoveToImmutable(),
             Arrived = _marker.Arrived,
             WaitingMarker = _highestWaiting > _marker.Number ? _highestWaiting : 0,
+            BacklogProgress = _backlogProgress.Steps,
             Delay = _marker.MayDelay ? now - _markerAnsweredAt : TimeSpan.Zero,
         };
+    }
+
+    // Looks for confirmations of messages that are ahead of the open deliveries in the target's mailbox.
+    private void ObserveBacklog()
+    {
+        if (OldestOpen() is not { } oldest
+            || Target?.ConfirmedAheadOf(oldest.At) is not { } at
+            || at <= Times.Max(oldest.At, _backlogProgress.At))
+            return;
+        _backlogProgress = (_backlogProgress.Steps + 1, at);
+        _timeoutsRestartedAt = Times.Max(_timeoutsRestartedAt, at);
     }
 
     // Returns the time from which a delivery's timeout runs. Each expiry frees room in the sender's window. If all

@@ -172,7 +172,8 @@ internal sealed class OrderedInbox : Inbox
             _receiver.Skip(delivery.Value);
             return DeliveryStatus.Delivered;
         }
-        _confirmer = arrival.Target;
+        if (arrival.Target is { } target && !ReferenceEquals(target, _confirmer))
+            (_confirmer, _receiver.Target) = (target, _node.TargetProgress.GetOrCreateValue(target));
         _receiver.Open(new(delivery.Value, of, message.Number, message.Bytes, arrival.Now));
         return DeliveryStatus.Open;
     }

@@ -36,6 +36,7 @@ internal static class AckCodec
         writer.Number(Ack.MailboxFieldNumber, (int)ack.Mailbox);
         writer.Number(Ack.DelayFieldNumber, Math.Clamp((long)ack.Delay.TotalMicroseconds, 0, uint.MaxValue));
         writer.Number(Ack.WaitingMarkerFieldNumber, ack.WaitingMarker);
+        writer.Number(Ack.BacklogProgressFieldNumber, ack.BacklogProgress);
     }
 
     /// <summary>Reads an acknowledgement.</summary>
@@ -58,6 +59,7 @@ internal static class AckCodec
                 { NumberField: Ack.ArrivedFieldNumber } => ack with { Arrived = field.Number },
                 { NumberField: Ack.MailboxFieldNumber } => ack with { Mailbox = (MailboxState)field.Number },
                 { NumberField: Ack.WaitingMarkerFieldNumber } => ack with { WaitingMarker = field.Number },
+                { NumberField: Ack.BacklogProgressFieldNumber } => ack with { BacklogProgress = field.Number },
                 { NumberField: Ack.DelayFieldNumber } =>
                     ack with { Delay = TimeSpan.FromMicroseconds((uint)field.Number) },
                 _ => ack,

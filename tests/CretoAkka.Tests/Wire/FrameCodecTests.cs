@@ -132,6 +132,7 @@ public sealed class FrameCodecTests
         Mailbox = (int)AnyNumber(),
         Delay = (uint)AnyNumber(),
         WaitingMarker = AnyNumber(),
+        BacklogProgress = AnyNumber(),
     };
 
     private Proto.StreamReport AnyReport() => new()

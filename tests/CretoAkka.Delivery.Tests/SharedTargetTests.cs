@@ -1,0 +1,74 @@
+using Akka.Actor;
+using CretoAkka.Core.Circuits;
+using static CretoAkka.Circuits.CircuitProtocol;
+
+namespace CretoAkka.Delivery.Tests;
+
+/// <summary>The messages of a wait in a target's mailbox behind others, which the target confirms one by one.</summary>
+[Trait("Decision", "D18")]
+public sealed class SharedTargetTests : TwoNodes
+{
+    private const string Hocon = "creto.session { ack = processed, delivery-timeout = 2s }";
+
+    private VirtualNode C => Network.Nodes["c"];
+
+    [Fact]
+    public void A_target_that_works_for_another_sender_is_not_cut_off_and_confirms_every_message()
+    {
+        Start(Hocon, "abc");
+        SendFromC(100);
+        Send(0, 100, new() { Expiry = Seconds(1) });
+        Pass(0.1);
+
+        Confirm(B.Received.Messages);
+
+        Assert.Equal((100, 0), (Stats.Ledger.Delivered, A.Circuits.GetStats("b").Trips));
+    }
+
+    [Fact]
+    public void Deliveries_that_the_target_has_lost_end_although_it_goes_on_confirming_for_another_sender()
+    {
+        Start(Hocon, "abc");
+        Send(0, 10);
+        Pass(0.1);
+
+        for (var i = 0; i < 20; i++)
+        {
+            SendFromC(1);
+            Confirm([B.Received.Messages[^1]]);
+        }
+
+        Assert.Equal(10, Stats.Ledger.Exhausted);
+    }
+
+    [Fact]
+    public void A_target_that_works_through_expired_messages_is_not_cut_off_and_gets_no_further_window()
+    {
+        var traits = new MessageTraits { Expiry = Seconds(1), Substitutable = true };
+        Start(Hocon);
+        Send(0, 100, traits);
+        Network.PassUntil(() => Stats.Ledger.Pending == 0 && State == CircuitState.Closed, Seconds(10));
+        Send(100, 100, traits);
+        Pass(0.1);
+
+        Confirm(B.Received.Messages);
+
+        Assert.Equal((100, CircuitState.Closed), (Stats.Ledger.Delivered, State));
+    }
+
+    private void SendFromC(int count)
+    {
+        for (var i = 0; i < count; i++)
+            C.Circuits.Send("b", i);
+        Pass(0.1);
+    }
+
+    private void Confirm(IEnumerable<object> messages)
+    {
+        foreach (var delivery in messages.Cast<Circuits.CircuitProtocol.Delivery>())
+        {
+            B.Circuits.GetActor(delivery.Peer).Tell(new Processed(delivery.Peer, delivery.Number), ActorRefs.NoSender);
+            Pass(0.1);
+        }
+    }
+}
