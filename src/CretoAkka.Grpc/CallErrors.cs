@@ -1,11 +1,15 @@
+using System.Net.Sockets;
 using CretoAkka.Calls;
 using Grpc.Core;
+using static System.StringComparison;
 
 namespace CretoAkka.Grpc;
 
 /// <summary>Translates between the errors of gRPC and those of a circuit.</summary>
 internal static class CallErrors
 {
+    private const string ChannelCode = "Grpc.Net.Client.";
+
     /// <summary>Returns the error that the caller gets for a refusal or a timeout.</summary>
     public static RpcException Translate(Exception error) => new(new Status(
         error is CircuitOpenException ? StatusCode.Unavailable : StatusCode.DeadlineExceeded, error.Message, error));
@@ -37,8 +41,12 @@ internal static class CallErrors
         return task;
     }
 
-    // gRPC reports any socket error or IOException as Unavailable, even one from a parser or from call credentials.
+    // gRPC reports any socket error or IOException as Unavailable, even one from a parser, a handler or call
+    // credentials. A channel may itself use an HttpClient, but any other one goes to another host.
     private static bool IsLocal(Exception? error) =>
-        (error is IOException && error.GetType().Namespace?.StartsWith("System.", StringComparison.Ordinal) is not true)
-        || ExceptionChain.HasPassed(error, "ReadCredential");
+        (error is IOException && !ExceptionChain.Of(error).Any(IsOfNetwork))
+        || ExceptionChain.HasPassed(error, "ReadCredential")
+        || ExceptionChain.CallerOf(error, "System.Net.Http.HttpClient.")?.Contains(ChannelCode, Ordinal) is false;
+
+    private static bool IsOfNetwork(Exception error) => error is SocketException or HttpIOException;
 }

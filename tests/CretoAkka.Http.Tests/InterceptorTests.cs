@@ -225,6 +225,38 @@ public sealed class InterceptorTests : HttpTest, IDisposable
         Assert.Equal((0, 0), Counts);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_handler_that_cannot_get_its_token_is_no_failure_of_the_peer(bool isFromFile)
+    {
+        using var tokenServer = new DeadPort();
+        using var tokens = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        var handler = new FuncHandler(async (_, send) =>
+        {
+            await (isFromFile ? File.ReadAllTextAsync("no-such-token") : tokens.GetStringAsync(tokenServer.Address));
+            return await send();
+        });
+        handler.InnerHandler = new SocketsHttpHandler { UseProxy = false };
+        using var channel = GrpcChannel.ForAddress(Server.Address, new() { HttpHandler = handler, DisposeHttpClient = true });
+
+        Assert.Equal("Unavailable", await CallAsync(new(channel.Intercept(new PeerCircuitInterceptor(Circuits, Server.Peer))), Kind.Unary));
+
+        Assert.Equal((0, 0), Counts);
+    }
+
+    [Fact]
+    public async Task A_dead_peer_is_a_failure_for_a_channel_that_was_given_an_HttpClient()
+    {
+        using var dead = new DeadPort();
+        using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        using var channel = GrpcChannel.ForAddress(dead.Address, new() { HttpClient = client });
+
+        await CallAsync(new(channel.Intercept(new PeerCircuitInterceptor(Circuits, Server.Peer))), Kind.Unary);
+
+        Assert.Equal((0, 1), Counts);
+    }
+
     [Fact]
     public async Task A_response_that_cannot_be_parsed_is_no_failure_of_the_peer()
     {
