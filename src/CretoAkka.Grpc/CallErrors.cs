@@ -17,6 +17,13 @@ internal static class CallErrors
     /// <summary>Returns whether an error comes from <see cref="Translate"/>.</summary>
     public static bool IsOwn(Status status) => status.DebugException is CircuitOpenException or CircuitTimeoutException;
 
+    /// <summary>Returns whether the peer has answered with the status Cancelled.</summary>
+    /// <remarks>gRPC gives each local cancellation a cause, except for a disposal, which only its text shows.</remarks>
+    public static bool IsCancelledByPeer(Exception error) => error is RpcException
+    {
+        Status: { StatusCode: StatusCode.Cancelled, DebugException: null, Detail: not "gRPC call disposed." },
+    };
+
     /// <summary>Returns how an error counts for the peer, regardless of when it came.</summary>
     public static Outcome OutcomeOf(Exception error) =>
         error is RpcException rpc ? OutcomeOf(rpc.Status) : Outcome.Neutral;

@@ -213,6 +213,15 @@ public sealed class InterceptorTests : HttpTest, IDisposable
         Assert.Equal((0, failures), Counts);
     }
 
+    [Theory]
+    [MemberData(nameof(UnaryKinds))]
+    public async Task A_call_that_the_peer_itself_cancels_late_is_no_failure(Kind kind)
+    {
+        Assert.Equal("Cancelled", await HoldAsync(Intercepted(), kind, seconds: 1.2, text: "Cancelled"));
+
+        Assert.Equal(0, Stats.Failures);
+    }
+
     [Fact]
     public async Task Credentials_that_cannot_be_fetched_are_no_failure_of_the_peer()
     {
