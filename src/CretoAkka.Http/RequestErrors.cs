@@ -11,6 +11,8 @@ namespace CretoAkka.Http;
 /// </remarks>
 internal static class RequestErrors
 {
+    private const long Http2ProtocolError = 1;
+
     // Where a handler buffers a body, and where HTTP/1.1, HTTP/2 and HTTP/3 send it.
     private static readonly string[] Sending =
     [
@@ -29,7 +31,16 @@ internal static class RequestErrors
 
     /// <summary>Returns whether the connection to the host of the request has failed.</summary>
     public static bool IsOfConnection(Exception error) =>
-        IsNetworkError(error) && !MayBeOfBody(error) && !ExceptionChain.HasPassed(error, "System.Net.Http.HttpClient.");
+        IsNetworkError(error)
+        && !ExceptionChain.Of(error).Any(IsRejection)
+        && !MayBeOfBody(error)
+        && !ExceptionChain.HasPassed(error, "System.Net.Http.HttpClient.");
+
+    // An HTTP/2 server resets the stream of a request that it does not accept, where HTTP/1.1 has a status 4xx.
+    private static bool IsRejection(Exception error) => error
+        is HttpProtocolException { ErrorCode: Http2ProtocolError }
+        or HttpRequestException { HttpRequestError: HttpRequestError.ConfigurationLimitExceeded }
+        || error.GetType().Name is "HPackDecodingException"; // A single header is above the client's limit.
 
     // Includes a failed write of HTTP/1.1, where a healthy server rejects a large body by closing the connection.
     private static bool MayBeOfBody(Exception error) =>

@@ -2,6 +2,7 @@ using CretoAkka.Core.Circuits;
 using Grpc.Core;
 using Grpc.Net.Client;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -69,6 +70,23 @@ public sealed class GrpcTests : HttpTest
         await Assert.ThrowsAsync<HttpRequestException>(() => client.PostAsync(Once, new StreamContent(body.Reader.AsStream())));
 
         Assert.Equal((0, 1), (Stats.Failures, Stats.Neutral));
+    }
+
+    [Theory]
+    [InlineData(9000, 0)]
+    [InlineData(0, 2000)]
+    public async Task A_request_or_response_beyond_a_limit_is_no_failure_over_HTTP_2(int query, int responseHeader)
+    {
+        await using var peer = await Server.StartAsync(
+            app => app.MapGet("/large", (HttpResponse response) => { response.Headers["Large"] = new string('x', responseHeader); }),
+            protocols: HttpProtocols.Http2);
+        var sockets = new SocketsHttpHandler { UseProxy = false, MaxResponseHeadersLength = 1 };
+        using var client = new HttpClient(new PeerCircuitHandler(Circuits) { InnerHandler = sockets });
+        (client.DefaultRequestVersion, client.DefaultVersionPolicy) = (new(2, 0), HttpVersionPolicy.RequestVersionExact);
+
+        await Assert.ThrowsAsync<HttpRequestException>(() => client.GetAsync(peer.At($"/large?{new string('x', query)}")));
+
+        Assert.Equal(0, Circuits.GetStats(peer.Peer).Failures);
     }
 
     [Fact]
