@@ -234,6 +234,20 @@ public sealed class HandlerTests : HttpTest
     }
 
     [Fact]
+    public void A_half_open_circuit_lets_only_a_few_requests_with_a_long_timeout_go_to_a_hung_peer()
+    {
+        Server.Hangs = true;
+        Virtual.Bring(Server.Peer, CircuitState.HalfOpen);
+        using var client = Client(new() { TimeoutOf = _ => TimeSpan.FromSeconds(30) });
+        int Admitted() => Enumerable.Range(0, 10).Select(_ => client.GetAsync("/health")).Count(request => !request.IsCompleted);
+
+        var (first, second) = (Admitted(), Admitted());
+        Pass(2);
+
+        Assert.Equal((3, 0, 3), (first, second, Admitted()));
+    }
+
+    [Fact]
     public async Task A_refused_connection_is_a_failure()
     {
         using var dead = new DeadPort();

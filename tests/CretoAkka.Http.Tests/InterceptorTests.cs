@@ -191,7 +191,8 @@ public sealed class InterceptorTests : HttpTest, IDisposable
         var (echo, ready) = (Intercepted(), new TaskCompletionSource());
         _service.Ready = ready.Task;
 
-        var polls = Task.WhenAll(Enumerable.Range(0, 5).Select(_ => CallAsync(echo, Kind.Unary, text, new(deadline: Distant))));
+        var polls = Task.WhenAll(Enumerable.Range(0, 3).Select(_ => CallAsync(echo, Kind.Unary, text, new(deadline: Distant))));
+        Assert.Equal(0, Stats.ProbesInFlight);
         ready.SetResult();
 
         Assert.All(await polls, result => Assert.Equal(text, result));

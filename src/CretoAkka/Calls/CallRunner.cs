@@ -139,10 +139,11 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
     private static Circuit? AdmitProbe(
         CircuitGate gate, CallOptions? options, TimeSpan now, TimeSpan timeout, out Admission admission)
     {
-        if (!(options?.MaxWait > AtLeastBaseTimeout(gate, gate.Latency)))
+        var usual = AtLeastBaseTimeout(gate, gate.Latency);
+        if (!(options?.MaxWait > usual))
             return gate.Admit(now, timeout, out admission);
         admission = new(gate.Circuit.Generation, Counter: null, HasPermit: false);
-        return gate.AdmitWithoutPermit();
+        return gate.AdmitWithoutPermit(options.MaxWait == TimeSpan.MaxValue ? null : (now, usual));
     }
 
     // After an outage a peer has to catch up, so its calls are slower than the samples from which its timeout was

@@ -13,6 +13,7 @@ namespace CretoAkka.Gates;
 internal sealed class CallProbes(TimeSpan interval)
 {
     private readonly List<TimeSpan> _deadlines = [];
+    private readonly List<TimeSpan> _longStarts = [];
     private TimeSpan? _lastStart;
     private bool _hasPermit;
 
@@ -39,6 +40,22 @@ internal sealed class CallProbes(TimeSpan interval)
         (_lastStart, _unclaimed) = (now, _unclaimed + 1);
         _deadlines.Add(NodeClock.SaturatingAdd(now, timeout)); // Must equal the deadline later passed to Remove.
     }
+
+    /// <summary>
+    /// Adds a call that has no permit because its timeout is long, unless too many are running. It counts only for a
+    /// while, because it may be a long poll.
+    /// </summary>
+    public bool TryAddLong((TimeSpan Start, TimeSpan CountsFor) call, int max)
+    {
+        _longStarts.RemoveAll(start => call.Start - start >= call.CountsFor);
+        if (_longStarts.Count >= max)
+            return false;
+        _longStarts.Add(call.Start);
+        return true;
+    }
+
+    /// <summary>Removes a call that <see cref="TryAddLong"/> has added.</summary>
+    public void RemoveLong(TimeSpan start) => _longStarts.Remove(start);
 
     /// <summary>Records that a probe is a permit, which may be used in any flow.</summary>
     public void MarkPermit() => _hasPermit = true;

@@ -322,15 +322,17 @@ internal sealed class CircuitGate
     }
 
     /// <summary>Asks to start a stream or a long poll, which would occupy a probe's permit for too long.</summary>
+    /// <param name="call">When a call with a timeout starts, and for how long it counts against their limit.</param>
     /// <returns>Null if the work is admitted. Otherwise the circuit that refused it.</returns>
-    public Circuit? AdmitWithoutPermit()
+    public Circuit? AdmitWithoutPermit((TimeSpan Start, TimeSpan CountsFor)? call = null)
     {
         if (TryAdmitFreely(out _))
             return null;
         lock (_lock)
         {
             var probes = AdvanceToCall(out var now);
-            if (probes?.Allows(_circuit, IsChecked, now) ?? _circuit.AdmitsFreely)
+            var isAllowed = probes?.Allows(_circuit, IsChecked, now) ?? _circuit.AdmitsFreely;
+            if (isAllowed && (call is null || probes?.TryAddLong(call.Value, _policy.HalfOpenMaxCalls) is not false))
                 return null;
             _counters.IncrementRejected();
             return _circuit;
@@ -473,12 +475,17 @@ internal sealed class CircuitGate
     }
 
     /// <summary>Records the outcome of work that <see cref="AdmitWithoutPermit"/> has admitted.</summary>
-    public CompletionReply CompleteWithoutPermit(Outcome outcome, FailureCause cause, TimeSpan began) => outcome switch
+    public CompletionReply CompleteWithoutPermit(Outcome outcome, FailureCause cause, TimeSpan began)
     {
-        Outcome.Success => ReportSuccess(latency: null, began),
-        Outcome.Failure => ReportFailure(began, cause),
-        _ => CompletionReply.Recorded,
-    };
+        lock (_lock)
+            _probes?.RemoveLong(began);
+        return outcome switch
+        {
+            Outcome.Success => ReportSuccess(latency: null, began),
+            Outcome.Failure => ReportFailure(began, cause),
+            _ => CompletionReply.Recorded,
+        };
+    }
 
     /// <summary>Records a failure that the application reported without a permit.</summary>
     /// <param name="startedAt">When the failed work began, on the node's clock. Null means now.</param>
