@@ -16,6 +16,9 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint) : ICheckRun
     private static readonly CheckResult NotSent =
         new(Outcome.Neutral, $"another handler kept it from reaching {nameof(PeerCircuitHandler)}");
 
+    private static readonly CheckResult NotRepeated =
+        new(Outcome.Neutral, "it got status 401, and another handler did not finish with that");
+
     private volatile Attempt? _attempt;
 
     // The result of a 401. It counts unless an outer handler repeats the request with a new token.
@@ -25,8 +28,8 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint) : ICheckRun
     private Ending? _ending;
 
     /// <inheritdoc/>
-    public CheckResult Result =>
-        Volatile.Read(ref _ending)?.Result ?? _challenged ?? _attempt?.Blame(CheckResult.TimedOut) ?? NotSent;
+    public CheckResult Result => Volatile.Read(ref _ending)?.Result
+        ?? (_challenged is null ? _attempt?.Blame(CheckResult.TimedOut) ?? NotSent : NotRepeated);
 
     /// <summary>Returns the check to which a request belongs, or null if it is a request of the application.</summary>
     public static HttpCheckRun? Of(HttpRequestMessage request) =>
@@ -41,6 +44,8 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint) : ICheckRun
             (client as HttpClient)?.Timeout = Timeout.InfiniteTimeSpan; // The check has a timeout of its own.
             using var request = CreateRequest(client as HttpClient);
             using var response = await client.SendAsync(request, token).ConfigureAwait(false);
+            if (_challenged is { } challenged)
+                End(challenged, error: null);
         }
         catch (Exception e)
         {
@@ -60,6 +65,7 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint) : ICheckRun
         if (endpoint.Call is { } call) // An outer handler, such as a load balancer, may have chosen another host.
             (request.RequestUri, request.Headers.Host) = (endpoint.At(request.RequestUri!.PathAndQuery), call.Host);
         var attempt = _attempt = new(request, request.RequestUri!);
+        _challenged = null;
         HttpResponseMessage? response = null;
         try
         {

@@ -256,6 +256,33 @@ public sealed class HealthCheckTests : HttpTest
         Assert.Equal((1, 0), (Stats.Successes, Stats.Failures));
     }
 
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 0)]
+    public async Task A_check_that_times_out_after_a_401_fails_only_if_it_waits_for_the_peer(bool isRepeated, int failures)
+    {
+        var (challenged, renewed) = (new TaskCompletionSource(), new TaskCompletionSource());
+        var renew = new FuncHandler(async (_, send) =>
+        {
+            await send();
+            Server.Hangs = true;
+            challenged.TrySetResult();
+            await (isRepeated ? Task.CompletedTask : renewed.Task);
+            return await send();
+        });
+        await using var services = Services(
+            options => ListServer(options, "/status/401"), more => more.AddHttpClient("peers").AddHttpMessageHandler(() => renew));
+        services.GetRequiredService<IHttpClientFactory>().CreateClient("peers");
+        Pass(0.25);
+        await challenged.Task;
+        await Server.ReceivesAsync("/status/401", isRepeated ? 2 : 1);
+
+        Pass(0.22);
+
+        await Await.ThatAsync(() => Outcomes > 0, "the check ends");
+        Assert.Equal((0, failures), (Stats.Successes, Stats.Failures));
+    }
+
     [Fact]
     public async Task The_timeout_of_the_client_does_not_limit_a_check()
     {
