@@ -92,10 +92,10 @@ public sealed class PeerCircuitHandler : DelegatingHandler
             endpoint?.Owner.Watch(peer, endpoint);
             return await send(request, caller).ConfigureAwait(false);
         }
-        if (request.Options.TryGetValue(Redirect, out var earlier) && earlier == (peer, uri))
-            return await send(request, caller).ConfigureAwait(false);
         try
         {
+            if (request.Options.TryGetValue(Redirect, out var earlier) && earlier == (peer, uri))
+                return await send(request, caller).ConfigureAwait(false);
             var call = _circuits.Clients.RunAsync(
                 peer, token => send(request, token), _judge.OptionsOf(request, uri), Translate, caller);
             endpoint?.Owner.Watch(peer, endpoint); // The call has added the peer.
