@@ -219,6 +219,27 @@ public sealed class HandlerTests : HttpTest
     }
 
     [Fact]
+    public async Task The_retry_of_a_request_that_was_redirected_twice_does_not_count_for_the_named_peer()
+    {
+        var retry = new FuncHandler(async (_, send) =>
+        {
+            (await send()).Dispose();
+            (await send()).Dispose();
+            return await send();
+        });
+        var attempts = 0;
+        await using var old = await Server.StartAsync(
+            app => app.MapGet("/", () => attempts++ == 0 ? Results.StatusCode(503) : Results.Redirect($"{Server.At("/status/503")}")));
+        await using var follower = await Server.StartAsync(app => app.MapGet("/", () => Results.Redirect($"{old.Address}")));
+        retry.InnerHandler = Handler(new() { PeerOf = _ => "follower" });
+        using var client = new HttpClient(retry);
+
+        await client.GetAsync(follower.Address);
+
+        Assert.Equal((2, 0), (Server.Count("/status/503"), Circuits.GetStats("follower").Failures));
+    }
+
+    [Fact]
     public async Task Long_polls_do_not_keep_other_requests_from_closing_the_circuit()
     {
         await using var peer = await Server.StartAsync(app => app.MapGet("/poll", (CancellationToken aborted) => new TaskCompletionSource().Task.WaitAsync(aborted)));
