@@ -56,6 +56,44 @@ public sealed class SharedTargetTests : TwoNodes
         Assert.Equal((100, CircuitState.Closed), (Stats.Ledger.Delivered, State));
     }
 
+    [Fact]
+    public void A_hung_worker_of_one_sender_is_noticed_although_that_of_another_has_a_backlog()
+    {
+        Start("creto.session.ack = processed", "abc");
+        SendFromC(100);
+        var backlog = B.Received.Messages;
+        Send(0, 1);
+        Pass(0.1);
+        Confirm([B.Received.Messages[^1]]);
+
+        foreach (var delivery in backlog)
+        {
+            Send(1, 1);
+            Confirm([delivery]);
+        }
+
+        Assert.NotEqual(CircuitState.Closed, State);
+        Assert.Empty(A.EventsOf<CircuitClosed>());
+    }
+
+    [Fact]
+    public void Heartbeats_that_are_confirmed_at_once_do_not_hide_the_progress_of_the_backlog()
+    {
+        Start(Hocon, "abcd");
+        SendFromC(50);
+        Send(0, 10);
+        Pass(0.1);
+
+        foreach (var delivery in B.Received.Messages)
+        {
+            Network.Nodes["d"].Circuits.Send("b", "heartbeat");
+            Confirm([delivery]);
+            Confirm([B.Received.Messages[^1]]);
+        }
+
+        Assert.Equal((10, 0), (Stats.Ledger.Delivered, A.Circuits.GetStats("b").Trips));
+    }
+
     private void SendFromC(int count)
     {
         for (var i = 0; i < count; i++)

@@ -34,6 +34,10 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     private long _expired;
     private (long Steps, TimeSpan At) _backlogProgress;
 
+    // When the target got the delivery that it confirmed last. A target with one queue has passed this point. The
+    // maximum after a timeout, because only a confirmation for this session can then show that the target works.
+    private TimeSpan _confirmedThrough;
+
     // The total weight of the frames that have arrived, in order or not. The sender compares it with the weight that it
     // sent to get the loss rate.
     private long _arrived;
@@ -149,11 +153,11 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
             return;
         if (_overtaken?.Confirm(delivery, now) is { } late)
             End(late, DeliveryStatus.Delivered, now);
-        if (OldestOpen()?.Delivery > delivery)
-            Target?.OnConfirmed(deliveredAt: null, now);
+        else if (OldestOpen()?.Delivery > delivery) // The target is still working on deliveries that have ended.
+            RecordProgress(deliveredAt: null, now);
         while (OldestOpen() is { } oldest && oldest.Delivery <= delivery)
         {
-            Target?.OnConfirmed(oldest.At, now);
+            RecordProgress(oldest.At, now);
             _backlogProgress.At = now; // The sender learns of this confirmation from the stream's report.
             this[oldest.Class].Open.Dequeue();
             End(oldest, oldest.Delivery == delivery ? DeliveryStatus.Delivered : DeliveryStatus.Open, now);
@@ -189,6 +193,7 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
         for (; OldestOpen() is { } oldest && WaitsSince(oldest) + timeout <= now; count++)
         {
             End(this[oldest.Class].Open.Dequeue(), DeliveryStatus.Unconfirmed, now);
+            _confirmedThrough = TimeSpan.MaxValue;
             if (++_expired % MaxExpiredPerTimeout == 0)
                 _timeoutsRestartedAt = now;
         }
@@ -217,11 +222,18 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
         };
     }
 
-    // Looks for confirmations of messages that are ahead of the open deliveries in the target's mailbox.
+    private void RecordProgress(TimeSpan? deliveredAt, TimeSpan now)
+    {
+        Target?.OnConfirmed(nonce, deliveredAt, now);
+        _confirmedThrough = deliveredAt ?? TimeSpan.Zero;
+    }
+
+    // Looks for confirmations of messages that lie between this session's confirmed and open deliveries. Any others
+    // belong to a separate queue of the target, and say nothing about this session's.
     private void ObserveBacklog()
     {
         if (OldestOpen() is not { } oldest
-            || Target?.ConfirmedAheadOf(oldest.At) is not { } at
+            || Target?.LastConfirmedOf(_confirmedThrough, oldest.At) is not { } at
             || at <= Times.Max(oldest.At, _backlogProgress.At))
             return;
         _backlogProgress = (_backlogProgress.Steps + 1, at);
