@@ -49,9 +49,11 @@ internal static class CallErrors
     }
 
     // gRPC reports any socket error or IOException as Unavailable, even one from a parser, a handler or call
-    // credentials. A channel may itself use an HttpClient, but any other one goes to another host.
+    // credentials, and even inside an exception that no transport throws. A channel may itself use an HttpClient, but
+    // any other one goes to another host.
     private static bool IsLocal(Exception? error) =>
-        (error is IOException && !ExceptionChain.Of(error).Any(IsOfNetwork))
+        error is { InnerException: not null } and not (HttpRequestException or IOException or TimeoutException)
+        || (error is IOException && !ExceptionChain.Of(error).Any(IsOfNetwork))
         || ExceptionChain.HasPassed(error, "ReadCredential")
         || ExceptionChain.CallerOf(error, "System.Net.Http.HttpClient.")?.Contains(ChannelCode, Ordinal) is false;
 

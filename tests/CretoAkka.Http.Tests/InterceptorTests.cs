@@ -236,15 +236,24 @@ public sealed class InterceptorTests : HttpTest, IDisposable
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_handler_that_cannot_get_its_token_is_no_failure_of_the_peer(bool isFromFile)
+    [InlineData(true, false)]
+    [InlineData(false, false)]
+    [InlineData(true, true)]
+    [InlineData(false, true)]
+    public async Task A_handler_that_cannot_get_its_token_is_no_failure_of_the_peer(bool isFromFile, bool isWrapped)
     {
         using var tokenServer = new DeadPort();
         using var tokens = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         var handler = new FuncHandler(async (_, send) =>
         {
-            await (isFromFile ? File.ReadAllTextAsync("no-such-token") : tokens.GetStringAsync(tokenServer.Address));
+            try
+            {
+                await (isFromFile ? File.ReadAllTextAsync("no-such-token") : tokens.GetStringAsync(tokenServer.Address));
+            }
+            catch (Exception error) when (isWrapped)
+            {
+                throw new InvalidOperationException("There is no token.", error);
+            }
             return await send();
         });
         handler.InnerHandler = new SocketsHttpHandler { UseProxy = false };
