@@ -11,8 +11,6 @@ namespace CretoAkka.Http;
 /// </remarks>
 internal static class RequestErrors
 {
-    private const long Http2ProtocolError = 1;
-
     // Where a handler buffers a body, and where HTTP/1.1, HTTP/2 and HTTP/3 send it.
     private static readonly string[] Sending =
     [
@@ -37,10 +35,13 @@ internal static class RequestErrors
         && !ExceptionChain.HasPassed(error, "System.Net.Http.HttpClient.");
 
     // An HTTP/2 server resets the stream of a request that it does not accept, where HTTP/1.1 has a status 4xx.
-    private static bool IsRejection(Exception error) => error
-        is HttpProtocolException { ErrorCode: Http2ProtocolError }
-        or HttpRequestException { HttpRequestError: HttpRequestError.ConfigurationLimitExceeded }
-        || error.GetType().Name is "HPackDecodingException"; // A single header is above the client's limit.
+    // .NET gives the same code to its own keep-alive ping that times out, but does not name it in that message.
+    private static bool IsRejection(Exception error) => error switch
+    {
+        HttpProtocolException => error.Message.Contains("PROTOCOL_ERROR", StringComparison.Ordinal),
+        HttpRequestException { HttpRequestError: HttpRequestError.ConfigurationLimitExceeded } => true,
+        _ => error.GetType().Name is "HPackDecodingException", // A single header is above the client's limit.
+    };
 
     // Includes a failed write of HTTP/1.1, where a healthy server rejects a large body by closing the connection.
     private static bool MayBeOfBody(Exception error) =>

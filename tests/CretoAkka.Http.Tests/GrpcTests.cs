@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using CretoAkka.Core.Circuits;
 using Grpc.Core;
 using Grpc.Net.Client;
@@ -87,6 +89,21 @@ public sealed class GrpcTests : HttpTest
         await Assert.ThrowsAsync<HttpRequestException>(() => client.GetAsync(peer.At($"/large?{new string('x', query)}")));
 
         Assert.Equal(0, Circuits.GetStats(peer.Peer).Failures);
+    }
+
+    [Fact]
+    public async Task A_keep_alive_ping_that_times_out_is_a_failure_of_a_request_without_a_timeout()
+    {
+        using var frozen = new TcpListener(IPAddress.Loopback, 0);
+        frozen.Start();
+        var second = TimeSpan.FromSeconds(1);
+        var sockets = new SocketsHttpHandler { UseProxy = false, KeepAlivePingDelay = second, KeepAlivePingTimeout = second };
+        using var client = new HttpClient(new PeerCircuitHandler(Circuits, new() { TimeoutOf = _ => Timeout.InfiniteTimeSpan }) { InnerHandler = sockets });
+        (client.DefaultRequestVersion, client.DefaultVersionPolicy) = (new(2, 0), HttpVersionPolicy.RequestVersionExact);
+
+        await Assert.ThrowsAsync<HttpRequestException>(() => client.GetAsync($"http://{frozen.LocalEndpoint}"));
+
+        Assert.Equal(1, Circuits.GetStats($"{frozen.LocalEndpoint}").Failures);
     }
 
     [Fact]
