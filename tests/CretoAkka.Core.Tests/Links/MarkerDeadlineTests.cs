@@ -33,6 +33,16 @@ public sealed class MarkerDeadlineTests : OrderedLinkWorld
     }
 
     [Fact]
+    public void A_replayed_report_of_progress_in_the_backlog_postpones_a_marker_only_once()
+    {
+        Open(roundTrip: 0.1);
+        Mark(messages: 1);
+        var report = PeersAck(frames: 0) with { WaitingMarker = Link.Progress.LastMarker, BacklogProgress = 1 };
+
+        Assert.Equal(1.4, UntilFailure(everyHalfSecond: () => Take(report)), 0.011);
+    }
+
+    [Fact]
     public void Progress_postpones_a_marker_for_at_most_the_longest_timeout()
     {
         Open(roundTrip: 0.1);
