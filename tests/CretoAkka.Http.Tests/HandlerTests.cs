@@ -112,26 +112,10 @@ public sealed class HandlerTests : HttpTest
         await Assert.ThrowsAsync<HttpRequestException>(() => request);
     }
 
-    [Fact]
-    public async Task An_upload_that_a_hung_peer_does_not_take_is_a_failure_when_another_handler_ends_it_late()
-    {
-        using var timeout = new CancellationTokenSource();
-        using var sockets = new HttpMessageInvoker(new SocketsHttpHandler { UseProxy = false });
-        var other = new FuncHandler((request, _) => sockets.SendAsync(request, timeout.Token));
-        using var client = new HttpClient(new PeerCircuitHandler(Circuits) { InnerHandler = other });
-        Server.Hangs = true;
-        var upload = client.PostAsync(Server.At("/upload"), new ByteArrayContent(new byte[25_000_000]));
-        await Server.ReceivesAsync("/upload");
-        Pass(1);
-
-        await timeout.CancelAsync();
-
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => upload);
-        Assert.Equal(1, Stats.Failures);
-    }
-
-    [Fact]
-    public async Task A_hung_upload_is_a_failure_although_the_other_handler_records_its_own_call_stack_as_Polly_does()
+    [Theory]
+    [InlineData(false, typeof(TaskCanceledException))]
+    [InlineData(true, typeof(TimeoutException))]
+    public async Task An_upload_that_a_hung_peer_does_not_take_is_a_failure_when_another_handler_ends_it_late(bool wrapsAsPollyDoes, Type thrown)
     {
         using var timeout = new CancellationTokenSource();
         using var sockets = new HttpMessageInvoker(new SocketsHttpHandler { UseProxy = false });
@@ -141,7 +125,7 @@ public sealed class HandlerTests : HttpTest
             {
                 return await sockets.SendAsync(request, timeout.Token).ConfigureAwait(false);
             }
-            catch (OperationCanceledException error)
+            catch (OperationCanceledException error) when (wrapsAsPollyDoes)
             {
                 throw ExceptionDispatchInfo.SetCurrentStackTrace(new TimeoutException("Too slow.", error));
             }
@@ -154,7 +138,7 @@ public sealed class HandlerTests : HttpTest
 
         await timeout.CancelAsync();
 
-        await Assert.ThrowsAsync<TimeoutException>(() => upload);
+        await Assert.ThrowsAsync(thrown, () => upload);
         Assert.Equal(1, Stats.Failures);
     }
 
