@@ -48,9 +48,8 @@ internal static class CallErrors
         return task;
     }
 
-    // gRPC reports any socket error or IOException as Unavailable, even one from a parser, a handler or call
-    // credentials, and even inside an exception that no transport throws. A channel may itself use an HttpClient, but
-    // any other one goes to another host.
+    // gRPC reports Unavailable if any cause is a socket error or an IOException. The error is local if other code has
+    // wrapped it, if it is not from the network, if call credentials threw it, or if another HttpClient did.
     private static bool IsLocal(Exception? error) =>
         error is { InnerException: not null } and not (HttpRequestException or IOException or TimeoutException)
         || (error is IOException && !ExceptionChain.Of(error).Any(IsOfNetwork))

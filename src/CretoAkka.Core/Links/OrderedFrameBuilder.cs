@@ -44,6 +44,8 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     // The number of deliveries that the peer has ended without a confirmation.
     private long _unconfirmed;
+
+    // The highest Acknowledgement.BacklogProgress so far.
     private long _backlogProgress;
 
     public OrderedFrameBuilder(Outbox<TItem> outbox, ulong nonce, long incarnation)
@@ -222,7 +224,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
             markers = [.. markers.Select(static marker => marker with { Latency = null })];
         hasConfirmed |= acknowledgement.BacklogProgress > _backlogProgress;
         _backlogProgress = Math.Max(_backlogProgress, acknowledgement.BacklogProgress);
-        // If no message waits, none can show that the target has lost its backlog. Only expiry then ends the wait.
+        // Only a later message can show that the target has lost its backlog. Without one, the backlog must expire.
         if (hasConfirmed || (acknowledgement.WaitingMarker != 0 && Queue.Count > 0))
             Outbox.KeepInFlight(now);
         if (acknowledgement.WaitingMarker != 0 && hasConfirmed)

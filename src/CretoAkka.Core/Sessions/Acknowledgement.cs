@@ -72,7 +72,7 @@ public readonly record struct Acknowledgement(
 
     /// <summary>
     /// A number that grows when the target confirms messages that are ahead of this session's, such as those of other
-    /// senders. It is no flag, because an acknowledgement can be replayed. Used from wire version 5 on.
+    /// senders. A replayed acknowledgement repeats the number, and so shows no progress. Used from wire version 5 on.
     /// </summary>
     internal long BacklogProgress { get; init; }
 

@@ -34,8 +34,8 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     private long _expired;
     private (long Steps, TimeSpan At) _backlogProgress;
 
-    // When the target got the delivery that it confirmed last. A target with one queue has passed this point. The
-    // maximum after a timeout, because only a confirmation for this session can then show that the target works.
+    // When the target got this session's latest confirmed delivery. A timeout sets this to MaxValue, because only a
+    // confirmation for this session can then show that the target works.
     private TimeSpan _confirmedThrough;
 
     // The total weight of the frames that have arrived, in order or not. The sender compares it with the weight that it

@@ -322,7 +322,7 @@ internal sealed class CircuitGate
     }
 
     /// <summary>Asks to start a stream or a long poll, which would occupy a probe's permit for too long.</summary>
-    /// <param name="call">When a call with a timeout starts, and for how long it counts against their limit.</param>
+    /// <param name="call">The start of a call, and how long it counts as a probe. Null for endless work.</param>
     /// <returns>Null if the work is admitted. Otherwise the circuit that refused it.</returns>
     public Circuit? AdmitWithoutPermit((TimeSpan Start, TimeSpan CountsFor)? call = null)
     {
