@@ -17,7 +17,7 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint) : ICheckRun
         new(Outcome.Neutral, $"another handler kept it from reaching {nameof(PeerCircuitHandler)}");
 
     private static readonly CheckResult NotRepeated =
-        new(Outcome.Neutral, "it got status 401, and another handler did not finish with that");
+        new(Outcome.Neutral, "it got status 401, and an outer handler then failed or took too long");
 
     private volatile Attempt? _attempt;
 
