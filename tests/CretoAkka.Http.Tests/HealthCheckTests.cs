@@ -142,15 +142,17 @@ public sealed class HealthCheckTests : HttpTest
         Assert.Contains("cannot work", await WarningAsync(Server.Peer.Value), StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task Calls_close_a_circuit_that_checks_have_opened_once_the_checks_say_nothing_any_more()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(30)]
+    public async Task Calls_close_a_circuit_that_checks_have_opened_once_the_checks_say_nothing_any_more(int timeout)
     {
         var isBroken = false;
         var inner = new FuncHandler((request, send) => Volatile.Read(ref isBroken) && request.RequestUri!.AbsolutePath != "/health" ? throw Broken() : send())
         {
             InnerHandler = new SocketsHttpHandler { UseProxy = false },
         };
-        var options = new PeerCircuitHandlerOptions { HealthCheckPath = "/status/503", Peers = { Server.Address } };
+        var options = new PeerCircuitHandlerOptions { HealthCheckPath = "/status/503", Peers = { Server.Address }, TimeoutOf = _ => TimeSpan.FromSeconds(timeout) };
         using var client = new HttpClient(new PeerCircuitHandler(Circuits, options) { InnerHandler = inner });
         await CheckAsync(times: 2);
 

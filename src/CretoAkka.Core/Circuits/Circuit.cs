@@ -260,7 +260,7 @@ public sealed record Circuit
         CircuitInput.What.Ignore => new(ReturnProbe(), CircuitReply.Recorded),
         CircuitInput.What.ReportSuccess or CircuitInput.What.ReportFailure when input.Time < GenerationBegan =>
             new(this, CircuitReply.Stale),
-        CircuitInput.What.ReportSuccess when input.Time is not null && !IsSessionSilent =>
+        CircuitInput.What.ReportSuccess when input.Time is not null && (input.IsAdmitted || !IsSessionSilent) =>
             new(Succeeded(now, policy), CircuitReply.Recorded),
         CircuitInput.What.Fail or CircuitInput.What.ReportFailure =>
             new(Open(now, policy, TransitionCause.ProbeFailed, input), CircuitReply.Recorded),

@@ -20,6 +20,7 @@ public readonly record struct CircuitInput
     internal OutcomeSource Source { get; private init; }
     internal FailureCause Cause { get; private init; }
     internal bool RateExceeded { get; private init; }
+    internal bool IsAdmitted { get; private init; }
     internal bool IsDeclined { get; private init; }
     internal CircuitMode Mode { get; private init; }
 
@@ -99,6 +100,13 @@ public readonly record struct CircuitInput
     /// <param name="startedAt">When the work began, on the circuit's clock.</param>
     public static CircuitInput ReportSuccess(TimeSpan startedAt) =>
         new() { Kind = What.ReportSuccess, Time = startedAt };
+
+    /// <summary>
+    /// Work that was admitted without a permit, such as a stream, has succeeded. It counts like a probe also if failed
+    /// health checks opened the circuit, because it was admitted only when a probe would have been.
+    /// </summary>
+    internal static CircuitInput SucceedWithoutPermit(TimeSpan startedAt) =>
+        ReportSuccess(startedAt) with { IsAdmitted = true };
 
     /// <summary>
     /// The application reports a failure that had no permit. It opens a half-open circuit, unless the work began in an

@@ -444,7 +444,7 @@ internal sealed class CircuitGate
     /// How long the work took. Null if it was not measured, in which case the work is assumed to have started one
     /// timeout ago.
     /// </param>
-    /// <param name="startedAt">When the work began, if that is known but its duration is no latency sample.</param>
+    /// <param name="startedAt">When the work began, if <see cref="AdmitWithoutPermit"/> has admitted it.</param>
     public CompletionReply ReportSuccess(TimeSpan? latency = null, TimeSpan? startedAt = null)
     {
         if (latency is { } measured)
@@ -469,7 +469,9 @@ internal sealed class CircuitGate
             }
             if (_circuit.State == CircuitState.Open && Peer is { TakesMessages: true, HasSession: false })
                 Tell(new SuccessWhileOpen(Peer.Id)); // The peer is not pinged, so no ping can detect its recovery.
-            var success = CircuitInput.ReportSuccess(startedAt ?? now - (latency ?? Latency.Timeout));
+            var success = startedAt is { } admitted
+                ? CircuitInput.SucceedWithoutPermit(admitted)
+                : CircuitInput.ReportSuccess(now - (latency ?? Latency.Timeout));
             return Settle(_circuit.Step(success, now, _policy), Outcome.Success, default, now);
         }
     }
