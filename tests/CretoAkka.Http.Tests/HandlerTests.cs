@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using System.Net;
+using System.Net.Sockets;
 using System.Runtime.ExceptionServices;
 using CretoAkka.Calls;
 using CretoAkka.Core.Circuits;
@@ -131,15 +132,17 @@ public sealed class HandlerTests : HttpTest
             }
         });
         using var client = new HttpClient(new PeerCircuitHandler(Circuits) { InnerHandler = other });
-        Server.Hangs = true;
-        var upload = client.PostAsync(Server.At("/upload"), new ByteArrayContent(new byte[25_000_000]));
-        await Server.ReceivesAsync("/upload");
+        using var peer = new TcpListener(IPAddress.Loopback, 0);
+        peer.Start();
+        var upload = client.PostAsync($"http://{peer.LocalEndpoint}/upload", new ByteArrayContent(new byte[25_000_000]));
+        using var connection = await peer.AcceptTcpClientAsync();
+        await connection.GetStream().ReadExactlyAsync(new byte[10_000]);
         Pass(1);
 
         await timeout.CancelAsync();
 
         await Assert.ThrowsAsync(thrown, () => upload);
-        Assert.Equal(1, Stats.Failures);
+        Assert.Equal(1, Circuits.GetStats($"{peer.LocalEndpoint}").Failures);
     }
 
     [Fact]
