@@ -96,6 +96,23 @@ public sealed class FollowTests : IDisposable
     }
 
     [Fact]
+    public async Task A_change_applies_although_the_host_has_a_full_and_an_empty_source_of_the_same_name()
+    {
+        var file = Write("node.conf", "creto.circuit-breaker.timeout = 10s");
+        await using var node = await Node.StartAsync(
+            (akka, configuration) =>
+            {
+                ((IConfigurationBuilder)configuration).AddInMemoryCollection();
+                akka.AddCretoHoconFile(file).WithCircuitBreakers();
+            },
+            new() { ["Other"] = "value" });
+
+        Write("node.conf", "creto.circuit-breaker.timeout = 20s");
+
+        Assert.True(SpinWait.SpinUntil(() => node.Circuits.Settings.Default.Circuit.OpenTimeout.TotalSeconds == 20, Patience));
+    }
+
+    [Fact]
     public async Task A_deleted_appsettings_file_does_not_restore_the_defaults()
     {
         var file = Write("appsettings.json", """{ "Creto": { "CircuitBreaker": { "FailureThreshold": 3 } } }""");

@@ -137,7 +137,9 @@ internal sealed class HostedFile(string path)
 internal sealed class SourceGuard
 {
     private readonly List<(string Name, Func<bool> HasValues)> _sources = [];
-    private readonly HashSet<string> _filled = new(StringComparer.Ordinal);
+
+    // Indexes into _sources. Names would not do, because several providers can have the same name.
+    private readonly HashSet<int> _filled = [];
 
     /// <param name="sections">The sections that set the circuits' settings.</param>
     /// <param name="root">The configuration of the host, or null if it is not available.</param>
@@ -158,11 +160,11 @@ internal sealed class SourceGuard
     /// </summary>
     public string? Emptied()
     {
-        foreach (var (name, hasValues) in _sources)
+        foreach (var (index, (name, hasValues)) in _sources.Index())
         {
             if (hasValues())
-                _filled.Add(name);
-            else if (_filled.Contains(name))
+                _filled.Add(index);
+            else if (_filled.Contains(index))
                 return name;
         }
         return null;
