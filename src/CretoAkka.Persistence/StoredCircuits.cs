@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Peers;
 
@@ -15,7 +16,9 @@ internal sealed record StoredCircuits
 {
     private const int Current = 1;
 
-    private static readonly JsonSerializerOptions Format = new(JsonSerializerDefaults.Web);
+    // The resolver is named, because an application may have turned off the default one.
+    private static readonly JsonSerializerOptions Format =
+        new(JsonSerializerDefaults.Web) { TypeInfoResolver = new DefaultJsonTypeInfoResolver() };
 
     /// <summary>The version of the format.</summary>
     public required int Version { get; init; }

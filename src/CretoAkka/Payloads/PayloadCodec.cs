@@ -141,7 +141,7 @@ internal sealed class PayloadCodec(
     private Outgoing? WriteChecked(object payload)
     {
         if (payload is Status.Failure { Cause: var cause })
-            return new(JsonMessage, FailureName, JsonSerializer.SerializeToUtf8Bytes(TextOf(cause)), payload);
+            return new(JsonMessage, FailureName, TextJson.Write(TextOf(cause)), payload);
         var format = _formats.Of(payload.GetType());
         if (format.Writer is var (serializer, number))
             return WriteBy(serializer, number, payload);
@@ -189,7 +189,7 @@ internal sealed class PayloadCodec(
     {
         const int MaxEscapeLength = 6;
         var room = (MaxMessageBytes - RefusedReply.Manifest.Length - "\"\"".Length) / MaxEscapeLength;
-        var text = JsonSerializer.SerializeToUtf8Bytes(reply.Shortened(room).Reason);
+        var text = TextJson.Write(reply.Shortened(room).Reason);
         return new(JsonMessage, RefusedReply.Manifest, text, reply);
     }
 

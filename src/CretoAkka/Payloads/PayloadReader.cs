@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using System.Text.Json;
 using Akka.Actor;
 
 namespace CretoAkka.Payloads;
@@ -101,7 +100,7 @@ internal sealed class PayloadReader(ExtendedActorSystem system, MessageFormats f
         return null;
     }
 
-    private static string ReadText(in Payload payload) => JsonSerializer.Deserialize<string>(payload.Data.Span) ?? "";
+    private static string ReadText(in Payload payload) => TextJson.Read(payload.Data.Span);
 
     // Copies the bytes if others share them, because a serializer may keep the array that it reads.
     private static byte[] ArrayOf(in Payload payload) =>
