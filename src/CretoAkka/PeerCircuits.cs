@@ -65,6 +65,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
     internal PeerCircuits(
         ExtendedActorSystem system, CretoSettings settings, PeerCircuitsSetup setup, string instance = "")
     {
+        PrivateMembers.Check();
         _read = settings;
         (_system, Instance) = (system, instance);
         _log = instance.Length == 0

@@ -43,6 +43,6 @@ internal sealed class LiveActor
     /// </summary>
     public MailboxReading ReadMailbox() => new(Waiting: _cell.NumberOfMessages, Taken: EnvelopeNumber(_cell));
 
-    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_CurrentEnvelopeId")]
+    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = PrivateMembers.EnvelopeNumber)]
     private static extern int EnvelopeNumber(ActorCell cell);
 }

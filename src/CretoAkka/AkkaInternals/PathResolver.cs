@@ -61,6 +61,6 @@ internal sealed class PathResolver : DirectActorRef
 
     private static string WithoutUid(string name) => name.Split('#')[0];
 
-    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_extraNames")]
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = PrivateMembers.ExtraNames)]
     private static extern ref IReadOnlyDictionary<string, IInternalActorRef> ExtraNames(RootGuardianActorRef root);
 }

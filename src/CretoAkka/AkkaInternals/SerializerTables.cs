@@ -45,12 +45,12 @@ internal static class SerializerTables
             ByType(after)[type] = serializer;
     }
 
-    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_serializerMap")]
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = PrivateMembers.SerializersByType)]
     private static extern ref ConcurrentDictionary<Type, Serializer> ByType(Serialization serialization);
 
-    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_serializersById")]
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = PrivateMembers.SerializersByNumber)]
     private static extern ref Dictionary<int, Serializer> ByNumber(Serialization serialization);
 
-    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_serializersByName")]
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = PrivateMembers.SerializersByName)]
     private static extern ref Dictionary<string, Serializer> ByName(Serialization serialization);
 }

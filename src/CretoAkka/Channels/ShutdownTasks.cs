@@ -95,8 +95,10 @@ internal sealed class ShutdownPhase
             return;
         Name = CoordinatedShutdown.PhaseBeforeActorSystemTerminate;
         shutdown.System.Log.Warning(
-            "Messages that shutdown tasks send may be lost, because no phase waits for {Phase}. Add it to {Key}",
+            "Messages that shutdown tasks send may be lost, because no phase waits for {Phase}, and Akka.NET version "
+            + "{Version} does not let the circuits change that. Add it to {Key}",
             AkkaDefaults.FlushPhase,
+            PrivateMembers.AkkaVersion,
             $"{AkkaDefaults.Phases}.{CoordinatedShutdown.PhaseActorSystemTerminate}.depends-on");
     }
 
