@@ -114,10 +114,13 @@ internal sealed class ShutdownPhase
     /// </summary>
     public TimeSpan Room => Timeout > 2 * Margin ? Timeout - Margin : Timeout / 2;
 
-    /// <summary>Adds a task that sends a message to an actor, and waits for its answer.</summary>
+    /// <summary>Adds a task that sends a message to an actor, and waits until it answers or has stopped.</summary>
     public void Ask(IActorRef actor, object message) => _shutdown.AddTask(Name, actor.Path.Name, async () =>
     {
-        await actor.Ask<object>(message, Timeout).ConfigureAwait(false);
+        if (LiveActor.HasStopped(actor))
+            return Akka.Done.Instance;
+        await Task.WhenAny(actor.Ask<object>(message, Timeout), _shutdown.System.WhenTerminated)
+            .Unwrap().ConfigureAwait(false);
         return Akka.Done.Instance;
     });
 
