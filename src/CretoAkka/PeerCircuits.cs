@@ -204,8 +204,12 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
     /// </summary>
     /// <remarks>
     /// <para>
-    /// The reference is local, and stays the same until the peer is removed. It equals the <c>Sender</c> of messages
-    /// from the peer's target actor. An <c>Ask</c> that you call on this reference while the circuit is open fails with
+    /// The reference is local, and equals the <c>Sender</c> of messages from the peer's target actor. If the peer is
+    /// removed, the reference refuses messages until the peer is added again. It then works as before, but the
+    /// <c>Sender</c> is a new reference, as after the restart of any actor system.
+    /// </para>
+    /// <para>
+    /// An <c>Ask</c> that you call on this reference while the circuit is open fails with
     /// a <see cref="CircuitOpenException"/>, unless its message is critical or substitutable. An <c>Ask</c> that an
     /// actor forwards, or that a router calls, is an ordinary message.
     /// </para>

@@ -11,4 +11,10 @@ public sealed class PeerLimitException(PeerId peer, int limit, string key = "cre
 {
     /// <summary>The peer that was not added.</summary>
     public PeerId Peer { get; } = peer;
+
+    /// <inheritdoc/>
+    public override string Message => base.Message + Advice;
+
+    /// <summary>Further sentences, each after a space.</summary>
+    internal string Advice { get; init; } = "";
 }

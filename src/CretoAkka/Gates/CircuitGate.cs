@@ -36,6 +36,7 @@ internal sealed class CircuitGate
     private OutageRecord _outage = OutageRecord.Empty;
     private long _flushed;
     private volatile Published _published;
+    private volatile IPeerLookup? _removedFrom;
 
     /// <summary>Creates the gate of one peer, with a closed circuit.</summary>
     /// <param name="peer">The name of the peer.</param>
@@ -806,6 +807,9 @@ internal sealed class CircuitGate
 
     // Peers that are removed and added again.
 
+    /// <summary>Finds the gate that replaces this one. Null unless the peer was removed from a node.</summary>
+    public IPeerLookup? RemovedFrom { get => _removedFrom; set => _removedFrom = value; }
+
     /// <summary>Whether the peer was removed.</summary>
     public bool IsRetired => _lease.IsRetired;
 
@@ -817,7 +821,7 @@ internal sealed class CircuitGate
         {
             AdvanceTime();
             _lease.Retire();
-            return new(_circuit, _average, _outage);
+            return new(_circuit, _average, _outage) { HadAddress = Peer.TakesMessages || Peer.HadAddress };
         }
     }
 
@@ -979,4 +983,8 @@ internal readonly record struct Admission(long Generation, GenerationCounter? Co
 /// <param name="Circuit">The peer's circuit at the time of removal.</param>
 /// <param name="Average">The moving average of the peer's outcomes.</param>
 /// <param name="Outage">The peer's outage record at the time of removal.</param>
-internal sealed record CircuitRecord(Circuit Circuit, OutcomeAverage Average, OutageRecord Outage);
+internal sealed record CircuitRecord(Circuit Circuit, OutcomeAverage Average, OutageRecord Outage)
+{
+    /// <inheritdoc cref="Peer.HadAddress"/>
+    public bool HadAddress { get; init; }
+}

@@ -41,6 +41,9 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// <summary>The name of the peer.</summary>
     public PeerId Id => id;
 
+    /// <summary>Whether the peer took messages before it was removed. Set before the peer becomes visible.</summary>
+    public bool HadAddress { get; set; }
+
     /// <summary>The settings of the peer. Only its gate changes them.</summary>
     public PeerSettings Settings { get => _settings; set => _settings = value; }
 

@@ -4,12 +4,13 @@ using Akka.Actor;
 using Akka.Event;
 using CretoAkka.Circuits;
 using CretoAkka.Configuration;
-using CretoAkka.Configuration.Values;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Latency;
 using CretoAkka.Metrics;
+using CretoAkka.Payloads;
+using CretoAkka.References;
 using CretoAkka.Sessions;
 using CretoAkka.Transports;
 using CretoAkka.Wire;
@@ -25,7 +26,7 @@ namespace CretoAkka.Peers;
 /// A peer becomes visible to <see cref="Find"/> only after its actor has been created. Messages go straight to the
 /// mailbox of that actor, so messages from one thread arrive in the order in which they were sent.
 /// </remarks>
-internal sealed class PeerTable
+internal sealed class PeerTable : IPeerLookup
 {
     private readonly ConcurrentDictionary<PeerId, CircuitGate> _gates = new();
     private readonly Lock _changing = new();
@@ -161,22 +162,26 @@ internal sealed class PeerTable
     /// <summary>Creates the exception that says which limit keeps a peer from being added.</summary>
     public PeerLimitException Full(PeerId peer) => _count >= _settings.MaxPeers
         ? new(peer, _settings.MaxPeers)
-        : new(peer, _settings.Quorum.MaxUnknownPeers, "creto.quorum.max-unknown-peers");
+        : new(peer, _settings.Quorum.MaxUnknownPeers, "creto.quorum.max-unknown-peers")
+        {
+            Advice = HasLeft(peer)
+                ? $" {PeerAdvice.IsAway(peer)}"
+                : PeerAdvice.Suggestion(peer, [.. _budget.Now.Membership?.Weights.Keys ?? []]),
+        };
 
-    /// <summary>
-    /// Returns a text that explains why messages cannot be sent to a peer and how to fix that. The peer's name may be
-    /// misspelled, so the text suggests a similar known name.
-    /// </summary>
-    public string WhyNoAddress(PeerId peer)
+    /// <summary>Returns a text that explains why messages cannot be sent to a peer and how to fix that.</summary>
+    public string WhyNoAddress(PeerId peer) =>
+        IsSelf(peer) ? PeerAdvice.IsSelf(peer)
+        : Find(peer) is null or { Peer.HadAddress: true } ? PeerAdvice.IsAway(peer)
+        : PeerAdvice.HasNoAddress(
+            peer, [.. Gates.Where(gate => gate.Peer.TakesMessages).Select(gate => gate.Peer.Id.Value)]);
+
+    /// <inheritdoc/>
+    public void RefuseAbsent(PeerId peer, object payload, Route? route, IActorRef reference)
     {
-        if (IsSelf(peer))
-            return $"'{peer}' is this node. Send messages to its actors directly.";
-        var others = Gates.Where(gate => gate.Peer.TakesMessages).Select(gate => gate.Peer.Id.Value).ToList();
-        var meant = others.Count > 0 && NearestKey.Close(peer.Value, others) is { } close
-            ? $" Did you mean '{new PeerId(close)}'?"
-            : "";
-        return $"Peer '{peer}' has no address, so it cannot get messages.{meant} Add one with AddPeer(peer, address) or"
-            + " in creto.circuit-breaker.peers.";
+        var reason = IsSelf(peer) ? PeerAdvice.IsSelf(peer) : PeerAdvice.IsAway(peer);
+        _context.Node.MessageLog.RefuseUnknownPeer(peer, payload, reason, reference);
+        AskFailures.FailDirectAsk(peer, route, reason);
     }
 
     /// <summary>Changes the address to which the messages of a peer are sent.</summary>
@@ -225,6 +230,7 @@ internal sealed class PeerTable
         {
             if (!_gates.TryRemove(peer, out var gate))
                 return false;
+            gate.RemovedFrom = this;
             _count--;
             _unnamed.Remove(peer);
             Successions.End(gate.Peer);
@@ -513,6 +519,7 @@ internal sealed class PeerTable
             gate = new CircuitGate(
                 peer, named?.Invoke(settings) ?? settings, _clock, Notify, _settings.Session.FailureRate, _budget,
                 _settings.Session.ProbeInterval);
+            gate.Peer.HadAddress = HasLeft(peer);
             if (!isNamed && !isConfigured)
                 _unnamed.Add(gate);
             _export.Add(gate);
@@ -545,6 +552,12 @@ internal sealed class PeerTable
         : _settings.For(peer);
 
     private bool IsConfigured(PeerId peer) => _settings.Peers.ContainsKey(peer) && !_removedInCode.Contains(peer);
+
+    private bool HasLeft(PeerId peer)
+    {
+        lock (_changing)
+            return _records.Find(peer, _clock.Now) is { HadAddress: true };
+    }
 
     private bool IsMember(PeerId peer) => _budget.Now.Membership?.WeightOf(peer.Value) > 0;
 
@@ -630,6 +643,10 @@ internal sealed class PeerRecords(TimeSpan retain, int maxCount)
         from pair in _records
         where now < pair.Value.Until
         select (pair.Key, pair.Value.Record.Circuit);
+
+    /// <summary>Returns the record of a peer; null if there is none, or it has expired.</summary>
+    public CircuitRecord? Find(PeerId peer, TimeSpan now) =>
+        _records.TryGetValue(peer, out var kept) && now < kept.Until ? kept.Record : null;
 
     /// <summary>Removes and returns the record of a peer that comes back; null if it has expired.</summary>
     public CircuitRecord? Remove(PeerId peer, TimeSpan now) =>

@@ -22,13 +22,19 @@ internal static class AskFailures
     /// <summary>Fails the <c>Ask</c> that has sent a refused message, or that the message answers.</summary>
     public static void OnRefused(Peer peer, object payload, Route? route, string reason)
     {
-        if (route is { IsDirectAsk: true, Origin: { } ask })
-            ask.Tell(new Status.Failure(new MessageRefusedException(peer.Id, reason)), ActorRefs.NoSender);
+        FailDirectAsk(peer.Id, route, reason);
         if (route is { AnswersAsk: true } && payload is not RefusedReply)
         {
             var notice = new Send(peer.Id, new RefusedReply(reason), MessageTraits.Default);
             peer.Actor.Tell(notice with { Route = Route.Of(null, route.To, answersAsk: true) }, ActorRefs.NoSender);
         }
+    }
+
+    /// <summary>Fails the <c>Ask</c> of a refused message, if it was called on the peer's reference.</summary>
+    public static void FailDirectAsk(PeerId peer, Route? route, string reason)
+    {
+        if (route is { IsDirectAsk: true, Origin: { } ask })
+            ask.Tell(new Status.Failure(new MessageRefusedException(peer, reason)), ActorRefs.NoSender);
     }
 
     /// <summary>Returns what the recipient gets for a message of a peer.</summary>

@@ -38,7 +38,10 @@ internal sealed class PeerRef : AskAwareRef
     private bool IsAsk { get; init; }
 
     /// <inheritdoc/>
-    protected override IActorRef Actor => _gate.Peer.Actor;
+    protected override IActorRef Actor => (Gate ?? _gate).Peer.Actor;
+
+    // The reference for a target follows its peer, if that is removed and added again. Other tokens end with the peer.
+    private CircuitGate? Gate => _gate.RemovedFrom is { } node && _token == 0 ? node.Find(Peer) : _gate;
 
     /// <summary>Returns the reference for the target actor of a peer.</summary>
     public static IActorRef Of(CircuitGate gate, PayloadCodec codec) => gate.Peer.Reference
@@ -76,23 +79,31 @@ internal sealed class PeerRef : AskAwareRef
             TellActor(message, sender);
             return;
         }
-        var peer = _gate.Peer.Successor ?? _gate.Peer;
+        if (Gate is not { } gate)
+        {
+            _gate.RemovedFrom!.RefuseAbsent(Peer, message, RouteOfRefused(sender, isAsked), this);
+            return;
+        }
+        var peer = gate.Peer.Successor ?? gate.Peer;
         var send = new Send(peer.Id, message) { Route = Route.Of(sender, _token, IsAsk) };
-        if (_gate.Circuit.State == CircuitState.HalfOpen)
-            send = send with { IsOfProbe = ProbeFlow.IsOfProbe(_gate, isAsked) };
-        peer.Send(isAsked ? AsAsk(send, sender) : send);
+        if (gate.Circuit.State == CircuitState.HalfOpen)
+            send = send with { IsOfProbe = ProbeFlow.IsOfProbe(gate, isAsked) };
+        peer.Send(isAsked ? AsAsk(gate, send, sender) : send);
     }
+
+    private static Route? RouteOfRefused(IActorRef sender, bool isAsked) =>
+        isAsked && !IsRouterOnStack() ? Route.Of(sender)! with { IsDirectAsk = true } : null;
 
     // Akka's routers ask too, and cannot handle a refusal: scatter-gather prefers it to a healthy peer's answer, and
     // tail-chopping ends the process. Looking for a router is slow, so it is done only if a refusal is in sight. To see
     // one, the message is serialized here instead of in the circuit's actor.
-    private Send AsAsk(Send send, IActorRef ask)
+    private Send AsAsk(CircuitGate gate, Send send, IActorRef ask)
     {
         if (MayBeOfRouter(ask))
         {
-            send = send with { SerializeOnce = _gate.Peer.IsPinged ? new(_codec, send.Payload) : null };
-            var mayBeRefused = _gate.Circuit.State == CircuitState.Open
-                || !_gate.Peer.TakesMessages
+            send = send with { SerializeOnce = gate.Peer.IsPinged ? new(_codec, send.Payload) : null };
+            var mayBeRefused = gate.Circuit.State == CircuitState.Open
+                || !gate.Peer.TakesMessages
                 || (send.SerializeOnce is { } once
                     && !(once.TryWrite(isPlain: false, out var written, out _) && written!.Bytes < LargeBytes));
             if (!mayBeRefused || IsRouterOnStack())
