@@ -200,7 +200,8 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
 
     /// <summary>
     /// Returns a reference that stands in for a peer's target actor. A message told to this reference is sent as by
-    /// <see cref="Send"/>, and replies come back to its sender or <c>Ask</c>. Adds the peer if it is unknown.
+    /// <see cref="Send"/>, and replies come back to its sender or <c>Ask</c>. Adds the peer if it is unknown and
+    /// is not this node.
     /// </summary>
     /// <remarks>
     /// <para>
@@ -225,7 +226,9 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
     /// </remarks>
     /// <param name="peer">The name of the peer.</param>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
-    public IActorRef GetActor(PeerId peer) => PeerRef.Of(_peers.GetOrAdd(peer), _node.Codec);
+    public IActorRef GetActor(PeerId peer) => peer == Self && _peers.Find(peer) is null
+        ? new OwnNameRef(peer, _peers, _node.Codec, Supervisor)
+        : PeerRef.Of(_peers.GetOrAdd(peer), _node.Codec);
 
     /// <summary>Returns the peer that a message came from, whichever actor of that peer sent it.</summary>
     /// <remarks>Without an authenticator, the peer's name may be forged: see <see cref="ProvenSender"/>.</remarks>

@@ -131,7 +131,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         var isQuery = CircuitCommands.IsQuery(command);
         if (_peers.Find(peer) is { } known)
             Forward(command, known);
-        else if (peer.Value.Length > 0 && !isQuery && _peers.TryGetOrAdd(peer) is { } added)
+        else if (peer.Value.Length > 0 && !isQuery && TryAdd(command) is { } added)
             Forward(command, added);
         else if (peer.Value.Length > 0 && isQuery && _peers.Peek(peer) is { } unknown)
             Answer(CircuitCommands.Answer(command, unknown));
@@ -142,6 +142,9 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         else
             Answer(new PeerUnknown(peer));
     }
+
+    private CircuitGate? TryAdd(ICommand command) =>
+        command is Send or Relay ? _peers.TryGetOrAddRecipient(command.Peer) : _peers.TryGetOrAdd(command.Peer);
 
     // Another thread may remove the peer at any moment, and its actor then stops. A SendAsync must end all the same.
     private static void Forward(object message, CircuitGate gate)
@@ -154,7 +157,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
 
     private void Refuse(ICommand command, object payload, bool isReceiptWanted)
     {
-        var reason = _peers.Full(command.Peer).Message;
+        var reason = _peers.WhyNoRecipient(command.Peer);
         _node.MessageLog.RefuseUnknownPeer(command.Peer, payload, reason, Self);
         (command as Send)?.Request?.Refuse(reason);
         if (isReceiptWanted)

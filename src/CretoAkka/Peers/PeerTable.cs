@@ -132,6 +132,12 @@ internal sealed class PeerTable : IPeerLookup
     public CircuitGate? TryGetOrAdd(PeerId peer, Func<PeerSettings, PeerSettings>? named = null) =>
         named is null && _gates.TryGetValue(peer, out var gate) ? gate : TryAdd(peer, named, mayEvictIdle: true);
 
+    /// <summary>Like <see cref="TryGetOrAdd"/>, but a message to the name of this node adds no peer.</summary>
+    public CircuitGate? TryGetOrAddRecipient(PeerId peer) => Find(peer) ?? (IsSelf(peer) ? null : TryGetOrAdd(peer));
+
+    /// <summary>Returns why <see cref="TryGetOrAddRecipient"/> has returned null.</summary>
+    public string WhyNoRecipient(PeerId peer) => IsSelf(peer) ? PeerAdvice.IsSelf(peer) : Full(peer).Message;
+
     /// <summary>
     /// Returns the gate of a peer that is named in a message from another node, and adds the peer if there is room.
     /// Only a peer that is gone is evicted, so made-up names cannot displace the working peers of this node.

@@ -15,11 +15,11 @@ internal static class PeerPaths
     /// <summary>
     /// Returns the path for a peer's target actor. A peer that is added again has the same path with another UID.
     /// </summary>
-    public static ActorPath OfTarget(Peer peer)
-    {
-        var circuit = peer.Actor.Path;
-        return (circuit.Root / circuit.Parent.Name / Escape(peer.Id.Value)).WithUid(circuit.Uid);
-    }
+    public static ActorPath OfTarget(Peer peer) => OfName(peer.Actor.Path.Parent, peer.Id).WithUid(peer.Actor.Path.Uid);
+
+    /// <summary>Returns the path of a name among the peers of a supervisor, without a UID.</summary>
+    public static ActorPath OfName(ActorPath supervisor, PeerId peer) =>
+        supervisor.Root / supervisor.Name / Escape(peer.Value);
 
     /// <summary>Returns the path for the actor or <c>Ask</c> that has a token on the peer's node.</summary>
     public static ActorPath OfSender(ActorPath target, ulong token, bool isAsk) =>

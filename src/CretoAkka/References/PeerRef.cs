@@ -91,7 +91,8 @@ internal sealed class PeerRef : AskAwareRef
         peer.Send(isAsked ? AsAsk(gate, send, sender) : send);
     }
 
-    private static Route? RouteOfRefused(IActorRef sender, bool isAsked) =>
+    /// <summary>Returns the route of a message that is refused at once. It matters only for a direct Ask.</summary>
+    public static Route? RouteOfRefused(IActorRef sender, bool isAsked) =>
         isAsked && !IsRouterOnStack() ? Route.Of(sender)! with { IsDirectAsk = true } : null;
 
     // Akka's routers ask too, and cannot handle a refusal: scatter-gather prefers it to a healthy peer's answer, and

@@ -37,7 +37,7 @@ public sealed class OneFileTests() : TestKit("akka.loglevel = INFO", "node-2")
         circuits.Supervisor.Tell(new Send("node-2", "vote", Receipt: true), TestActor);
 
         Assert.Contains("'node-2' is this node", ExpectMsg<Rejected>().Reason, StringComparison.Ordinal);
-        Assert.Null(circuits.FindPeer("node-2")!.Settings.Address);
+        Assert.Null(circuits.FindPeer("node-2"));
     }
 
     [Fact]
