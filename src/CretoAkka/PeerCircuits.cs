@@ -184,6 +184,9 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
     /// <summary>The number of call slots, both in use and pooled.</summary>
     internal int SlotCount => _slots.Count;
 
+    /// <summary>The paths of this node's target actors that are stuck.</summary>
+    internal IReadOnlyList<string> StuckTargets => _node.StuckTargets.Paths;
+
     /// <summary>
     /// The actor that handles the commands of <see cref="CircuitProtocol"/> and <see cref="PeerProtocol"/>, and
     /// <see cref="QuorumProtocol.ReportEvidence"/>.
@@ -295,6 +298,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
             new MessageLog(system, clock, Publish))
         {
             Carriers = new(system, name, settings.Session.Detours, members, new(_log, Publish)),
+            StuckTargets = new(clock),
             HighestVersion = setup.WireVersion,
             TimerLateness = AckTimer.MaxLateness(system),
             HasStandIn = () => _alternatives!.HasStandIn(),

@@ -115,6 +115,26 @@ public sealed class HealthTests
             StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("creto.session.ack = processed")]
+    public void A_node_is_not_ready_while_its_target_actor_is_stuck(string hocon)
+    {
+        using var network = new Testing.VirtualNetwork { Hocon = hocon };
+        using var released = new ManualResetEventSlim();
+        var (sender, node) = (network.Start("a"), network.Start("b", replica: _ => Props.Empty));
+        Akka.Actor.Dsl.ActExtensions.ActorOf(node.System, actor => actor.ReceiveAny((_, _) => released.Wait()), "blocks");
+        sender.Circuits.AddPeer("b", "akka.tcp://b@b:1/user/blocks");
+        HealthCheckResult Health() => Hosting.Health.CircuitHealth.Of(node.Circuits);
+
+        network.PassUntil(() => Health().Status == HealthStatus.Unhealthy, TimeSpan.FromMinutes(1), () => sender.Circuits.Send("b", 1));
+        var description = Health().Description;
+        released.Set();
+
+        Assert.Equal("Stuck on this node: /user/blocks.", description);
+        Assert.True(SpinWait.SpinUntil(() => Health().Status == HealthStatus.Healthy, TimeSpan.FromMinutes(1)));
+    }
+
     [Fact]
     public void A_detour_degrades_the_node_although_the_member_is_reached()
     {

@@ -18,6 +18,8 @@ internal static class CircuitHealth
             ["peers"] = peers.ToDictionary(p => p.Peer.Value, Word, StringComparer.Ordinal),
         };
         var trouble = Trouble(peers);
+        if (OwnTrouble(circuits) is { } own)
+            return Unhealthy($"{own} {trouble}".TrimEnd(), data);
         if (quorum.Membership is not { } members)
             return trouble.Length == 0 ? Healthy("No peer is cut off.", data) : Degraded(trouble, data);
 
@@ -36,6 +38,12 @@ internal static class CircuitHealth
                 Invariant($"{trouble} Their weight is {cut}; the protocol tolerates {members.Rule.Faulty}."), data);
         return trouble.Length == 0 ? Healthy("No peer is cut off.", data) : Degraded(trouble, data);
     }
+
+    private static string? OwnTrouble(PeerCircuits circuits) => circuits switch
+    {
+        { StuckTargets: [_, ..] stuck } => $"Stuck on this node: {string.Join(", ", stuck)}.",
+        _ => null,
+    };
 
     private static string Word(PeerReport peer) => peer switch
     {

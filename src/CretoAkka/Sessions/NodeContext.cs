@@ -69,6 +69,9 @@ internal sealed record NodeContext(
     /// <summary>Passes messages between members whose direct link has failed.</summary>
     public required Carriers Carriers { get; init; }
 
+    /// <summary>The target actors of this node that take no messages.</summary>
+    public required StuckTargets StuckTargets { get; init; }
+
     /// <summary>How late this node's timers may fire.</summary>
     public TimeSpan TimerLateness { get; init; }
 

@@ -40,7 +40,10 @@ internal sealed class TargetWatch(NodeContext node, SessionPolicy policy)
         _monitor?.Update(_actor!.ReadMailbox(), _added, now);
         _added = default;
         if (State == MailboxState.Stuck && before != State)
+        {
             node.MessageLog.Stuck(target!.Path);
+            node.StuckTargets.Observe(target, stuckAt: now);
+        }
         return State != before;
     }
 }
