@@ -23,8 +23,13 @@ internal sealed class SettingsWatch : IDisposable
     private SettingsWatch(ActorSystem system, IEnumerable<string> paths, List<IConfiguration> sources)
     {
         _system = system;
-        _guard = new SourceGuard(
-            sources, DependencyResolver.For(system).Resolver.GetService<IConfiguration>() as IConfigurationRoot);
+        var root = DependencyResolver.For(system).Resolver.GetService<IConfiguration>();
+        _guard = new SourceGuard(sources, root as IConfigurationRoot);
+        if (root is not null && MisnamedSection.Find(sources, root) is var (empty, filled))
+            system.Log.Warning(
+                "The circuits got the section {Section}, which is empty, and ignore the section {Other}. Use one name "
+                + "in the configuration and in GetSection",
+                empty, filled);
         _files = [.. paths.Select(path => new HostedFile(path))];
         _watch = new FileWatch(system.Log, Reload);
         lock (_reloading) // The file watch may call Reload before this constructor has finished.
