@@ -10,6 +10,9 @@ namespace CretoAkka.Node.Commands;
 /// </summary>
 internal sealed class ConfigCommands : IConfigCommands
 {
+    // A file for the demo or for a replica needs no section creto.
+    private static readonly string[] DemoSections = ["demo", "replica"];
+
     /// <inheritdoc/>
     public int Check(FileInfo file, TextWriter output, TextWriter error)
     {
@@ -55,10 +58,25 @@ internal sealed class ConfigCommands : IConfigCommands
         {
             if (!AppSettingsFile.SectionOf(file).GetChildren().Any())
                 error.WriteLine($"warning: {file} has no section {AppSettingsFile.Section}, so it changes no setting.");
+            return;
         }
-        else if (configuration.ToSettings().Node.Length == 0 && DemoConfiguration.ProblemInDemo(file) is { } refusal)
+        var settings = configuration.ToSettings();
+        if (settings.Node.Length == 0 && DemoConfiguration.ProblemInDemo(file) is { } refusal)
             error.WriteLine($"warning: the demo cannot use this file: {refusal}");
+        var config = configuration.ToConfig();
+        if (configuration.Effective().SequenceEqual(CretoConfiguration.Reference.Effective())
+            && !DemoSections.Any(config.HasPath))
+            error.WriteLine($"warning: {file} has no section creto with a setting, so the circuits use defaults.");
+        if (settings.Peers.Values.Any(IsRemote) && IsLocal(config.GetString("akka.actor.provider", "local")))
+            error.WriteLine(
+                $"warning: {file} has peers with remote addresses, but no remote provider. Set akka.actor.provider = "
+                + "remote, unless your host calls WithRemoting.");
     }
+
+    private static bool IsRemote(PeerSettings peer) =>
+        peer.Address?.StartsWith("akka.", StringComparison.Ordinal) == true;
+
+    private static bool IsLocal(string provider) => provider.Contains("local", StringComparison.OrdinalIgnoreCase);
 
     /// <inheritdoc/>
     public int Show(FileInfo? file, TextWriter output, TextWriter error)

@@ -30,8 +30,11 @@ public sealed class ConfigCommandsTests : IDisposable
     }
 
     [Theory]
-    [InlineData("circuit-breaker.timeout = 3s", "is 3s; expected this key inside the section creto")]
-    [InlineData("akka.cluster.seed-node = []", "did you mean akka.cluster.seed-nodes?")]
+    [InlineData("creto.circuit-breaker.timeout = 7s, circuit-breaker.timeout = 3s", "is 3s; expected this key inside the section creto")]
+    [InlineData("", "has no section creto")]
+    [InlineData("akka.loglevel = debug", "has no section creto")]
+    [InlineData("creto { node = a, circuit-breaker.peers.b.address = \"akka.tcp://b@127.0.0.1:1/user/b\" }", "no remote provider")]
+    [InlineData("creto.circuit-breaker.timeout = 7s, akka.cluster.seed-node = []", "did you mean akka.cluster.seed-nodes?")]
     [InlineData("creto.quorum.members { a = 1 }", "the demo cannot use this file: ")]
     [InlineData("creto.quorum.members { node-1 = 2, node-2 = 2 }", "expected node-3 too")]
     [InlineData("creto.circuit-breaker.adaptive-timeout.base-timeout = 6s", "the demo cannot use this file: ")]
@@ -47,8 +50,8 @@ public sealed class ConfigCommandsTests : IDisposable
     }
 
     [Theory]
-    [InlineData("")]
     [InlineData("creto.circuit-breaker.timeout = 7s")]
+    [InlineData("akka.actor.provider = remote, creto { node = a, circuit-breaker.peers.b.address = \"akka.tcp://b@127.0.0.1:1/user/b\" }")]
     [InlineData("creto { node = a, quorum.members { a = 1, b = 1, c = 1, d = 1 } }")]
     [InlineData("demo.tour.before = 1s\nakka.loglevel = debug")]
     [InlineData("creto.quorum.members { node-1 = 1, node-2 = 1, node-3 = 1, node-4 = 1 }")]
@@ -58,6 +61,20 @@ public sealed class ConfigCommandsTests : IDisposable
 
         Assert.Equal($"{_file}: no problems.\n", _output.ToString());
         Assert.Empty(_error.ToString());
+    }
+
+    [Theory]
+    [InlineData("node2", 1)]
+    [InlineData("NODE-2", 1)]
+    [InlineData("node-2", 0)]
+    [InlineData("client", 0)]
+    public void A_member_whose_name_nearly_equals_that_of_a_peer_is_a_warning(string peer, int warnings)
+    {
+        Assert.Equal(0, Check($"creto {{ node = a, quorum.members {{ a = 1, b = 1, c = 1, node-2 = 1 }}, circuit-breaker.peers.{peer} {{}} }}"));
+
+        var lines = _error.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        Assert.Equal(warnings, lines.Length);
+        Assert.All(lines, line => Assert.Contains($"the member node-2 has no peer, and the peer {peer} is no member", line, StringComparison.Ordinal));
     }
 
     [Fact]
