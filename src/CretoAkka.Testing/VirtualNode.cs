@@ -5,6 +5,7 @@ using Akka.Event;
 using CretoAkka.Authentication;
 using CretoAkka.Circuits;
 using CretoAkka.Configuration;
+using CretoAkka.Quorums;
 
 namespace CretoAkka.Testing;
 
@@ -54,6 +55,7 @@ public sealed class VirtualNode : IDisposable
         Time = time;
         _running = isCounted ? RunningActors.Of(System.Settings) : null;
         Events = Record(typeof(CircuitProtocol.IEvent), e => network.Record(name, e));
+        System.EventStream.Subscribe(Events, typeof(QuorumProtocol.IEvent));
         DeadLetters = Record(typeof(DeadLetter));
         _logged = Record(typeof(LogEvent));
         Circuits = PeerCircuits.Get(System);
@@ -82,7 +84,7 @@ public sealed class VirtualNode : IDisposable
     /// </summary>
     public RecordingRef Received { get; }
 
-    /// <summary>Records the events of the circuits, in order.</summary>
+    /// <summary>Records the events of the circuits and of the quorum, in order.</summary>
     public RecordingRef Events { get; }
 
     /// <summary>Records the dead letters of the actor system.</summary>
@@ -113,7 +115,7 @@ public sealed class VirtualNode : IDisposable
     /// <summary>Returns the address at which a node receives the messages of its peers.</summary>
     public static string AddressOf(string node) => $"akka.tcp://{node}@{node}:1/user/replica";
 
-    /// <summary>Returns the circuit events of one type, in order.</summary>
+    /// <summary>Returns the events of one type, in order.</summary>
     public IReadOnlyList<T> EventsOf<T>() => [.. Events.Messages.OfType<T>()];
 
     /// <summary>Stops the node, without notice to its peers.</summary>

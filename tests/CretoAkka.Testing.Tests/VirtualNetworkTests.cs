@@ -33,6 +33,14 @@ public sealed class VirtualNetworkTests : IDisposable
     }
 
     [Fact]
+    public void The_events_of_the_quorum_are_recorded()
+    {
+        A.Circuits.SetMembership(7, ["a", "b", "c", "d"]);
+
+        Assert.Equal(7, Assert.Single(A.EventsOf<Quorums.QuorumProtocol.MembershipChanged>()).Membership.Epoch);
+    }
+
+    [Fact]
     public void Settling_waits_for_a_long_chain_of_messages_inside_a_node()
     {
         var countdown = Akka.Actor.Dsl.ActExtensions.ActorOf(A.System, actor => actor.Receive<int>(
