@@ -43,6 +43,7 @@ public sealed class VirtualCircuits
 
     private readonly VirtualTime _time;
     private readonly TestScheduler _scheduler;
+    private readonly ProblemLog _problems;
     private readonly List<ICanTell> _actors = [];
 
     private VirtualCircuits(ActorSystem system, VirtualTime time)
@@ -50,6 +51,7 @@ public sealed class VirtualCircuits
         _time = time;
         _time.Follow(system);
         _scheduler = (TestScheduler)system.Scheduler;
+        _problems = new(system);
         Circuits = PeerCircuits.Get(system);
         Transitions = new TransitionLog(system, time, Settle);
     }
@@ -122,13 +124,17 @@ public sealed class VirtualCircuits
     /// <param name="holds">Returns true when the condition to wait for is met.</param>
     /// <param name="atMost">How much virtual time may pass before the test fails.</param>
     /// <exception cref="CircuitAssertionException">
-    /// The condition was still false after <paramref name="atMost"/>, or an actor did not answer.
+    /// The condition was still false after <paramref name="atMost"/>, or an actor did not answer. In the first case,
+    /// the message lists the warnings, the errors and the refused messages.
     /// </exception>
     public void PassUntil(Func<bool> holds, TimeSpan atMost)
     {
         Settle();
         for (var end = _time.Elapsed + atMost; !holds(); Pass(Step))
-            CircuitAssertionException.ThrowUnless(_time.Elapsed < end, $"The condition is still false after {atMost}.");
+        {
+            if (_time.Elapsed >= end)
+                throw ProblemLog.GiveUp(atMost, [_problems]);
+        }
     }
 
     /// <summary>

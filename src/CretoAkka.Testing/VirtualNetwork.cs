@@ -137,14 +137,16 @@ public sealed class VirtualNetwork : IDisposable
     /// <param name="atMost">How much virtual time may pass before the test fails.</param>
     /// <param name="each">An optional action that is called before each step of 10 ms.</param>
     /// <exception cref="CircuitAssertionException">
-    /// The condition was still false after <paramref name="atMost"/>, or an actor did not answer.
+    /// The condition was still false after <paramref name="atMost"/>, or an actor did not answer. In the first case,
+    /// the message lists the warnings, the errors and the refused messages.
     /// </exception>
     public void PassUntil(Func<bool> holds, TimeSpan atMost, Action? each = null)
     {
         Settle();
         for (var end = Now + atMost; !holds();)
         {
-            CircuitAssertionException.ThrowUnless(Now < end, $"The condition is still false after {atMost}.");
+            if (Now >= end)
+                throw ProblemLog.GiveUp(atMost, _nodes.Values.Select(node => node.Problems));
             Pass(Step, each);
         }
     }

@@ -58,6 +58,7 @@ public sealed class VirtualNode : IDisposable
         System.EventStream.Subscribe(Events, typeof(QuorumProtocol.IEvent));
         DeadLetters = Record(typeof(DeadLetter));
         _logged = Record(typeof(LogEvent));
+        Problems = new(System);
         Circuits = PeerCircuits.Get(System);
         Received = new RecordingRef(System, m => network.Record(name, new Taken(m)));
         Replica = System.ActorOf(replica?.Invoke(this) ?? Props.Create(() => new Target(Received)), "replica");
@@ -109,6 +110,8 @@ public sealed class VirtualNode : IDisposable
 
     /// <summary>Whether the node was stopped.</summary>
     public bool IsDead { get; private set; }
+
+    internal ProblemLog Problems { get; }
 
     internal VirtualScheduler Scheduler => (VirtualScheduler)System.Scheduler;
 

@@ -41,6 +41,18 @@ public sealed class VirtualNetworkTests : IDisposable
     }
 
     [Fact]
+    public void A_wait_that_gives_up_lists_the_warnings_and_the_refused_messages_of_the_nodes()
+    {
+        A.Circuits.Send("nobody", "vote");
+        Akka.Event.LoggingExtensions.Warning(_network.Nodes["b"].System.Log, "The disk is full");
+
+        var failure = Assert.Throws<CircuitAssertionException>(() => _network.PassUntil(() => false, TimeSpan.FromSeconds(1)));
+
+        Assert.Contains("\na: refused a message for nobody: Peer 'nobody' has no address", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("\nb: warning: The disk is full", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Settling_waits_for_a_long_chain_of_messages_inside_a_node()
     {
         var countdown = Akka.Actor.Dsl.ActExtensions.ActorOf(A.System, actor => actor.Receive<int>(
