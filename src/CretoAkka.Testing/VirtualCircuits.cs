@@ -29,10 +29,9 @@ namespace CretoAkka.Testing;
 /// </example>
 public sealed class VirtualCircuits
 {
-    private const string Virtual = """
-        akka.scheduler.implementation = "Akka.TestKit.TestScheduler, Akka.TestKit"
-        akka.loglevel = WARNING
-        """;
+    internal const string Scheduler = "akka.scheduler.implementation = \"Akka.TestKit.TestScheduler, Akka.TestKit\"";
+
+    private const string Virtual = $"{Scheduler}\nakka.loglevel = WARNING";
 
     // Handling a message can cause more messages, so Settle waits for the actors three times. Round 1 covers the
     // messages that are already in the mailboxes. Round 2 covers the messages that a gate sent while handling a timer.
@@ -87,7 +86,8 @@ public sealed class VirtualCircuits
         return setup is { HasValue: true, Value.Time: VirtualTime time }
             ? new(system, time)
             : throw new InvalidOperationException(
-                $"The time of actor system '{system.Name}' is not virtual: create it with VirtualCircuits.Setup().");
+                $"The time of actor system '{system.Name}' is not virtual: create it with VirtualCircuits.Setup(), or "
+                + "call WithVirtualTime() on its builder.");
     }
 
     /// <summary>

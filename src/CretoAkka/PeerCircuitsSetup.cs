@@ -23,6 +23,8 @@ namespace CretoAkka;
 /// </example>
 public sealed class PeerCircuitsSetup : Setup
 {
+    private TimeProvider _time = TimeProvider.System;
+
     /// <summary>
     /// The settings. If null, they are read from the section <c>creto</c> of the system's configuration. Named
     /// instances always read their settings from the configuration.
@@ -30,7 +32,7 @@ public sealed class PeerCircuitsSetup : Setup
     public CretoSettings? Settings { get; init; }
 
     /// <summary>The clock. The default is the system clock; tests can pass a virtual clock.</summary>
-    public TimeProvider Time { get; init; } = TimeProvider.System;
+    public TimeProvider Time { get => _time; init => _time = value; }
 
     /// <summary>
     /// Signs for this node, and verifies the signatures of its peers. If null, sessions are protected only by their
@@ -114,4 +116,12 @@ public sealed class PeerCircuitsSetup : Setup
 
     /// <summary>The highest wire version that this node offers. Tests lower it to imitate an older node.</summary>
     internal int WireVersion { get; init; } = SessionProtocol.WireVersion;
+
+    /// <summary>Returns a copy with another clock.</summary>
+    internal PeerCircuitsSetup With(TimeProvider time)
+    {
+        var copy = (PeerCircuitsSetup)MemberwiseClone();
+        copy._time = time;
+        return copy;
+    }
 }

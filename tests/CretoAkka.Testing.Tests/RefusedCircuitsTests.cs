@@ -28,7 +28,8 @@ public sealed class RefusedCircuitsTests() : CircuitsTest("creto.circuit-breaker
         using var real = ActorSystem.Create("real");
         var thrown = Assert.Throws<InvalidOperationException>(() => VirtualCircuits.Of(real));
         Assert.Equal(
-            "The time of actor system 'real' is not virtual: create it with VirtualCircuits.Setup().", thrown.Message);
+            "The time of actor system 'real' is not virtual: create it with VirtualCircuits.Setup(), or call WithVirtualTime() on its builder.",
+            thrown.Message);
         Assert.Throws<InvalidOperationException>(() => new VirtualTime().Follow(real));
     }
 }
