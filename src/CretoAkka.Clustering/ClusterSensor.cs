@@ -45,6 +45,8 @@ public static class ClusterSensor
     {
         options ??= new ClusterSensorOptions();
         var circuits = PeerCircuits.Get(system, options.Instance);
+        // The actor starts later, and the node must not look ready until then.
+        circuits.IsOutsideCluster |= options.Supplies && Cluster.Get(system).SelfMember.Status != MemberStatus.Up;
         return system.ActorOf(ClusterSensorActor.Props(circuits, options), NameOf(options.Instance));
     }
 
@@ -99,7 +101,11 @@ internal sealed class ClusterSensorActor : ReceiveActor
     }
 
     /// <inheritdoc/>
-    protected override void PostStop() => _cluster.Unsubscribe(Self);
+    protected override void PostStop()
+    {
+        _cluster.Unsubscribe(Self);
+        _circuits.IsOutsideCluster &= _cluster.IsTerminated;
+    }
 
     private void OnSnapshot(CurrentClusterState state) =>
         OnMembersUp([.. state.Members.Where(m => m.Status == MemberStatus.Up)]);
@@ -120,6 +126,7 @@ internal sealed class ClusterSensorActor : ReceiveActor
         }
         if (changed)
             DeclareMembers();
+        _circuits.IsOutsideCluster = _options.Supplies && !_table.IsMember;
     }
 
     // After this node has left, the cluster reports all members as removed, although they may be healthy. Ignore all
@@ -127,6 +134,7 @@ internal sealed class ClusterSensorActor : ReceiveActor
     private void OnClusterShutdown()
     {
         _log.Warning("This node has left the cluster, so its peers and members no longer change");
+        _circuits.IsOutsideCluster = _options.Supplies;
         Become(() => ReceiveAny(static _ => { }));
     }
 

@@ -44,6 +44,9 @@ public sealed record ClusterSensorOptions
     /// </summary>
     public string Instance { get; init; } = "";
 
+    /// <summary>Whether the circuits depend on the cluster for their peers or members.</summary>
+    internal bool Supplies => AddsPeers || DeclaresMembers;
+
     private static PeerId? DefaultName(ClusterNode node)
     {
         var role = node.Roles.Where(r => r.StartsWith(NamePrefix, StringComparison.Ordinal))

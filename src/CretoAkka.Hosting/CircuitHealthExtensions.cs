@@ -26,7 +26,8 @@ public static class CircuitHealthExtensions
     /// </para>
     /// <para>
     /// Unhealthy: more members are cut off than the protocol tolerates; this node cannot reach a quorum, or seems to be
-    /// isolated itself; its target actor is stuck; the circuits have not started, or the actor system is not running.
+    /// isolated itself; its target actor is stuck; it is not in the Akka.Cluster that supplies its peers; the circuits
+    /// have not started, or the actor system is not running.
     /// </para>
     /// </remarks>
     public static IHealthChecksBuilder AddCircuitBreakers(

@@ -13,6 +13,10 @@ namespace CretoAkka;
 public sealed partial class PeerCircuits
 {
     private readonly Lock _declaring = new();
+    private volatile bool _isOutsideCluster;
+
+    /// <summary>Whether this node takes its peers or members from a cluster of which it is not a member.</summary>
+    internal bool IsOutsideCluster { get => _isOutsideCluster; set => _isOutsideCluster = value; }
 
     /// <summary>Declares the members of an epoch, all with the same weight.</summary>
     /// <param name="epoch">The number of the epoch. It must be higher than every earlier one.</param>
