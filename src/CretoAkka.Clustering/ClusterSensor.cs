@@ -94,6 +94,11 @@ internal sealed class ClusterSensorActor : ReceiveActor
                 "Akka.Cluster downs members that it does not reach, and a process that only hung must then restart. "
                 + "To prevent this, set akka.cluster.downing-provider-class = \"\" (now {Provider})",
                 _cluster.DowningProvider.GetType().Name);
+        if (OwnName() is { } name && name != _circuits.Self)
+            _log.Warning(
+                "The other nodes will call this node {Name}, but its creto.node is {Self}, so they will refuse its "
+                + "messages. Call WithClusterSensor, or add the role {Role} to akka.cluster.roles",
+                name, _circuits.Self, ClusterSensorOptions.NamePrefix + _circuits.Self.Value);
         _cluster.Subscribe(
             Self,
             SubscriptionInitialStateMode.InitialStateAsSnapshot,
@@ -105,6 +110,18 @@ internal sealed class ClusterSensorActor : ReceiveActor
     {
         _cluster.Unsubscribe(Self);
         _circuits.IsOutsideCluster &= _cluster.IsTerminated;
+    }
+
+    private PeerId? OwnName()
+    {
+        try
+        {
+            return _options.Name(new(_cluster.SelfAddress, _cluster.SelfRoles));
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            return null; // The application's function may know only the other nodes.
+        }
     }
 
     private void OnSnapshot(CurrentClusterState state) =>

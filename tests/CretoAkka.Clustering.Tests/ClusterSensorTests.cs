@@ -82,21 +82,18 @@ public sealed class ClusterSensorTests : TestKit
     [InlineData("akka.cluster.downing-provider-class = \"\"", false)]
     public async Task An_active_downing_provider_logs_a_warning_with_the_setting_to_change(string more, bool isWarning)
     {
-        var config = ConfigurationFactory.ParseString(more + "\nakka.loglevel = WARNING").WithFallback(Clustered);
-        var system = ActorSystem.Create("net", config);
-        _systems.Add(system);
-        var warnings = CreateTestProbe();
-        system.EventStream.Subscribe(warnings, typeof(Warning));
-
-        await ClusterSensor.Start(system).Ask<ActorIdentity>(new Identify(null), Patience);
-        system.EventStream.Publish(new Warning("test", GetType(), "the end"));
-
-        var said = new List<string>();
-        while (said.LastOrDefault()?.Contains("the end", StringComparison.Ordinal) != true)
-            said.Add((await warnings.ExpectMsgAsync<Warning>(Patience)).ToString());
         const string value = "set akka.cluster.downing-provider-class = \"\"";
-        Assert.Equal(isWarning, said.Exists(w => w.Contains(value, StringComparison.Ordinal)));
+        Assert.Equal(isWarning, (await WarningsAtStartAsync(more)).Exists(w => w.Contains(value, StringComparison.Ordinal)));
     }
+
+    [Theory]
+    [InlineData("[]", true)]
+    [InlineData("[\"creto-id:b\"]", true)]
+    [InlineData("[web, \"creto-id:a\"]", false)]
+    public async Task A_name_in_the_cluster_that_differs_from_the_nodes_own_logs_a_warning(string roles, bool isWarning) => Assert.Equal(
+        isWarning,
+        (await WarningsAtStartAsync($"creto.node = a, akka.cluster.roles = {roles}"))
+            .Exists(w => w.Contains("add the role creto-id:a", StringComparison.Ordinal)));
 
     [Fact]
     public void Where_the_application_declares_members_peers_come_and_the_membership_stays()
@@ -185,6 +182,23 @@ public sealed class ClusterSensorTests : TestKit
         foreach (var system in _systems)
             Shutdown(system);
         base.AfterAll();
+    }
+
+    private async Task<List<string>> WarningsAtStartAsync(string more)
+    {
+        var config = ConfigurationFactory.ParseString(more + "\nakka.loglevel = WARNING").WithFallback(Clustered);
+        var system = ActorSystem.Create("net", config);
+        _systems.Add(system);
+        var warnings = CreateTestProbe();
+        system.EventStream.Subscribe(warnings, typeof(Warning));
+
+        await ClusterSensor.Start(system).Ask<ActorIdentity>(new Identify(null), Patience);
+        system.EventStream.Publish(new Warning("test", GetType(), "the end"));
+
+        var said = new List<string>();
+        while (said.LastOrDefault()?.Contains("the end", StringComparison.Ordinal) != true)
+            said.Add((await warnings.ExpectMsgAsync<Warning>(Patience)).ToString());
+        return said;
     }
 
     private ActorSystem Node(
