@@ -32,6 +32,7 @@ internal static class ProjectReferences
         // The samples, which nothing references: each what its reader would.
         ["BareNode"] = ["CretoAkka", "CretoAkka.Persistence"],
         ["CallingClient"] = ["CretoAkka"],
+        ["ClusteredNode"] = ["CretoAkka.Clustering", "CretoAkka.Hosting"],
         ["CretoNode"] = ["CretoAkka.Dashboard", "CretoAkka.Hosting", "CretoAkka.Prometheus"],
         ["HostedNode"] = ["CretoAkka.Hosting"],
         ["OwnConnections"] = ["CretoAkka"],

@@ -1,0 +1,56 @@
+namespace CretoAkka.Samples.Tests;
+
+/// <summary>Three processes of the sample that takes its peers from an Akka.Cluster.</summary>
+[Trait("Decision", "D19")]
+public sealed class ClusteredNodeTests : IAsyncLifetime
+{
+    private readonly int[] _ports = [NodeFiles.FreePort(), NodeFiles.FreePort(), NodeFiles.FreePort()];
+    private readonly SampleProcess[] _nodes = new SampleProcess[3];
+
+    public Task InitializeAsync()
+    {
+        for (var i = 0; i < _nodes.Length; i++)
+            Start(i);
+        return Task.CompletedTask;
+    }
+
+    public async Task DisposeAsync()
+    {
+        foreach (var node in _nodes)
+            await node.DisposeAsync();
+    }
+
+    [UnixFact]
+    public async Task All_nodes_hear_each_other_after_each_step_of_a_rolling_restart()
+    {
+        await AllHearEachOtherAsync();
+
+        for (var i = 0; i < _nodes.Length; i++)
+        {
+            _nodes[i].Interrupt();
+            Assert.Equal(0, await _nodes[i].ExitAsync());
+            await _nodes[i].DisposeAsync();
+            Start(i);
+            await AllHearEachOtherAsync();
+            Assert.DoesNotContain(_nodes.SelectMany(node => node.Output), IsAdviceToRestart);
+        }
+    }
+
+    private static bool IsAdviceToRestart(string line) =>
+        line.Contains("must restart", StringComparison.Ordinal) || line.Contains("Restart that", StringComparison.Ordinal);
+
+    private void Start(int index) => _nodes[index] = SampleProcess.Start(
+        "ClusteredNode", "--node", $"node-{index}", "--port", $"{_ports[index]}", "--seeds", string.Join(',', _ports));
+
+    private async Task AllHearEachOtherAsync()
+    {
+        var seen = _nodes.Select(node => node.Output.Count).ToList();
+        foreach (var (index, node) in _nodes.Index())
+        foreach (var other in Enumerable.Range(0, _nodes.Length).Where(other => other != index))
+        {
+            await node.ThatAsync(
+                () => node.Output.Skip(seen[index]).Any(line => line.StartsWith($"node-{other} says", StringComparison.Ordinal)),
+                $"hears node-{other}");
+        }
+    }
+}
