@@ -92,8 +92,8 @@ control.onchange = () => {
 };
 
 function render() {
-  quorum.render(own);
   troubles.render(streams, own);
+  quorum.render(own, troubles.count > 0);
   matrix.render(streams, chosen, own);
   instances.render(own.state);
   if (control.isReady !== render.wasReady) cards.key = null;

@@ -18,8 +18,8 @@ export class QuorumLine {
       this.bar);
   }
 
-  render(stream) {
-    const reading = read(stream);
+  render(stream, hasTrouble) {
+    const reading = read(stream, hasTrouble);
     setText(this.verdict, reading.verdict);
     setClass(this.verdict, `verdict tone-${reading.tone}`);
     setText(this.sentence, reading.sentence);
@@ -72,7 +72,7 @@ const notUnderstood = {
   detail: "Reload the page: the node may have another version now.",
 };
 
-function read(stream) {
+function read(stream, hasTrouble) {
   if (stream?.flow === "wrong" && !stream.state) return notUnderstood;
   if (!stream?.state) return { verdict: "Connecting", tone: "idle", sentence: "Connecting to the node.", detail: "" };
   const { state } = stream;
@@ -91,7 +91,7 @@ function read(stream) {
     q.refusals && `a circuit was kept closed ${plural(q.refusals, "time", "times")} to protect the quorum`,
     q.evictions && `${plural(q.evictions, "peer was", "peers were")} let back in to stay within the limit`,
   ].filter(Boolean).join(" · ");
-  return { ...verdict(q, stale, state.circuits.some((c) => c.via)), sentence, detail };
+  return { ...verdict(q, stale, hasTrouble), sentence, detail };
 }
 
 const viewOf = (state) => `as ${state.node} sees it${state.instance ? ` · instance ${state.instance}` : ""}`;
@@ -106,12 +106,12 @@ function loose(state, opened, stale) {
   };
 }
 
-function verdict(q, stale, hasDetour) {
+function verdict(q, stale, hasTrouble) {
   if (stale) return { verdict: "Stale", tone: "idle" };
   if (q.localIsolation) return { verdict: "Cut off", tone: "open" };
   if (q.reached < q.quorum) return { verdict: "No quorum", tone: "open" };
   if (q.margin < 0) return { verdict: "Over the limit", tone: "open" };
   if (q.reached - q.quorum < 1 || q.margin === 0) return { verdict: "At the limit", tone: "half" };
-  if (q.reached < q.total || hasDetour) return { verdict: "Degraded", tone: "half" };
+  if (q.reached < q.total || hasTrouble) return { verdict: "Degraded", tone: "half" };
   return { verdict: "Healthy", tone: "closed" };
 }

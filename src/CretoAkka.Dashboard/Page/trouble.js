@@ -15,6 +15,7 @@ export class Troubles {
 
   render(streams, own) {
     const all = troublesOf(streams, own);
+    this.count = all.length;
     setHidden(this.root, all.length === 0);
     const rows = all.slice(0, SHOWN).map((trouble) => textsOf(trouble, streams, own.state?.runbook));
     const more = all.length - rows.length;

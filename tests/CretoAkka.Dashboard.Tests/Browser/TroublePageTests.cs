@@ -108,6 +108,22 @@ public sealed class TroublePageTests(Chromium chromium)
     }
 
     [ChromiumFact]
+    public async Task The_banner_is_not_healthy_above_a_peer_in_trouble_that_is_no_member()
+    {
+        await using var host = await Host.StartAsync();
+        await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
+        PeerId[] others = ["m-1", "m-2", "m-3", "m-4", "m-5", "m-6"];
+        Array.ForEach(others, host.Circuits.AddPeer);
+        host.Circuits.AddPeer("client");
+        host.Circuits.SetMembership(9, [host.Circuits.Self, .. others]);
+        await Expect(page.Page.Locator(".verdict")).ToHaveTextAsync("Healthy");
+
+        host.Circuits.ForceOpen("client");
+
+        await Expect(page.Page.Locator(".verdict")).ToHaveTextAsync("Degraded");
+    }
+
+    [ChromiumFact]
     public async Task Each_trouble_links_into_the_runbook_of_this_node()
     {
         await using var host = await Host.StartAsync("creto.dashboard.runbook = \"https://example.org/runbook\"");
