@@ -9,11 +9,7 @@ public sealed class ConfigurationPageTests
             (WorkingCopy.Read("hocon/reference.conf"), ""),
             (WorkingCopy.Read("hocon/replica.conf"), "replica"),
             (WorkingCopy.Read("hocon/demo.conf"), "demo"));
-        if (WorkingCopy.Read("docs/configuration.md") == expected)
-            return;
-        var copy = Path.Combine(Path.GetTempPath(), "configuration.md");
-        File.WriteAllText(copy, expected);
-        Assert.Fail($"docs/configuration.md is not what the files in hocon say. It should be {copy}.");
+        GeneratedFile.Expect("docs/configuration.md", expected);
     }
 
     private const string Reference = """

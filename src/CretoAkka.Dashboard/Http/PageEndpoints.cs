@@ -110,6 +110,7 @@ internal static class PageFiles
     private static string TypeOf(string extension) => extension switch
     {
         ".css" => "text/css; charset=utf-8",
+        ".html" => "text/html; charset=utf-8",
         ".js" => "text/javascript; charset=utf-8",
         ".svg" => "image/svg+xml",
         _ => "text/plain; charset=utf-8",

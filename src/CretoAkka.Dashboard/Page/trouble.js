@@ -6,6 +6,8 @@ import { plural, time, when } from "./format.js";
 
 const SHOWN = 5;
 const MOST_NAMED = 3;
+// A user of the packages does not have this file, so the node serves a copy.
+const DEFAULT_RUNBOOK = "docs/runbook.md";
 
 export class Troubles {
   constructor(root, list) {
@@ -114,8 +116,9 @@ function row(texts) {
 // The runbook is this node's own; of another node's word only the name of an alert is taken.
 export function whatToDo(runbook, alert) {
   if (!runbook || !/^[A-Za-z]{1,40}$/.test(alert ?? "")) return null;
-  const address = `${runbook}#${alert.toLowerCase()}`;
-  return /^https?:\/\//.test(runbook)
+  const isBuiltIn = runbook === DEFAULT_RUNBOOK;
+  const address = `${isBuiltIn ? new URL("runbook.html", import.meta.url) : runbook}#${alert.toLowerCase()}`;
+  return isBuiltIn || /^https?:\/\//.test(runbook)
     ? el("a", { class: "help", href: address, target: "_blank", rel: "noopener noreferrer" }, `What to do: ${alert}`)
     : el("span", { class: "help" }, `What to do: ${address}`);
 }

@@ -59,7 +59,7 @@ public sealed class TroublePageTests(Chromium chromium)
         await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
 
         await Expect(page.Page.Locator("table.matrix td[title='node-1 to node-3: Closed via node-2']")).ToContainTextAsync("via node-2", Patient);
-        await Expect(page.Page.Locator("#troubles li")).ToContainTextAsync("#linkcut", Patient);
+        await Expect(page.Page.Locator("#troubles li a[href$='#linkcut']")).ToHaveTextAsync("What to do: LinkCut", new() { Timeout = Patient.Timeout });
         await Expect(page.Page.GetByText("Degraded", new() { Exact = true })).ToBeVisibleAsync();
         await page.PictureAsync("detour");
         Assert.Empty(page.Errors);
@@ -121,6 +121,19 @@ public sealed class TroublePageTests(Chromium chromium)
         host.Circuits.ForceOpen("client");
 
         await Expect(page.Page.Locator(".verdict")).ToHaveTextAsync("Degraded");
+    }
+
+    [ChromiumFact]
+    public async Task By_default_a_trouble_links_into_a_runbook_that_the_node_serves()
+    {
+        await using var host = await Host.StartAsync();
+        await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
+        host.Circuits.ForceOpen("node-2");
+
+        await page.Page.GotoAsync((await page.Page.Locator("#troubles a").GetAttributeAsync("href"))!);
+
+        await Expect(page.Page.Locator(":target")).ToHaveTextAsync("CircuitOpen");
+        Assert.Empty(page.Errors);
     }
 
     [ChromiumFact]
