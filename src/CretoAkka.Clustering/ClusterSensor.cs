@@ -58,8 +58,11 @@ public static class ClusterSensor
 /// <summary>
 /// Applies the events of the cluster to a <see cref="MemberTable"/>, and the changes of that table to the circuits.
 /// </summary>
-internal sealed class ClusterSensorActor : ReceiveActor
+internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
 {
+    // A restarted process makes the cluster down its predecessor, and joins at its next attempt. Advice waits for two.
+    private const int JoinAttempts = 2;
+
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Cluster _cluster = Cluster.Get(Context.System);
     private readonly PeerCircuits _circuits;
@@ -80,11 +83,19 @@ internal sealed class ClusterSensorActor : ReceiveActor
         Receive<MemberUp>(m => OnMembersUp([m.Member]));
         Receive<MemberLeft>(m => _leaving.Add(m.Member.Address));
         Receive<MemberRemoved>(Remove);
-        Receive<IMemberEvent>(_ => { }); // A joining or exiting member changes nothing yet.
+        Receive<MemberJoined>(m => CancelAdvice(m.Member));
+        Receive<IMemberEvent>(_ => { }); // An exiting member changes nothing yet.
+        Receive<StillDown>(m => _log.Warning(
+            "Akka.Cluster has downed {Peer}, and no new process has joined in its place. Restart that process. Until "
+            + "then it counts as a failed member",
+            m.Peer));
         Receive<UnreachableMember>(m => Hint(m.Member.Address, PeerHint.MayBeGone));
         Receive<ReachableMember>(m => Hint(m.Member.Address, PeerHint.MayBeBack));
         Receive<ClusterShuttingDown>(_ => OnClusterShutdown());
     }
+
+    /// <inheritdoc/>
+    public ITimerScheduler Timers { get; set; } = null!;
 
     /// <inheritdoc/>
     protected override void PreStart()
@@ -130,8 +141,10 @@ internal sealed class ClusterSensorActor : ReceiveActor
     private void OnMembersUp(IReadOnlyCollection<Member> members)
     {
         var changed = false;
-        foreach (var node in members.Select(m => new ClusterNode(m.Address, m.Roles)))
+        foreach (var member in members)
         {
+            CancelAdvice(member);
+            var node = new ClusterNode(member.Address, member.Roles);
             var before = _table.At(node.Address);
             if (!_table.Up(node))
                 continue;
@@ -163,12 +176,16 @@ internal sealed class ClusterSensorActor : ReceiveActor
             Leave(address);
         else if (_table.At(address) is { } peer)
         {
-            _log.Warning(
-                "Akka.Cluster has downed {Peer}, which it did not reach. Restart that process. Until then it "
-                + "counts as a failed member",
-                peer);
+            var retry = _cluster.Settings.RetryUnsuccessfulJoinAfter ?? _cluster.Settings.SeedNodeTimeout;
+            Timers.StartSingleTimer(peer, new StillDown(peer), JoinAttempts * retry);
             _circuits.Hint(peer, PeerHint.MayBeGone);
         }
+    }
+
+    private void CancelAdvice(Member joined)
+    {
+        if (joined.Address != _cluster.SelfAddress && _options.Name(new(joined.Address, joined.Roles)) is { } peer)
+            Timers.Cancel(peer);
     }
 
     private void Leave(Address address)
@@ -210,6 +227,8 @@ internal sealed class ClusterSensorActor : ReceiveActor
         if (_table.At(address) is { } peer)
             _circuits.Hint(peer, hint);
     }
+
+    private sealed record StillDown(PeerId Peer) : INoSerializationVerificationNeeded;
 }
 
 /// <summary>Maps cluster nodes to member names. A plain class that can be tested without an actor.</summary>

@@ -77,6 +77,27 @@ public sealed class ClusterSensorTests : TestKit
         Assert.Equal(["a", "b", "c", "d"], MembersOf(d));
     }
 
+    [Fact]
+    public async Task A_restart_is_advised_for_a_downed_node_but_not_if_a_new_process_has_joined_in_its_place()
+    {
+        var a = Node("a", more: "akka.loglevel = WARNING, akka.cluster.retry-unsuccessful-join-after = 2s");
+        var (b, c) = (Node("b"), Node("c"));
+        foreach (var node in _systems)
+            await Cluster.Get(node).JoinAsync(Cluster.Get(a).SelfAddress);
+        await AwaitAssertAsync(() => Assert.Equal(["a", "b", "c"], MembersOf(a)), Patience);
+        var warnings = CreateTestProbe();
+        a.EventStream.Subscribe(warnings, typeof(Warning));
+        var sensor = a.ActorSelection("/user/creto-cluster");
+        Member Of(ActorSystem node) => Cluster.Get(node).SelfMember;
+
+        sensor.Tell(new ClusterEvent.MemberRemoved(Of(b).Copy(MemberStatus.Removed), MemberStatus.Down));
+        sensor.Tell(new ClusterEvent.MemberUp(Of(b)));
+        sensor.Tell(new ClusterEvent.MemberRemoved(Of(c).Copy(MemberStatus.Removed), MemberStatus.Down));
+
+        var advice = await warnings.FishForMessageAsync<Warning>(w => w.ToString().Contains("Restart that", StringComparison.Ordinal), Patience);
+        Assert.Contains("has downed c,", advice.ToString(), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("", true)]
     [InlineData("akka.cluster.downing-provider-class = \"\"", false)]

@@ -36,6 +36,19 @@ public sealed class ClusteredNodeTests : IAsyncLifetime
         }
     }
 
+    [UnixFact]
+    public async Task Nobody_advises_a_restart_of_a_node_that_has_crashed_and_is_back()
+    {
+        await AllHearEachOtherAsync();
+
+        await _nodes[2].DisposeAsync();
+        Start(2);
+
+        await _nodes[2].ThatAsync(() => _nodes[2].Output.Any(line => line.Contains("Members of epoch", StringComparison.Ordinal)), "is up");
+        await AllHearEachOtherAsync();
+        Assert.DoesNotContain(_nodes.SelectMany(node => node.Output), IsAdviceToRestart);
+    }
+
     private static bool IsAdviceToRestart(string line) =>
         line.Contains("must restart", StringComparison.Ordinal) || line.Contains("Restart that", StringComparison.Ordinal);
 
