@@ -40,6 +40,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     private readonly QuorumWatch _quorum;
     private readonly NodeContext _node;
     private readonly InboundNames _names;
+    private bool _isStopping;
 
     internal static Props Props(IPeerCommands commands, PeerTable peers, QuorumWatch quorum, NodeContext node) =>
         Akka.Actor.Props.Create(() => new PeerSupervisor(commands, peers, quorum, node));
@@ -60,8 +61,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         });
         Receive<ActorStopped>(Replace);
         Receive<PauseOver>(static _ => { });
-        Receive<ShutdownFlush.Begin>(m => Context.ActorOf(
-            ShutdownFlush.Props(peers.Gates.Select(gate => gate.Peer.Actor), peers.Router, m, Sender)));
+        Receive<ShutdownFlush.Begin>(Flush);
         Receive<ShutdownFlush.Done>(done => Sender.Tell(done)); // From the router, behind the messages it passed on.
         Receive<CircuitActor.WithoutAddress>(Return);
         Receive<Broadcast>(m => commands.Broadcast(m.Payload, m.Traits, Route.Of(Sender)));
@@ -211,8 +211,17 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         return false;
     }
 
+    private void Flush(ShutdownFlush.Begin begin)
+    {
+        _isStopping = true;
+        var circuits = _peers.Gates.Select(gate => gate.Peer.Actor);
+        Context.ActorOf(ShutdownFlush.Props(circuits, _peers.Router, begin, Sender));
+    }
+
     private void Announce(IsolationChanged changed)
     {
+        if (_isStopping)
+            return; // If a whole group stops, the last node to stop hears from nobody.
         if (changed.IsSuspected)
         {
             _log.Warning("Too many peers are silent: this node seems to be cut off, so no circuit opens");

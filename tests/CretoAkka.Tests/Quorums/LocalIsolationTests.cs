@@ -1,3 +1,5 @@
+using Akka.Actor;
+using CretoAkka.Channels;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Quorums;
 using CretoAkka.Tests.Support.Virtual;
@@ -55,6 +57,17 @@ public sealed class LocalIsolationTests : VirtualNetworkTest
         Assert.Single(_facts.OfType<QuorumProtocol.LocalIsolationEnded>());
         Assert.False(Circuits.GetQuorum().IsLocalIsolationSuspected);
         Assert.All(Names.Skip(1), name => Assert.Equal(CircuitState.Closed, Circuits.GetState(name)));
+    }
+
+    [Fact]
+    public void A_node_that_stops_together_with_its_peers_does_not_report_that_it_is_cut_off()
+    {
+        Isolate(true);
+        Talk();
+        Circuits.Supervisor.Tell(new ShutdownFlush.Begin(Ms(5000)), ActorRefs.NoSender);
+        Network.Pass(Ms(4000));
+
+        Assert.DoesNotContain(_facts, fact => fact is QuorumProtocol.LocalIsolationSuspected);
     }
 
     [Fact]
