@@ -110,6 +110,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
                 "The other nodes will call this node {Name}, but its creto.node is {Self}, so they will refuse its "
                 + "messages. Call WithClusterSensor, or add the role {Role} to akka.cluster.roles",
                 name, _circuits.Self, ClusterSensorOptions.NamePrefix + _circuits.Self.Value);
+        _circuits.FollowCluster(_options.AddsPeers);
         _cluster.Subscribe(
             Self,
             SubscriptionInitialStateMode.InitialStateAsSnapshot,
@@ -120,6 +121,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     protected override void PostStop()
     {
         _cluster.Unsubscribe(Self);
+        _circuits.FollowCluster(false);
         _circuits.IsOutsideCluster &= _cluster.IsTerminated;
     }
 

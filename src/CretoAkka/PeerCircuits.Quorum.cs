@@ -3,6 +3,7 @@ using Akka.Event;
 using CretoAkka.Circuits;
 using CretoAkka.Configuration.Keys;
 using CretoAkka.Core.Quorums;
+using CretoAkka.Peers;
 using CretoAkka.Quorums;
 using CretoAkka.References;
 using static CretoAkka.Quorums.QuorumProtocol;
@@ -14,9 +15,16 @@ public sealed partial class PeerCircuits
 {
     private readonly Lock _declaring = new();
     private volatile bool _isOutsideCluster;
+    private volatile bool _followsCluster;
+
+    /// <inheritdoc/>
+    bool IPeerCommands.FollowsCluster => _followsCluster;
 
     /// <summary>Whether this node takes its peers or members from a cluster of which it is not a member.</summary>
     internal bool IsOutsideCluster { get => _isOutsideCluster; set => _isOutsideCluster = value; }
+
+    /// <summary>Records whether a sensor adds the nodes of a cluster as peers.</summary>
+    internal void FollowCluster(bool follows) => _followsCluster = follows;
 
     /// <summary>Declares the members of an epoch, all with the same weight.</summary>
     /// <param name="epoch">The number of the epoch. It must be higher than every earlier one.</param>

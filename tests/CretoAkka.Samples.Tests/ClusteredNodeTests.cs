@@ -33,6 +33,7 @@ public sealed class ClusteredNodeTests : IAsyncLifetime
             Start(i);
             await AllHearEachOtherAsync();
             Assert.DoesNotContain(_nodes.SelectMany(node => node.Output), IsAdviceToRestart);
+            Assert.DoesNotContain(_nodes.SelectMany(node => node.Output), line => line.Contains("max-unknown-peers", StringComparison.Ordinal));
         }
     }
 

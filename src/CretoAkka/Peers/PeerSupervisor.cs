@@ -204,11 +204,20 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         else if (_peers.TryGetOrAddInbound(peer) is not null)
             return true;
         else if (_loggedUnknownPeers.Count < MaxLoggedUnknownPeers && _loggedUnknownPeers.Add(peer))
+            LogUnknown(peer);
+        return false;
+    }
+
+    private void LogUnknown(PeerId peer)
+    {
+        // A joining node learns of the others before they see it up, so this happens at most starts of a cluster.
+        if (_commands.FollowsCluster)
+            _log.Info("Messages from {Peer} are refused until a node of that name is up in Akka.Cluster", peer);
+        else
             _log.Warning(
                 "Messages from {Peer} are dropped: it is no member, and the limit on unknown peers is reached. Add "
                 + "it as a peer, or raise creto.quorum.max-unknown-peers or creto.circuit-breaker.max-peers",
                 peer);
-        return false;
     }
 
     private void Flush(ShutdownFlush.Begin begin)
@@ -329,6 +338,9 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
 /// </summary>
 internal interface IPeerCommands
 {
+    /// <summary>Whether a sensor adds the nodes of a cluster as peers.</summary>
+    bool FollowsCluster { get; }
+
     /// <inheritdoc cref="PeerCircuits.AddPeer(PeerId)"/>
     void AddPeer(PeerId peer);
 
