@@ -16,9 +16,9 @@ internal static class Banner
         var (circuit, adaptive) = (creto.Default.Circuit, creto.Default.AdaptiveTimeout);
         yield return $"{urls[0]}  (node-1; the others: {string.Join(' ', urls.Skip(1))})";
         yield return $"  curl -X PUT -d 1 {urls[0]}/kv/a; curl {urls[1]}/kv/a; curl {urls[2]}/api/circuits";
-        yield return $"page:     {urls[0]}{NodeHttp.CircuitsPath}";
+        yield return Page(ports.First, token: null);
         if (token is not null)
-            yield return $"control:  {urls[0]}{NodeHttp.CircuitsPath}#token={token}";
+            yield return Page(ports.First, token);
         yield return Invariant(
             $"circuits: open after {circuit.FailureThreshold} failures for {Text(circuit.OpenTimeout)}, ")
             + Invariant($"closed after {circuit.SuccessThreshold} successes");
@@ -35,6 +35,11 @@ internal static class Banner
             ? $"ends:     after {Text(duration)}, or with Ctrl-C"
             : "ends:     with Ctrl-C" + (options.Input is null ? "" : ", or the end of the input");
     }
+
+    /// <summary>The line with the address of the live page; with a token, that of the page with controls.</summary>
+    public static string Page(int port, string? token) => token is null
+        ? Invariant($"page:     http://127.0.0.1:{port}{NodeHttp.CircuitsPath}")
+        : Invariant($"control:  http://127.0.0.1:{port}{NodeHttp.CircuitsPath}#token={token}");
 
     private static string Text(TimeSpan time) => time.TotalSeconds >= 1
         ? Invariant($"{time.TotalSeconds:0.#} s")

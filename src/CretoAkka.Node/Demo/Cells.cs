@@ -12,6 +12,13 @@ internal static class Cells
     public const string Legend =
         "after the state: median latency; T: timeout in force; q: waiting critical/normal/bulk messages";
 
+    /// <summary>Explains <see cref="NarrowCircuit"/>.</summary>
+    public const string NarrowLegend = "below the state: median latency";
+
+    /// <summary>A circuit for a narrow terminal: its position, and below that its median latency.</summary>
+    public static string NarrowCircuit(PeerSnapshot reading) =>
+        $"[{ColourOf(reading.Stats)}]{Position(reading.Stats)}[/]\n{Time(reading.LatencyP50)}";
+
     /// <summary>
     /// A circuit: its position, median latency, timeout in force and what waits of each class, on two lines.
     /// </summary>

@@ -29,17 +29,18 @@ internal sealed class DemoSession
         _creto = page.Configuration.ToSettings();
         // With an input, what was read is alone on standard output.
         _talk = options.Input is null ? console.Output : console.Error;
-        _view = ViewOf(options, console, _talk, Elapsed);
+        _view = ViewOf(options, console, _talk, Elapsed, Banner.Page(page.Port, page.Token));
     }
 
     /// <summary>
     /// A table where there is a terminal to draw it on and nobody asked for lines; with an input the terminal is for
     /// what is read.
     /// </summary>
-    internal static IRunView ViewOf(DemoOptions options, RunConsole console, TextWriter talk, Func<TimeSpan> clock) =>
+    internal static IRunView ViewOf(
+        DemoOptions options, RunConsole console, TextWriter talk, Func<TimeSpan> clock, string page) =>
         options.Plain || options.Input is not null || console.Terminal is null
             ? new PlainView(talk, clock)
-            : new LiveView(console.Terminal, clock);
+            : new LiveView(console.Terminal, clock, page);
 
     /// <summary>Lives through the run and writes its summary.</summary>
     /// <returns>The exit status.</returns>
@@ -108,8 +109,9 @@ internal sealed class DemoSession
 
 /// <summary>What the demo says of its page where nobody else does.</summary>
 /// <param name="Configuration">All settings.</param>
+/// <param name="Port">The HTTP port of the first node.</param>
 /// <param name="Token">The token that was made for this run; null: none was.</param>
-internal sealed record DemoDashboard(CretoConfiguration Configuration, string? Token)
+internal sealed record DemoDashboard(CretoConfiguration Configuration, int Port, string? Token)
 {
     private const string Section = "creto.dashboard";
     private const string Control = "--control";
@@ -125,12 +127,12 @@ internal sealed record DemoDashboard(CretoConfiguration Configuration, string? T
             configuration = configuration.WithValue($"{Section}.nodes", string.Join(", ", urls), "the demo");
         }
         if (!options.Control)
-            return new DemoDashboard(configuration, Token: null);
+            return new DemoDashboard(configuration, firstPort, Token: null);
         configuration = configuration.WithValue($"{Section}.allow-control", "on", Control);
         if (own.Token.Length > 0)
-            return new DemoDashboard(configuration, Token: null);
+            return new DemoDashboard(configuration, firstPort, Token: null);
         var token = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(16));
-        return new DemoDashboard(configuration.WithValue($"{Section}.token", token, Control), token);
+        return new DemoDashboard(configuration.WithValue($"{Section}.token", token, Control), firstPort, token);
     }
 }
 

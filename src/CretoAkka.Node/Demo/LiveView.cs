@@ -7,9 +7,16 @@ namespace CretoAkka.Node.Demo;
 /// <summary>
 /// A table that follows the run: one row an observer, one column a peer, and what happened last below it.
 /// </summary>
-internal sealed class LiveView(IAnsiConsole console, Func<TimeSpan> clock) : IRunView
+/// <param name="console">The terminal. A frame fits its size, from 80 by 24 on.</param>
+/// <param name="clock">The time since the start of the run.</param>
+/// <param name="page">The line with the address of the live page. Every frame has it.</param>
+internal sealed class LiveView(IAnsiConsole console, Func<TimeSpan> clock, string page) : IRunView
 {
     private const int Remembered = 8;
+
+    // The width of the table with borders and all figures.
+    private const int FullWidth = 125;
+
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
     private readonly Lock _lock = new();
@@ -57,22 +64,33 @@ internal sealed class LiveView(IAnsiConsole console, Func<TimeSpan> clock) : IRu
 
     internal IRenderable Render(RunSnapshot run)
     {
-        var table = new Table().Border(TableBorder.Rounded).Caption(Cells.Legend);
+        var table = TableOf(run, isFull: console.Profile.Width >= FullWidth);
+        var head = string.Create(CultureInfo.InvariantCulture, $"{run.Elapsed.TotalSeconds:0} s  {run.Headline}");
+        lock (_lock)
+        {
+            var top = new Rows(Line(head), Line(_step), new Text(page), table);
+            var free = console.Profile.Height - Segment.SplitLines(top.GetSegments(console)).Count - 1;
+            return new Rows([top, .. _latest.TakeLast(free).Select(Line)]);
+        }
+    }
+
+    private Text Line(string text) =>
+        new(text.Length < console.Profile.Width ? text : text[..Math.Max(0, console.Profile.Width - 2)] + "…");
+
+    private static Table TableOf(RunSnapshot run, bool isFull)
+    {
+        var table = isFull
+            ? new Table().Border(TableBorder.Rounded).Caption(Cells.Legend)
+            : new Table().Border(TableBorder.None).Caption(Cells.NarrowLegend);
         table.AddColumn("observer").AddColumn(new TableColumn("executed").RightAligned()).AddColumn("cut off");
         foreach (var node in run.Nodes)
             table.AddColumn(node.Name);
         foreach (var node in run.Nodes)
-            table.AddRow(Row(node, run.Nodes.Select(peer => peer.Name)).ToArray());
-        lock (_lock)
-        {
-            var head = string.Create(
-                CultureInfo.InvariantCulture,
-                $"{run.Elapsed.TotalSeconds:0} s  {run.Headline}");
-            return new Rows([new Text(head), new Text(_step), table, .. _latest.Select(line => new Text(line))]);
-        }
+            table.AddRow(Row(node, run.Nodes.Select(peer => peer.Name), isFull).ToArray());
+        return table;
     }
 
-    private static IEnumerable<string> Row(NodeSnapshot node, IEnumerable<string> columns)
+    private static IEnumerable<string> Row(NodeSnapshot node, IEnumerable<string> columns, bool isFull)
     {
         yield return node.Name;
         yield return node.Executed?.ToString(CultureInfo.InvariantCulture) ?? "[red]down[/]";
@@ -80,7 +98,7 @@ internal sealed class LiveView(IAnsiConsole console, Func<TimeSpan> clock) : IRu
         foreach (var column in columns)
         {
             var reading = node.Peers.FirstOrDefault(peer => peer.Peer == column);
-            yield return reading is null ? "" : Cells.Circuit(reading);
+            yield return reading is null ? "" : isFull ? Cells.Circuit(reading) : Cells.NarrowCircuit(reading);
         }
     }
 

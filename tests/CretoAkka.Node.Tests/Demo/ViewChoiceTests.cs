@@ -44,5 +44,5 @@ public sealed class ViewChoiceTests
     }
 
     private static IRunView ViewOf(DemoOptions options, RunConsole console) =>
-        DemoSession.ViewOf(options, console, TextWriter.Null, () => TimeSpan.Zero);
+        DemoSession.ViewOf(options, console, TextWriter.Null, () => TimeSpan.Zero, page: "");
 }

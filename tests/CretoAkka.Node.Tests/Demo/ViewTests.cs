@@ -32,7 +32,7 @@ public sealed class ViewTests
     public void The_table_shows_each_observer_with_its_circuits()
     {
         var console = new TestConsole().Width(200);
-        var view = new LiveView(console, () => TimeSpan.FromSeconds(3));
+        var view = new LiveView(console, () => TimeSpan.FromSeconds(3), page: "");
         view.Step("node-4 hangs");
         view.Changed("node-1", Opened);
 
@@ -47,6 +47,29 @@ public sealed class ViewTests
         Assert.Contains("down", text, StringComparison.Ordinal);
         Assert.Contains(
             "3.0s  node-1: circuit to node-4 opened because of ConsecutiveFailures", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_frame_fits_80_by_24_with_the_address_of_the_page_and_whole_words()
+    {
+        var console = new TestConsole().Width(80).Height(24);
+        var view = new LiveView(console, () => TimeSpan.Zero, Banner.Page(5080, token: null));
+        for (var n = 0; n < 20; n++)
+            view.Step($"step-{n}: {new string('x', 100)}");
+        PeerSnapshot Towards(string peer) => Reading with
+        {
+            Peer = peer,
+            Stats = new CircuitStats { State = CircuitState.HalfOpen, Mode = peer == "node-4" ? CircuitMode.Quarantined : default },
+        };
+        var nodes = Cluster.Names.Select(name => new NodeSnapshot(
+            name, 12_345, [.. Cluster.Names.Remove(name).Select(Towards)], Quorum with { Charged = ["node-4"] }));
+
+        console.Write(view.Render(Run() with { Nodes = [.. nodes] }));
+
+        Assert.InRange(console.Lines.Count, 1, 23);
+        Assert.Contains("page:     http://127.0.0.1:5080/circuits", console.Output, StringComparison.Ordinal);
+        Assert.Equal(3, console.Lines.Count(line => line.Contains("Quarantined", StringComparison.Ordinal)));
+        Assert.Contains("step-19:", console.Lines[^1], StringComparison.Ordinal);
     }
 
     [Fact]
@@ -77,7 +100,7 @@ public sealed class ViewTests
     public void The_table_remembers_only_what_happened_last()
     {
         var console = new TestConsole().Width(200);
-        var view = new LiveView(console, () => TimeSpan.Zero);
+        var view = new LiveView(console, () => TimeSpan.Zero, page: "");
         for (var n = 0; n < 20; n++)
             view.Step($"step-{n}.");
 
