@@ -15,7 +15,7 @@ public sealed class CommandExamplesTests
     [MemberData(nameof(Commands))]
     public async Task Help_of_a_command_has_examples_that_can_be_followed(string words)
     {
-        var output = new StringWriter();
+        var output = new StringWriter { NewLine = "\n" };
         Assert.Equal(0, await Node().RunAsync([.. Split(words), "--help"], output, TextWriter.Null));
 
         Assert.Contains($"  {$"creto {words}".TrimEnd()} ", output.ToString(), StringComparison.Ordinal);
@@ -30,7 +30,7 @@ public sealed class CommandExamplesTests
     [MemberData(nameof(Commands))]
     public async Task A_default_is_said_once_and_as_it_is_written_on_a_command_line(string words)
     {
-        var output = new StringWriter();
+        var output = new StringWriter { NewLine = "\n" };
         await Node().RunAsync([.. Split(words), "--help"], output, TextWriter.Null);
 
         foreach (var line in output.ToString().Split('\n'))

@@ -11,8 +11,8 @@ namespace CretoAkka.Node.Tests.Commands;
 
 public sealed class NodeCommandsTests
 {
-    private readonly StringWriter _output = new();
-    private readonly StringWriter _error = new();
+    private readonly StringWriter _output = new() { NewLine = "\n" };
+    private readonly StringWriter _error = new() { NewLine = "\n" };
     private readonly ConfigCalls _config = new();
     private readonly ExperimentCalls _experiments = new();
     private readonly SimulateCalls _simulations = new();

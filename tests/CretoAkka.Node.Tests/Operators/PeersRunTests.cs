@@ -13,8 +13,8 @@ namespace CretoAkka.Node.Tests.Operators;
 /// <summary>The command <c>peers</c> against a host that serves a node's circuits.</summary>
 public sealed class PeersRunTests
 {
-    private readonly StringWriter _output = new();
-    private readonly StringWriter _error = new();
+    private readonly StringWriter _output = new() { NewLine = "\n" };
+    private readonly StringWriter _error = new() { NewLine = "\n" };
 
     [Fact]
     public async Task Circuits_are_listed_with_their_state_and_why()

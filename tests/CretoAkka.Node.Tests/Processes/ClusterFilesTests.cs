@@ -6,8 +6,8 @@ namespace CretoAkka.Node.Tests.Processes;
 public sealed class ClusterFilesTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();
-    private readonly StringWriter _output = new();
-    private readonly StringWriter _error = new();
+    private readonly StringWriter _output = new() { NewLine = "\n" };
+    private readonly StringWriter _error = new() { NewLine = "\n" };
     private readonly ProcessRunner _runner = new(terminal: null);
 
     public void Dispose() => _directory.Dispose();
