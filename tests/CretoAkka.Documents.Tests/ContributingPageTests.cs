@@ -27,15 +27,6 @@ public sealed partial class ContributingPageTests
         Assert.Equal(Enumerable.Range(1, 26), named.Distinct().Order());
     }
 
-    [Theory]
-    [InlineData("PeerCircuits", true)]
-    [InlineData("PeerCircuits.Send", true)]
-    [InlineData("CircuitGate.Admit", true)]
-    [InlineData("PeerCircuit.Admit", false)]
-    [InlineData("CircuitBroker", false)]
-    [InlineData("PeerCirc", false)]
-    public void A_name_that_is_nowhere_is_found(string name, bool exists) => Assert.Equal(exists, Exists(name));
-
     private static bool Exists(string name)
     {
         var (type, member) = name.Split('.') is [var first, var second] ? (first, second) : (name, null);

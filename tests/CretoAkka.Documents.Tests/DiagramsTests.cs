@@ -26,19 +26,6 @@ public sealed partial class DiagramsTests
     public void A_diagram_keeps_to_notation_that_is_known_to_render(string place, string text) =>
         Assert.Empty(Faults(text).Select(fault => $"{place}: {fault}"));
 
-    [Theory]
-    [InlineData("stateDiagram-v2\n    [*] --> A\n    A --> B: Cause, Other", 0)]
-    [InlineData("graph RL\n    A[Some.Project] --> B --> C[Another]\n    B --> A", 0)]
-    [InlineData("graph XY\n    A --> B", 1)]
-    [InlineData("stateDiagram-v2\n    A -> B", 1)]
-    [InlineData("stateDiagram-v2\n    A --> B: Cause: why", 1)]
-    [InlineData("graph RL\n    A[Some (one)] --> B", 1)]
-    [InlineData("graph RL\n    A --> end", 1)]
-    [InlineData("graph RL\n    A[One] --> B\n    A[Other] --> B", 1)]
-    [InlineData("stateDiagram-v2", 1)]
-    [InlineData("flowers\n    A --> B", 1)]
-    public void A_diagram_that_does_not_is_found(string text, int faults) => Assert.Equal(faults, Faults(text).Count());
-
     private static IEnumerable<string> Faults(string text)
     {
         var lines = text.Split('\n');

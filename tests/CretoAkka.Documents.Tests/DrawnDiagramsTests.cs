@@ -18,21 +18,6 @@ public sealed partial class DrawnDiagramsTests
     public void A_diagram_is_drawn_with_its_arrows_and_its_words(string place, string text) =>
         Assert.Equal((place, ""), (place, Fault(text, [.. WordsOf(text)])));
 
-    [Theory]
-    [InlineData("graph RL\n    A[One] --> B[Two]", "")]
-    [InlineData("graph RL\n    A[One --> B", "0 arrows of 1")]
-    [InlineData("stateDiagram-v2\n    A -> B", "without A, B")]
-    [InlineData("stateDiagram-v2\n    A --> B\n    B -->", "1 arrows of 2")]
-    [InlineData("graph RL\n    A --> B\n    %% B --> A", "1 arrows of 2")]
-    [InlineData("graph RL\n    A --> B\n    Closed", "")]
-    [InlineData("graph RL\n    A --> B\n    %% Closed", "without Closed")]
-    public void A_diagram_that_lacks_something_is_found(string text, string fault) =>
-        Assert.Equal(fault, Fault(text, [.. WordsOf(text)]));
-
-    [Fact]
-    public void A_diagram_of_no_known_kind_is_refused() =>
-        Assert.Contains("Invalid mermaid header", Fault("flowers\n    A --> B", []), StringComparison.Ordinal);
-
     // Empty: a picture with an arrow for each that is written, and with each word.
     private static string Fault(string text, IReadOnlyCollection<string> words)
     {

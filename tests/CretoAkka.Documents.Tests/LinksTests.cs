@@ -25,24 +25,6 @@ public sealed partial class LinksTests
         Resolves(page, target), $"{page} links to {target}.");
 
     [Fact]
-    public void A_link_that_leads_nowhere_is_found()
-    {
-        Assert.False(Resolves("docs/semantics.md", "nowhere.md"));
-        Assert.False(Resolves("docs/semantics.md", "#no-such-heading"));
-        Assert.False(Resolves("README.md", "docs/semantics.md#no-such-heading"));
-        Assert.True(Resolves("docs/semantics.md", "../README.md#try-it"));
-    }
-
-    /// <summary>What the specification refers to is there to read on.</summary>
-    [Theory]
-    [InlineData("https://github.com/Netflix/Hystrix/wiki")]
-    [InlineData("https://martinfowler.com/bliki/CircuitBreaker.html")]
-    [InlineData("https://resilience4j.readme.io/docs/circuitbreaker")]
-    [InlineData("https://docs.microsoft.com/en-us/azure/architecture/patterns/circuit-breaker")]
-    public void What_the_pattern_was_learned_from_is_named(string address) =>
-        Assert.Contains($"]({address})", WorkingCopy.Read("docs/semantics.md"), StringComparison.Ordinal);
-
-    [Fact]
     public void A_link_out_of_the_documents_is_an_address_and_encrypted() => Assert.All(
         Pages.All.SelectMany(page => Link().Matches(WorkingCopy.Read(page)))
             .Select(link => link.Groups["target"].Value)

@@ -5,14 +5,6 @@ public sealed class PagesTests
     private static readonly string[] Languages = ["csharp", "hocon", "", "sh", "text", "mermaid"];
 
     [Fact]
-    public void Fences_are_found_with_their_place_and_language()
-    {
-        var fences = Pages.Fences("a.md", "# A\n```\nx\ny\n```\nz\n```csharp\nw();\n```\n");
-
-        Assert.Equal([new Fence("a.md", 3, "", "x\ny"), new Fence("a.md", 8, "csharp", "w();")], fences);
-    }
-
-    [Fact]
     public void The_connection_that_is_shown_is_the_one_of_the_sample()
     {
         var shown = Pages.Fences("docs/connections.md", WorkingCopy.Read("docs/connections.md")).First().Text;

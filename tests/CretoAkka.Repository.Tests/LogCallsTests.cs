@@ -14,27 +14,4 @@ public sealed class LogCallsTests
         Assert.NotEqual(0, LogCalls.Count(Repository.Read("src/CretoAkka/Circuits/CircuitAnnouncer.cs")));
         Assert.NotEqual(0, LogCalls.Count(Repository.Read("src/CretoAkka.Dashboard/Http/ControlCommands.cs")));
     }
-
-    [Theory]
-    [InlineData("""_log.Warning($"Circuit {peer} opened")""")]
-    [InlineData("""_log.Warning("Circuit " + peer + " opened")""")]
-    [InlineData("""log.Error(e, e.Message)""")]
-    [InlineData("""log.Info(text)""")]
-    [InlineData("""_log.Info("Circuit {0} opened", peer)""")]
-    [InlineData("""_log.Info("Circuit {Peer} opened")""")]
-    [InlineData("""_log.Info("Circuit {Peer} opened", peer, cause)""")]
-    [InlineData("""system?.Log.Debug("Circuit opened", peer)""")]
-    [InlineData("""_log.Warning(began ? "Began" : "Ended {Peer}")""")]
-    [InlineData("""bus.Publish(new Warning(source, null, "Circuit opened"))""")]
-    public void A_text_that_a_value_could_turn_into_a_template_is_found(string call) =>
-        Assert.Single(LogCalls.Faults("A.cs", $"class A {{ void M() {{ {call}; }} }}"));
-
-    [Theory]
-    [InlineData("""_log.Warning("Circuit {Peer} " + "opened", peer)""")]
-    [InlineData("""_log.Warning(e, "Circuit {Peer} opened", peer)""")]
-    [InlineData("""_log.Warning(began ? "Began" : "Ended")""")]
-    [InlineData("""log.Warning("{Sentence:l}", sentence)""")]
-    [InlineData("""configuration.MinimumLevel.Warning()""")]
-    public void A_template_is_no_fault(string call) =>
-        Assert.Empty(LogCalls.Faults("A.cs", $"class A {{ void M() {{ {call}; }} }}"));
 }

@@ -13,7 +13,6 @@ internal static class SourceShape
     public const string Facade = "CretoAkka.PeerCircuits";
 
     public const int MostMethodLines = 50;
-    public const int UsualMethodLines = 25;
 
     /// <summary>Types declared in several files, except the façade, whose parts readers look up by name.</summary>
     public static IEnumerable<string> CutUp(IEnumerable<SourceFile> files) =>
@@ -47,13 +46,6 @@ internal static class SourceShape
         from file in files
         from line in file.TimedWaits
         select Sentence($"{file.Path}:{line} waits for time to pass; await a condition or move a clock.");
-
-    /// <summary>The nearest-rank 90th percentile.</summary>
-    public static int NinetiethPercentile(IEnumerable<int> values)
-    {
-        int[] sorted = [.. values.Order()];
-        return sorted[(int)Math.Ceiling(0.9 * sorted.Length) - 1];
-    }
 
     private static bool IsTest(SourceFile file) => file.Path.StartsWith("tests/", StringComparison.Ordinal);
 

@@ -29,26 +29,15 @@ internal static partial class Texts
         where match.Value is not ("127.0.0.1" or "0.0.0.0")
         select (line.Index + 1, match.Value);
 
-    /// <summary>Where the links of a page lead that stay inside the repository, without their anchors.</summary>
-    public static IEnumerable<string> LocalLinks(string markdown) =>
-        from Match match in Link().Matches(WithoutFences(markdown))
-        let target = match.Groups["target"].Value.Split('#')[0]
-        where target.Length > 0 && !target.Contains("://", StringComparison.Ordinal)
-        select target;
-
     /// <summary>The lines that stand inside code fences.</summary>
-    public static IEnumerable<string> FencedLines(string markdown) => Lines(markdown, fenced: true);
-
-    private static string WithoutFences(string markdown) => string.Join('\n', Lines(markdown, fenced: false));
-
-    private static IEnumerable<string> Lines(string markdown, bool fenced)
+    public static IEnumerable<string> FencedLines(string markdown)
     {
         var inside = false;
         foreach (var line in markdown.Split('\n'))
         {
             if (line.TrimStart().StartsWith("```", StringComparison.Ordinal))
                 inside = !inside;
-            else if (inside == fenced)
+            else if (inside)
                 yield return line;
         }
     }
@@ -62,7 +51,4 @@ internal static partial class Texts
     [GeneratedRegex(
         @"(?<![\w.]|RFC \d+, )\d{1,3}(\.\d{1,3}){3}(?!\.?\w)", RegexOptions.ExplicitCapture, PatienceMilliseconds)]
     private static partial Regex Address();
-
-    [GeneratedRegex(@"\]\((?<target>[^)\s]+)\)", RegexOptions.ExplicitCapture, PatienceMilliseconds)]
-    private static partial Regex Link();
 }
