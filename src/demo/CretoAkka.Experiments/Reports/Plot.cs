@@ -27,7 +27,12 @@ internal sealed record Plot(
         var model = new PlotModel { Title = Title, Background = OxyColors.White, DefaultFont = "Arial" };
         model.Axes.Add(new LinearAxis { Position = AxisPosition.Bottom, Title = "seconds" });
         model.Axes.Add(new LinearAxis { Position = AxisPosition.Left, Title = Unit });
-        model.Legends.Add(new Legend { LegendPosition = LegendPosition.TopLeft });
+        model.Legends.Add(new Legend
+        {
+            LegendPlacement = LegendPlacement.Outside,
+            LegendPosition = LegendPosition.BottomCenter,
+            LegendOrientation = LegendOrientation.Horizontal,
+        });
         foreach (var (at, what) in Marks)
             model.Annotations.Add(new LineAnnotation { Type = LineAnnotationType.Vertical, X = at, Text = what });
         foreach (var (line, colour) in Lines.Zip(Colours))
