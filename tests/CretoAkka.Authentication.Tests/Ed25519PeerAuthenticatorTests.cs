@@ -2,7 +2,7 @@ using NSec.Cryptography;
 
 namespace CretoAkka.Authentication.Tests;
 
-[Trait("Decision", "D18")]
+[Trait("Decision", "D32")]
 public sealed class Ed25519PeerAuthenticatorTests
 {
     private static readonly (byte[] PrivateKey, byte[] PublicKey) A = Ed25519PeerAuthenticator.CreateKeyPair();

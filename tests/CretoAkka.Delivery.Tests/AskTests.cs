@@ -7,7 +7,7 @@ using CretoAkka.Circuits;
 namespace CretoAkka.Delivery.Tests;
 
 /// <summary>Messages whose sender is an <c>Ask</c>.</summary>
-[Trait("Decision", "D18")]
+[Trait("Decision", "D31")]
 public sealed class AskTests : TwoNodes
 {
     private static readonly TimeSpan Patience = Seconds(60);

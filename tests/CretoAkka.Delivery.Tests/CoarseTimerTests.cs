@@ -1,6 +1,6 @@
 namespace CretoAkka.Delivery.Tests;
 
-[Trait("Decision", "D18")]
+[Trait("Decision", "D27")]
 public sealed class CoarseTimerTests : TwoNodes
 {
     [Theory]

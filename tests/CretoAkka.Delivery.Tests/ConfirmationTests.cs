@@ -5,7 +5,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Delivery.Tests;
 
 /// <summary>With <c>ack = processed</c>, a delivery that is never confirmed ends, and the link goes on.</summary>
-[Trait("Decision", "D18")]
+[Trait("Decision", "D30")]
 public sealed class ConfirmationTests : TwoNodes
 {
     private int _handled;

@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace CretoAkka.Delivery.Tests;
 
-[Trait("Decision", "D18")]
+[Trait("Decision", "D30")]
 public sealed class DeliveryTimeoutTests : TwoNodes
 {
     [Theory]

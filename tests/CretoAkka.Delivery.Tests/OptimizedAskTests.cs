@@ -8,7 +8,7 @@ namespace CretoAkka.Delivery.Tests;
 /// Optimized code lacks the stack frames of inlined methods and of tail calls. An open circuit must still tell a direct
 /// <c>Ask</c> from that of a router.
 /// </summary>
-[Trait("Decision", "D18")]
+[Trait("Decision", "D31")]
 public sealed class OptimizedAskTests
 {
     internal const string Command = "asks";

@@ -2,7 +2,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Delivery.Tests;
 
-[Trait("Decision", "D18")]
+[Trait("Decision", "D29")]
 public sealed class OrderTests : TwoNodes
 {
     [Fact]

@@ -6,7 +6,7 @@ using CretoAkka.Core.Queues;
 namespace CretoAkka.Delivery.Tests;
 
 /// <summary>The node b asks, and the node a replies among its other messages for b.</summary>
-[Trait("Decision", "D18")]
+[Trait("Decision", "D31")]
 public sealed class ReplyOrderTests : TwoNodes
 {
     private const int Window = 2048;

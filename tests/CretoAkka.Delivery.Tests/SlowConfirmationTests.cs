@@ -6,7 +6,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Delivery.Tests;
 
 /// <summary>With <c>ack = processed</c>, a target that confirms slowly, partly, or not before it stops.</summary>
-[Trait("Decision", "D18")]
+[Trait("Decision", "D30")]
 public sealed class SlowConfirmationTests : TwoNodes
 {
     private readonly ConcurrentQueue<(long Number, IActorRef Circuit)> _got = [];

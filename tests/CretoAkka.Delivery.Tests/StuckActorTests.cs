@@ -11,7 +11,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Delivery.Tests;
 
 /// <summary>Targets that are slow or stuck, while their process answers.</summary>
-[Trait("Decision", "D18")]
+[Trait("Decision", "D28")]
 public sealed class StuckActorTests : TwoNodes
 {
     private const int Window = 2048;

@@ -24,7 +24,7 @@ public sealed partial class ContributingPageTests
         var page = WorkingCopy.Read(Page);
         var named = Range().Matches(page).SelectMany(range => Enumerable.Range(
             Number(range, "first"), Math.Max(1, Number(range, "last") - Number(range, "first") + 1)));
-        Assert.Equal(Enumerable.Range(1, 26), named.Distinct().Order());
+        Assert.Equal(Enumerable.Range(1, 32), named.Distinct().Order());
     }
 
     private static bool Exists(string name)

@@ -34,6 +34,7 @@ public sealed partial class DiagramsTests
         return lines[0] switch
         {
             "stateDiagram-v2" => lines[1..].Where(line => !Transition().IsMatch(line)),
+            "sequenceDiagram" => lines[1..].Where(line => !Step().IsMatch(line)),
             "graph RL" or "graph LR" or "graph TD" => lines[1..].Where(line => !Arrows().IsMatch(line))
                 .Concat(NamedTwice(lines[1..])),
             _ => [lines[0]],
@@ -49,6 +50,10 @@ public sealed partial class DiagramsTests
     [GeneratedRegex(
         @"^ +(\[\*\]|\w+) --> (\[\*\]|\w+)(: \w+(, \w+)*)?$", RegexOptions.ExplicitCapture, PatienceMilliseconds)]
     private static partial Regex Transition();
+
+    [GeneratedRegex(
+        @"^ +(participant \w+ as [\w ]+|(\w+->>\w+|Note over \w+): [\w ]+)$", RegexOptions.ExplicitCapture, PatienceMilliseconds)]
+    private static partial Regex Step();
 
     // "end" closes a group, whoever's name it is.
     [GeneratedRegex(

@@ -30,8 +30,8 @@ public sealed partial class DrawnDiagramsTests
         {
             return refusal.Message;
         }
-        var arrows = picture.Descendants().Count(shape => shape.Attribute("class")?.Value == "edge");
-        var written = text.Split("-->").Length - 1;
+        var arrows = picture.Descendants().Count(shape => shape.Attribute("class")?.Value is "edge" or "message");
+        var written = text.Split(["-->", "->>"], StringSplitOptions.None).Length - 1;
         if (arrows != written)
             return FormattableString.Invariant($"{arrows} arrows of {written}");
         var drawn = picture.Descendants().Where(shape => shape.Name.LocalName == "text")
@@ -43,10 +43,14 @@ public sealed partial class DrawnDiagramsTests
     // A box that has a label shows that instead of its name.
     private static IEnumerable<string> WordsOf(string text)
     {
-        var lines = text[text.IndexOf('\n', StringComparison.Ordinal)..];
+        var lines = Notation().Replace(text[text.IndexOf('\n', StringComparison.Ordinal)..], "");
         var named = Labelled().Matches(lines).Select(name => name.Value).ToHashSet(StringComparer.Ordinal);
         return Word().Matches(lines).Select(word => word.Value).Where(word => !named.Contains(word));
     }
+
+    // In a sequence diagram, only what follows this is drawn as text.
+    [GeneratedRegex(@"participant \w+ as|\w+->>\w+:|Note over \w+:", RegexOptions.None, PatienceMilliseconds)]
+    private static partial Regex Notation();
 
     [GeneratedRegex(@"\w+", RegexOptions.None, PatienceMilliseconds)]
     private static partial Regex Word();

@@ -36,7 +36,7 @@ public sealed partial class KeysTests
     public void A_key_that_a_document_names_exists(string page, string key) => Assert.True(
         Roots.Any(root => Reference.ContainsKey(root + key)), $"{page} names {key}.");
 
-    [GeneratedRegex("^Keys?: .+$", RegexOptions.Multiline, PatienceMilliseconds)]
+    [GeneratedRegex("^Settings: .+$", RegexOptions.Multiline, PatienceMilliseconds)]
     private static partial Regex KeyLine();
 
     [GeneratedRegex("`(?<code>[^`]+)`", RegexOptions.ExplicitCapture, PatienceMilliseconds)]

@@ -51,7 +51,11 @@ public sealed partial class LinksTests
     private static IEnumerable<string> Anchors(string markdown) =>
         Heading().Matches(markdown).Select(heading => string.Concat(
             heading.Groups["title"].Value.ToLowerInvariant().Replace(' ', '-')
-                .Where(c => char.IsLetterOrDigit(c) || c is '-' or '_')));
+                .Where(c => char.IsLetterOrDigit(c) || c is '-' or '_')))
+            .Concat(Anchor().Matches(markdown).Select(anchor => anchor.Groups["id"].Value));
+
+    [GeneratedRegex(@"<a id=""(?<id>[^""]+)"">", RegexOptions.ExplicitCapture, PatienceMilliseconds)]
+    private static partial Regex Anchor();
 
     [GeneratedRegex(@"\]\((?<target>[^)\s]+)\)", RegexOptions.ExplicitCapture, PatienceMilliseconds)]
     private static partial Regex Link();

@@ -7,22 +7,24 @@ public sealed partial class SemanticsPageTests
 {
     private const int PatienceMilliseconds = 10_000;
 
-    private static readonly IReadOnlyList<string> Headings =
-    [
-        .. WorkingCopy.Read("docs/semantics.md").Split('\n')
-            .Where(line => line.StartsWith("### ", StringComparison.Ordinal)),
-    ];
+    private static readonly IReadOnlyList<string> Rules =
+        [.. Heading().Matches(WorkingCopy.Read("docs/semantics.md")).Select(heading => $"D{heading.Groups["number"].Value}")];
 
     [Fact]
     public void The_rules_are_numbered_without_a_gap() => Assert.Equal(
-        Enumerable.Range(1, Headings.Count).Select(number => FormattableString.Invariant($"### D{number}")), Headings);
+        Enumerable.Range(1, Rules.Count).Select(number => FormattableString.Invariant($"D{number}")).Order(StringComparer.Ordinal),
+        Rules.Order(StringComparer.Ordinal));
 
     [Fact]
     public void Every_decision_that_a_test_names_has_a_heading() => Assert.Empty(
         WorkingCopy.FilesIn("tests", ".cs")
             .SelectMany(file => Trait().Matches(WorkingCopy.Read(file)))
-            .Select(trait => $"### {trait.Groups["decision"].Value}")
-            .Except(Headings, StringComparer.Ordinal));
+            .Select(trait => trait.Groups["decision"].Value)
+            .Except(Rules, StringComparer.Ordinal));
+
+    [GeneratedRegex(
+        @"^### <a id=""d(?<number>\d+)""></a>D\k<number>\. \w", RegexOptions.ExplicitCapture | RegexOptions.Multiline, PatienceMilliseconds)]
+    private static partial Regex Heading();
 
     [GeneratedRegex(
         @"\[Trait\(""Decision"", ""(?<decision>D\d+)""\)\]", RegexOptions.ExplicitCapture, PatienceMilliseconds)]

@@ -3,7 +3,7 @@ using CretoAkka.Core.Sessions;
 namespace CretoAkka.Core.Tests.Legacy;
 
 /// <summary>When a receiver acknowledges before its delay is over: before the sender's window is full.</summary>
-[Trait("Decision", "D18")]
+[Trait("Decision", "D27")]
 public class AckThresholdTests
 {
     private static readonly TimeSpan Now = TimeSpan.FromSeconds(1);

@@ -6,7 +6,7 @@ using static CretoAkka.Core.Sessions.AckRequest;
 namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>The rules of wire version 5. The timeout is one second, so a marker is due every 160 ms.</summary>
-[Trait("Decision", "D18")]
+[Trait("Decision", "D27")]
 public sealed class DelayedAckTests : OrderedLinkWorld
 {
     public DelayedAckTests()

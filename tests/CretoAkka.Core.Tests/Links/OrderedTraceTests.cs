@@ -7,7 +7,7 @@ namespace CretoAkka.Core.Tests.Links;
 /// Golden traces of the scenarios that are particular to the current wire version. A frame shows its stream unless that is the normal one, and a chunk
 /// shows its offset and length. After an intended change of the rules, copy the new trace from the output of the failed test.
 /// </summary>
-[Trait("Decision", "D18")]
+[Trait("Decision", "D29")]
 public sealed class OrderedTraceTests : OrderedLinkWorld
 {
     public OrderedTraceTests() => Open();

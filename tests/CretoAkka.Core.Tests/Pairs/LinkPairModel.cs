@@ -3,7 +3,7 @@ using CretoAkka.Core.Queues;
 namespace CretoAkka.Core.Tests.Pairs;
 
 /// <summary>Both ends of the current wire version under random traffic and faults, checked against <see cref="DeliveryModel"/>.</summary>
-[Trait("Decision", "D18")]
+[Trait("Decision", "D29")]
 public sealed class LinkPairModel
 {
     private const Hardships Network = Hardships.Loss | Hardships.Disorder | Hardships.Outages;

@@ -5,7 +5,7 @@ using static CretoAkka.Core.Sessions.MailboxState;
 namespace CretoAkka.Core.Tests.Streams;
 
 /// <summary>A window of 1000 bytes or 100 messages, and a target that is stuck after 8 seconds. Times are in milliseconds.</summary>
-[Trait("Decision", "D18")]
+[Trait("Decision", "D28")]
 public sealed class MailboxMonitorTests
 {
     private readonly MailboxMonitor _monitor = new(SessionPolicy.Default with { WindowBytes = 1000, WindowMessages = 100 }, TimeSpan.FromSeconds(8));

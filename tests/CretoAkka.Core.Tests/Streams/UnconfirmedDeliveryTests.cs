@@ -5,7 +5,7 @@ using CretoAkka.Core.Streams;
 namespace CretoAkka.Core.Tests.Streams;
 
 /// <summary>When a receiver gives up the deliveries that its target has not confirmed. Times are in seconds.</summary>
-[Trait("Decision", "D18")]
+[Trait("Decision", "D30")]
 public sealed class UnconfirmedDeliveryTests
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);

@@ -8,7 +8,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Tests.Authentication;
 
 /// <summary>Authentic messages that are replayed.</summary>
-[Trait("Decision", "D18")]
+[Trait("Decision", "D32")]
 public sealed class ReplayTests : AuthenticNetworkTest
 {
     [Theory]

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace CretoAkka.Tests.Sessions;
 
-[Trait("Decision", "D18")]
+[Trait("Decision", "D27")]
 public sealed class AckTimerTests
 {
     private readonly FakeTimeProvider _time = new();

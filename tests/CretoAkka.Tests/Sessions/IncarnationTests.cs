@@ -9,7 +9,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Tests.Sessions;
 
 /// <summary>Peers that turn out to be another process, and answers that do not fit the session.</summary>
-[Trait("Decision", "D18")]
+[Trait("Decision", "D29")]
 public sealed class IncarnationTests : VirtualNetworkTest
 {
     [Fact]

@@ -7,7 +7,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Tests.Sessions;
 
 /// <summary>The application's own records, sent without a serializer of their own.</summary>
-[Trait("Decision", "D18")]
+[Trait("Decision", "D29")]
 public sealed class RecordTests : VirtualNetworkTest
 {
     [Fact]

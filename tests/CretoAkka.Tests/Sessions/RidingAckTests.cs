@@ -7,7 +7,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Tests.Sessions;
 
 /// <summary>Node a sends a request, and b owes it an acknowledgement. A message takes one step of 10 ms.</summary>
-[Trait("Decision", "D18")]
+[Trait("Decision", "D27")]
 public sealed class RidingAckTests : AuthenticNetworkTest
 {
     private static readonly SessionKey Guessed = new(new byte[SessionKey.Length]);

@@ -7,7 +7,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Tests.Sessions;
 
 /// <summary>The streams of wire version 4 beside older nodes, and with frames and reports that are wrong.</summary>
-[Trait("Decision", "D18")]
+[Trait("Decision", "D29")]
 public sealed class StreamTests : VirtualNetworkTest
 {
     private static readonly long[] Extremes = [long.MinValue, -1, 0, 1, 2, 3, 1L << 62, long.MaxValue];

@@ -2,7 +2,7 @@ using CretoAkka.Sessions.Legacy;
 
 namespace CretoAkka.Tests.Sessions;
 
-[Trait("Decision", "D18")]
+[Trait("Decision", "D30")]
 public class UnprocessedTests
 {
     [Fact]
