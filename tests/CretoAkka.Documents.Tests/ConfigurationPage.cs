@@ -3,7 +3,7 @@ using System.Text;
 namespace CretoAkka.Documents.Tests;
 
 /// <summary>
-/// The page of all settings. It is generated from the configuration files that have a comment above each key.
+/// The page of all settings. It is generated from the file of defaults, which has a comment above each key.
 /// </summary>
 internal static class ConfigurationPage
 {
@@ -11,8 +11,7 @@ internal static class ConfigurationPage
         # Configuration
 
         Every key with its default, meaning, unit and bounds. A test generates this page from
-        [reference.conf](../hocon/reference.conf), [replica.conf](../hocon/replica.conf) and
-        [demo.conf](../hocon/demo.conf).
+        [reference.conf](../hocon/reference.conf).
 
         - A duration needs a unit: `ns`, `us`, `ms`, `s`, `m`, `h` or `d`. A size is in bytes, or has a unit: `KiB` is
           1024 bytes, `kB` is 1000. A switch is `on` or `off`.
@@ -29,13 +28,12 @@ internal static class ConfigurationPage
     private const string Indent = "   ";
 
     /// <summary>Returns the page as it has to be.</summary>
-    /// <param name="files">The texts of the files, each with the sections to show; none: all.</param>
-    public static string Of(params (string Text, string Root)[] files) =>
-        string.Join("\n\n", files.SelectMany(file => Sections(file.Text, file.Root))
+    public static string Of(string text) =>
+        string.Join("\n\n", Sections(text)
             .Select(section => section.ToString().TrimEnd()).Prepend(Head.TrimEnd())) + "\n";
 
     // Sections at the top and those with a comment have a heading. The keys of all others stand in the one around them.
-    private static List<StringBuilder> Sections(string text, string root)
+    private static List<StringBuilder> Sections(string text)
     {
         var (sections, comment) = (new List<StringBuilder>(), new List<string>());
         var open = new Stack<(string Path, StringBuilder Section)>([("", new())]);
@@ -52,21 +50,18 @@ internal static class ConfigurationPage
             else if (!line.Contains('=', StringComparison.Ordinal) && line.Split('{') is [var name, _])
             {
                 path = Join(path, name.Trim());
-                if (IsBelow(path, root) && (open.Count == 1 || comment.Count > 0))
+                if (open.Count == 1 || comment.Count > 0)
                     sections.Add(section = Begin(path, comment));
                 if (!line.EndsWith('}'))
                     open.Push((path, section));
             }
-            else if (line.Split(" = ", 2) is [var key, var value] && IsBelow(Join(path, key), root))
+            else if (line.Split(" = ", 2) is [var key, var value])
                 section.Append("- `").Append(Join(path, key)).Append("` = `").Append(value).Append('`')
                     .Append(comment.Count > 0 ? ": " + Prose(comment) : "").Append('\n');
             comment.Clear();
         }
         return sections;
     }
-
-    private static bool IsBelow(string path, string root) =>
-        root.Length == 0 || path == root || path.StartsWith(root + ".", StringComparison.Ordinal);
 
     private static StringBuilder Begin(string path, List<string> comment)
     {

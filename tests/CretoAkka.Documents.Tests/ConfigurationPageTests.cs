@@ -5,10 +5,7 @@ public sealed class ConfigurationPageTests
     [Fact]
     public void The_page_of_settings_is_what_the_configuration_files_make_it()
     {
-        var expected = ConfigurationPage.Of(
-            (WorkingCopy.Read("hocon/reference.conf"), ""),
-            (WorkingCopy.Read("hocon/replica.conf"), "replica"),
-            (WorkingCopy.Read("hocon/demo.conf"), "demo"));
+        var expected = ConfigurationPage.Of(WorkingCopy.Read("hocon/reference.conf"));
         GeneratedFile.Expect("docs/configuration.md", expected);
     }
 }
