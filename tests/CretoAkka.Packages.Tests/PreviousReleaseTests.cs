@@ -3,26 +3,29 @@ using CretoAkka.Simulation.Tests;
 
 namespace CretoAkka.Packages.Tests;
 
-/// <summary>A program that was built against the previous release, which is taken from the repository's history.</summary>
+/// <summary>A program that was built against an earlier release, which is taken from the repository's history.</summary>
 [Collection("packages")]
 public sealed class PreviousReleaseTests(PackageFeed feed)
 {
-    // A release moves this to its own commit.
-    private const string Release = "97f9eeb";
-
     private static readonly string[] Libraries =
         ["CretoAkka.Authentication", "CretoAkka.Hosting", "CretoAkka.Prometheus", "CretoAkka.Testing"];
 
     [LongFact]
     [Trait("Category", "Long")]
-    public async Task The_same_binary_behaves_the_same_on_the_assemblies_of_today()
+    public Task A_binary_of_0_1_0_behaves_the_same_on_the_assemblies_of_today() => CompareAsync("97f9eeb");
+
+    [LongFact]
+    [Trait("Category", "Long")]
+    public Task A_binary_of_1_0_0_behaves_the_same_on_the_assemblies_of_today() => CompareAsync("5db55b18");
+
+    private async Task CompareAsync(string commit)
     {
-        var release = feed.NewFolder("release");
+        var release = feed.NewFolder($"release-{commit}");
         var archive = Path.Combine(release, "sources.tar");
-        await Command.RunAsync("git", WorkingCopy.Root, "archive", "-o", archive, Release, "src", "hocon", "docs/package.md");
+        await Command.RunAsync("git", WorkingCopy.Root, "archive", "-o", archive, commit, "src", "hocon", "docs/package.md");
         await TarFile.ExtractToDirectoryAsync(archive, release, overwriteFiles: false);
-        var before = await BuildAsync("before", name => $"""<ProjectReference Include="{release}/src/{name}/{name}.csproj" />""");
-        var today = await BuildAsync("today", name => $"""<PackageReference Include="{name}" Version="{PackageFeed.Version}" />""");
+        var before = await BuildAsync($"before-{commit}", name => $"""<ProjectReference Include="{release}/src/{name}/{name}.csproj" />""");
+        var today = await BuildAsync($"today-{commit}", name => $"""<PackageReference Include="{name}" Version="{PackageFeed.Version}" />""");
         File.Copy(before, today, overwrite: true);
 
         var expected = await RunAsync(before);
