@@ -1,5 +1,6 @@
 using Akka.Actor;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Core.Queues;
 using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Delivery.Tests;
@@ -94,10 +95,71 @@ public sealed class SharedTargetTests : TwoNodes
         Assert.Equal((10, 0), (Stats.Ledger.Delivered, A.Circuits.GetStats("b").Trips));
     }
 
-    private void SendFromC(int count)
+    [Fact]
+    public void Confirmed_bulk_messages_of_another_sender_do_not_hide_a_lost_delivery()
+    {
+        Start(Hocon, "abc");
+        Send(0, 1);
+        Pass(0.1);
+        SendFromC(25, new() { Class = MessageClass.Bulk });
+        SendFromC(1);
+
+        Confirm(B.Received.Messages.Skip(1).SkipLast(1));
+
+        Assert.Equal(1, Stats.Ledger.Exhausted);
+    }
+
+    [Fact]
+    public void A_target_that_works_through_the_bulk_messages_of_another_sender_is_not_cut_off()
+    {
+        Start(Hocon, "abc");
+        SendFromC(50, new() { Class = MessageClass.Bulk });
+        Pass(1);
+        Send(0, 10);
+        Pass(0.1);
+
+        Confirm(B.Received.Messages);
+
+        Assert.Equal((10, 0), (Stats.Ledger.Delivered, A.Circuits.GetStats("b").Trips));
+    }
+
+    [Fact]
+    public void A_target_that_works_for_an_earlier_session_of_another_sender_is_not_cut_off()
+    {
+        Start(Hocon, "abc");
+        SendFromC(50);
+        var address = C.Circuits.FindPeer("b")!.Address!;
+        C.Circuits.RemovePeer("b");
+        Pass(0.1);
+        C.Circuits.AddPeer("b", address);
+        Pass(3);
+        Send(0, 10);
+        Pass(0.1);
+
+        Confirm(B.Received.Messages);
+
+        Assert.Equal((10, 0), (Stats.Ledger.Delivered, A.Circuits.GetStats("b").Trips));
+    }
+
+    [Fact]
+    public void A_pool_that_confirms_overtaken_deliveries_of_another_sender_is_not_cut_off()
+    {
+        Start("creto.session.ack = processed", "abc");
+        SendFromC(50);
+        Confirm([B.Received.Messages[^1]]);
+        var slow = B.Received.Messages.SkipLast(1).ToList();
+        Send(0, 1);
+        Pass(0.1);
+
+        Confirm([.. slow, B.Received.Messages[^1]]);
+
+        Assert.Equal((1, 0), (Stats.Ledger.Delivered, A.Circuits.GetStats("b").Trips));
+    }
+
+    private void SendFromC(int count, MessageTraits? traits = null)
     {
         for (var i = 0; i < count; i++)
-            C.Circuits.Send("b", i);
+            C.Circuits.Send("b", i, traits);
         Pass(0.1);
     }
 

@@ -117,4 +117,11 @@ internal sealed class InboundStream(MessageClass of)
 /// <param name="Number">The sequence number of the message.</param>
 /// <param name="Bytes">The size of the message.</param>
 /// <param name="At">When the target got the message.</param>
-internal readonly record struct OpenDelivery(long Delivery, MessageClass Class, long Number, int Bytes, TimeSpan At);
+internal readonly record struct OpenDelivery(long Delivery, MessageClass Class, long Number, int Bytes, TimeSpan At)
+{
+    /// <summary>
+    /// The highest delivery number that the target may have got before this message. Other sessions can deliver between
+    /// the moment at which this message gets its number and the moment at which it is told.
+    /// </summary>
+    public long Behind { get; init; } = Delivery;
+}

@@ -34,9 +34,9 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     private long _expired;
     private (long Steps, TimeSpan At) _backlogProgress;
 
-    // When the target got this session's latest confirmed delivery. A timeout sets this to MaxValue, because only a
+    // The number of this session's latest confirmed delivery. A timeout sets this to MaxValue, because only a
     // confirmation for this session can then show that the target works.
-    private TimeSpan _confirmedThrough;
+    private long _confirmedThrough;
 
     // The total weight of the frames that have arrived, in order or not. The sender compares it with the weight that it
     // sent to get the loss rate.
@@ -58,7 +58,7 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     /// <summary>Whether the next acknowledgement is the first to answer a marker.</summary>
     public bool OwesAnswer { get; private set; }
 
-    /// <summary>The progress of the target that got the latest delivery to confirm.</summary>
+    /// <summary>The progress of the target that got the latest delivery, also in an earlier session.</summary>
     public TargetProgress? Target { get; set; }
 
     private TimeSpan AckWithin => policy.AckWithinFor(_request);
@@ -149,15 +149,16 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     /// </summary>
     public void Confirm(long delivery, TimeSpan now)
     {
+        var late = _overtaken?.Confirm(delivery, now);
+        Target?.OnConfirmed(nonce, delivery, isLate: late is not null, now);
         if (delivery > _lastDelivery)
             return;
-        if (_overtaken?.Confirm(delivery, now) is { } late)
-            End(late, DeliveryStatus.Delivered, now);
-        else if (OldestOpen()?.Delivery > delivery) // The target is still working on deliveries that have ended.
-            RecordProgress(deliveredAt: null, now);
+        if (late is not null)
+            End(late.Value, DeliveryStatus.Delivered, now);
+        else
+            _confirmedThrough = delivery;
         while (OldestOpen() is { } oldest && oldest.Delivery <= delivery)
         {
-            RecordProgress(oldest.At, now);
             _backlogProgress.At = now; // The sender learns of this confirmation from the stream's report.
             this[oldest.Class].Open.Dequeue();
             End(oldest, oldest.Delivery == delivery ? DeliveryStatus.Delivered : DeliveryStatus.Open, now);
@@ -193,7 +194,7 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
         for (; OldestOpen() is { } oldest && WaitsSince(oldest) + timeout <= now; count++)
         {
             End(this[oldest.Class].Open.Dequeue(), DeliveryStatus.Unconfirmed, now);
-            _confirmedThrough = TimeSpan.MaxValue;
+            _confirmedThrough = long.MaxValue;
             if (++_expired % MaxExpiredPerTimeout == 0)
                 _timeoutsRestartedAt = now;
         }
@@ -222,18 +223,12 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
         };
     }
 
-    private void RecordProgress(TimeSpan? deliveredAt, TimeSpan now)
-    {
-        Target?.OnConfirmed(nonce, deliveredAt, now);
-        _confirmedThrough = deliveredAt ?? TimeSpan.Zero;
-    }
-
     // Looks for confirmations of messages that lie between this session's confirmed and open deliveries. Any others
     // belong to a separate queue of the target, and say nothing about this session's.
     private void ObserveBacklog()
     {
         if (OldestOpen() is not { } oldest
-            || Target?.LastConfirmedOf(_confirmedThrough, oldest.At) is not { } at
+            || Target?.LastConfirmedOf(_confirmedThrough, oldest.Behind) is not { } at
             || at <= Times.Max(oldest.At, _backlogProgress.At))
             return;
         _backlogProgress = (_backlogProgress.Steps + 1, at);

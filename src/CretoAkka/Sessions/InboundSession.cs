@@ -265,10 +265,9 @@ internal sealed class InboundSession(
     {
         if (!_state.IsActive(frame.Nonce))
         {
-            var firstDelivery = _state.Inbox?.NextDelivery ?? 1;
             _state.Activate(frame.Nonce, frame.Position is null
-                ? new UnorderedInbox(node, policy, frame.Nonce, firstDelivery)
-                : new OrderedInbox(node, policy, frame.Nonce, firstDelivery));
+                ? new UnorderedInbox(node, policy, frame.Nonce, _state.Inbox?.NextDelivery ?? 1)
+                : new OrderedInbox(node, policy, frame.Nonce, previous: _state.Inbox));
         }
         gate.Peer.Incarnation = _state.Inbox!.SenderIncarnation;
         if (_state.Inbox.CanRead(frame))
