@@ -9,7 +9,7 @@ namespace CretoAkka.Http;
 /// One health check of a peer: a GET request that passes all handlers of a client. The result is taken where the
 /// request passes the <see cref="PeerCircuitHandler"/>. Thread-safe.
 /// </summary>
-internal sealed class HttpCheckRun(CheckEndpoint endpoint) : ICheckRun
+internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtime) : ICheckRun
 {
     private static readonly HttpRequestOptionsKey<HttpCheckRun> Key = new("CretoAkka.HealthCheck");
 
@@ -36,7 +36,9 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint) : ICheckRun
         request.Options.TryGetValue(Key, out var run) ? run : null;
 
     /// <inheritdoc/>
-    public async Task RunAsync(CancellationToken token)
+    public Task RunAsync(CancellationToken token) => overtime.RunAsync(RequestAsync, token);
+
+    private async Task RequestAsync(CancellationToken token)
     {
         try
         {

@@ -55,7 +55,7 @@ internal sealed class HttpHealthChecks(
         if (EndpointsOf(gate) is { } known)
             known.Add(endpoint);
         else if (gate.Peer.HealthCheck is null)
-            circuits.SetHealthCheck(gate, new Endpoints(endpoint).Begin);
+            circuits.SetHealthCheck(gate, new Endpoints(endpoint, new(circuits.Time)).Begin);
     }
 
     /// <summary>Stops checking through this client. A peer that another client lists or calls stays checked.</summary>
@@ -72,7 +72,7 @@ internal sealed class HttpHealthChecks(
     private static Endpoints? EndpointsOf(CircuitGate gate) => gate.Peer.HealthCheck?.Begin.Target as Endpoints;
 
     // The endpoints of one peer. That of the latest request is preferred, because requests are known to go there.
-    private sealed class Endpoints(CheckEndpoint first)
+    private sealed class Endpoints(CheckEndpoint first, CheckOvertime overtime)
     {
         private volatile CheckEndpoint? _listed = first.Call is null ? first : null;
         private volatile CheckEndpoint _latest = first;
@@ -80,7 +80,7 @@ internal sealed class HttpHealthChecks(
         public CheckEndpoint Current =>
             _latest is { Call: not null, Owner._isStopped: false } called ? called : _listed ?? _latest;
 
-        public HttpCheckRun Begin() => new(Current);
+        public HttpCheckRun Begin() => new(Current, overtime);
 
         public void Add(CheckEndpoint endpoint)
         {

@@ -72,6 +72,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
             ? Logging.GetLogger(system, typeof(PeerCircuits))
             : Logging.GetLogger(system, $"{typeof(PeerCircuits).FullName}.{instance}");
         AkkaDefaults.Inject(system, settings.Session.FlushTimeout);
+        Time = setup.Time;
         var clock = new NodeClock(setup.Time);
         _node = CreateNode(system, settings, setup, clock);
         _registrations = new RegistrationCheck(_node.Codec, system.Scheduler, _log);
@@ -111,6 +112,9 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
 
         Begin(settings, setup);
     }
+
+    /// <summary>The clock of these circuits.</summary>
+    internal TimeProvider Time { get; }
 
     private LocalIsolation CreateIsolation(QuorumSettings quorum) => new(
         () => _peers.Gates,

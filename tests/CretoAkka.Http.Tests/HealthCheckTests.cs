@@ -324,6 +324,22 @@ public sealed class HealthCheckTests : HttpTest
     }
 
     [Fact]
+    public async Task One_check_that_has_timed_out_runs_on_for_a_while_so_that_it_can_finish_a_handshake_or_renew_a_token()
+    {
+        var slow = new NeverAnswers();
+        var options = new PeerCircuitHandlerOptions { HealthCheckPath = "/health", Peers = { Server.Address } };
+        using var handler = new PeerCircuitHandler(Circuits, options) { InnerHandler = slow };
+
+        Pass(0.75);
+        Assert.Equal(2, Stats.Timeouts);
+        await Await.ThatAsync(() => slow.Tokens.ElementAt(1).IsCancellationRequested, "the second check is cancelled");
+        Assert.False(slow.Tokens.First().IsCancellationRequested);
+
+        Pass(10);
+        await Await.ThatAsync(() => slow.Tokens.First().IsCancellationRequested, "the first check is cancelled");
+    }
+
+    [Fact]
     public async Task A_listed_peer_that_was_removed_stays_removed_when_the_factory_builds_another_handler()
     {
         var services = new ServiceCollection().AddSingleton(System).ConfigureHttpClientDefaults(all => all.AddPeerCircuitHandler(o => ListServer(o)));
@@ -379,5 +395,16 @@ public sealed class HealthCheckTests : HttpTest
     {
         Pass(0.05);
         return Stats.State == state;
+    }
+
+    private sealed class NeverAnswers : HttpMessageHandler
+    {
+        public ConcurrentQueue<CancellationToken> Tokens { get; } = [];
+
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            Tokens.Enqueue(cancellationToken);
+            return new TaskCompletionSource<HttpResponseMessage>().Task.WaitAsync(cancellationToken);
+        }
     }
 }
