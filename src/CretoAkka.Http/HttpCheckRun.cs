@@ -98,7 +98,7 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
         // The path may be the peer's readiness check, which fails until that peer has a quorum, and so until this node
         // lets it in again.
         if (endpoint.Owner.Options.IsFailure(response))
-            return endpoint.Owner.Circuits.LacksQuorum ? CheckResult.Passed : new(Outcome.Failure, problem);
+            return endpoint.Owner.Circuits.MissesTooManyMembers ? CheckResult.Passed : new(Outcome.Failure, problem);
         return (int)response.StatusCode is >= 400 and < 500 ? new(Outcome.Success, problem) : CheckResult.Passed;
     }
 

@@ -89,9 +89,11 @@ public sealed partial class PeerCircuits
     /// </param>
     public void SetPrimary(PeerId primary, long view) => _primary.Tell(new PrimaryWatch.Begin(primary, view));
 
-    /// <summary>Whether members are declared, and those that this node reaches are no quorum.</summary>
-    internal bool LacksQuorum =>
-        _budget.Now.Membership is { } members && _budget.Reached(members) < members.Rule.Quorum;
+    /// <summary>Whether members are declared, and this node misses so many that it is not ready.</summary>
+    internal bool MissesTooManyMembers => _budget.Now is { Membership: { } members } budget
+        && (_budget.Reached(members) < members.Rule.Quorum
+            || budget.Used > members.Rule.Faulty
+            || budget.IsLocalIsolationSuspected);
 
     /// <summary>Returns the membership, and which members are isolated, suspected or proven faulty.</summary>
     public QuorumStats GetQuorum()

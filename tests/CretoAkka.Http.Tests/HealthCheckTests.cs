@@ -324,6 +324,19 @@ public sealed class HealthCheckTests : HttpTest
     }
 
     [Fact]
+    public async Task Any_response_passes_a_check_while_more_members_are_cut_off_than_the_protocol_tolerates()
+    {
+        // Three members tolerate no liar, but two of them are a quorum.
+        Circuits.SetMembership(1, [Circuits.Self, Server.Peer, "b"]);
+        Circuits.ForceOpen("b", overrideBudget: true);
+        using var client = Client(new() { HealthCheckPath = "/status/503", Peers = { Server.Address } });
+
+        await CheckAsync();
+
+        Assert.Equal((0, 1), (Stats.Failures, Stats.Successes));
+    }
+
+    [Fact]
     public async Task One_check_that_has_timed_out_runs_on_for_a_while_so_that_it_can_finish_a_handshake_or_renew_a_token()
     {
         var slow = new NeverAnswers();
