@@ -156,6 +156,51 @@ public sealed class SharedTargetTests : TwoNodes
         Assert.Equal((1, 0), (Stats.Ledger.Delivered, A.Circuits.GetStats("b").Trips));
     }
 
+    [Fact]
+    public void Confirmations_of_a_separate_queue_do_not_hide_those_that_count()
+    {
+        Start(Hocon, "abc");
+        SendFromC(50, new() { Class = MessageClass.Bulk });
+        Pass(1);
+        var pieces = B.Received.Messages;
+        Send(0, 1);
+        Pass(0.1);
+        Confirm([B.Received.Messages[^1]]);
+        SendFromC(50);
+        Send(1, 1);
+        Pass(0.1);
+
+        foreach (var (job, piece) in B.Received.Messages.Skip(51).Zip(pieces))
+        {
+            Confirm([job], pause: 0);
+            Confirm([piece]);
+        }
+        Confirm([B.Received.Messages[^1]]);
+
+        Assert.Equal((2, 0), (Stats.Ledger.Delivered, A.Circuits.GetStats("b").Trips));
+    }
+
+    [Fact]
+    public void A_target_that_works_for_a_sender_that_was_removed_is_not_cut_off()
+    {
+        Start(Hocon, "abc");
+        SendFromC(50);
+        var (backlog, sender) = (B.Received.Messages, B.Circuits.GetActor("c"));
+        C.Dispose();
+        B.Circuits.RemovePeer("c");
+        Send(0, 1);
+        Pass(0.1);
+
+        foreach (var delivery in backlog.Cast<Circuits.CircuitProtocol.Delivery>())
+        {
+            sender.Tell(new Processed(delivery.Peer, delivery.Number), ActorRefs.NoSender);
+            Pass(0.1);
+        }
+        Confirm([B.Received.Messages[^1]]);
+
+        Assert.Equal((1, 0), (Stats.Ledger.Delivered, A.Circuits.GetStats("b").Trips));
+    }
+
     private void SendFromC(int count, MessageTraits? traits = null)
     {
         for (var i = 0; i < count; i++)
@@ -163,12 +208,12 @@ public sealed class SharedTargetTests : TwoNodes
         Pass(0.1);
     }
 
-    private void Confirm(IEnumerable<object> messages)
+    private void Confirm(IEnumerable<object> messages, double pause = 0.1)
     {
         foreach (var delivery in messages.Cast<Circuits.CircuitProtocol.Delivery>())
         {
             B.Circuits.GetActor(delivery.Peer).Tell(new Processed(delivery.Peer, delivery.Number), ActorRefs.NoSender);
-            Pass(0.1);
+            Pass(pause);
         }
     }
 }

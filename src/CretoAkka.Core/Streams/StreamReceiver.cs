@@ -58,8 +58,8 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     /// <summary>Whether the next acknowledgement is the first to answer a marker.</summary>
     public bool OwesAnswer { get; private set; }
 
-    /// <summary>The progress of the target that got the latest delivery, also in an earlier session.</summary>
-    public TargetProgress? Target { get; set; }
+    /// <summary>The confirmations for all senders. Null if the target does not confirm.</summary>
+    public DeliveryProgress? Progress { get; init; }
 
     private TimeSpan AckWithin => policy.AckWithinFor(_request);
 
@@ -134,6 +134,7 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     {
         this[delivery.Class].Open.Enqueue(delivery);
         _lastDelivery = delivery.Delivery;
+        ObserveBacklog(delivery.At);
         DueBy(delivery.At + AckWithin);
     }
 
@@ -149,12 +150,10 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     /// </summary>
     public void Confirm(long delivery, TimeSpan now)
     {
-        var late = _overtaken?.Confirm(delivery, now);
-        Target?.OnConfirmed(nonce, delivery, isLate: late is not null, now);
         if (delivery > _lastDelivery)
             return;
-        if (late is not null)
-            End(late.Value, DeliveryStatus.Delivered, now);
+        if (_overtaken?.Confirm(delivery, now) is { } late)
+            End(late, DeliveryStatus.Delivered, now);
         else
             _confirmedThrough = delivery;
         while (OldestOpen() is { } oldest && oldest.Delivery <= delivery)
@@ -167,6 +166,7 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
             (_overtaken ??= new()).Add(oldest with { At = WaitsSince(oldest) });
         }
         _timeoutsRestartedAt = now;
+        ObserveBacklog(now);
         AnswerWaitingMarkers(now);
     }
 
@@ -187,7 +187,7 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     /// <summary>Ends the deliveries that were not confirmed in time, and returns how many there were.</summary>
     public int Expire(TimeSpan timeout, TimeSpan now)
     {
-        ObserveBacklog();
+        ObserveBacklog(now);
         var count = _orphans?.EndAt <= now ? EndOrphans(now) : 0;
         for (; _overtaken?.Oldest?.At + timeout <= now; count++)
             End(_overtaken!.RemoveOldest(), DeliveryStatus.Unconfirmed, now);
@@ -198,6 +198,7 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
             if (++_expired % MaxExpiredPerTimeout == 0)
                 _timeoutsRestartedAt = now;
         }
+        ObserveBacklog(now);
         AnswerWaitingMarkers(now);
         return count;
     }
@@ -206,7 +207,7 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     public Acknowledgement CreateAck(TimeSpan now)
     {
         (AckDueAt, _unacknowledged, OwesAnswer) = (null, default, false);
-        ObserveBacklog();
+        ObserveBacklog(now);
         var reports = ImmutableArray.CreateBuilder<StreamReport>(_streams.Count(static stream => stream.HasReport));
         foreach (var stream in _streams)
         {
@@ -224,11 +225,16 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     }
 
     // Looks for confirmations of messages that lie between this session's confirmed and open deliveries. Any others
-    // belong to a separate queue of the target, and say nothing about this session's.
-    private void ObserveBacklog()
+    // belong to a separate queue of the target, and say nothing about this session's. Call this whenever that range
+    // has changed.
+    private void ObserveBacklog(TimeSpan now)
     {
-        if (OldestOpen() is not { } oldest
-            || Target?.LastConfirmedOf(_confirmedThrough, oldest.Behind) is not { } at
+        if (OldestOpen() is not { } oldest)
+        {
+            Progress?.Unwatch(nonce);
+            return;
+        }
+        if (Progress?.Watch(nonce, _confirmedThrough, oldest.Behind, now) is not { } at
             || at <= Times.Max(oldest.At, _backlogProgress.At))
             return;
         _backlogProgress = (_backlogProgress.Steps + 1, at);

@@ -189,6 +189,7 @@ internal sealed class PeerChannel
                 _session?.PassOn(hop.Message, now);
                 break;
             case Processed processed:
+                _node.Deliveries.OnConfirmed(processed.Number, now);
                 _inbound?.Confirm(processed.Number, now);
                 break;
             case FlushDue:

@@ -11,4 +11,7 @@ internal interface IPeerLookup
 
     /// <summary>Refuses a message for a peer that has no gate, and fails its <c>Ask</c>.</summary>
     void RefuseAbsent(PeerId peer, object payload, Route? route, IActorRef reference);
+
+    /// <summary>Records a confirmation for a removed peer. The senders that wait behind it need to see it.</summary>
+    void ConfirmAbsent(long delivery);
 }

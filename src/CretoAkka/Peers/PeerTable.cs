@@ -190,6 +190,9 @@ internal sealed class PeerTable : IPeerLookup
         AskFailures.FailDirectAsk(peer, route, reason);
     }
 
+    /// <inheritdoc/>
+    public void ConfirmAbsent(long delivery) => _context.Node.Deliveries.OnConfirmed(delivery, _clock.Now);
+
     /// <summary>Changes the address to which the messages of a peer are sent.</summary>
     public void Move(CircuitGate gate, string address)
     {

@@ -43,6 +43,8 @@ internal sealed class PeerRef : AskAwareRef
     // The reference for a target follows its peer, if that is removed and added again. Other tokens end with the peer.
     private CircuitGate? Gate => _gate.RemovedFrom is { } node && _token == 0 ? node.Find(Peer) : _gate;
 
+    private bool IsAddedAgain => Gate is { RemovedFrom: null };
+
     /// <summary>Returns the reference for the target actor of a peer.</summary>
     public static IActorRef Of(CircuitGate gate, PayloadCodec codec) => gate.Peer.Reference
         ?? gate.Peer.KeepReference(new PeerRef(gate, codec, PeerPaths.OfTarget(gate.Peer), token: 0));
@@ -76,7 +78,10 @@ internal sealed class PeerRef : AskAwareRef
         var isAsked = WasJustAsked() && Route.IsAsk(sender);
         if (IsForCircuit(message))
         {
-            TellActor(message, sender);
+            if (message is Processed processed && _gate.RemovedFrom is { } node && !IsAddedAgain)
+                node.ConfirmAbsent(processed.Number);
+            else
+                TellActor(message, sender);
             return;
         }
         if (Gate is not { } gate)

@@ -265,9 +265,10 @@ internal sealed class InboundSession(
     {
         if (!_state.IsActive(frame.Nonce))
         {
+            var firstDelivery = _state.Inbox?.NextDelivery ?? 1;
             _state.Activate(frame.Nonce, frame.Position is null
-                ? new UnorderedInbox(node, policy, frame.Nonce, _state.Inbox?.NextDelivery ?? 1)
-                : new OrderedInbox(node, policy, frame.Nonce, previous: _state.Inbox));
+                ? new UnorderedInbox(node, policy, frame.Nonce, firstDelivery)
+                : new OrderedInbox(node, policy, frame.Nonce, firstDelivery));
         }
         gate.Peer.Incarnation = _state.Inbox!.SenderIncarnation;
         if (_state.Inbox.CanRead(frame))

@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-using Akka.Actor;
 using CretoAkka.Authentication;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Streams;
@@ -92,8 +90,8 @@ internal sealed record NodeContext(
     /// <summary>Keeps the memory of a backlog close to its counted bytes.</summary>
     public BacklogCompactor Compactor { get; } = new(Codec);
 
-    /// <summary>The progress of each target actor that has to confirm its messages.</summary>
-    public ConditionalWeakTable<IActorRef, TargetProgress> TargetProgress { get; } = [];
+    /// <summary>The order and the progress of the deliveries that target actors have to confirm.</summary>
+    public DeliveryProgress Deliveries { get; } = new();
 
     /// <summary>The sessions that this node has opened.</summary>
     public OpenSessions OpenSessions { get; } = new();

@@ -29,12 +29,11 @@ internal sealed class OrderedInbox : Inbox
     private TimeSpan? _targetMissingSince;
     private long _nextDelivery;
 
-    public OrderedInbox(NodeContext node, SessionPolicy policy, ulong nonce, Inbox? previous)
+    public OrderedInbox(NodeContext node, SessionPolicy policy, ulong nonce, long firstDelivery)
         : base(node, policy)
     {
-        (_node, _nextDelivery) = (node, previous?.NextDelivery ?? 1);
-        // The target may still be working on the messages of the previous session.
-        _receiver = new(policy, nonce, node.Incarnation) { Target = (previous as OrderedInbox)?._receiver.Target };
+        (_node, _nextDelivery) = (node, firstDelivery);
+        _receiver = new(policy, nonce, node.Incarnation) { Progress = NeedsConfirmation ? node.Deliveries : null };
         _watch = node.Settings.Session.StuckTimeout > TimeSpan.Zero && !NeedsConfirmation ? new(node, policy) : null;
     }
 
@@ -164,7 +163,7 @@ internal sealed class OrderedInbox : Inbox
     // would then open, and hold up urgent messages such as votes too.
     private DeliveryStatus Dispatch(in Payload message, MessageClass of, in Arrival arrival)
     {
-        var delivery = NeedsConfirmation ? NextNumber(arrival.Target) : (long?)null;
+        var delivery = NeedsConfirmation ? NextNumber() : (long?)null;
         var dispatched = arrival.Dispatcher.Dispatch(message, arrival.Target, delivery);
         if (dispatched == Dispatched.Unreadable)
             return DeliveryStatus.Unreadable;
@@ -177,16 +176,15 @@ internal sealed class OrderedInbox : Inbox
             _receiver.Skip(delivery.Value);
             return DeliveryStatus.Delivered;
         }
+        _confirmer = arrival.Target ?? _confirmer;
         var open = new OpenDelivery(delivery.Value, of, message.Number, message.Bytes, arrival.Now);
-        _receiver.Open(open with { Behind = _receiver.Target?.LastNumber ?? open.Delivery });
+        _receiver.Open(open with { Behind = _node.Deliveries.LastNumber });
         return DeliveryStatus.Open;
     }
 
-    private long NextNumber(IActorRef? target)
+    private long NextNumber()
     {
-        if (target is not null && !ReferenceEquals(target, _confirmer))
-            (_confirmer, _receiver.Target) = (target, _node.TargetProgress.GetOrCreateValue(target));
-        var number = _receiver.Target?.NextNumber(min: _nextDelivery) ?? _nextDelivery;
+        var number = _node.Deliveries.NextNumber(min: _nextDelivery);
         _nextDelivery = number + 1;
         return number;
     }
