@@ -1,39 +1,60 @@
 namespace CretoAkka.Http;
 
-/// <summary>Lets one health check of a peer run on after it has timed out. Thread-safe.</summary>
+/// <summary>Lets one health check of an idle peer run on after it has timed out. Thread-safe.</summary>
 /// <remarks>
 /// A check may be slow because it opens a connection or renews a token. If it were cancelled, the next check would have
-/// the same work to do, and a healthy peer would fail them all.
+/// the same work to do, and a healthy peer would fail them all. A request of the application does that work too, and
+/// may need the check's connection, so it ends the overtime.
 /// </remarks>
 internal sealed class CheckOvertime(TimeProvider time)
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(5);
 
-    private bool _isTaken;
+    private readonly Lock _lock = new();
+    private CancellationTokenSource? _runningOn;
+    private bool _hasRequest;
 
-    /// <summary>Sends a check. The timeout cancels it only if an earlier check is still running on.</summary>
+    /// <summary>Sends a check. Its timeout cancels it unless it may run on.</summary>
     public async Task RunAsync(Func<CancellationToken, Task> send, CancellationToken timeout)
     {
         using var end = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
-        var runsOn = false;
+        lock (_lock)
+            _hasRequest = false;
         try
         {
-            using var registration = timeout.Register(OnTimeout);
+            using var registration = timeout.Register(() =>
+            {
+                if (!TryRunOn(end))
+                    end.Cancel();
+            });
             await send(end.Token).ConfigureAwait(false);
         }
         finally
         {
-            if (runsOn)
-                Volatile.Write(ref _isTaken, false);
+            lock (_lock)
+                _runningOn = _runningOn == end ? null : _runningOn;
         }
+    }
 
-        void OnTimeout()
+    /// <summary>Records that a request of the application is sent to the peer.</summary>
+    public void OnRequest()
+    {
+        lock (_lock)
         {
-            runsOn = !Interlocked.Exchange(ref _isTaken, true);
-            if (runsOn)
-                end.CancelAfter(Limit);
-            else
-                end.Cancel();
+            _hasRequest = true;
+            _runningOn?.CancelAfter(TimeSpan.Zero); // Cancel would run the check's handlers under the lock.
+        }
+    }
+
+    private bool TryRunOn(CancellationTokenSource end)
+    {
+        lock (_lock)
+        {
+            if (_hasRequest || _runningOn is not null)
+                return false;
+            _runningOn = end;
+            end.CancelAfter(Limit);
+            return true;
         }
     }
 }

@@ -58,6 +58,13 @@ internal sealed class HttpHealthChecks(
             circuits.SetHealthCheck(gate, new Endpoints(endpoint, new(circuits.Time)).Begin);
     }
 
+    /// <summary>Records that a request to a peer was admitted, so that no late check is in its way.</summary>
+    public void OnRequest(PeerId peer)
+    {
+        if (circuits.Find(peer) is { } gate)
+            EndpointsOf(gate)?.Overtime.OnRequest();
+    }
+
     /// <summary>Stops checking through this client. A peer that another client lists or calls stays checked.</summary>
     public void Stop()
     {
@@ -79,6 +86,8 @@ internal sealed class HttpHealthChecks(
 
         public CheckEndpoint Current =>
             _latest is { Call: not null, Owner._isStopped: false } called ? called : _listed ?? _latest;
+
+        public CheckOvertime Overtime => overtime;
 
         public HttpCheckRun Begin() => new(Current, overtime);
 

@@ -90,14 +90,14 @@ public sealed class PeerCircuitHandler : DelegatingHandler
         if (IsIntercepted(request))
         {
             endpoint?.Owner.Watch(peer, endpoint);
-            return await send(request, caller).ConfigureAwait(false);
+            return await SendAdmitted(caller).ConfigureAwait(false);
         }
         try
         {
             if (request.Options.TryGetValue(Redirect, out var earlier) && earlier == (peer, uri))
                 return await send(request, caller).ConfigureAwait(false);
             var call = _circuits.Clients.RunAsync(
-                peer, token => send(request, token), _judge.OptionsOf(request, uri), Translate, caller);
+                peer, SendAdmitted, _judge.OptionsOf(request, uri), Translate, caller);
             endpoint?.Owner.Watch(peer, endpoint); // The call has added the peer.
             return await call.ConfigureAwait(false);
         }
@@ -105,6 +105,12 @@ public sealed class PeerCircuitHandler : DelegatingHandler
         {
             if (RequestJudge.IsRedirected(request, uri))
                 request.Options.Set(Redirect, (peer, request.RequestUri));
+        }
+
+        Task<HttpResponseMessage> SendAdmitted(CancellationToken token)
+        {
+            _checks?.OnRequest(peer);
+            return send(request, token);
         }
     }
 

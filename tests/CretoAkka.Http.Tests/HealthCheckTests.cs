@@ -348,8 +348,24 @@ public sealed class HealthCheckTests : HttpTest
         await Await.ThatAsync(() => slow.Tokens.ElementAt(1).IsCancellationRequested, "the second check is cancelled");
         Assert.False(slow.Tokens.First().IsCancellationRequested);
 
-        Pass(10);
+        Pass(5);
         await Await.ThatAsync(() => slow.Tokens.First().IsCancellationRequested, "the first check is cancelled");
+    }
+
+    [Theory]
+    [InlineData(0.3)]
+    [InlineData(0.47)]
+    public async Task A_late_check_gives_up_its_connection_if_a_request_starts_before_or_after_its_timeout(double start)
+    {
+        var slow = new NeverAnswers();
+        var options = new PeerCircuitHandlerOptions { HealthCheckPath = "/health", Peers = { Server.Address } };
+        using var client = new HttpClient(new PeerCircuitHandler(Circuits, options) { InnerHandler = slow });
+        Pass(start);
+
+        _ = client.GetAsync(Server.Address);
+        Pass(0.2);
+
+        await Await.ThatAsync(() => slow.Tokens.First().IsCancellationRequested, "the check is cancelled");
     }
 
     [Fact]
