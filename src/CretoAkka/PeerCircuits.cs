@@ -243,7 +243,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
     /// <returns>
     /// The peer, or null if another peer relayed the message or the message did not come through a circuit.
     /// </returns>
-    public static PeerId? PeerOf(IActorRef? sender) => (sender as PeerRef)?.Peer;
+    public static PeerId? PeerOf(IActorRef? sender) => (sender as PeerRef)?.Peer ?? (sender as OwnNameRef)?.Peer;
 
     /// <summary>
     /// Exports the counters and states of all circuits to a metrics system, including the circuits of peers that are

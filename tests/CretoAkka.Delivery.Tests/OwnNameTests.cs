@@ -33,5 +33,6 @@ public sealed class OwnNameTests : TwoNodes
         Pass(1);
 
         Assert.Equal([1], A.Received.Messages);
+        Assert.Equal((A.Circuits.GetActor("a"), "a"), (own, PeerCircuits.PeerOf(own)?.Value));
     }
 }

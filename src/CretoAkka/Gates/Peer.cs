@@ -44,6 +44,9 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// <summary>Whether the peer took messages before it was removed. Set before the peer becomes visible.</summary>
     public bool HadAddress { get; set; }
 
+    /// <summary>Whether the peer has the name of this node. Set before other threads see the peer.</summary>
+    public bool IsSelf { get; set; }
+
     /// <summary>The settings of the peer. Only its gate changes them.</summary>
     public PeerSettings Settings { get => _settings; set => _settings = value; }
 

@@ -528,7 +528,7 @@ internal sealed class PeerTable : IPeerLookup
             gate = new CircuitGate(
                 peer, named?.Invoke(settings) ?? settings, _clock, Notify, _settings.Session.FailureRate, _budget,
                 _settings.Session.ProbeInterval);
-            gate.Peer.HadAddress = HasLeft(peer);
+            (gate.Peer.HadAddress, gate.Peer.IsSelf) = (HasLeft(peer), IsSelf(peer));
             if (!isNamed && !isConfigured)
                 _unnamed.Add(gate);
             _export.Add(gate);

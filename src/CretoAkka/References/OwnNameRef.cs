@@ -13,9 +13,12 @@ namespace CretoAkka.References;
 /// </summary>
 [SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
 internal sealed class OwnNameRef(PeerId self, IPeerLookup peers, PayloadCodec codec, IActorRef supervisor)
-    : AskAwareRef(PeerPaths.OfName(supervisor.Path, self), supervisor)
+    : AskAwareRef(PeerPaths.OfSelf(supervisor.Path, self), supervisor)
 {
     private readonly IActorRef _supervisor = supervisor;
+
+    /// <summary>The name of this node.</summary>
+    public PeerId Peer => self;
 
     /// <inheritdoc/>
     protected override IActorRef Actor => peers.Find(self)?.Peer.Actor ?? ActorRefs.Nobody;

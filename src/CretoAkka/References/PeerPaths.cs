@@ -15,7 +15,15 @@ internal static class PeerPaths
     /// <summary>
     /// Returns the path for a peer's target actor. A peer that is added again has the same path with another UID.
     /// </summary>
-    public static ActorPath OfTarget(Peer peer) => OfName(peer.Actor.Path.Parent, peer.Id).WithUid(peer.Actor.Path.Uid);
+    public static ActorPath OfTarget(Peer peer) => peer.IsSelf
+        ? OfSelf(peer.Actor.Path.Parent, peer.Id)
+        : OfName(peer.Actor.Path.Parent, peer.Id).WithUid(peer.Actor.Path.Uid);
+
+    /// <summary>
+    /// Returns the path for the name of this node. Its UID is fixed, so that the references from before and after the
+    /// node is added as its own peer are equal. It is not 0, which a <see cref="RefusingRef"/> has.
+    /// </summary>
+    public static ActorPath OfSelf(ActorPath supervisor, PeerId self) => OfName(supervisor, self).WithUid(1);
 
     /// <summary>Returns the path of a name among the peers of a supervisor, without a UID.</summary>
     public static ActorPath OfName(ActorPath supervisor, PeerId peer) =>
