@@ -42,6 +42,7 @@ public sealed class KeptReferenceTests : TwoNodes
 
     [Theory]
     [InlineData("node-3", "'node-3' has left or was removed")]
+    [InlineData("node-4", "it has not joined yet, or has left")]
     [InlineData("nod-2", "Did you mean 'node-2'?")]
     public void The_error_for_a_name_that_is_no_member_says_that_it_has_left_or_suggests_another(string name, string advice)
     {

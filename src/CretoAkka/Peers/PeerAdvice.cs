@@ -9,6 +9,9 @@ internal static class PeerAdvice
     public static string IsAway(PeerId peer) =>
         $"Peer '{peer}' has left or was removed. It gets messages again once it is added with an address.";
 
+    /// <summary>Returns a space and a sentence for a name of which this node has no record.</summary>
+    public static string IsNoMember(PeerId peer) => $" '{peer}' is no member: it has not joined yet, or has left.";
+
     /// <summary>For the name of this node.</summary>
     public static string IsSelf(PeerId peer) => $"'{peer}' is this node. Send messages to its actors directly.";
 

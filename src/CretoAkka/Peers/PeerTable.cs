@@ -172,7 +172,8 @@ internal sealed class PeerTable : IPeerLookup
         {
             Advice = HasLeft(peer)
                 ? $" {PeerAdvice.IsAway(peer)}"
-                : PeerAdvice.Suggestion(peer, [.. _budget.Now.Membership?.Weights.Keys ?? []]),
+                : PeerAdvice.IsNoMember(peer) + PeerAdvice.Suggestion(
+                    peer, [.. _budget.Now.Membership?.Weights.Keys.Where(name => !IsSelf(name)) ?? []]),
         };
 
     /// <summary>Returns a text that explains why messages cannot be sent to a peer and how to fix that.</summary>
