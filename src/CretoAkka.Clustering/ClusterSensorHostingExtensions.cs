@@ -35,7 +35,11 @@ public static class ClusterSensorHostingExtensions
                 + "WithCircuitBreakers(options => options.Node = \"node-1\").");
         var roles = config.GetStringList(Roles, []).Append(ClusterSensorOptions.NamePrefix + node)
             .Distinct(StringComparer.Ordinal);
+        options ??= new();
+        var expected = builder.Setups.OfType<ExpectedSensors>().SelectMany(setup => setup.Instances).ToList();
+        builder.Setups.RemoveWhere(setup => setup is ExpectedSensors);
         return builder
+            .AddSetup(new ExpectedSensors([.. options.Supplies ? expected.Append(options.Instance) : expected]))
             .AddHocon($"{Roles} = [{string.Join(", ", roles.Select(Quote))}]", HoconAddMode.Prepend)
             .WithActors((ActorSystem system, IActorRegistry _) => ClusterSensor.Start(system, options));
     }

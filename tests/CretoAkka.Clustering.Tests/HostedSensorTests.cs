@@ -33,6 +33,23 @@ public sealed class HostedSensorTests
     }
 
     [Fact]
+    public async Task A_hosted_node_is_not_ready_while_the_actors_before_its_sensor_start()
+    {
+        HealthCheckService checks = null!;
+        HealthReport? early = null;
+        using var host = Build(akka => akka
+            .WithCircuitBreakers(options => options.Node = "node-1")
+            .WithActors(async (ActorSystem _, IActorRegistry _) => { early = await checks.CheckHealthAsync(); })
+            .WithClusterSensor());
+        checks = host.Services.GetRequiredService<HealthCheckService>();
+
+        await host.StartAsync();
+
+        Assert.Contains("has not joined", Assert.Single(early!.Entries).Value.Description, StringComparison.Ordinal);
+        await host.StopAsync();
+    }
+
+    [Fact]
     public async Task A_host_without_the_name_of_its_node_does_not_start_and_says_what_to_set()
     {
         using var host = Build(akka => akka.WithClusterSensor());
