@@ -110,7 +110,7 @@ public sealed class HealthTests
 
         Assert.Equal(HealthStatus.Degraded, health.Status);
         Assert.EndsWith(
-            "This process must restart, or node-2: Akka.Remote has quarantined their connection.",
+            "node-2 must restart, or else this process: Akka.Remote has quarantined their connection.",
             health.Description,
             StringComparison.Ordinal);
     }

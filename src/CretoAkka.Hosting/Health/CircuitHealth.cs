@@ -81,7 +81,7 @@ internal static class CircuitHealth
     {
         var names = string.Join(", ", peers.Where(peer => peer.NeedsRestart).Select(peer => peer.Peer));
         if (names.Length > 0)
-            yield return $"This process must restart, or {names}: Akka.Remote has quarantined their connection.";
+            yield return $"{names} must restart, or else this process: Akka.Remote has quarantined their connection.";
     }
 
     private static Int128 WeightOf(Membership members, IReadOnlyList<PeerReport> peers, PeerReach reach) => peers

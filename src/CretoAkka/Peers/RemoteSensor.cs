@@ -122,10 +122,10 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
                 continue;
             gate.Peer.NeedsRestart = true;
             _log.Error(
-                "This process must restart, or {Peer}: {Node} has quarantined their connection in Akka.Remote. The "
-                + "circuit cannot close until then",
-                peer,
-                byPeer ? peer.ToString() : "this node");
+                byPeer
+                    ? "This process must restart: {Peer} has quarantined it in Akka.Remote, so the circuit cannot close"
+                    : "{Peer} must restart: this node has quarantined it in Akka.Remote, so the circuit cannot close",
+                peer);
             _publish(new CircuitProtocol.ConnectionQuarantined(peer, byPeer));
         }
     }
