@@ -82,7 +82,7 @@ function read(stream, hasTrouble) {
   const opened = plural(open, "circuit open", "circuits open") + (half ? `, ${half} half-open` : "");
   if (!state.running) return { verdict: "Down", tone: "open", sentence: `${state.node} is down.`, detail: "" };
   const q = state.quorum;
-  if (!q) return loose(state, opened, stale);
+  if (!q) return loose(state, opened, stale, hasTrouble);
   const sentence = `${q.reached} of ${q.total} reachable, tolerates ${q.faulty}, ${opened}, margin ${q.margin}`;
   const detail = [
     viewOf(state),
@@ -96,11 +96,11 @@ function read(stream, hasTrouble) {
 
 const viewOf = (state) => `as ${state.node} sees it${state.instance ? ` · instance ${state.instance}` : ""}`;
 
-function loose(state, opened, stale) {
+function loose(state, opened, stale, hasTrouble) {
   const reached = state.circuits.filter(isReached).length;
   return {
     verdict: stale ? "Stale" : reached === state.circuits.length ? "All reachable" : "Some cut off",
-    tone: stale ? "idle" : reached === state.circuits.length ? "closed" : "half",
+    tone: stale ? "idle" : reached === state.circuits.length && !hasTrouble ? "closed" : "half",
     sentence: `${reached} of ${plural(state.circuits.length, "peer", "peers")} reachable, ${opened}`,
     detail: `${viewOf(state)} · no members are declared, so any number of circuits may open`,
   };
