@@ -17,14 +17,17 @@ internal sealed class CheckOvertime(TimeProvider time)
     /// <summary>Sends a check. Its timeout cancels it unless it may run on.</summary>
     public async Task RunAsync(Func<CancellationToken, Task> send, CancellationToken timeout)
     {
-        using var end = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
+        using var end = new CancellationTokenSource();
+        using var limit = time.CreateTimer(_ => Cancel(end), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         lock (_lock)
             _hasRequest = false;
         try
         {
             using var registration = timeout.Register(() =>
             {
-                if (!TryRunOn(end))
+                if (TryRunOn(end))
+                    limit.Change(Limit, Timeout.InfiniteTimeSpan);
+                else
                     end.Cancel();
             });
             await send(end.Token).ConfigureAwait(false);
@@ -42,9 +45,12 @@ internal sealed class CheckOvertime(TimeProvider time)
         lock (_lock)
         {
             _hasRequest = true;
-            _runningOn?.CancelAfter(TimeSpan.Zero); // Cancel would run the check's handlers under the lock.
+            Cancel(_runningOn);
         }
     }
+
+    // The callbacks are the application's. They must not run under the lock, or throw on the thread of a timer.
+    private static void Cancel(CancellationTokenSource? check) => _ = check?.CancelAsync();
 
     private bool TryRunOn(CancellationTokenSource end)
     {
@@ -53,7 +59,6 @@ internal sealed class CheckOvertime(TimeProvider time)
             if (_hasRequest || _runningOn is not null)
                 return false;
             _runningOn = end;
-            end.CancelAfter(Limit);
             return true;
         }
     }
