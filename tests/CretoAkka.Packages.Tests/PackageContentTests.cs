@@ -56,18 +56,21 @@ public sealed class PackageContentTests(PackageFeed feed)
         Assert.Equal(["Akka", "Akka.Remote", "CretoAkka.Core", "Google.Protobuf"], Dependencies("CretoAkka"));
         Assert.Empty(Dependencies("CretoAkka.Core"));
         Assert.Equal(["CretoAkka", "Grpc.Net.ClientFactory"], Dependencies("CretoAkka.Grpc"));
-        Assert.Equal(["Akka.TestKit", "CretoAkka"], Dependencies("CretoAkka.Testing"));
+        Assert.Equal(
+            ["Akka.Hosting", "Akka.TestKit", "CretoAkka", "Microsoft.Extensions.Configuration.Abstractions", "Microsoft.Extensions.Logging.Abstractions"],
+            Dependencies("CretoAkka.Testing"));
     }
 
     // The tool's logger depends on Akka.Hosting.
     [Fact]
-    public void Only_the_package_for_hosts_brings_a_host_and_none_a_logger()
+    public void Only_the_packages_with_builder_calls_bring_a_host_and_none_a_logger()
     {
         string[] brought = ["Akka.Hosting", "Akka.Logger.Serilog", "Serilog"];
+        string[] builders = ["CretoAkka.Clustering", "CretoAkka.Hosting", "CretoAkka.Testing"];
 
-        Assert.Equal(["Akka.Hosting"], Dependencies("CretoAkka.Hosting").Intersect(brought));
+        Assert.All(builders, library => Assert.Equal(["Akka.Hosting"], Dependencies(library).Intersect(brought)));
         Assert.All(
-            Libraries.Where(library => library != "CretoAkka.Hosting"),
+            Libraries.Except(builders, StringComparer.Ordinal),
             library => Assert.Empty(Dependencies(library).Intersect(brought)));
     }
 
