@@ -154,10 +154,11 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
             return;
         if (_overtaken?.Confirm(delivery, now) is { } late)
             End(late, DeliveryStatus.Delivered, now);
-        else
-            _confirmedThrough = delivery;
+        else // A bulk message may have a queue of its own, so it says nothing about the deliveries before it.
+            _confirmedThrough = Math.Min(_confirmedThrough, delivery);
         while (OldestOpen() is { } oldest && oldest.Delivery <= delivery)
         {
+            _confirmedThrough = oldest.Delivery;
             _backlogProgress.At = now; // The sender learns of this confirmation from the stream's report.
             this[oldest.Class].Open.Dequeue();
             End(oldest, oldest.Delivery == delivery ? DeliveryStatus.Delivered : DeliveryStatus.Open, now);
