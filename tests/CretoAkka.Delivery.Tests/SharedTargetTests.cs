@@ -218,6 +218,22 @@ public sealed class SharedTargetTests : TwoNodes
         Assert.Equal((2, 0), (Stats.Ledger.Delivered, A.Circuits.GetStats("b").Trips));
     }
 
+    [Fact]
+    public void A_confirmation_to_the_sender_of_a_message_counts_after_the_peer_was_removed_and_has_come_back()
+    {
+        Start(Hocon);
+        A.Circuits.GetActor("b").Tell(1, new RecordingRef(A.System));
+        Pass(0.1);
+        B.Circuits.RemovePeer("a");
+        Pass(1);
+
+        var delivery = (Circuits.CircuitProtocol.Delivery)Assert.Single(B.Received.Messages);
+        Assert.Single(B.Received.Senders).Tell(new Processed(delivery.Peer, delivery.Number), ActorRefs.NoSender);
+        Pass(0.5);
+
+        Assert.Equal(1, Stats.Ledger.Delivered);
+    }
+
     private void SendFromC(int count, MessageTraits? traits = null)
     {
         for (var i = 0; i < count; i++)

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using CretoAkka.Circuits;
 using CretoAkka.Payloads;
 
 namespace CretoAkka.Gates;
@@ -12,6 +13,9 @@ internal interface IPeerLookup
     /// <summary>Refuses a message for a peer that has no gate, and fails its <c>Ask</c>.</summary>
     void RefuseAbsent(PeerId peer, object payload, Route? route, IActorRef reference);
 
-    /// <summary>Records a confirmation for a removed peer. The senders that wait behind it need to see it.</summary>
-    void ConfirmAbsent(long delivery);
+    /// <summary>
+    /// Handles a confirmation for a peer that was removed. Its session may go on if it was added again, and the senders
+    /// that wait behind the delivery need to see the progress in any case.
+    /// </summary>
+    void ConfirmAfterRemoval(PeerId peer, CircuitProtocol.Processed processed);
 }

@@ -192,7 +192,13 @@ internal sealed class PeerTable : IPeerLookup
     }
 
     /// <inheritdoc/>
-    public void ConfirmAbsent(long delivery) => _context.Node.Deliveries.OnConfirmed(delivery, _clock.Now);
+    public void ConfirmAfterRemoval(PeerId peer, Processed processed)
+    {
+        if (Find(peer) is { } gate)
+            gate.Peer.Actor.Tell(processed, ActorRefs.NoSender);
+        else
+            _context.Node.Deliveries.OnConfirmed(processed.Number, _clock.Now);
+    }
 
     /// <summary>Changes the address to which the messages of a peer are sent.</summary>
     public void Move(CircuitGate gate, string address)

@@ -43,8 +43,6 @@ internal sealed class PeerRef : AskAwareRef
     // The reference for a target follows its peer, if that is removed and added again. Other tokens end with the peer.
     private CircuitGate? Gate => _gate.RemovedFrom is { } node && _token == 0 ? node.Find(Peer) : _gate;
 
-    private bool IsAddedAgain => Gate is { RemovedFrom: null };
-
     /// <summary>Returns the reference for the target actor of a peer.</summary>
     public static IActorRef Of(CircuitGate gate, PayloadCodec codec) => gate.Peer.Reference
         ?? gate.Peer.KeepReference(new PeerRef(gate, codec, PeerPaths.OfTarget(gate.Peer), token: 0));
@@ -78,8 +76,8 @@ internal sealed class PeerRef : AskAwareRef
         var isAsked = WasJustAsked() && Route.IsAsk(sender);
         if (IsForCircuit(message))
         {
-            if (message is Processed processed && _gate.RemovedFrom is { } node && !IsAddedAgain)
-                node.ConfirmAbsent(processed.Number);
+            if (message is Processed processed && _gate.RemovedFrom is { } node)
+                node.ConfirmAfterRemoval(Peer, processed);
             else
                 TellActor(message, sender);
             return;
