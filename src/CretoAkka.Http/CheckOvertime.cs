@@ -4,7 +4,8 @@ namespace CretoAkka.Http;
 /// <remarks>
 /// A check may be slow because it opens a connection or renews a token. If it were cancelled, the next check would have
 /// the same work to do, and a healthy peer would fail them all. A request of the application does that work too, and
-/// may need the check's connection, so it ends the overtime.
+/// may need the check's connection, so it ends the overtime. The first timeout in a row gets none, because a single slow
+/// answer must not keep the next checks from their connection.
 /// </remarks>
 internal sealed class CheckOvertime(TimeProvider time)
 {
@@ -13,6 +14,7 @@ internal sealed class CheckOvertime(TimeProvider time)
     private readonly Lock _lock = new();
     private CancellationTokenSource? _runningOn;
     private bool _hasRequest;
+    private bool _hasTimedOut;
 
     /// <summary>Sends a check. Its timeout cancels it unless it may run on.</summary>
     public async Task RunAsync(Func<CancellationToken, Task> send, CancellationToken timeout)
@@ -35,7 +37,10 @@ internal sealed class CheckOvertime(TimeProvider time)
         finally
         {
             lock (_lock)
+            {
                 _runningOn = _runningOn == end ? null : _runningOn;
+                _hasTimedOut &= timeout.IsCancellationRequested;
+            }
         }
     }
 
@@ -56,7 +61,9 @@ internal sealed class CheckOvertime(TimeProvider time)
     {
         lock (_lock)
         {
-            if (_hasRequest || _runningOn is not null)
+            var isFirst = !_hasTimedOut;
+            _hasTimedOut = true;
+            if (isFirst || _hasRequest || _runningOn is not null)
                 return false;
             _runningOn = end;
             return true;

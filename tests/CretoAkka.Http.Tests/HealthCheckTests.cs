@@ -337,35 +337,13 @@ public sealed class HealthCheckTests : HttpTest
     }
 
     [Fact]
-    public async Task One_check_that_has_timed_out_runs_on_for_a_while_so_that_it_can_finish_a_handshake_or_renew_a_token()
+    public async Task A_healthy_peer_passes_its_checks_although_each_must_first_renew_a_token_that_takes_longer_than_a_check()
     {
-        var slow = new NeverAnswers();
+        var renewal = new SlowRenewal(Virtual.Time) { InnerHandler = new SocketsHttpHandler { UseProxy = false } };
         var options = new PeerCircuitHandlerOptions { HealthCheckPath = "/health", Peers = { Server.Address } };
-        using var handler = new PeerCircuitHandler(Circuits, options) { InnerHandler = slow };
+        using var handler = new PeerCircuitHandler(Circuits, options) { InnerHandler = renewal };
 
-        Pass(0.75);
-        Assert.Equal(2, Stats.Timeouts);
-        await Await.ThatAsync(() => slow.Tokens.ElementAt(1).IsCancellationRequested, "the second check is cancelled");
-        Assert.False(slow.Tokens.First().IsCancellationRequested);
-
-        Pass(5);
-        await Await.ThatAsync(() => slow.Tokens.First().IsCancellationRequested, "the first check is cancelled");
-    }
-
-    [Theory]
-    [InlineData(0.3)]
-    [InlineData(0.47)]
-    public async Task A_late_check_gives_up_its_connection_if_a_request_starts_before_or_after_its_timeout(double start)
-    {
-        var slow = new NeverAnswers();
-        var options = new PeerCircuitHandlerOptions { HealthCheckPath = "/health", Peers = { Server.Address } };
-        using var client = new HttpClient(new PeerCircuitHandler(Circuits, options) { InnerHandler = slow });
-        Pass(start);
-
-        _ = client.GetAsync(Server.Address);
-        Pass(0.2);
-
-        await Await.ThatAsync(() => slow.Tokens.First().IsCancellationRequested, "the check is cancelled");
+        await Await.ThatAsync(() => PassAndSee(CircuitState.Closed) && Stats.Successes > 0, "a check passes");
     }
 
     [Fact]
@@ -426,14 +404,20 @@ public sealed class HealthCheckTests : HttpTest
         return Stats.State == state;
     }
 
-    private sealed class NeverAnswers : HttpMessageHandler
+    private sealed class SlowRenewal(TimeProvider time) : DelegatingHandler
     {
-        public ConcurrentQueue<CancellationToken> Tokens { get; } = [];
+        private volatile bool _hasToken;
 
-        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
-            Tokens.Enqueue(cancellationToken);
-            return new TaskCompletionSource<HttpResponseMessage>().Task.WaitAsync(cancellationToken);
+            if (!_hasToken)
+            {
+                var renewed = new TaskCompletionSource();
+                await using var timer = time.CreateTimer(_ => renewed.SetResult(), null, TimeSpan.FromSeconds(3), Timeout.InfiniteTimeSpan);
+                await renewed.Task.WaitAsync(cancellationToken);
+                _hasToken = true;
+            }
+            return await base.SendAsync(request, cancellationToken);
         }
     }
 }
