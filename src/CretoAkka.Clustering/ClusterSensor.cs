@@ -105,10 +105,11 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
                 "Akka.Cluster downs members that it does not reach, and a process that only hung must then restart. "
                 + "To prevent this, set akka.cluster.downing-provider-class = \"\" (now {Provider})",
                 _cluster.DowningProvider.GetType().Name);
-        if (OwnName() is { } name && name != _circuits.Self)
+        // Without creto.node, the nodes know each other by their addresses.
+        if (_circuits.Settings.Node.Length > 0 && OwnName() is { } name && name != _circuits.Self)
             _log.Warning(
-                "The other nodes will call this node {Name}, but its creto.node is {Self}, so they will refuse its "
-                + "messages. Call WithClusterSensor, or add the role {Role} to akka.cluster.roles",
+                "The other nodes will call this node {Name}, but its creto.node is {Self}. Let the two agree, for "
+                + "example with WithClusterSensor, or add the role {Role} to akka.cluster.roles",
                 name, _circuits.Self, ClusterSensorOptions.NamePrefix + _circuits.Self.Value);
         _circuits.FollowCluster(_options.AddsPeers);
         _cluster.Subscribe(
@@ -147,6 +148,11 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
         {
             CancelAdvice(member);
             var node = new ClusterNode(member.Address, member.Roles);
+            if (node.Address != _cluster.SelfAddress && _options.Name(node) is { } twin && twin == _circuits.Self)
+                _log.Warning(
+                    "Another node of the cluster is named {Self} too, so it is no peer of this node. Give each node "
+                    + "its own creto.node",
+                    twin);
             var before = _table.At(node.Address);
             if (!_table.Up(node))
                 continue;

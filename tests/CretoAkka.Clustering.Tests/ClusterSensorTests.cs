@@ -117,6 +117,24 @@ public sealed class ClusterSensorTests : TestKit
             .Exists(w => w.Contains("add the role creto-id:a", StringComparison.Ordinal)));
 
     [Fact]
+    public async Task A_node_without_a_name_is_not_told_to_take_that_of_its_actor_system() =>
+        Assert.DoesNotContain(await WarningsAtStartAsync(""), w => w.Contains("creto-id:", StringComparison.Ordinal));
+
+    [Fact]
+    public async Task Another_node_with_the_name_of_this_one_logs_a_warning()
+    {
+        var a = Node("a", more: "akka.loglevel = WARNING");
+        var warnings = CreateTestProbe();
+        a.EventStream.Subscribe(warnings, typeof(Warning));
+        Node("a");
+
+        foreach (var node in _systems)
+            await Cluster.Get(node).JoinAsync(Cluster.Get(a).SelfAddress);
+
+        await warnings.FishForMessageAsync<Warning>(w => w.ToString().Contains("is named a too", StringComparison.Ordinal), Patience);
+    }
+
+    [Fact]
     public void Where_the_application_declares_members_peers_come_and_the_membership_stays()
     {
         var (a, b) = (Node("a", declares: false), Node("b", declares: false));
