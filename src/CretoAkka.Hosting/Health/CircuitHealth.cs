@@ -79,9 +79,12 @@ internal static class CircuitHealth
 
     private static IEnumerable<string> Quarantined(IReadOnlyList<PeerReport> peers)
     {
-        var names = string.Join(", ", peers.Where(peer => peer.NeedsRestart).Select(peer => peer.Peer));
-        if (names.Length > 0)
-            yield return $"{names} must restart, or else this process: Akka.Remote has quarantined their connection.";
+        const string Why = "Akka.Remote has quarantined their connection.";
+        var names = peers.Where(peer => peer.NeedsRestart).Select(peer => peer.Peer).ToList();
+        if (names is [var only])
+            yield return $"{only} must restart, or else this process: {Why}";
+        else if (names.Count > 1)
+            yield return $"This process must restart, or else {string.Join(", ", names)}: {Why}";
     }
 
     private static Int128 WeightOf(Membership members, IReadOnlyList<PeerReport> peers, PeerReach reach) => peers
