@@ -234,6 +234,23 @@ public sealed class SharedTargetTests : TwoNodes
         Assert.Equal(1, Stats.Ledger.Delivered);
     }
 
+    [Fact]
+    public void A_pool_is_not_cut_off_while_its_slow_worker_is_behind_the_last_message_that_a_fast_one_confirmed()
+    {
+        Start("creto.session.ack = processed", "abc");
+        SendFromC(50);
+        var slow = B.Received.Messages.SkipLast(1).ToList();
+        Send(0, 1);
+        Pass(0.1);
+        Confirm(B.Received.Messages.TakeLast(2));
+        Send(1, 1);
+        Pass(0.1);
+
+        Confirm([.. slow, B.Received.Messages[^1]]);
+
+        Assert.Equal((2, 0), (Stats.Ledger.Delivered, A.Circuits.GetStats("b").Trips));
+    }
+
     private void SendFromC(int count, MessageTraits? traits = null)
     {
         for (var i = 0; i < count; i++)

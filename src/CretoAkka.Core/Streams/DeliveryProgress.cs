@@ -28,7 +28,13 @@ internal sealed class DeliveryProgress
     }
 
     /// <summary>Records that the target has confirmed a delivery of any sender.</summary>
-    public void OnConfirmed(long delivery, TimeSpan now)
+    /// <param name="delivery">The number of the delivery.</param>
+    /// <param name="now">The current monotonic time.</param>
+    /// <param name="isLate">
+    /// Whether the delivery was overtaken. The target is then a pool, whose slow worker may still be busy with
+    /// deliveries before those that a fast one has confirmed. So it also counts below a session's range.
+    /// </param>
+    public void OnConfirmed(long delivery, TimeSpan now, bool isLate = false)
     {
         lock (_lock)
         {
@@ -36,7 +42,7 @@ internal sealed class DeliveryProgress
             {
                 if (now - range.RenewedAt > Retention)
                     _watches.Remove(session);
-                else if (delivery >= range.From && delivery <= range.Through)
+                else if (delivery <= range.Through && range.From <= (isLate ? range.Through : delivery))
                     range.ConfirmedAt = now;
             }
         }

@@ -153,9 +153,15 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
         if (delivery > _lastDelivery)
             return;
         if (_overtaken?.Confirm(delivery, now) is { } late)
+        {
             End(late, DeliveryStatus.Delivered, now);
-        else // A bulk message may have a queue of its own, so it says nothing about the deliveries before it.
+            Progress?.OnConfirmed(delivery, now, isLate: true);
+        }
+        else
+        {
+            // A bulk message may have a queue of its own, so it says nothing about the deliveries before it.
             _confirmedThrough = Math.Min(_confirmedThrough, delivery);
+        }
         while (OldestOpen() is { } oldest && oldest.Delivery <= delivery)
         {
             _confirmedThrough = oldest.Delivery;
