@@ -13,7 +13,6 @@ internal sealed class CheckOvertime(TimeProvider time)
 
     private readonly Lock _lock = new();
     private CancellationTokenSource? _runningOn;
-    private bool _hasRequest;
     private bool _hasTimedOut;
 
     /// <summary>Sends a check. Its timeout cancels it unless it may run on.</summary>
@@ -21,8 +20,6 @@ internal sealed class CheckOvertime(TimeProvider time)
     {
         using var end = new CancellationTokenSource();
         using var limit = time.CreateTimer(_ => Cancel(end), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        lock (_lock)
-            _hasRequest = false;
         try
         {
             using var registration = timeout.Register(() =>
@@ -49,7 +46,7 @@ internal sealed class CheckOvertime(TimeProvider time)
     {
         lock (_lock)
         {
-            _hasRequest = true;
+            _hasTimedOut = false;
             Cancel(_runningOn);
         }
     }
@@ -63,7 +60,7 @@ internal sealed class CheckOvertime(TimeProvider time)
         {
             var isFirst = !_hasTimedOut;
             _hasTimedOut = true;
-            if (isFirst || _hasRequest || _runningOn is not null)
+            if (isFirst || _runningOn is not null)
                 return false;
             _runningOn = end;
             return true;

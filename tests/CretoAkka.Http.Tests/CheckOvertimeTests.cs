@@ -29,6 +29,15 @@ public sealed class CheckOvertimeTests : HttpTest
     }
 
     [Fact]
+    public void A_request_begins_a_new_row()
+    {
+        TimeOut();
+        _overtime.OnRequest();
+
+        Assert.True(TimeOut().IsCancellationRequested);
+    }
+
+    [Fact]
     public void A_request_ends_the_overtime()
     {
         TimeOut();
