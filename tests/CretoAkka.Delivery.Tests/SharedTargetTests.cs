@@ -251,6 +251,25 @@ public sealed class SharedTargetTests : TwoNodes
         Assert.Equal((2, 0), (Stats.Ledger.Delivered, A.Circuits.GetStats("b").Trips));
     }
 
+    [Fact]
+    public void A_bulk_message_that_overtakes_a_waiting_delivery_does_not_hide_the_backlog_before_it()
+    {
+        Start("creto.session.ack = processed", "abc");
+        SendFromC(50);
+        var backlog = B.Received.Messages;
+        Send(0, 1);
+        Pass(0.1);
+        Send(1, 1, new() { Class = MessageClass.Bulk });
+        Pass(0.1);
+        Confirm([B.Received.Messages[^1]]);
+        Send(2, 1);
+        Pass(0.1);
+
+        Confirm([.. backlog, B.Received.Messages[^3], B.Received.Messages[^1]]);
+
+        Assert.Equal((3, 0), (Stats.Ledger.Delivered, A.Circuits.GetStats("b").Trips));
+    }
+
     private void SendFromC(int count, MessageTraits? traits = null)
     {
         for (var i = 0; i < count; i++)

@@ -164,12 +164,14 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
         }
         while (OldestOpen() is { } oldest && oldest.Delivery <= delivery)
         {
-            _confirmedThrough = oldest.Delivery;
             _backlogProgress.At = now; // The sender learns of this confirmation from the stream's report.
             this[oldest.Class].Open.Dequeue();
             End(oldest, oldest.Delivery == delivery ? DeliveryStatus.Delivered : DeliveryStatus.Open, now);
             if (oldest.Delivery == delivery)
+            {
+                _confirmedThrough = delivery;
                 break;
+            }
             (_overtaken ??= new()).Add(oldest with { At = WaitsSince(oldest) });
         }
         _timeoutsRestartedAt = now;
