@@ -270,6 +270,26 @@ public sealed class SharedTargetTests : TwoNodes
         Assert.Equal((3, 0), (Stats.Ledger.Delivered, A.Circuits.GetStats("b").Trips));
     }
 
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public void A_confirmation_between_the_removal_of_a_peer_and_its_next_frame_counts(bool isAddedAgain, bool isToSupervisor)
+    {
+        Start(Hocon);
+        Send(0, 1);
+        Pass(0.1);
+        var delivery = (Circuits.CircuitProtocol.Delivery)Assert.Single(B.Received.Messages);
+        B.Circuits.RemovePeer("a");
+        if (isAddedAgain)
+            B.Circuits.AddPeer("a", VirtualNode.AddressOf("a"));
+
+        (isToSupervisor ? B.Circuits.Supervisor : B.Received.Senders[0]).Tell(new Processed(delivery.Peer, delivery.Number), ActorRefs.NoSender);
+        Pass(5);
+
+        Assert.Equal(1, Stats.Ledger.Delivered);
+    }
+
     private void SendFromC(int count, MessageTraits? traits = null)
     {
         for (var i = 0; i < count; i++)

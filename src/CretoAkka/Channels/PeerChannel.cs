@@ -190,7 +190,10 @@ internal sealed class PeerChannel
                 break;
             case Processed processed:
                 _node.Deliveries.OnConfirmed(processed.Number, now);
-                _inbound?.Confirm(processed.Number, now);
+                if (_inbound is null) // The peer was added again, and has sent no frame yet.
+                    _node.InboundStates.Find(_gate.Peer.Id)?.Confirm(processed.Number, now);
+                else
+                    _inbound.Confirm(processed.Number, now);
                 break;
             case FlushDue:
                 _isFlushScheduled = false;

@@ -131,6 +131,8 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         var isQuery = CircuitCommands.IsQuery(command);
         if (_peers.Find(peer) is { } known)
             Forward(command, known);
+        else if (command is Processed processed && peer.Value.Length > 0)
+            _peers.ConfirmAfterRemoval(peer, processed);
         else if (peer.Value.Length > 0 && !isQuery && TryAdd(command) is { } added)
             Forward(command, added);
         else if (peer.Value.Length > 0 && isQuery && _peers.Peek(peer) is { } unknown)

@@ -195,9 +195,13 @@ internal sealed class PeerTable : IPeerLookup
     public void ConfirmAfterRemoval(PeerId peer, Processed processed)
     {
         if (Find(peer) is { } gate)
+        {
             gate.Peer.Actor.Tell(processed, ActorRefs.NoSender);
-        else
-            _context.Node.Deliveries.OnConfirmed(processed.Number, _clock.Now);
+            return;
+        }
+        var now = _clock.Now;
+        _context.Node.Deliveries.OnConfirmed(processed.Number, now);
+        _context.Node.InboundStates.Find(peer)?.Confirm(processed.Number, now);
     }
 
     /// <summary>Changes the address to which the messages of a peer are sent.</summary>

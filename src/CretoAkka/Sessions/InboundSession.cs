@@ -96,19 +96,7 @@ internal sealed class InboundSession(
     }
 
     /// <summary>Handles the confirmation that the target has processed a delivery.</summary>
-    public void Confirm(long delivery, TimeSpan now)
-    {
-        InboundState? heir;
-        lock (_state.Lock)
-        {
-            _state.Inbox?.Confirm(delivery, now);
-            heir = _state.Heir;
-        }
-        if (heir is null)
-            return;
-        lock (heir.Lock) // The session goes on under another name, whose circuit sends the acknowledgement.
-            heir.Inbox?.Confirm(delivery, now);
-    }
+    public void Confirm(long delivery, TimeSpan now) => _state.Confirm(delivery, now);
 
     /// <summary>
     /// Expires unconfirmed deliveries, reads the target's mailbox, and forwards a rate-limited report, if that is due.

@@ -85,6 +85,21 @@ internal sealed class InboundState(InboundHandshake? handshake)
         (_active, _proposed, Inbox, Heir) = (nonce, null, inbox, null);
     }
 
+    /// <summary>Takes the lock, and handles the confirmation that the target has processed a delivery.</summary>
+    public void Confirm(long delivery, TimeSpan now)
+    {
+        InboundState? heir;
+        lock (Lock)
+        {
+            Inbox?.Confirm(delivery, now);
+            heir = Heir;
+        }
+        if (heir is null)
+            return;
+        lock (heir.Lock) // The session goes on under another name, whose circuit sends the acknowledgement.
+            heir.Inbox?.Confirm(delivery, now);
+    }
+
     /// <summary>Releases the memory that the sessions have reserved.</summary>
     public void Close()
     {
@@ -126,6 +141,13 @@ internal sealed class InboundStates(int maxRetired)
             (entry.Users, entry.Retired) = (entry.Users + 1, null);
             return entry.State;
         }
+    }
+
+    /// <summary>Returns the state of a peer, also of a removed one. Null if there is none.</summary>
+    public InboundState? Find(PeerId peer)
+    {
+        lock (_lock)
+            return _entries.GetValueOrDefault(peer)?.State;
     }
 
     /// <summary>
