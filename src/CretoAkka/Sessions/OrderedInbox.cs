@@ -92,8 +92,9 @@ internal sealed class OrderedInbox : Inbox
         if (_watch?.Update(target, now) == true)
             _receiver.DueBy(now);
         // A target that confirms has no watch, but the health check must learn of it too.
-        if (frame.Marker > 0 && _confirmer is not null && _node.Settings.Session.StuckTimeout > TimeSpan.Zero)
-            _node.StuckTargets.Observe(_confirmer, stuckAt: now + _node.Settings.Session.StuckTimeout);
+        // It may take the delivery timeout for one message.
+        if (frame.Marker > 0 && _confirmer is not null && _node.Settings.Session.StuckTimeout is { Ticks: > 0 } stuck)
+            _node.StuckTargets.Observe(_confirmer, stuckAt: now + (stuck > timeout ? stuck : timeout));
         for (var of = MessageClass.Critical; of <= MessageClass.Bulk; of++)
             _joiners[of.Index]?.ReleaseIfPassed(_receiver[of].Received);
         _receiver.OnFrameHandled(position, frame.Marker, now);
