@@ -150,8 +150,8 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
             var node = new ClusterNode(member.Address, member.Roles);
             if (node.Address != _cluster.SelfAddress && _options.Name(node) is { } twin && twin == _circuits.Self)
                 _log.Warning(
-                    "Another node of the cluster is named {Self} too, so it is no peer of this node. Give each node "
-                    + "its own creto.node",
+                    "Another node of the cluster is named {Self} too, so it is no peer of this node. Unless it is an "
+                    + "earlier process of this node, give each node its own creto.node",
                     twin);
             var before = _table.At(node.Address);
             if (!_table.Up(node))
