@@ -4,8 +4,8 @@ namespace CretoAkka.Http;
 /// <remarks>
 /// A check may be slow because it opens a connection or renews a token. If it were cancelled, the next check would have
 /// the same work to do, and a healthy peer would fail them all. A request of the application does that work too, and
-/// may need the check's connection, so it ends the overtime. The first timeout in a row gets none, because a single slow
-/// answer must not keep the next checks from their connection.
+/// may need the check's connection, so it ends the overtime. The first timeout in a row gets none, because a single
+/// slow answer must not keep the next checks from their connection.
 /// </remarks>
 internal sealed class CheckOvertime(TimeProvider time)
 {
