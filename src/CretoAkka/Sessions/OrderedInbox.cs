@@ -92,7 +92,7 @@ internal sealed class OrderedInbox : Inbox
         if (_watch?.Update(target, now) == true)
             _receiver.DueBy(now);
         // A target that confirms has no watch, but the health check must learn of it too.
-        // It may take the delivery timeout for one message.
+        // Such a target may spend the whole delivery timeout on one message before it counts as stuck.
         if (frame.Marker > 0 && _confirmer is not null && _node.Settings.Session.StuckTimeout is { Ticks: > 0 } stuck)
             _node.StuckTargets.Observe(_confirmer, stuckAt: now + (stuck > timeout ? stuck : timeout));
         for (var of = MessageClass.Critical; of <= MessageClass.Bulk; of++)
