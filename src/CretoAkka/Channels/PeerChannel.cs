@@ -189,7 +189,7 @@ internal sealed class PeerChannel
                 _session?.PassOn(hop.Message, now);
                 break;
             case Processed processed:
-                Confirm(processed.Number, now);
+                _node.Confirm(_gate.Peer.Id, processed.Number, now);
                 break;
             case FlushDue:
                 _isFlushScheduled = false;
@@ -372,15 +372,6 @@ internal sealed class PeerChannel
         var activity = (_inbound ??= CreateInbound()).Handle(inbound, sender, now);
         _session?.OnPeerActivity(inbound, sender, activity, now);
         return activity;
-    }
-
-    private void Confirm(long delivery, TimeSpan now)
-    {
-        _node.Deliveries.OnConfirmed(delivery, now);
-        if (_inbound is null) // The peer was added again, and has sent no frame yet.
-            _node.InboundStates.Find(_gate.Peer.Id)?.Confirm(delivery, now);
-        else
-            _inbound.Confirm(delivery, now);
     }
 
     private AckTimer CreateAckTimer()

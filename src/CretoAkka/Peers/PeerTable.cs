@@ -195,13 +195,9 @@ internal sealed class PeerTable : IPeerLookup
     public void ConfirmAfterRemoval(PeerId peer, Processed processed)
     {
         if (Find(peer) is { } gate)
-        {
             gate.Peer.Actor.Tell(processed, ActorRefs.NoSender);
-            return;
-        }
-        var now = _clock.Now;
-        _context.Node.Deliveries.OnConfirmed(processed.Number, now);
-        _context.Node.InboundStates.Find(peer)?.Confirm(processed.Number, now);
+        else
+            _context.Node.Confirm(peer, processed.Number, _clock.Now);
     }
 
     /// <summary>Changes the address to which the messages of a peer are sent.</summary>

@@ -95,9 +95,6 @@ internal sealed class InboundSession(
         }
     }
 
-    /// <summary>Handles the confirmation that the target has processed a delivery.</summary>
-    public void Confirm(long delivery, TimeSpan now) => _state.Confirm(delivery, now);
-
     /// <summary>
     /// Expires unconfirmed deliveries, reads the target's mailbox, and forwards a rate-limited report, if that is due.
     /// Call <see cref="SendAck"/> afterwards.

@@ -98,4 +98,11 @@ internal sealed record NodeContext(
 
     /// <summary>The receive state of each peer's sessions.</summary>
     public InboundStates InboundStates { get; } = new(Settings.MaxPeers);
+
+    /// <summary>Handles the confirmation of a delivery, also if its sender is no peer at the moment.</summary>
+    public void Confirm(PeerId sender, long delivery, TimeSpan now)
+    {
+        Deliveries.OnConfirmed(delivery, now);
+        InboundStates.Find(sender)?.Confirm(delivery, now);
+    }
 }
