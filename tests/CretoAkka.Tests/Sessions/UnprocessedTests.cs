@@ -8,11 +8,22 @@ public class UnprocessedTests
     [Fact]
     public void No_more_messages_are_open_than_the_bound_whatever_numbers_a_sender_gives_them()
     {
-        var unprocessed = new Unprocessed(first: 1, maxOpen: 3);
+        var unprocessed = new Unprocessed(new(), first: 1, maxOpen: 3);
         long?[] deliveries = [.. Enumerable.Range(1, 5).Select(number => unprocessed.Add(number * 1000, bytes: 7))];
         Assert.Equal([1, 2, 3, null, null], deliveries);
 
         Assert.Equal((2000, 7), unprocessed.Remove(2));
         Assert.Equal(4, unprocessed.Add(9000, bytes: 7));
+    }
+
+    [Fact]
+    public void Deliveries_are_numbered_in_one_order_with_those_of_all_other_sessions()
+    {
+        var numbers = new Core.Streams.DeliveryProgress();
+        var unprocessed = new Unprocessed(numbers, first: 1, maxOpen: 3);
+
+        long?[] given = [numbers.NextNumber(1), unprocessed.Add(1, 10), unprocessed.NextNumber(), numbers.NextNumber(1)];
+
+        Assert.Equal([1, 2, 3, 4], given);
     }
 }

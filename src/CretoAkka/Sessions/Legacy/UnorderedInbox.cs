@@ -20,7 +20,8 @@ internal sealed class UnorderedInbox : Inbox
         : base(node, policy)
     {
         _maxBytes = node.Codec.MaxFrameBytes;
-        (_receiver, _unprocessed) = (new(policy, nonce, node.Incarnation), new(firstDelivery, policy.Span));
+        _receiver = new(policy, nonce, node.Incarnation);
+        _unprocessed = new(node.Deliveries, firstDelivery, policy.Span);
     }
 
     public override long NextDelivery => _unprocessed.Next;
@@ -83,7 +84,7 @@ internal sealed class UnorderedInbox : Inbox
 
     private void DeliverAccepted(in Payload payload, in Arrival arrival)
     {
-        var delivery = NeedsConfirmation ? _unprocessed.Skip() : (long?)null;
+        var delivery = NeedsConfirmation ? _unprocessed.NextNumber() : (long?)null;
         if (arrival.Target is null)
             _receiver.Undeliverable(payload.Number);
         else if (arrival.Dispatcher.Dispatch(payload, arrival.Target, delivery) == Dispatched.Unreadable)

@@ -1,3 +1,5 @@
+using CretoAkka.Core.Streams;
+
 namespace CretoAkka.Sessions.Legacy;
 
 /// <summary>
@@ -9,9 +11,10 @@ namespace CretoAkka.Sessions.Legacy;
 /// restart in each session, so with them a late confirmation from an earlier session could confirm the wrong message.
 /// This class limits the number of open messages and markers itself, because the sender may ignore its window.
 /// </remarks>
-/// <param name="first">The number of the first delivery.</param>
+/// <param name="numbers">Numbers the deliveries of all sessions.</param>
+/// <param name="first">The lowest number that a delivery may get.</param>
 /// <param name="maxOpen">The maximum number of messages that are delivered but not yet confirmed.</param>
-internal sealed class Unprocessed(long first, int maxOpen)
+internal sealed class Unprocessed(DeliveryProgress numbers, long first, int maxOpen)
 {
     // Markers come from the network, so their number needs a limit. Dropping the oldest marker is safe, because a later
     // marker also covers the earlier ones.
@@ -22,7 +25,7 @@ internal sealed class Unprocessed(long first, int maxOpen)
     private readonly Queue<(long Marker, long Through)> _markers = [];
     private long _highest;
 
-    /// <summary>The number of the next delivery.</summary>
+    /// <summary>The lowest number that the next delivery may get.</summary>
     public long Next { get; private set; } = first;
 
     /// <summary>Adds a message that is about to be delivered to the target.</summary>
@@ -35,12 +38,18 @@ internal sealed class Unprocessed(long first, int maxOpen)
         if (_open.Count >= maxOpen || !_open.Add(number))
             return null;
         _highest = Math.Max(_highest, number);
-        _deliveries[Next] = (number, bytes);
-        return Next++;
+        var delivery = NextNumber();
+        _deliveries[delivery] = (number, bytes);
+        return delivery;
     }
 
-    /// <summary>Allocates a number for a delivery that needs no confirmation.</summary>
-    public long Skip() => Next++;
+    /// <summary>Allocates a number for a delivery, without waiting for its confirmation.</summary>
+    public long NextNumber()
+    {
+        var delivery = numbers.NextNumber(min: Next);
+        Next = delivery + 1;
+        return delivery;
+    }
 
     /// <summary>Returns whether a message is delivered but not confirmed.</summary>
     public bool IsOpen(long number) => _open.Contains(number);
