@@ -58,23 +58,56 @@ public sealed class SharedTargetTests : TwoNodes
     }
 
     [Fact]
-    public void A_hung_worker_of_one_sender_is_noticed_although_that_of_another_has_a_backlog()
+    public void A_hung_worker_of_one_sender_is_noticed_although_that_of_another_goes_on_with_later_messages()
     {
         Start("creto.session.ack = processed", "abc");
-        SendFromC(100);
-        var backlog = B.Received.Messages;
         Send(0, 1);
         Pass(0.1);
-        Confirm([B.Received.Messages[^1]]);
+        Confirm(B.Received.Messages);
+        Send(1, 1);
+        Pass(0.1);
+        SendFromC(100);
 
-        foreach (var delivery in backlog)
+        foreach (var delivery in B.Received.Messages.Skip(2))
         {
-            Send(1, 1);
+            Send(2, 1);
             Confirm([delivery]);
         }
 
         Assert.NotEqual(CircuitState.Closed, State);
         Assert.Empty(A.EventsOf<CircuitClosed>());
+    }
+
+    [Fact]
+    public void A_hung_worker_is_noticed_when_the_messages_that_arrived_before_its_own_are_done()
+    {
+        Start("creto.session.ack = processed", "abc");
+        SendFromC(50);
+        var backlog = B.Received.Messages;
+        Send(0, 1);
+        Pass(0.1);
+        SendFromC(50);
+
+        Confirm([.. backlog, .. B.Received.Messages.Skip(51)]);
+
+        Assert.NotEqual(CircuitState.Closed, State);
+    }
+
+    [Fact]
+    public void A_message_that_the_target_confirms_at_once_does_not_hide_the_backlog_before_it()
+    {
+        Start("creto.session.ack = processed", "abc");
+        SendFromC(50);
+        var backlog = B.Received.Messages;
+        Send(0, 1);
+        Pass(0.1);
+        Confirm([B.Received.Messages[^1]]);
+        Send(1, 1);
+        Pass(0.1);
+
+        Confirm([.. backlog, B.Received.Messages[^1]]);
+
+        Assert.Equal((2, 0), (Stats.Ledger.Delivered, A.Circuits.GetStats("b").Trips));
     }
 
     [Fact]

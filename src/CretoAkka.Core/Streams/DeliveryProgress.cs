@@ -28,13 +28,7 @@ internal sealed class DeliveryProgress
     }
 
     /// <summary>Records that the target has confirmed a delivery of any sender.</summary>
-    /// <param name="delivery">The number of the delivery.</param>
-    /// <param name="now">The current monotonic time.</param>
-    /// <param name="isLate">
-    /// Whether the delivery was overtaken. The target is then a pool, whose slow worker may still be busy with
-    /// deliveries before those that a fast one has confirmed. So it also counts below a session's range.
-    /// </param>
-    public void OnConfirmed(long delivery, TimeSpan now, bool isLate = false)
+    public void OnConfirmed(long delivery, TimeSpan now)
     {
         lock (_lock)
         {
@@ -42,21 +36,21 @@ internal sealed class DeliveryProgress
             {
                 if (now - range.RenewedAt > Retention)
                     _watches.Remove(session);
-                else if (delivery <= range.Through && range.From <= (isLate ? range.Through : delivery))
+                else if (delivery <= range.Through)
                     range.ConfirmedAt = now;
             }
         }
     }
 
-    /// <summary>Sets the delivery numbers whose confirmations count for a session from now on.</summary>
+    /// <summary>Sets the highest delivery number whose confirmation counts for a session from now on.</summary>
     /// <returns>When the latest confirmation that counted for the session came. Null if none has.</returns>
-    public TimeSpan? Watch(ulong session, long from, long through, TimeSpan now)
+    public TimeSpan? Watch(ulong session, long through, TimeSpan now)
     {
         lock (_lock)
         {
             if (!_watches.TryGetValue(session, out var range))
                 _watches[session] = range = new();
-            (range.From, range.Through, range.RenewedAt) = (from, through, now);
+            (range.Through, range.RenewedAt) = (through, now);
             return range.ConfirmedAt;
         }
     }
@@ -70,8 +64,6 @@ internal sealed class DeliveryProgress
 
     private sealed class Range
     {
-        public long From { get; set; }
-
         public long Through { get; set; }
 
         public TimeSpan RenewedAt { get; set; }

@@ -34,9 +34,9 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     private long _expired;
     private (long Steps, TimeSpan At) _backlogProgress;
 
-    // The number of this session's latest confirmed delivery. A timeout sets this to MaxValue, because only a
-    // confirmation for this session can then show that the target works.
-    private long _confirmedThrough;
+    // Whether a delivery has timed out since this session's last confirmation. Only another confirmation for this
+    // session can then show that the target works.
+    private bool _hasTimedOut;
 
     // The total weight of the frames that have arrived, in order or not. The sender compares it with the weight that it
     // sent to get the loss rate.
@@ -152,26 +152,16 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
     {
         if (delivery > _lastDelivery)
             return;
+        _hasTimedOut = false;
         if (_overtaken?.Confirm(delivery, now) is { } late)
-        {
             End(late, DeliveryStatus.Delivered, now);
-            Progress?.OnConfirmed(delivery, now, isLate: true);
-        }
-        else
-        {
-            // A bulk message may have a queue of its own, so it says nothing about the deliveries before it.
-            _confirmedThrough = Math.Min(_confirmedThrough, delivery);
-        }
         while (OldestOpen() is { } oldest && oldest.Delivery <= delivery)
         {
             _backlogProgress.At = now; // The sender learns of this confirmation from the stream's report.
             this[oldest.Class].Open.Dequeue();
             End(oldest, oldest.Delivery == delivery ? DeliveryStatus.Delivered : DeliveryStatus.Open, now);
             if (oldest.Delivery == delivery)
-            {
-                _confirmedThrough = delivery;
                 break;
-            }
             (_overtaken ??= new()).Add(oldest with { At = WaitsSince(oldest) });
         }
         _timeoutsRestartedAt = now;
@@ -203,7 +193,7 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
         for (; OldestOpen() is { } oldest && WaitsSince(oldest) + timeout <= now; count++)
         {
             End(this[oldest.Class].Open.Dequeue(), DeliveryStatus.Unconfirmed, now);
-            _confirmedThrough = long.MaxValue;
+            _hasTimedOut = true;
             if (++_expired % MaxExpiredPerTimeout == 0)
                 _timeoutsRestartedAt = now;
         }
@@ -233,17 +223,17 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
         };
     }
 
-    // Looks for confirmations of messages that lie between this session's confirmed and open deliveries. Any others
-    // belong to a separate queue of the target, and say nothing about this session's. Call this whenever that range
-    // has changed.
+    // Looks for confirmations of messages that the target got before this session's oldest open delivery. They may
+    // belong to a separate queue of the target, but nothing shows that, and a healthy target must not be cut off. There
+    // are only so many of them, so they cannot hide a hang for ever. Call this whenever that delivery has changed.
     private void ObserveBacklog(TimeSpan now)
     {
-        if (OldestOpen() is not { } oldest)
+        if (_hasTimedOut || OldestOpen() is not { } oldest)
         {
             Progress?.Unwatch(nonce);
             return;
         }
-        if (Progress?.Watch(nonce, _confirmedThrough, oldest.Behind, now) is not { } at
+        if (Progress?.Watch(nonce, oldest.Behind, now) is not { } at
             || at <= Times.Max(oldest.At, _backlogProgress.At))
             return;
         _backlogProgress = (_backlogProgress.Steps + 1, at);
