@@ -10,11 +10,8 @@ namespace CretoAkka.Core.Streams;
 /// </remarks>
 internal sealed class DeliveryProgress
 {
-    // Sessions end without notice, so a watch that is not renewed is forgotten.
-    private static readonly TimeSpan Retention = TimeSpan.FromMinutes(1);
-
     private readonly Lock _lock = new();
-    private readonly Dictionary<ulong, Range> _watches = [];
+    private readonly HashSet<Watch> _watches = [];
     private long _lastNumber;
 
     /// <summary>The highest delivery number so far.</summary>
@@ -32,42 +29,51 @@ internal sealed class DeliveryProgress
     {
         lock (_lock)
         {
-            foreach (var (session, range) in _watches)
+            foreach (var watch in _watches)
+                watch.OnConfirmed(delivery, now);
+        }
+    }
+
+    /// <summary>Looks out for the confirmations of the messages ahead of one delivery. Has one user.</summary>
+    /// <param name="progress">The confirmations of the node.</param>
+    /// <param name="retention">
+    /// The time after which a watch that was not renewed is forgotten, because sessions end without notice.
+    /// </param>
+    internal sealed class Watch(DeliveryProgress progress, TimeSpan retention)
+    {
+        private long? _through;
+        private TimeSpan _renewedAt;
+        private TimeSpan? _confirmedAt;
+
+        /// <summary>Sets the delivery that waits from now on. Null ends the watch.</summary>
+        /// <returns>When the target last confirmed a message ahead of it. Null if it has confirmed none.</returns>
+        public TimeSpan? Renew(OpenDelivery? waiting, TimeSpan now)
+        {
+            if (waiting is null && _through is null)
+                return null;
+            lock (progress._lock)
             {
-                if (now - range.RenewedAt > Retention)
-                    _watches.Remove(session);
-                else if (delivery <= range.Through)
-                    range.ConfirmedAt = now;
+                (_through, _renewedAt) = (waiting?.LastAhead, now);
+                if (waiting is not null)
+                    progress._watches.Add(this);
+                else
+                    End();
+                return _confirmedAt;
             }
         }
-    }
 
-    /// <summary>Sets the highest delivery number whose confirmation counts for a session from now on.</summary>
-    /// <returns>When the latest confirmation that counted for the session came. Null if none has.</returns>
-    public TimeSpan? Watch(ulong session, long through, TimeSpan now)
-    {
-        lock (_lock)
+        internal void OnConfirmed(long delivery, TimeSpan now)
         {
-            if (!_watches.TryGetValue(session, out var range))
-                _watches[session] = range = new();
-            (range.Through, range.RenewedAt) = (through, now);
-            return range.ConfirmedAt;
+            if (now - _renewedAt > retention)
+                End();
+            else if (delivery <= _through)
+                _confirmedAt = now;
         }
-    }
 
-    /// <summary>Ends the watch of a session that has no open deliveries.</summary>
-    public void Unwatch(ulong session)
-    {
-        lock (_lock)
-            _watches.Remove(session);
-    }
-
-    private sealed class Range
-    {
-        public long Through { get; set; }
-
-        public TimeSpan RenewedAt { get; set; }
-
-        public TimeSpan? ConfirmedAt { get; set; }
+        private void End()
+        {
+            progress._watches.Remove(this);
+            _confirmedAt = null;
+        }
     }
 }

@@ -123,5 +123,5 @@ internal readonly record struct OpenDelivery(long Delivery, MessageClass Class, 
     /// The highest delivery number that the target may have got before this message. Other sessions can deliver between
     /// the moment at which this message gets its number and the moment at which it is told.
     /// </summary>
-    public long Behind { get; init; } = Delivery;
+    public long LastAhead { get; init; } = Delivery;
 }

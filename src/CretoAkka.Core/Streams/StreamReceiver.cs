@@ -14,7 +14,12 @@ namespace CretoAkka.Core.Streams;
 /// unconfirmed delivery is called overtaken once the target has confirmed a later one. Overtaken deliveries do not
 /// delay markers, and only a late confirmation restarts their timeout.
 /// </remarks>
-internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long incarnation)
+/// <param name="policy">The settings of the session.</param>
+/// <param name="nonce">The nonce of the session.</param>
+/// <param name="incarnation">The incarnation of this node.</param>
+/// <param name="progress">The confirmations for all senders. Null if the target does not confirm.</param>
+internal sealed class StreamReceiver(
+    SessionPolicy policy, ulong nonce, long incarnation, DeliveryProgress? progress = null)
 {
     private const int MaxExpiredPerTimeout = 32;
 
@@ -25,6 +30,8 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
 
     private readonly InboundStream[] _streams =
         [new(MessageClass.Critical), new(MessageClass.Normal), new(MessageClass.Bulk)];
+
+    private readonly DeliveryProgress.Watch? _aheadOfOpen = CreateWatch(progress, policy);
 
     private List<(ArrivedMarker Marker, long LastDelivery)>? _waitingMarkers;
     private OvertakenDeliveries? _overtaken;
@@ -57,9 +64,6 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
 
     /// <summary>Whether the next acknowledgement is the first to answer a marker.</summary>
     public bool OwesAnswer { get; private set; }
-
-    /// <summary>The confirmations for all senders. Null if the target does not confirm.</summary>
-    public DeliveryProgress? Progress { get; init; }
 
     private TimeSpan AckWithin => policy.AckWithinFor(_request);
 
@@ -223,18 +227,16 @@ internal sealed class StreamReceiver(SessionPolicy policy, ulong nonce, long inc
         };
     }
 
+    private static DeliveryProgress.Watch? CreateWatch(DeliveryProgress? progress, SessionPolicy policy) =>
+        progress is null ? null : new(progress, TimeSpan.FromMinutes(1));
+
     // Looks for confirmations of messages that the target got before this session's oldest open delivery. They may
     // belong to a separate queue of the target, but nothing shows that, and a healthy target must not be cut off. There
     // are only so many of them, so they cannot hide a hang for ever. Call this whenever that delivery has changed.
     private void ObserveBacklog(TimeSpan now)
     {
-        if (_hasTimedOut || OldestOpen() is not { } oldest)
-        {
-            Progress?.Unwatch(nonce);
-            return;
-        }
-        if (Progress?.Watch(nonce, oldest.Behind, now) is not { } at
-            || at <= Times.Max(oldest.At, _backlogProgress.At))
+        var oldest = _hasTimedOut ? null : OldestOpen();
+        if (_aheadOfOpen?.Renew(oldest, now) is not { } at || at <= oldest?.At || at <= _backlogProgress.At)
             return;
         _backlogProgress = (_backlogProgress.Steps + 1, at);
         _timeoutsRestartedAt = Times.Max(_timeoutsRestartedAt, at);

@@ -33,7 +33,7 @@ internal sealed class OrderedInbox : Inbox
         : base(node, policy)
     {
         (_node, _nextDelivery) = (node, firstDelivery);
-        _receiver = new(policy, nonce, node.Incarnation) { Progress = NeedsConfirmation ? node.Deliveries : null };
+        _receiver = new(policy, nonce, node.Incarnation, NeedsConfirmation ? node.Deliveries : null);
         _watch = node.Settings.Session.StuckTimeout > TimeSpan.Zero && !NeedsConfirmation ? new(node, policy) : null;
     }
 
@@ -179,7 +179,7 @@ internal sealed class OrderedInbox : Inbox
         }
         _confirmer = arrival.Target ?? _confirmer;
         var open = new OpenDelivery(delivery.Value, of, message.Number, message.Bytes, arrival.Now);
-        _receiver.Open(open with { Behind = _node.Deliveries.LastNumber });
+        _receiver.Open(open with { LastAhead = _node.Deliveries.LastNumber });
         return DeliveryStatus.Open;
     }
 
