@@ -227,8 +227,9 @@ internal sealed class StreamReceiver(
         };
     }
 
+    // A live session renews its watch at least once in each delivery timeout. The minute allows for a late timer.
     private static DeliveryProgress.Watch? CreateWatch(DeliveryProgress? progress, SessionPolicy policy) =>
-        progress is null ? null : new(progress, TimeSpan.FromMinutes(1));
+        progress is null ? null : new(progress, policy.DeliveryTimeout.GetValueOrDefault() + TimeSpan.FromMinutes(1));
 
     // Looks for confirmations of messages that the target got before this session's oldest open delivery. They may
     // belong to a separate queue of the target, but nothing shows that, and a healthy target must not be cut off. There
