@@ -119,6 +119,9 @@ public sealed record Circuit
     // The number of probes that have failed since the circuit was last closed.
     private int FailedProbes { get; set; }
 
+    // The exponent of the last open period. The trip that began it has already raised BackoffExponent for the next.
+    private int LastExponent => Math.Max(0, BackoffExponent - 1);
+
     // Whether the open period was shortened because the peer answered a ping.
     private bool IsAnswered { get; init; }
 
@@ -564,8 +567,12 @@ public sealed record Circuit
 
     private Circuit Open(TimeSpan now, CircuitPolicy policy, TransitionCause cause, in CircuitInput failure)
     {
-        var opened = Open(now, policy, cause, failure.Cause, ExponentAt(now, policy));
+        // A last resort probes before the open period is over, so its failure does not show that this was too short.
+        var isEarly = State == CircuitState.HalfOpen && Cause == TransitionCause.LastResort;
+        var opened = Open(now, policy, cause, failure.Cause, isEarly ? LastExponent : ExponentAt(now, policy));
         opened.IsSessionSilent = IsSessionSilent || failure.Source == OutcomeSource.Session;
+        if (isEarly)
+            return opened;
         if (State == CircuitState.HalfOpen)
             opened.FailedProbes = Math.Min(FailedProbes + 1, MaxDoublings);
         else if (failure.Kind == CircuitInput.What.Fail)
@@ -574,10 +581,9 @@ public sealed record Circuit
         return opened;
     }
 
-    // The half-open period expired without a failed probe, so the circuit reopens for as long as the last time. The
-    // last trip has already raised the exponent for the next period, which is why 1 is subtracted.
+    // The half-open period expired without a failed probe, so the circuit reopens for as long as the last time.
     private Circuit Reopen(TimeSpan now, CircuitPolicy policy) =>
-        Open(now, policy, TransitionCause.HalfOpenExpired, LastFailure, Math.Max(0, BackoffExponent - 1));
+        Open(now, policy, TransitionCause.HalfOpenExpired, LastFailure, LastExponent);
 
     // Mutates the object that Enter has just created, to avoid a second copy. No other code can see the object yet.
     private Circuit Open(

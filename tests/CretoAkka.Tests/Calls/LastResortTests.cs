@@ -1,5 +1,6 @@
 using CretoAkka.Calls;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Peers;
 using CretoAkka.Quorums;
 using CretoAkka.Tests.Support;
 
@@ -71,6 +72,24 @@ public sealed class LastResortTests() : CallingNodeTest(ThreeMembers + "\ncreto.
         }
 
         Assert.Equal([10, 20, 30, 40, 50], admitted);
+    }
+
+    [Fact]
+    public void Failed_last_resorts_do_not_delay_the_recovery_after_a_hint()
+    {
+        Trip("b");
+        Calls("c", Outcome.Failure, 1);
+        for (var i = 0; i < 8; i++)
+        {
+            Pass(1);
+            Assert.True(Call("b", Outcome.Failure));
+        }
+        Calls("c", Outcome.Success, 1);
+
+        Circuits.Hint("b", PeerHint.MayBeBack);
+        Pass(1);
+
+        Assert.True(Call("b", Outcome.Success));
     }
 
     [Fact]
