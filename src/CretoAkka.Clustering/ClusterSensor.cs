@@ -46,7 +46,7 @@ public static class ClusterSensor
         options ??= new ClusterSensorOptions();
         var circuits = PeerCircuits.Get(system, options.Instance);
         // The actor starts later, and the node must not look ready until then.
-        circuits.IsOutsideCluster |= options.Supplies && Cluster.Get(system).SelfMember.Status != MemberStatus.Up;
+        circuits.Cluster.IsOutside |= options.Supplies && Cluster.Get(system).SelfMember.Status != MemberStatus.Up;
         return system.ActorOf(ClusterSensorActor.Props(circuits, options), NameOf(options.Instance));
     }
 
@@ -111,7 +111,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
                 "The other nodes will call this node {Name}, but its creto.node is {Self}. Let the two agree, for "
                 + "example with WithClusterSensor, or add the role {Role} to akka.cluster.roles",
                 name, _circuits.Self, ClusterSensorOptions.NamePrefix + _circuits.Self.Value);
-        _circuits.FollowCluster(_options.AddsPeers);
+        _circuits.Cluster.AddsPeers = _options.AddsPeers;
         _cluster.Subscribe(
             Self,
             SubscriptionInitialStateMode.InitialStateAsSnapshot,
@@ -122,8 +122,8 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     protected override void PostStop()
     {
         _cluster.Unsubscribe(Self);
-        _circuits.FollowCluster(false);
-        _circuits.IsOutsideCluster &= _cluster.IsTerminated;
+        _circuits.Cluster.AddsPeers = false;
+        _circuits.Cluster.IsOutside &= _cluster.IsTerminated;
     }
 
     private PeerId? OwnName()
@@ -164,7 +164,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
         }
         if (changed)
             DeclareMembers();
-        _circuits.IsOutsideCluster = _options.Supplies && !_table.IsMember;
+        _circuits.Cluster.IsOutside = _options.Supplies && !_table.IsMember;
     }
 
     // After this node has left, the cluster reports all members as removed, although they may be healthy. Ignore all
@@ -172,7 +172,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     private void OnClusterShutdown()
     {
         _log.Warning("This node has left the cluster, so its peers and members no longer change");
-        _circuits.IsOutsideCluster = _options.Supplies;
+        _circuits.Cluster.IsOutside = _options.Supplies;
         Become(() => ReceiveAny(static _ => { }));
     }
 

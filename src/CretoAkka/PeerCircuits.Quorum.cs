@@ -14,17 +14,12 @@ namespace CretoAkka;
 public sealed partial class PeerCircuits
 {
     private readonly Lock _declaring = new();
-    private volatile bool _isOutsideCluster;
-    private volatile bool _followsCluster;
 
     /// <inheritdoc/>
-    bool IPeerCommands.FollowsCluster => _followsCluster;
+    bool IPeerCommands.FollowsCluster => Cluster.AddsPeers;
 
-    /// <summary>Whether this node takes its peers or members from a cluster of which it is not a member.</summary>
-    internal bool IsOutsideCluster { get => _isOutsideCluster; set => _isOutsideCluster = value; }
-
-    /// <summary>Records whether a sensor adds the nodes of a cluster as peers.</summary>
-    internal void FollowCluster(bool follows) => _followsCluster = follows;
+    /// <summary>This node's place in an Akka.Cluster.</summary>
+    internal ClusterTie Cluster { get; }
 
     /// <summary>Declares the members of an epoch, all with the same weight.</summary>
     /// <param name="epoch">The number of the epoch. It must be higher than every earlier one.</param>

@@ -72,7 +72,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
             ? Logging.GetLogger(system, typeof(PeerCircuits))
             : Logging.GetLogger(system, $"{typeof(PeerCircuits).FullName}.{instance}");
         AkkaDefaults.Inject(system, settings.Session.FlushTimeout);
-        (Time, IsOutsideCluster) = (setup.Time, ExpectedSensors.Has(system, instance));
+        (Time, Cluster) = (setup.Time, new(ExpectedSensors.Has(system, instance)));
         var clock = new NodeClock(setup.Time);
         _node = CreateNode(system, settings, setup, clock);
         _registrations = new RegistrationCheck(_node.Codec, system.Scheduler, _log);

@@ -42,7 +42,7 @@ internal static class CircuitHealth
     private static string? OwnTrouble(PeerCircuits circuits) => circuits switch
     {
         { StuckTargets: [_, ..] stuck } => $"Stuck on this node: {string.Join(", ", stuck)}.",
-        { IsOutsideCluster: true } => "This node has not joined its Akka.Cluster, or has left it.",
+        { Cluster.IsOutside: true } => "This node has not joined its Akka.Cluster, or has left it.",
         _ => null,
     };
 
