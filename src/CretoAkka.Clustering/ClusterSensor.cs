@@ -69,6 +69,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     private readonly ClusterSensorOptions _options;
     private readonly MemberTable _table;
     private readonly HashSet<Address> _leaving = [];
+    private readonly HashSet<Address> _unnamed = [];
 
     /// <summary>Returns the props of the actor.</summary>
     public static Props Props(PeerCircuits circuits, ClusterSensorOptions options) =>
@@ -78,7 +79,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     public ClusterSensorActor(PeerCircuits circuits, ClusterSensorOptions options)
     {
         (_circuits, _options) = (circuits, options);
-        _table = new(_circuits.Self, _cluster.SelfAddress, options.Name);
+        _table = new(_circuits.Self, _cluster.SelfAddress, NameOf);
         Receive<CurrentClusterState>(OnSnapshot);
         Receive<MemberUp>(m => OnMembersUp([m.Member]));
         Receive<MemberLeft>(m => _leaving.Add(m.Member.Address));
@@ -138,6 +139,25 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
         }
     }
 
+    // An exception would restart this actor, which would then lose its timers and fail on the same node again.
+    private PeerId? NameOf(ClusterNode node)
+    {
+        try
+        {
+            return _options.Name(node);
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            if (_unnamed.Add(node.Address))
+                _log.Warning(
+                    e,
+                    "The node at {Address} is no peer or member, because ClusterSensorOptions.Name threw. Let it "
+                    + "return a name, or null for a node that is no peer",
+                    JavaScriptEncoder.Default.Encode(node.Address.ToString()));
+            return null;
+        }
+    }
+
     private void OnSnapshot(CurrentClusterState state) =>
         OnMembersUp([.. state.Members.Where(m => m.Status == MemberStatus.Up)]);
 
@@ -148,7 +168,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
         {
             CancelAdvice(member);
             var node = new ClusterNode(member.Address, member.Roles);
-            if (node.Address != _cluster.SelfAddress && _options.Name(node) is { } twin && twin == _circuits.Self)
+            if (node.Address != _cluster.SelfAddress && NameOf(node) is { } twin && twin == _circuits.Self)
                 _log.Warning(
                     "Another node of the cluster is named {Self} too, so it is no peer of this node. Unless it is an "
                     + "earlier process of this node, give each node its own creto.node",
@@ -180,6 +200,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     private void Remove(MemberRemoved removed)
     {
         var address = removed.Member.Address;
+        _unnamed.Remove(address);
         if (_leaving.Remove(address) || removed.PreviousStatus != MemberStatus.Down)
             Leave(address);
         else if (_table.At(address) is { } peer)
@@ -192,7 +213,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
 
     private void CancelAdvice(Member joined)
     {
-        if (joined.Address != _cluster.SelfAddress && _options.Name(new(joined.Address, joined.Roles)) is { } peer)
+        if (joined.Address != _cluster.SelfAddress && NameOf(new(joined.Address, joined.Roles)) is { } peer)
             Timers.Cancel(peer);
     }
 

@@ -216,6 +216,34 @@ public sealed class ClusterSensorTests : TestKit
             () => ClusterSensor.Start(a, new ClusterSensorOptions { Instance = "nobody-named-this" }));
     }
 
+    [Fact]
+    public async Task A_node_for_which_the_name_function_throws_gets_one_warning_and_the_others_are_followed()
+    {
+        var own = ConfigurationFactory.ParseString("creto.node = a, akka.loglevel = WARNING");
+        var a = ActorSystem.Create("net", own.WithFallback(Clustered));
+        _systems.Add(a);
+        var warnings = CreateTestProbe();
+        a.EventStream.Subscribe(warnings, typeof(Warning));
+        var usual = new ClusterSensorOptions();
+        var sensor = ClusterSensor.Start(a, usual with
+        {
+            Name = node => node.Roles.Contains("creto-id:b") ? throw new KeyNotFoundException() : usual.Name(node),
+        });
+        var (b, c) = (Node("b"), Node("c"));
+
+        foreach (var node in new[] { a, b, c })
+            Cluster.Get(node).Join(Cluster.Get(a).SelfAddress);
+
+        await AwaitAssertAsync(() => Assert.Equal(3, Cluster.Get(a).State.Members.Count(m => m.Status == MemberStatus.Up)), Patience);
+        await AwaitAssertAsync(() => Assert.Equal(["a", "c"], MembersOf(a)), Patience);
+        await sensor.Ask<ActorIdentity>(new Identify(null), Patience);
+        a.EventStream.Publish(new Warning("test", GetType(), "the end"));
+        var said = new List<Warning>();
+        while (said.LastOrDefault()?.Message is not "the end")
+            said.Add(await warnings.ExpectMsgAsync<Warning>(Patience));
+        Assert.Single(said, warning => warning.Cause is KeyNotFoundException);
+    }
+
     protected override void AfterAll()
     {
         foreach (var system in _systems)
