@@ -204,6 +204,7 @@ public sealed partial class PeerCircuits
             Via = gate.Via,
             Address = gate.Peer.Address ?? gate.Peer.OwnTransport?.Target,
             NeedsRestart = gate.Peer.NeedsRestart,
+            HasQuarantinedThisNode = gate.Peer.NeedsRestart && gate.Peer.HasQuarantinedThisNode,
             SilentFor = SilenceOf(gate),
         };
 

@@ -97,20 +97,23 @@ public sealed class HealthTests
         Assert.Contains("node-2 HalfOpen: OpenExpired", Peers(health));
     }
 
-    [Fact]
+    [Theory]
+    [InlineData(false, "node-2 must restart, or else this process")]
+    [InlineData(true, "This process must restart, or else node-2")]
     [Trait("Decision", "D18")]
-    public async Task An_akka_quarantine_is_reported_with_its_remedy()
+    public async Task An_akka_quarantine_is_reported_with_its_remedy(bool isByPeer, string remedy)
     {
         await using var node = await StartAsync("");
         node.Circuits.AddPeer("node-2", "akka.tcp://node-2@127.0.0.1:1/user/replica");
 
-        node.System.EventStream.Publish(new QuarantinedEvent(Address.Parse("akka.tcp://node-2@127.0.0.1:1"), 7));
+        var (own, other) = (Address.Parse("akka.tcp://node-1@127.0.0.1:2"), Address.Parse("akka.tcp://node-2@127.0.0.1:1"));
+        node.System.EventStream.Publish(isByPeer ? new ThisActorSystemQuarantinedEvent(own, other) : new QuarantinedEvent(other, 7));
         Assert.True(SpinWait.SpinUntil(() => node.Circuits.FindPeer("node-2")!.NeedsRestart, TimeSpan.FromSeconds(20)));
         var health = await node.HealthAsync();
 
         Assert.Equal(HealthStatus.Degraded, health.Status);
         Assert.EndsWith(
-            "node-2 must restart, or else this process: Akka.Remote has quarantined their connection.",
+            $"{remedy}: Akka.Remote has quarantined their connection.",
             health.Description,
             StringComparison.Ordinal);
     }

@@ -77,15 +77,13 @@ internal static class CircuitHealth
             yield return $"No direct link: {string.Join(", ", links)}.";
     }
 
-    private static IEnumerable<string> Quarantined(IReadOnlyList<PeerReport> peers)
-    {
-        const string Why = "Akka.Remote has quarantined their connection.";
-        var names = peers.Where(peer => peer.NeedsRestart).Select(peer => peer.Peer).ToList();
-        if (names is [var only])
-            yield return $"{only} must restart, or else this process: {Why}";
-        else if (names.Count > 1)
-            yield return $"This process must restart, or else {string.Join(", ", names)}: {Why}";
-    }
+    private static IEnumerable<string> Quarantined(IReadOnlyList<PeerReport> peers) =>
+        from peer in peers
+        where peer.NeedsRestart
+        group peer.Peer by peer.HasQuarantinedThisNode into side
+        let names = string.Join(", ", side)
+        let who = side.Key ? (First: "This process", Else: names) : (First: names, Else: "this process")
+        select $"{who.First} must restart, or else {who.Else}: Akka.Remote has quarantined their connection.";
 
     private static Int128 WeightOf(Membership members, IReadOnlyList<PeerReport> peers, PeerReach reach) => peers
         .Where(peer => peer.Reach == reach && peer.Peer.Value != members.Self)

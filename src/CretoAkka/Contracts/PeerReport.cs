@@ -34,6 +34,9 @@ public sealed record PeerReport(
     /// </summary>
     public bool NeedsRestart { get; init; }
 
+    /// <summary>Whether the quarantine is the peer's, so that this process is the one to restart.</summary>
+    internal bool HasQuarantinedThisNode { get; init; }
+
     /// <summary>
     /// The time since the peer last answered, if an answer is overdue or the peer's silence has opened the circuit.
     /// Otherwise null. Also null if the peer has never answered.

@@ -120,6 +120,7 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
             Timers.Cancel(peer);
             if (_find(peer) is not { Peer.NeedsRestart: false } gate)
                 continue;
+            gate.Peer.HasQuarantinedThisNode = byPeer;
             gate.Peer.NeedsRestart = true;
             _log.Error(
                 byPeer
