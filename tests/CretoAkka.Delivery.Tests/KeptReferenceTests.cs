@@ -23,6 +23,25 @@ public sealed class KeptReferenceTests : TwoNodes
         }
     }
 
+    [Fact]
+    public void A_watcher_of_a_kept_reference_and_of_a_newer_one_learns_of_the_end_of_both()
+    {
+        Start();
+        var kept = A.Circuits.GetActor("b");
+        A.Circuits.RemovePeer("b");
+        Pass(1);
+        Network.Introduce();
+        var newer = A.Circuits.GetActor("b");
+        var ended = new List<IActorRef>();
+        A.System.ActorOf(Props.Create(() => new Watching(new[] { kept, newer }, ended)));
+        Pass(1);
+
+        A.Circuits.RemovePeer("b");
+        Pass(1);
+
+        Assert.Equal(new HashSet<IActorRef> { kept, newer }, ended.ToHashSet());
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -54,5 +73,15 @@ public sealed class KeptReferenceTests : TwoNodes
         var refusal = Assert.Throws<PeerLimitException>(() => A.Circuits.GetActor(name));
 
         Assert.Contains(advice, refusal.Message, StringComparison.Ordinal);
+    }
+
+    private sealed class Watching : ReceiveActor
+    {
+        public Watching(IActorRef[] watched, List<IActorRef> ended)
+        {
+            foreach (var actor in watched)
+                Context.Watch(actor);
+            Receive<Terminated>(message => ended.Add(message.ActorRef));
+        }
     }
 }

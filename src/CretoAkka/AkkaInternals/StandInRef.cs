@@ -45,11 +45,12 @@ internal abstract class StandInRef(ActorPath path, IActorRef first)
     }
 
     // Watches the current actor on behalf of an actor that watches the stand-in, and reports the termination as that of
-    // the stand-in. The path includes the stand-in's name, so that the watches of one actor on different stand-ins stay
-    // distinct.
+    // the stand-in. The path includes the stand-in's path and UID, so that the watches of one actor on different
+    // stand-ins stay distinct.
     [SuppressMessage("Design", "MA0097", Justification = "Nobody orders these.")]
     private sealed class Watcher(IInternalActorRef watcher, StandInRef watched) : DirectActorRef(
-        (watcher.Path / Uri.EscapeDataString(watched.Path.Name)).WithUid(watcher.Path.Uid), provider: null)
+        (watcher.Path / Uri.EscapeDataString(watched.Path.ToSerializationFormat())).WithUid(watcher.Path.Uid),
+        provider: null)
     {
         public override void SendSystemMessage(ISystemMessage message)
         {
