@@ -11,6 +11,8 @@ namespace CretoAkka.Http;
 /// </remarks>
 internal static class RequestErrors
 {
+    private const long Http11Required = 0xd; // RFC 9113, section 7
+
     // Where a handler buffers a body, and where HTTP/1.1, HTTP/2 and HTTP/3 send it.
     private static readonly string[] Sending =
     [
@@ -38,6 +40,7 @@ internal static class RequestErrors
     // .NET gives the same code to its own keep-alive ping that times out, but does not name it in that message.
     private static bool IsRejection(Exception error) => error switch
     {
+        HttpProtocolException { ErrorCode: Http11Required } => true,
         HttpProtocolException => error.Message.Contains("PROTOCOL_ERROR", StringComparison.Ordinal),
         HttpRequestException { HttpRequestError: HttpRequestError.ConfigurationLimitExceeded } => true,
         _ => error.GetType().Name is "HPackDecodingException", // A single header is above the client's limit.

@@ -92,6 +92,18 @@ public sealed class GrpcTests : HttpTest
     }
 
     [Fact]
+    public async Task A_request_in_a_version_that_the_peer_does_not_speak_is_no_failure()
+    {
+        await using var peer = await Server.StartAsync(protocols: HttpProtocols.Http1);
+        using var client = new HttpClient(new PeerCircuitHandler(Circuits) { InnerHandler = new SocketsHttpHandler { UseProxy = false } });
+        (client.DefaultRequestVersion, client.DefaultVersionPolicy) = (new(2, 0), HttpVersionPolicy.RequestVersionExact);
+
+        await Assert.ThrowsAsync<HttpRequestException>(() => client.GetAsync(peer.At("/ok")));
+
+        Assert.Equal(0, Circuits.GetStats(peer.Peer).Failures);
+    }
+
+    [Fact]
     public async Task A_keep_alive_ping_that_times_out_is_a_failure_of_a_request_without_a_timeout()
     {
         using var frozen = new TcpListener(IPAddress.Loopback, 0);
