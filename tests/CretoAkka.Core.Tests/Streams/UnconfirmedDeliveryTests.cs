@@ -129,6 +129,19 @@ public sealed class UnconfirmedDeliveryTests
         Assert.Equal([1, 2, 3], Unconfirmed);
     }
 
+    [Fact]
+    public void A_confirmation_for_another_sender_counts_throughout_a_long_delivery_timeout()
+    {
+        var (timeout, progress) = (TimeSpan.FromMinutes(5), new DeliveryProgress());
+        var receiver = new StreamReceiver(SessionPolicy.Default with { DeliveryTimeout = timeout }, nonce: 7, incarnation: 9, progress);
+        receiver[MessageClass.Normal].Accept(1);
+        receiver.Open(new(Delivery: 2, MessageClass.Normal, Number: 1, Bytes: 10, TimeSpan.Zero));
+
+        progress.OnConfirmed(1, TimeSpan.FromMinutes(4));
+
+        Assert.Equal((0, TimeSpan.FromMinutes(9)), (receiver.Expire(timeout, timeout), receiver.NextExpiry(timeout)));
+    }
+
     private void Deliver(int count, double at)
     {
         for (var i = 0; i < count; i++)
