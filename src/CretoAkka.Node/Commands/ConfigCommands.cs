@@ -67,7 +67,9 @@ internal sealed class ConfigCommands : IConfigCommands
         if (configuration.Effective().SequenceEqual(CretoConfiguration.Reference.Effective())
             && !DemoSections.Any(config.HasPath))
             error.WriteLine($"warning: {file} has no section creto with a setting, so the circuits use defaults.");
-        if (settings.Peers.Values.Any(IsRemote) && IsLocal(config.GetString("akka.actor.provider", "local")))
+        var named = config.GetConfig("creto.instances")?.AsEnumerable().Select(instance => instance.Key) ?? [];
+        var peers = named.Select(configuration.ToSettings).Append(settings).SelectMany(each => each.Peers.Values);
+        if (peers.Any(IsRemote) && IsLocal(config.GetString("akka.actor.provider", "local")))
             error.WriteLine(
                 $"warning: {file} has peers with remote addresses, but no remote provider. Set akka.actor.provider = "
                 + "remote, unless your host calls WithRemoting.");

@@ -34,6 +34,7 @@ public sealed class ConfigCommandsTests : IDisposable
     [InlineData("", "has no section creto")]
     [InlineData("akka.loglevel = debug", "has no section creto")]
     [InlineData("creto { node = a, circuit-breaker.peers.b.address = \"akka.tcp://b@127.0.0.1:1/user/b\" }", "no remote provider")]
+    [InlineData("creto { node = a, instances.bulk.circuit-breaker.peers.b.address = \"akka.tcp://b@127.0.0.1:1/user/b\" }", "no remote provider")]
     [InlineData("creto.circuit-breaker.timeout = 7s, akka.cluster.seed-node = []", "did you mean akka.cluster.seed-nodes?")]
     [InlineData("creto.quorum.members { a = 1 }", "the demo cannot use this file: ")]
     [InlineData("creto.quorum.members { node-1 = 2, node-2 = 2 }", "expected node-3 too")]
