@@ -88,16 +88,17 @@ internal sealed class InboundState(InboundHandshake? handshake)
     /// <summary>Takes the lock, and handles the confirmation that the target has processed a delivery.</summary>
     public void Confirm(long delivery, TimeSpan now)
     {
+        // The session may go on under another name, whose circuit sends the acknowledgement. The chain has an end,
+        // because a state that takes over a session has no heir.
         InboundState? heir;
-        lock (Lock)
+        for (var state = this; state is not null; state = heir)
         {
-            Inbox?.Confirm(delivery, now);
-            heir = Heir;
+            lock (state.Lock)
+            {
+                state.Inbox?.Confirm(delivery, now);
+                heir = state.Heir;
+            }
         }
-        if (heir is null)
-            return;
-        lock (heir.Lock) // The session goes on under another name, whose circuit sends the acknowledgement.
-            heir.Inbox?.Confirm(delivery, now);
     }
 
     /// <summary>Releases the memory that the sessions have reserved.</summary>
