@@ -11,7 +11,9 @@ namespace CretoAkka.Http;
 /// </remarks>
 internal static class RequestErrors
 {
-    private const long Http11Required = 0xd; // RFC 9113, section 7
+    // Error codes of HTTP/2 (RFC 9113, section 7). Kestrel answers a header above its limit with the first.
+    private const long CompressionError = 0x9;
+    private const long Http11Required = 0xd;
 
     // Where a handler buffers a body, and where HTTP/1.1, HTTP/2 and HTTP/3 send it.
     private static readonly string[] Sending =
@@ -29,10 +31,13 @@ internal static class RequestErrors
         && !ExceptionChain.Of(error).TakeWhile(static outer => !ExceptionChain.HasFrame(outer, Sending))
             .Any(static outer => outer is OperationCanceledException);
 
+    /// <summary>Returns whether the peer did not accept the request, or the client did not accept its answer.</summary>
+    public static bool IsRejected(Exception error) => ExceptionChain.Of(error).Any(IsRejection);
+
     /// <summary>Returns whether the connection to the host of the request has failed.</summary>
     public static bool IsOfConnection(Exception error) =>
         IsNetworkError(error)
-        && !ExceptionChain.Of(error).Any(IsRejection)
+        && !IsRejected(error)
         && !MayBeOfBody(error)
         && !ExceptionChain.HasPassed(error, "System.Net.Http.HttpClient.");
 
@@ -40,7 +45,7 @@ internal static class RequestErrors
     // .NET gives the same code to its own keep-alive ping that times out, but does not name it in that message.
     private static bool IsRejection(Exception error) => error switch
     {
-        HttpProtocolException { ErrorCode: Http11Required } => true,
+        HttpProtocolException { ErrorCode: CompressionError or Http11Required } => true,
         HttpProtocolException => error.Message.Contains("PROTOCOL_ERROR", StringComparison.Ordinal),
         HttpRequestException { HttpRequestError: HttpRequestError.ConfigurationLimitExceeded } => true,
         _ => error.GetType().Name is "HPackDecodingException", // A single header is above the client's limit.

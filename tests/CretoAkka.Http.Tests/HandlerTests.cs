@@ -27,6 +27,24 @@ public sealed class HandlerTests : HttpTest
         Assert.Equal((status, failures, 1 - failures), ((int)response.StatusCode, Stats.Failures, Stats.Successes));
     }
 
+    [Theory]
+    [InlineData(0x9, 0)]
+    [InlineData(0x9, 1.5)]
+    [InlineData(0xd, 1.5)]
+    public async Task A_request_that_an_HTTP_2_server_rejects_is_no_failure_however_late(long code, double seconds)
+    {
+        var rejects = new FuncHandler((_, _) =>
+        {
+            Pass(seconds);
+            throw new HttpRequestException(HttpRequestError.HttpProtocolError, "rejected", new HttpProtocolException(code, "rejected", null));
+        });
+        using var client = new HttpClient(new PeerCircuitHandler(Circuits) { InnerHandler = rejects });
+
+        await Assert.ThrowsAsync<HttpRequestException>(() => client.GetAsync(Server.Address));
+
+        Assert.Equal((0, 1), (Stats.Failures, Stats.Neutral));
+    }
+
     [Fact]
     public async Task Functions_name_the_peer_the_kind_and_what_is_a_failure()
     {
