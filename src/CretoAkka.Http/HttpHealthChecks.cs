@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+using Akka.Event;
 using CretoAkka.Gates;
 
 namespace CretoAkka.Http;
@@ -14,6 +16,8 @@ namespace CretoAkka.Http;
 internal sealed class HttpHealthChecks(
     PeerCircuits circuits, PeerCircuitHandlerOptions options, Func<HttpMessageInvoker> createClient)
 {
+    private static readonly ConditionalWeakTable<CircuitGate, object?> WarnedOf = [];
+
     private volatile bool _isStopped;
 
     public PeerCircuits Circuits => circuits;
@@ -58,6 +62,24 @@ internal sealed class HttpHealthChecks(
             circuits.SetHealthCheck(gate, new Endpoints(endpoint, new(circuits.Time)).Begin);
     }
 
+    /// <summary>Lets the checks of a listed peer imitate a gRPC call that the interceptor has admitted.</summary>
+    /// <remarks>
+    /// They do not take the call's address. The channel may have resolved it, and if the peer moved, no call could show
+    /// its new address, because the interceptor would refuse them all.
+    /// </remarks>
+    public void OnInterceptedCall(PeerId peer, CheckEndpoint call)
+    {
+        if (circuits.Find(peer) is not { Peer.IsPinged: false } gate)
+            return;
+        if (EndpointsOf(gate)?.Listed is { } listed)
+            Watch(peer, call with { Uri = listed.Uri });
+        else if (gate.Peer.HealthCheck is null && WarnedOf.TryAdd(gate, null))
+            circuits.Clients.Log.Warning(
+                "The gRPC peer {Peer} gets no health checks, because its address may change. Add an address that "
+                + "stays the same to PeerCircuitHandlerOptions.Peers",
+                peer);
+    }
+
     /// <summary>Records that a request to a peer was admitted, so that no late check is in its way.</summary>
     public void OnRequest(PeerId peer)
     {
@@ -86,6 +108,8 @@ internal sealed class HttpHealthChecks(
 
         public CheckEndpoint Current =>
             _latest is { Call: not null, Owner._isStopped: false } called ? called : _listed ?? _latest;
+
+        public CheckEndpoint? Listed => _listed;
 
         public CheckOvertime Overtime => overtime;
 

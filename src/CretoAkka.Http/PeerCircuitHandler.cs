@@ -89,7 +89,7 @@ public sealed class PeerCircuitHandler : DelegatingHandler
         var (peer, endpoint) = (_options.PeerOf(request), _checks?.EndpointOf(request));
         if (IsIntercepted(request))
         {
-            endpoint?.Owner.Watch(peer, endpoint);
+            endpoint?.Owner.OnInterceptedCall(peer, endpoint);
             return await SendAdmitted(caller).ConfigureAwait(false);
         }
         try

@@ -312,6 +312,22 @@ public sealed class InterceptorTests : HttpTest, IDisposable
     }
 
     [Fact]
+    public async Task Health_checks_do_not_keep_the_address_of_an_intercepted_call_and_a_warning_says_so()
+    {
+        using var handler = Handler(new() { HealthCheckPath = "/health" });
+        using var channel = GrpcChannel.ForAddress(Server.Address, new() { HttpHandler = handler });
+
+        for (var i = 0; i < 2; i++)
+            await CallAsync(new(channel.Intercept(new PeerCircuitInterceptor(Circuits, Server.Peer))), Kind.Unary);
+
+        Server.Hangs = true;
+        Pass(5);
+
+        Assert.Equal(0, Stats.Failures);
+        Assert.Contains("gets no health checks", Assert.Single(Warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_stream_to_a_dead_peer_is_a_failure_although_nobody_reads_it()
     {
         using var dead = new DeadPort();
