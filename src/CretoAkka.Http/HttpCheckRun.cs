@@ -82,15 +82,18 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
         }
         catch (Exception e)
         {
-            End(attempt.Blame(Judge(e)), e);
+            End(attempt.Blame(Judge(e, attempt.SentTo)), e);
         }
         response?.Dispose();
         return new(HttpStatusCode.OK) { RequestMessage = request };
     }
 
-    private static CheckResult Judge(Exception error) => error is OperationCanceledException
-        ? CheckResult.Of(Outcome.Failure, error) // Only a timeout cancels a check.
-        : CheckResult.Of(RequestErrors.IsOfConnection(error) ? Outcome.Failure : Outcome.Neutral, error);
+    private static CheckResult Judge(Exception error, Uri peer)
+    {
+        var isFailure = error is OperationCanceledException // Only a timeout cancels a check.
+            || (RequestErrors.IsOfConnection(error) && !RequestWitness.IsOfOtherHost(error, peer));
+        return CheckResult.Of(isFailure ? Outcome.Failure : Outcome.Neutral, error);
+    }
 
     private CheckResult Judge(HttpResponseMessage response)
     {

@@ -35,6 +35,8 @@ public static class PeerCircuitHttpExtensions
         var registration = new HandlerRegistration(options, builder.Name);
         builder.Services.Configure<HttpClientFactoryOptions>(
             builder.Name, client => client.HttpMessageHandlerBuilderActions.Add(registration.AddHandler));
+        builder.Services.PostConfigure<HttpClientFactoryOptions>(
+            builder.Name, static client => client.HttpMessageHandlerBuilderActions.Add(RequestWitness.AddTo));
         return builder;
     }
 

@@ -34,7 +34,7 @@ internal sealed class RequestJudge(PeerCircuitHandlerOptions options, ILoggingAd
                 options.IsFailure((HttpResponseMessage)response!) ? Blame(request, uri) : Outcome.Success,
             ClassifyTimeout = () => Blame(request, uri),
             ClassifyTimedException = (error, duration) => options.ClassifyException?.Invoke(error)
-                ?? (IsFailure(error, isLate: duration >= failsAfter) ? Blame(request, uri) : Outcome.Neutral),
+                ?? (IsFailure(error, isLate: duration >= failsAfter) ? Blame(request, uri, error) : Outcome.Neutral),
         };
     }
 
@@ -44,9 +44,9 @@ internal sealed class RequestJudge(PeerCircuitHandlerOptions options, ILoggingAd
             ? !RequestErrors.IsOfBody(error) && !RequestErrors.IsRejected(error)
             : RequestErrors.IsOfConnection(error);
 
-    private Outcome Blame(HttpRequestMessage request, Uri uri)
+    private Outcome Blame(HttpRequestMessage request, Uri uri, Exception? error = null)
     {
-        if (!IsRedirected(request, uri))
+        if (!IsRedirected(request, uri) && !RequestWitness.IsOfOtherHost(error, uri))
             return Outcome.Failure;
         if (Interlocked.Exchange(ref _hasLoggedRedirect, 1) == 0)
             log.Info(

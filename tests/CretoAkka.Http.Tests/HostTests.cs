@@ -30,6 +30,23 @@ public sealed class HostTests : HttpTest
         Assert.Equal((1, 0), (Stats.Failures, Stats.Successes));
     }
 
+    [Theory]
+    [InlineData(false, 0)]
+    [InlineData(true, 1)]
+    public async Task A_dead_host_that_a_later_handler_calls_counts_only_if_it_stands_for_the_peer(bool isPeer, int failures)
+    {
+        using var dead = new DeadPort();
+        var services = new ServiceCollection().AddSingleton(System).ConfigureHttpClientDefaults(all => all.AddPeerCircuitHandler());
+        services.AddHttpClient("peers").ConfigurePrimaryHttpMessageHandler(() => new SocketsHttpHandler { UseProxy = false })
+            .AddHttpMessageHandler(() => new CallsElsewhere(dead.Address, isPeer));
+        await using var provider = services.BuildServiceProvider();
+        var client = provider.GetRequiredService<IHttpClientFactory>().CreateClient("peers");
+
+        await Assert.ThrowsAsync<HttpRequestException>(() => client.GetAsync(Server.Address));
+
+        Assert.Equal((failures, 1 - failures), (Stats.Failures, Stats.Neutral));
+    }
+
     [Fact]
     public async Task Requests_pass_while_the_actor_system_stops_and_afterwards()
     {
@@ -143,5 +160,24 @@ public sealed class HostTests : HttpTest
     private sealed class SlowToStop(ManualResetEventSlim release) : ReceiveActor
     {
         protected override void PostStop() => release.Wait();
+    }
+
+    // Asks a token server, or resolves the peer's address as Microsoft's service discovery does.
+    private sealed class CallsElsewhere(Uri address, bool isPeer) : DelegatingHandler
+    {
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            using var own = new HttpRequestMessage();
+            var (sent, original) = (isPeer ? request : own, request.RequestUri);
+            sent.RequestUri = address;
+            try
+            {
+                return await base.SendAsync(sent, cancellationToken);
+            }
+            finally
+            {
+                request.RequestUri = original;
+            }
+        }
     }
 }
