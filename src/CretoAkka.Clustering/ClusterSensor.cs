@@ -234,7 +234,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
         {
             _circuits.AddPeer(peer, _options.Target(node));
         }
-        catch (Exception e) when (e is ArgumentException or PeerLimitException)
+        catch (Exception e) when (e is not OutOfMemoryException) // Target is the application's function.
         {
             // Gossip may contain any host name, so characters that are not plain text are escaped.
             var address = JavaScriptEncoder.Default.Encode(node.Address.ToString());

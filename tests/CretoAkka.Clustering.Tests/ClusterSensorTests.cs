@@ -244,6 +244,21 @@ public sealed class ClusterSensorTests : TestKit
         Assert.Single(said, warning => warning.Cause is KeyNotFoundException);
     }
 
+    [Fact]
+    public async Task A_node_for_which_the_target_function_throws_is_a_member_but_no_peer()
+    {
+        var a = ActorSystem.Create("net", ConfigurationFactory.ParseString("creto.node = a").WithFallback(Clustered));
+        _systems.Add(a);
+        ClusterSensor.Start(a, new ClusterSensorOptions { Target = static _ => throw new KeyNotFoundException() });
+        Node("b");
+
+        foreach (var node in _systems)
+            await Cluster.Get(node).JoinAsync(Cluster.Get(a).SelfAddress);
+
+        await AwaitAssertAsync(() => Assert.Equal(["a", "b"], MembersOf(a)), Patience);
+        Assert.Null(PeerCircuits.Get(a).FindPeer("b")?.Address);
+    }
+
     protected override void AfterAll()
     {
         foreach (var system in _systems)
