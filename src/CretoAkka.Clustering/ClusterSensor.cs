@@ -106,8 +106,10 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
                 "Akka.Cluster downs members that it does not reach, and a process that only hung must then restart. "
                 + "To prevent this, set akka.cluster.downing-provider-class = \"\" (now {Provider})",
                 _cluster.DowningProvider.GetType().Name);
-        // Without creto.node, the nodes know each other by their addresses.
-        if (_circuits.Settings.Node.Length > 0 && OwnName() is { } name && name != _circuits.Self)
+        // Without creto.node and a role that names them, the nodes know each other by their addresses.
+        var isNamed = _circuits.Settings.Node.Length > 0
+            || _cluster.SelfRoles.Any(r => r.StartsWith(ClusterSensorOptions.NamePrefix, StringComparison.Ordinal));
+        if (isNamed && OwnName() is { } name && name != _circuits.Self)
             _log.Warning(
                 "The other nodes will call this node {Name}, but its creto.node is {Self}. Let the two agree, for "
                 + "example with WithClusterSensor, or add the role {Role} to akka.cluster.roles",
