@@ -45,7 +45,8 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
 
     /// <summary>The explanation for a broadcast while no peer has an address.</summary>
     public const string NoRecipients =
-        "It was broadcast, but no peer has an address. Add one with AddPeer(peer, address).";
+        "It was broadcast, but no peer has an address. Add one with AddPeer(peer, address). If a cluster supplies the"
+        + " peers, wait until this node has joined it.";
 
     /// <summary>Returns the explanation for a call of <c>SendAsync</c> that found no room in time.</summary>
     public static string NoRoom(PeerId peer) =>
