@@ -205,6 +205,7 @@ public sealed partial class PeerCircuits
             Address = gate.Peer.Address ?? gate.Peer.OwnTransport?.Target,
             NeedsRestart = gate.Peer.NeedsRestart,
             HasQuarantinedThisNode = gate.Peer.NeedsRestart && gate.Peer.HasQuarantinedThisNode,
+            MissingTarget = gate.Peer.MissingTarget?.At(gate.Now),
             SilentFor = SilenceOf(gate),
         };
 

@@ -138,6 +138,35 @@ public sealed class HealthTests
         Assert.True(SpinWait.SpinUntil(() => Health().Status == HealthStatus.Healthy, TimeSpan.FromMinutes(1)));
     }
 
+    [Theory]
+    [InlineData("a", HealthStatus.Degraded, "a")]
+    [InlineData("ac", HealthStatus.Unhealthy, "a, c")]
+    public void A_target_that_does_not_exist_makes_a_node_unready_if_more_than_f_members_send_to_it(
+        string senders, HealthStatus status, string names)
+    {
+        using var network = new Testing.VirtualNetwork { Hocon = "creto.quorum { fault-model = crash, members { a = 1, b = 1, c = 1 } }" };
+        var (a, node, c) = (network.Start("a"), network.Start("b"), network.Start("c"));
+        foreach (var other in new[] { a, c })
+        {
+            other.Circuits.AddPeer("b", "akka.tcp://b@b:1/user/late");
+            node.Circuits.AddPeer(other.Circuits.Self, Testing.VirtualNode.AddressOf(other.Circuits.Self.Value));
+        }
+        HealthCheckResult After(int seconds)
+        {
+            network.Pass(TimeSpan.FromSeconds(seconds));
+            return Hosting.Health.CircuitHealth.Of(node.Circuits);
+        }
+        Assert.Equal(HealthStatus.Healthy, After(20).Status);
+
+        foreach (var sender in senders)
+            network.Nodes[$"{sender}"].Circuits.Send("b", 1);
+        var (early, late) = (After(5), After(10));
+        node.System.ActorOf(Props.Empty, "late");
+
+        Assert.Equal((HealthStatus.Healthy, status, HealthStatus.Healthy), (early.Status, late.Status, After(5).Status));
+        Assert.Equal($"No actor at \"/user/late\" for the messages of {names}.", late.Description);
+    }
+
     [Fact]
     public void A_detour_degrades_the_node_although_the_member_is_reached()
     {

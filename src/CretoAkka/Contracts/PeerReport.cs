@@ -37,6 +37,9 @@ public sealed record PeerReport(
     /// <summary>Whether the quarantine is the peer's, so that this process is the one to restart.</summary>
     internal bool HasQuarantinedThisNode { get; init; }
 
+    /// <summary>The path on this node at which the peer's messages find no actor. It is unchecked text.</summary>
+    internal string? MissingTarget { get; init; }
+
     /// <summary>
     /// The time since the peer last answered, if an answer is overdue or the peer's silence has opened the circuit.
     /// Otherwise null. Also null if the peer has never answered.

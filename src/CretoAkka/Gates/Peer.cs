@@ -84,6 +84,9 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// <summary>Whether the latest quarantine was the peer's. Set it before <see cref="NeedsRestart"/>.</summary>
     public bool HasQuarantinedThisNode { get; set; }
 
+    /// <summary>The actor that the peer's messages do not find on this node. Null if they find it.</summary>
+    public MissingTarget? MissingTarget { get; set; }
+
     /// <summary>
     /// Whether any other name at the peer's address shows another node, because the peer has answered there under its
     /// own name, or another node already has. Only the circuit's actor changes it.

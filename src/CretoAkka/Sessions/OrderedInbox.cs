@@ -121,8 +121,10 @@ internal sealed class OrderedInbox : Inbox
                 _receiver.Acknowledge(payload.Bytes, arrival.Now); // A duplicate: the earlier ack was lost.
                 continue;
             }
-            var deferral = arrival.Now - _targetMissingSince < timeout && !IsReply(payload, position)
-                ? Deferral.NoTarget
+            var missingSince = _targetMissingSince is null || IsReply(payload, position) ? null : _targetMissingSince;
+            if (missingSince is { } since)
+                arrival.Dispatcher.ReportMissing(frame.Target, since, until: arrival.Now + timeout);
+            var deferral = arrival.Now - missingSince < timeout ? Deferral.NoTarget
                 : _receiver.HasRoom(position.Class) && TryDeliver(payload, position, arrival) ? Deferral.None
                 : Deferral.NoRoom;
             if (deferral == Deferral.None)

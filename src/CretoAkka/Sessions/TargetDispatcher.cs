@@ -23,7 +23,20 @@ internal sealed class TargetDispatcher(
     private RefusingRef? _relayed;
 
     /// <inheritdoc cref="TargetFinder.Find"/>
-    public IActorRef? Find(string path) => targets.Find(path);
+    public IActorRef? Find(string path)
+    {
+        var target = targets.Find(path);
+        if (target is not null && gate.Peer.MissingTarget is not null)
+            gate.Peer.MissingTarget = null;
+        return target;
+    }
+
+    /// <summary>Tells the health check that a message has found no actor, as others have since a time.</summary>
+    public void ReportMissing(string path, TimeSpan since, TimeSpan until)
+    {
+        if (node.Settings.Session.StuckTimeout is { Ticks: > 0 } stuck)
+            gate.Peer.MissingTarget = new(path, since + stuck, until);
+    }
 
     /// <summary>
     /// Deserializes a message and delivers it to the target. A reply goes to the actor that sent the request instead.
