@@ -323,6 +323,21 @@ public sealed class SharedTargetTests : TwoNodes
         Assert.Equal(1, Stats.Ledger.Delivered);
     }
 
+    [Fact]
+    public void Confirmations_that_are_on_their_way_to_the_circuit_when_its_peer_is_removed_count()
+    {
+        Start(Hocon);
+        Send(0, 1000);
+        Pass(0.5);
+        var (deliveries, sender) = (B.Received.Messages.Cast<Circuits.CircuitProtocol.Delivery>().ToList(), B.Received.Senders[0]);
+
+        deliveries.ForEach(delivery => sender.Tell(new Processed(delivery.Peer, delivery.Number), ActorRefs.NoSender));
+        B.Circuits.RemovePeer("a");
+        Pass(5);
+
+        Assert.Equal(1000, Stats.Ledger.Delivered);
+    }
+
     private void SendFromC(int count, MessageTraits? traits = null)
     {
         for (var i = 0; i < count; i++)

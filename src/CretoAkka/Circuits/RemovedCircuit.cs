@@ -1,5 +1,6 @@
 using Akka.Actor;
 using CretoAkka.Channels;
+using CretoAkka.Gates;
 using CretoAkka.Payloads;
 using CretoAkka.Sessions;
 using static CretoAkka.Circuits.CircuitProtocol;
@@ -11,7 +12,7 @@ namespace CretoAkka.Circuits;
 /// in the mailbox, and then stops the actor. Stopping at once would turn those messages into dead letters.
 /// </summary>
 internal sealed class RemovedCircuit(
-    PeerId peer, IActorRef reference, IActorContext context, Func<PeerChannel> channel)
+    PeerId peer, IPeerLookup node, IActorRef reference, IActorContext context, Func<PeerChannel> channel)
 {
     /// <summary>Replaces the behaviour of the actor, and ends the messages of its channel, if it has one.</summary>
     public void Begin(PeerChannel? existing)
@@ -24,7 +25,7 @@ internal sealed class RemovedCircuit(
         finally
         {
             // Sent last, so that messages that arrive during the removal are refused too.
-            context.Self.Tell(MailboxDrained.Instance);
+            context.Self.Tell(LinkDrained.Instance);
         }
     }
 
@@ -52,6 +53,12 @@ internal sealed class RemovedCircuit(
             case ShutdownFlush.Begin:
                 context.Sender.Tell(ShutdownFlush.Done.Instance);
                 break;
+            case Processed m:
+                node.ConfirmAfterRemoval(m.Peer, m);
+                break;
+            case LinkDrained:
+                context.Self.Tell(MailboxDrained.Instance);
+                break;
             case MailboxDrained:
                 context.Stop(context.Self);
                 break;
@@ -68,6 +75,12 @@ internal sealed class RemovedCircuit(
     {
         if (isWanted && !context.Sender.IsNobody())
             context.Sender.Tell(reply, reference);
+    }
+
+    // The mailbox has two queues. This message passes through that of the link, and the next through the other.
+    private sealed class LinkDrained : ChannelProtocol.IChannelMessage
+    {
+        public static readonly LinkDrained Instance = new();
     }
 
     private sealed class MailboxDrained : ILocalMessage
