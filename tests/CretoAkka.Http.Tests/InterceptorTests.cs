@@ -169,6 +169,22 @@ public sealed class InterceptorTests : HttpTest, IDisposable
     }
 
     [Fact]
+    public async Task A_probe_with_a_deadline_does_not_keep_a_circuit_half_open_for_ever()
+    {
+        Circuits.UpdateSettings(Circuits.Settings.Default with
+        {
+            AdaptiveTimeout = Circuits.Settings.Default.AdaptiveTimeout! with { BaseTimeout = TimeSpan.FromMinutes(1), MaxTimeout = TimeSpan.FromMinutes(1) },
+        });
+        Virtual.Bring(Server.Peer, CircuitState.HalfOpen);
+        await CallAsync(Intercepted(), Kind.Unary, "hello", new(deadline: TimeProvider.System.GetUtcNow().UtcDateTime.AddSeconds(50)));
+
+        Circuits.SetHealthCheck(Server.Peer, _ => Task.FromResult(true));
+        Pass(300);
+
+        Assert.Equal(CircuitState.Closed, Stats.State);
+    }
+
+    [Fact]
     public async Task A_stream_outlasts_an_open_circuit_and_an_error_after_its_first_response_does_not_count()
     {
         using var chat = Intercepted().Chat();

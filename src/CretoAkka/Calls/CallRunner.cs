@@ -131,15 +131,18 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
             || (options is { HasTimeoutFloor: true } && samples == gate.Latency);
         var timeout = options?.Timeout ?? (hasFloor ? AtLeastBaseTimeout(gate, samples) : samples.Timeout);
         TimeSpan? now = isClosed ? null : clock.Now;
-        var refusing = now is { } at ? AdmitProbe(gate, options, at, timeout, out admission) : null;
+        var refusing = now is { } at ? AdmitProbe(gate, options, at, ref timeout, out admission) : null;
         call = new(admission, samples, now, timeout);
         return refusing;
     }
 
     private static Circuit? AdmitProbe(
-        CircuitGate gate, CallOptions? options, TimeSpan now, TimeSpan timeout, out Admission admission)
+        CircuitGate gate, CallOptions? options, TimeSpan now, ref TimeSpan timeout, out Admission admission)
     {
         var usual = AtLeastBaseTimeout(gate, gate.Latency);
+        // The circuit waits for a probe as long as its timeout, so that must be finite even if the caller ends it.
+        if (options?.MaxWait <= usual)
+            timeout = Core.Times.Min(timeout, NodeClock.SaturatingAdd(usual, usual));
         if (!(options?.MaxWait > usual))
             return gate.Admit(now, timeout, out admission);
         admission = new(gate.Circuit.Generation, Counter: null, HasPermit: false);
