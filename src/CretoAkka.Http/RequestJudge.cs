@@ -30,8 +30,9 @@ internal sealed class RequestJudge(PeerCircuitHandlerOptions options, ILoggingAd
             MaxWait = isEndless ? TimeSpan.MaxValue : timeout,
             HasTimeoutFloor = true,
             CancellationFailsAfter = failsAfter,
-            ClassifyResult = response =>
-                options.IsFailure((HttpResponseMessage)response!) ? Blame(request, uri) : Outcome.Success,
+            ClassifyResult = result => result is HttpResponseMessage response && options.IsFailure(response)
+                ? Blame(response.RequestMessage ?? request, uri) // A later handler may have sent a copy.
+                : Outcome.Success,
             ClassifyTimeout = () => Blame(request, uri),
             ClassifyTimedException = (error, duration) => options.ClassifyException?.Invoke(error)
                 ?? (IsFailure(error, isLate: duration >= failsAfter) ? Blame(request, uri, error) : Outcome.Neutral),
