@@ -62,7 +62,8 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
     /// Status 200. Otherwise the checks of a dead peer would open a breaker that all hosts of the client share. Only a
     /// 401 is returned as it is, because a handler may need it to renew its token.
     /// </returns>
-    public async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, Func<Task<HttpResponseMessage>> send)
+    public async Task<HttpResponseMessage> SendAsync(
+        HttpRequestMessage request, Func<Task<HttpResponseMessage>> send, CancellationToken timeout)
     {
         if (endpoint.Call is { } call) // An outer handler, such as a load balancer, may have chosen another host.
             (request.RequestUri, request.Headers.Host) = (endpoint.At(request.RequestUri!.PathAndQuery), call.Host);
@@ -82,15 +83,15 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
         }
         catch (Exception e)
         {
-            End(attempt.Blame(Judge(e, attempt.SentTo)), e);
+            End(attempt.Blame(Judge(e, attempt.SentTo, timeout)), e);
         }
         response?.Dispose();
         return new(HttpStatusCode.OK) { RequestMessage = request };
     }
 
-    private static CheckResult Judge(Exception error, Uri peer)
+    private static CheckResult Judge(Exception error, Uri peer, CancellationToken timeout)
     {
-        var isFailure = error is OperationCanceledException // Only a timeout cancels a check.
+        var isFailure = (error is OperationCanceledException && timeout.IsCancellationRequested)
             || (RequestErrors.IsOfConnection(error) && !RequestWitness.IsOfOtherHost(error, peer));
         return CheckResult.Of(isFailure ? Outcome.Failure : Outcome.Neutral, error);
     }
