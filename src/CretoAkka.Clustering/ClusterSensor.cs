@@ -2,6 +2,7 @@ using System.Text.Encodings.Web;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
+using Akka.Remote;
 using CretoAkka.Peers;
 using static Akka.Cluster.ClusterEvent;
 
@@ -63,6 +64,9 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     // A restarted process makes the cluster down its predecessor, and joins at its next attempt. Advice waits for two.
     private const int JoinAttempts = 2;
 
+    // How long the messages of a node that has left are accepted, if its connection does not end.
+    private static readonly TimeSpan MaxFarewell = TimeSpan.FromMinutes(1);
+
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Cluster _cluster = Cluster.Get(Context.System);
     private readonly PeerCircuits _circuits;
@@ -70,6 +74,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     private readonly MemberTable _table;
     private readonly HashSet<Address> _leaving = [];
     private readonly HashSet<Address> _unnamed = [];
+    private readonly Dictionary<Address, PeerId> _farewells = [];
 
     /// <summary>Returns the props of the actor.</summary>
     public static Props Props(PeerCircuits circuits, ClusterSensorOptions options) =>
@@ -92,6 +97,8 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
             m.Peer));
         Receive<UnreachableMember>(m => Hint(m.Member.Address, PeerHint.MayBeGone));
         Receive<ReachableMember>(m => Hint(m.Member.Address, PeerHint.MayBeBack));
+        Receive<DisassociatedEvent>(m => EndFarewell(m.RemoteAddress));
+        Receive<FarewellOver>(m => EndFarewell(m.Address));
         Receive<ClusterShuttingDown>(_ => OnClusterShutdown());
     }
 
@@ -115,6 +122,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
                 + "example with WithClusterSensor, or add the role {Role} to akka.cluster.roles",
                 name, _circuits.Self, ClusterSensorOptions.NamePrefix + _circuits.Self.Value);
         _circuits.Cluster.AddsPeers = _options.AddsPeers;
+        Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
         _cluster.Subscribe(
             Self,
             SubscriptionInitialStateMode.InitialStateAsSnapshot,
@@ -125,6 +133,8 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     protected override void PostStop()
     {
         _cluster.Unsubscribe(Self);
+        foreach (var peer in _farewells.Values)
+            _circuits.Cluster.SetLeaving(peer, false);
         _circuits.Cluster.AddsPeers = false;
         _circuits.Cluster.IsOutside &= _cluster.IsTerminated;
     }
@@ -195,7 +205,11 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     {
         _log.Warning("This node has left the cluster, so its peers and members no longer change");
         _circuits.Cluster.IsOutside = _options.Supplies;
-        Become(() => ReceiveAny(static _ => { }));
+        Become(() =>
+        {
+            Receive<FarewellOver>(m => EndFarewell(m.Address));
+            ReceiveAny(static _ => { });
+        });
     }
 
     // A downed node stays a member, unless it had already begun to leave gracefully.
@@ -225,8 +239,25 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
         if (!_table.Leave(address))
             return;
         DeclareMembers();
-        if (_options.AddsPeers && peer is { } gone)
-            _circuits.RemovePeer(gone);
+        if (!_options.AddsPeers || peer is not { } gone)
+            return;
+        // A node leaves the cluster early in its shutdown, and flushes its messages at the end.
+        EndFarewell(address);
+        _farewells[address] = gone;
+        _circuits.Cluster.SetLeaving(gone, true);
+        _circuits.RemovePeer(gone);
+        Timers.StartSingleTimer(address, new FarewellOver(address), MaxFarewell);
+    }
+
+    // The messages of a node that has left make it a peer again, but without an address.
+    private void EndFarewell(Address address)
+    {
+        if (!_farewells.Remove(address, out var peer))
+            return;
+        Timers.Cancel(address);
+        _circuits.Cluster.SetLeaving(peer, false);
+        if (_circuits.FindPeer(peer) is { Address: null })
+            _circuits.RemovePeer(peer);
     }
 
     // A node that cannot be added as a peer is still declared as a member, so it counts toward the quorum size.
@@ -258,6 +289,8 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
         if (_table.At(address) is { } peer)
             _circuits.Hint(peer, hint);
     }
+
+    private sealed record FarewellOver(Address Address) : INoSerializationVerificationNeeded;
 
     private sealed record StillDown(PeerId Peer) : INoSerializationVerificationNeeded;
 }

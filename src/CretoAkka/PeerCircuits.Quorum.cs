@@ -16,7 +16,7 @@ public sealed partial class PeerCircuits
     private readonly Lock _declaring = new();
 
     /// <inheritdoc/>
-    bool IPeerCommands.FollowsCluster => Cluster.AddsPeers;
+    ClusterTie IPeerCommands.Cluster => Cluster;
 
     /// <summary>This node's place in an Akka.Cluster.</summary>
     internal ClusterTie Cluster { get; }

@@ -264,6 +264,27 @@ public sealed class ClusterSensorTests : TestKit
         Assert.Null(PeerCircuits.Get(a).FindPeer("b")?.Address);
     }
 
+    [Fact]
+    public async Task A_node_that_has_left_can_send_until_it_has_stopped_and_is_then_no_peer()
+    {
+        var (a, b) = (Node("a"), Node("b"));
+        a.ActorOf(Props.Create(() => new Relay(TestActor)), "replica");
+        foreach (var node in _systems)
+            await Cluster.Get(node).JoinAsync(Cluster.Get(a).SelfAddress);
+        await AwaitAssertAsync(() => Assert.Equal((2, 2), (MembersOf(a).Count(), MembersOf(b).Count())), Patience);
+        var (circuits, goOn) = (PeerCircuits.Get(b), new TaskCompletionSource<Akka.Done>());
+        CoordinatedShutdown.Get(b).AddTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "wait", () => goOn.Task);
+
+        var stopped = CoordinatedShutdown.Get(b).Run(CoordinatedShutdown.ClrExitReason.Instance);
+        await AwaitAssertAsync(() => Assert.Null(PeerCircuits.Get(a).FindPeer("b")?.Address), Patience);
+        circuits.Send("a", "last words");
+        goOn.SetResult(Akka.Done.Instance);
+
+        await ExpectMsgAsync("last words", Patience);
+        await stopped;
+        await AwaitAssertAsync(() => Assert.Empty(PeersOf(a)), Patience);
+    }
+
     protected override void AfterAll()
     {
         foreach (var system in _systems)

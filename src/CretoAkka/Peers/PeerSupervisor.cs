@@ -203,7 +203,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
             _node.MessageLog.DuplicateNodeName(peer, Sender.Path.Address, known: null);
         else if (!_node.Authentication.Knows(peer))
             _node.Authentication.Drop(peer, AuthenticationFailure.NoKey);
-        else if (_peers.TryGetOrAddInbound(peer) is not null)
+        else if (_commands.Cluster.TryAddLeaving(peer, _peers) || _peers.TryGetOrAddInbound(peer) is not null)
             return true;
         else if (_loggedUnknownPeers.Count < MaxLoggedUnknownPeers && _loggedUnknownPeers.Add(peer))
             LogUnknown(peer);
@@ -213,7 +213,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     private void LogUnknown(PeerId peer)
     {
         // A joining node learns of the others before they see it up, so this happens at most starts of a cluster.
-        if (_commands.FollowsCluster)
+        if (_commands.Cluster.AddsPeers)
             _log.Info("Messages from {Peer} are refused until a node of that name is up in Akka.Cluster", peer);
         else
             _log.Warning(
@@ -340,8 +340,8 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
 /// </summary>
 internal interface IPeerCommands
 {
-    /// <summary>Whether a sensor adds the nodes of a cluster as peers.</summary>
-    bool FollowsCluster { get; }
+    /// <summary>This node's place in an Akka.Cluster.</summary>
+    ClusterTie Cluster { get; }
 
     /// <inheritdoc cref="PeerCircuits.AddPeer(PeerId)"/>
     void AddPeer(PeerId peer);
