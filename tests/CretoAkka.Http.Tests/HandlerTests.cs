@@ -27,6 +27,18 @@ public sealed class HandlerTests : HttpTest
         Assert.Equal((status, failures, 1 - failures), ((int)response.StatusCode, Stats.Failures, Stats.Successes));
     }
 
+    [Fact]
+    public async Task The_failure_of_a_host_to_which_a_copy_of_the_request_went_is_not_the_peers()
+    {
+        var copies = new FuncHandler((_, _) => Task.FromResult(
+            new HttpResponseMessage(HttpStatusCode.BadGateway) { RequestMessage = new(HttpMethod.Get, "http://127.0.0.1:1") }));
+        using var client = new HttpClient(new PeerCircuitHandler(Circuits) { InnerHandler = copies });
+
+        await client.GetAsync(Server.Address);
+
+        Assert.Equal((0, 1), (Stats.Failures, Stats.Neutral));
+    }
+
     [Theory]
     [InlineData(0x9, 0)]
     [InlineData(0x9, 1.5)]

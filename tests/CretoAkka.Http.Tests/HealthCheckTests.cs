@@ -119,6 +119,7 @@ public sealed class HealthCheckTests : HttpTest
     [Theory]
     [InlineData("outer handler")]
     [InlineData("inner handler")]
+    [InlineData("cancelling handler")]
     [InlineData("connect callback")]
     [InlineData("IsFailure")]
     public async Task A_check_that_cannot_work_counts_for_nothing_and_causes_one_warning(string thrower)
@@ -132,7 +133,9 @@ public sealed class HealthCheckTests : HttpTest
                 ListServer(options);
                 options.IsFailure = _ => throw Broken();
             })
-            .AddHttpMessageHandler(() => new FuncHandler((_, send) => thrower == "inner handler" ? throw Broken() : send()));
+            .AddHttpMessageHandler(() => new FuncHandler((_, send) => thrower == "inner handler" ? throw Broken() : send()))
+            .AddHttpMessageHandler(() => new FuncHandler((_, send) =>
+                thrower == "cancelling handler" ? throw new OperationCanceledException(Broken().Message) : send()));
         await using var provider = services.BuildServiceProvider();
         provider.GetRequiredService<IHttpClientFactory>().CreateClient("peers");
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using CretoAkka.Circuits;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Tests.Support;
 
@@ -132,6 +133,30 @@ public sealed class AnsweringNameTests : RemoteNetworkTest
 
     private IEnumerable<string> WarningsOf(string text) => _warnings.Messages.Cast<Warning>()
         .Select(warning => $"{warning.Message}").Where(warning => warning.Contains(text, StringComparison.Ordinal));
+
+    [Fact]
+    public void A_confirmation_counts_although_the_name_of_its_sender_has_changed_twice()
+    {
+        var (sender, receiver) = (Node("a", processed: true, isNamed: false), Node("w", processed: true));
+        var target = CreateTestProbe(receiver, "target");
+        sender.Circuits.AddPeer("w", receiver.AddressOf("target"));
+        CircuitProtocol.Delivery Deliver()
+        {
+            sender.Circuits.Send("w", "job");
+            return target.ExpectMsg<CircuitProtocol.Delivery>(Wait);
+        }
+        receiver.Circuits.AddPeer("alice", sender.AddressOf("none"));
+        var (first, confirmTo) = (Deliver(), target.LastSender);
+        receiver.Circuits.RemovePeer("alice");
+        var second = Deliver();
+        receiver.Circuits.AddPeer("bob", sender.AddressOf("none"));
+        var third = Deliver();
+
+        confirmTo.Tell(new CircuitProtocol.Processed(first.Peer, first.Number));
+
+        Assert.Equal(["alice", "a", "bob"], new[] { first, second, third }.Select(delivery => delivery.Peer.Value));
+        AwaitAssert(() => Assert.Equal(1, sender.Circuits.GetMessages("w").Ledger.Delivered), Wait);
+    }
 
     private RemoteNode Echo(string name, int port = 0) => Node(
         name, port, system: "group", before: system => system.ActorOf(Props.Create(() => new Naming(name)), "echo"));
