@@ -4,6 +4,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Dispatch;
 using Akka.Dispatch.MessageQueues;
+using Akka.Event;
 using CretoAkka.AkkaInternals;
 using CretoAkka.Channels;
 using CretoAkka.Gates;
@@ -24,7 +25,8 @@ namespace CretoAkka.Circuits;
 /// handled after that change too.
 /// </remarks>
 /// <param name="time">Measures the turns.</param>
-internal sealed class CircuitMailbox(TimeProvider time) : IMessageQueue
+/// <param name="reportUnsent">Gets the number of the application's messages that the actor leaves behind.</param>
+internal sealed class CircuitMailbox(TimeProvider time, Action<int>? reportUnsent = null) : IMessageQueue
 {
     /// <summary>The key of this mailbox in the configuration.</summary>
     public const string Id = "akka.actor.mailbox.creto-circuit";
@@ -77,8 +79,14 @@ internal sealed class CircuitMailbox(TimeProvider time) : IMessageQueue
 
     public void CleanUp(IActorRef owner, IMessageQueue deadletters)
     {
+        var unsent = 0;
         while (TryDequeueLink(out var envelope) || _application.TryDequeue(out envelope))
+        {
+            unsent += envelope.Message is Send or Relay || envelope.Sender is BarePayload ? 1 : 0;
             deadletters.Enqueue(owner, envelope);
+        }
+        if (unsent > 0)
+            reportUnsent?.Invoke(unsent);
     }
 
     private static bool IsOfLink(object wrapped, out bool isChange)
@@ -118,7 +126,11 @@ internal sealed class CircuitMailbox(TimeProvider time) : IMessageQueue
     [SuppressMessage("Performance", "CA1812", Justification = "Akka creates it from the configuration.")]
     internal sealed class Factory(Settings settings, Config config) : MailboxType(settings, config)
     {
-        public override IMessageQueue Create(IActorRef owner, ActorSystem system) =>
-            new CircuitMailbox(TimeProvider.System);
+        public override IMessageQueue Create(IActorRef owner, ActorSystem system) => new CircuitMailbox(
+            TimeProvider.System,
+            count => system.Log.Info(
+                "{Count} messages did not arrive: they were still in the mailbox of {Circuit} when it stopped. Before "
+                + "a shutdown, send bursts with SendAsync, or raise creto.session.flush-timeout",
+                count, owner.Path));
     }
 }

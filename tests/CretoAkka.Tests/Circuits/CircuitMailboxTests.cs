@@ -15,6 +15,21 @@ public sealed class CircuitMailboxTests
 
     public CircuitMailboxTests() => _mailbox = new(_time);
 
+    [Fact]
+    public void The_messages_that_a_stopped_actor_leaves_in_its_mailbox_are_counted()
+    {
+        var counts = new List<int>();
+        var mailbox = new CircuitMailbox(_time, counts.Add);
+        foreach (var message in new object[] { new Send("b", 1), new Processed("b", 1), new Send("b", 2) })
+            mailbox.Enqueue(ActorRefs.Nobody, new(message, ActorRefs.NoSender));
+
+        mailbox.CleanUp(ActorRefs.Nobody, _mailbox);
+        mailbox.CleanUp(ActorRefs.Nobody, _mailbox);
+
+        Assert.Equal([2], counts);
+        Assert.Equal(3, _mailbox.Count);
+    }
+
     [Theory]
     [InlineData(10_000, "LaLaLaLaLaLa")]
     [InlineData(1000, "LaLaLaLaLaLa")]
