@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace CretoAkka.Sessions;
 
 /// <summary>The receive state of one peer's sessions. Use the state only under its <see cref="Lock"/>.</summary>
@@ -120,7 +122,7 @@ internal sealed class InboundState(InboundHandshake? handshake)
 internal sealed class InboundStates(int maxRetired)
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<PeerId, Entry> _entries = [];
+    private readonly ConcurrentDictionary<PeerId, Entry> _entries = [];
     private readonly LinkedList<PeerId> _retired = [];
 
     /// <summary>
@@ -145,11 +147,8 @@ internal sealed class InboundStates(int maxRetired)
     }
 
     /// <summary>Returns the state of a peer, also of a removed one. Null if there is none.</summary>
-    public InboundState? Find(PeerId peer)
-    {
-        lock (_lock)
-            return _entries.GetValueOrDefault(peer)?.State;
-    }
+    /// <remarks>Takes no lock, because <see cref="WithSession"/> holds it while a message is deserialized.</remarks>
+    public InboundState? Find(PeerId peer) => _entries.GetValueOrDefault(peer)?.State;
 
     /// <summary>
     /// Moves a session to a state if another peer's state has it, and then calls a function before the session can move
