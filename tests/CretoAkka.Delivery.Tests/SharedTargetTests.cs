@@ -338,6 +338,22 @@ public sealed class SharedTargetTests : TwoNodes
         Assert.Equal(1000, Stats.Ledger.Delivered);
     }
 
+    [Fact]
+    public void A_delivery_that_has_timed_out_earlier_does_not_hide_the_progress_of_a_backlog()
+    {
+        Start(Hocon, "abc");
+        Send(0, 1);
+        Pass(60);
+        var trips = A.Circuits.GetStats("b").Trips;
+        SendFromC(50);
+        Send(1, 1);
+        Pass(0.1);
+
+        Confirm(B.Received.Messages.Skip(1));
+
+        Assert.Equal((1, trips), (Stats.Ledger.Delivered, A.Circuits.GetStats("b").Trips));
+    }
+
     private void SendFromC(int count, MessageTraits? traits = null)
     {
         for (var i = 0; i < count; i++)

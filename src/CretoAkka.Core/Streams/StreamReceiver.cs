@@ -41,10 +41,6 @@ internal sealed class StreamReceiver(
     private long _expired;
     private (long Steps, TimeSpan At) _backlogProgress;
 
-    // Whether a delivery has timed out since this session's last confirmation. Only another confirmation for this
-    // session can then show that the target works.
-    private bool _hasTimedOut;
-
     // The total weight of the frames that have arrived, in order or not. The sender compares it with the weight that it
     // sent to get the loss rate.
     private long _arrived;
@@ -156,7 +152,6 @@ internal sealed class StreamReceiver(
     {
         if (delivery > _lastDelivery)
             return;
-        _hasTimedOut = false;
         if (_overtaken?.Confirm(delivery, now) is { } late)
             End(late, DeliveryStatus.Delivered, now);
         while (OldestOpen() is { } oldest && oldest.Delivery <= delivery)
@@ -197,7 +192,6 @@ internal sealed class StreamReceiver(
         for (; OldestOpen() is { } oldest && WaitsSince(oldest) + timeout <= now; count++)
         {
             End(this[oldest.Class].Open.Dequeue(), DeliveryStatus.Unconfirmed, now);
-            _hasTimedOut = true;
             if (++_expired % MaxExpiredPerTimeout == 0)
                 _timeoutsRestartedAt = now;
         }
@@ -236,7 +230,7 @@ internal sealed class StreamReceiver(
     // are only so many of them, so they cannot hide a hang for ever. Call this whenever that delivery has changed.
     private void ObserveBacklog(TimeSpan now)
     {
-        var oldest = _hasTimedOut ? null : OldestOpen();
+        var oldest = OldestOpen();
         if (_aheadOfOpen?.Renew(oldest, now) is not { } at || at <= oldest?.At || at <= _backlogProgress.At)
             return;
         _backlogProgress = (_backlogProgress.Steps + 1, at);
