@@ -354,6 +354,23 @@ public sealed class SharedTargetTests : TwoNodes
         Assert.Equal((1, trips), (Stats.Ledger.Delivered, A.Circuits.GetStats("b").Trips));
     }
 
+    [Fact]
+    public void A_pause_of_the_targets_process_does_not_time_its_deliveries_out()
+    {
+        Start(Hocon);
+        Send(0, 10);
+        Pass(0.1);
+        B.IsPaused = true;
+        Pass(10);
+        B.IsPaused = false;
+        Pass(0.1);
+
+        Confirm(B.Received.Messages);
+        Drain();
+
+        Assert.Equal(10, Stats.Ledger.Delivered);
+    }
+
     private void SendFromC(int count, MessageTraits? traits = null)
     {
         for (var i = 0; i < count; i++)

@@ -28,6 +28,13 @@ internal sealed class OvertakenDeliveries
         return node.Value;
     }
 
+    /// <summary>Restarts the timeout of the oldest delivery, which also keeps the others from expiring.</summary>
+    public void Restart(TimeSpan now)
+    {
+        if (_inOrder.First is { } oldest)
+            oldest.Value = oldest.Value with { At = now };
+    }
+
     public OpenDelivery RemoveOldest()
     {
         var oldest = _inOrder.First!.Value;

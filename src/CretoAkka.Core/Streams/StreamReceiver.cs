@@ -175,6 +175,13 @@ internal sealed class StreamReceiver(
     public void OnTargetStopped(TimeSpan now) =>
         _orphans = (_lastDelivery, _orphans?.EndAt ?? now + (policy.MinTimeout / 4));
 
+    /// <summary>Records that this process was paused, so that the target could not confirm anything.</summary>
+    public void OnLocalPause(TimeSpan now)
+    {
+        _timeoutsRestartedAt = now;
+        _overtaken?.Restart(now);
+    }
+
     /// <summary>
     /// Returns the next time at which <see cref="Expire"/> must be called. Null if no delivery awaits confirmation.
     /// </summary>

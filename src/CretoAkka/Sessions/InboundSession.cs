@@ -20,6 +20,9 @@ namespace CretoAkka.Sessions;
 internal sealed class InboundSession(
     CircuitGate gate, NodeContext node, SessionPolicy policy, TargetDispatcher dispatcher, AnomalyLog anomalies)
 {
+    // A timer that is later than this shows that the process was paused.
+    private static readonly TimeSpan MaxTimerDelay = TimeSpan.FromSeconds(1);
+
     // About one packet. On a slow link a larger frame would delay an acknowledgement by more than it can report.
     private const int MaxUrgentRideBytes = 1400;
 
@@ -104,9 +107,12 @@ internal sealed class InboundSession(
         _reports?.Advance(now);
         lock (_state.Lock)
         {
+            var wasPaused = now - _nextWork > MaxTimerDelay;
             _nextWork = _reports?.NextDue;
             if (_state.Inbox is not { } inbox)
                 return;
+            if (wasPaused)
+                inbox.OnLocalPause(now);
             if (inbox.NextExpiry(Timeout) <= now && inbox.Expire(Timeout, now) is > 0 and var count)
                 dispatcher.ReportUnconfirmed(count);
             _nextWork = Times.Earliest(_nextWork, Times.Earliest(inbox.CheckMailbox(now), inbox.NextExpiry(Timeout)));

@@ -61,6 +61,11 @@ internal abstract class Inbox(NodeContext node, SessionPolicy policy)
     /// <summary>Ends the deliveries that were not confirmed in time, and returns their number.</summary>
     public virtual int Expire(TimeSpan timeout, TimeSpan now) => 0;
 
+    /// <summary>Restarts the timeouts of unconfirmed deliveries, because this process was paused.</summary>
+    public virtual void OnLocalPause(TimeSpan now)
+    {
+    }
+
     /// <summary>Checks whether the target has stopped, and the backlog in its mailbox if that is due.</summary>
     /// <returns>The time of the next check, or null if no check is needed before the next frame.</returns>
     public virtual TimeSpan? CheckMailbox(TimeSpan now) => null;

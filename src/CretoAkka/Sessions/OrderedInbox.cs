@@ -55,6 +55,8 @@ internal sealed class OrderedInbox : Inbox
 
     public override int Expire(TimeSpan timeout, TimeSpan now) => _receiver.Expire(timeout, now);
 
+    public override void OnLocalPause(TimeSpan now) => _receiver.OnLocalPause(now);
+
     public override TimeSpan? CheckMailbox(TimeSpan now)
     {
         CheckConfirmer(now);
