@@ -83,4 +83,17 @@ public sealed class LargeMessageTests : TwoNodes
         Assert.All("acd", name => Assert.Contains(B.Received.Messages, got => Block(2_000_000, name).SequenceEqual((byte[])got)));
         Assert.Equal(2, "acd".Count(name => Network.Nodes[$"{name}"].Warnings is [var only] && only.Contains("no room", StringComparison.Ordinal)));
     }
+
+    [Fact]
+    public void A_large_message_that_has_begun_is_finished_although_a_higher_class_has_a_backlog()
+    {
+        Start("creto.session.ack = processed", roundTrip: 0.02);
+        A.Circuits.Send("b", Block(8 << 20), Bulk);
+        Pass(0.03);
+
+        Send(0, 5000);
+        Pass(0.7);
+
+        Assert.Contains(B.Received.Messages, message => message is Circuits.CircuitProtocol.Delivery { Payload: byte[] });
+    }
 }

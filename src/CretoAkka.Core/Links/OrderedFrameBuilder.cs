@@ -142,18 +142,19 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     public override List<LinkFrame<TItem>>? Build(int maxFrames, TimeSpan now)
     {
         List<LinkFrame<TItem>>? frames = null;
-        var isPaced = !Outbox.Pace.Allows(now);
+        var (isPaced, isBlocked) = (!Outbox.Pace.Allows(now), false);
         foreach (var stream in _streams)
         {
             var maxBytes = IsClosed ? FrameBytes(stream) : Policy.FrameBytes;
             while ((frames?.Count ?? 0) < maxFrames && Outbox.Transport.IsUp && !IsHeldBack(stream)
+                && (!isBlocked || MustFinish(stream))
                 && BuildFrame(stream, maxBytes, isFirst: true, now, out _) is { } frame)
                 (frames ??= new(1)).Add(frame);
-            if (!BlocksLowerClasses(stream))
+            if (isBlocked || !BlocksLowerClasses(stream))
                 continue;
             if (IsClosed && !isPaced)
                 MeasureIfDue(stream, now);
-            break; // Lower classes wait.
+            isBlocked = true;
         }
         return frames;
     }
@@ -270,6 +271,11 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     // freed. The bypass for replies is never blocked either.
     private bool BlocksLowerClasses(OutboundStream<TItem> stream) =>
         stream.Deferral != Deferral.NoRoom && IsBacklogged(stream) && !(stream.Class < _picker.Bypass?.Class);
+
+    // A large message that has begun goes on beside higher classes. It holds memory on the receiver, which takes that
+    // memory back from a message that stalls.
+    private bool MustFinish(OutboundStream<TItem> stream) =>
+        IsClosed && (stream.IsRewound ? stream.Next.IsChunk : stream.Partial is not null);
 
     private bool IsNext(OutboundStream<TItem> stream) =>
         BlocksLowerClasses(stream) || (IsBacklogged(stream) && HasRoomForNext(stream));
