@@ -11,9 +11,9 @@ namespace CretoAkka.Core.Streams;
 /// </para>
 /// <para>
 /// If there is no room, the sender keeps the message and tries again. Senders get room in the order in which they first
-/// asked. While a sender is waiting, a reservation is revoked if its message has not grown by a MiB within the timeout,
-/// or is older than eight timeouts, which by default is before the waiting message expires. A peer that never completes
-/// its messages can therefore delay the large messages of other peers, but not block them.
+/// asked. While a sender is waiting, a reservation is revoked if its message has not grown by a MiB within a timeout
+/// of that wait, or is older than eight timeouts, which by default is before the waiting message expires. A peer that
+/// never completes its messages can therefore delay the large messages of other peers, but not block them.
 /// </para>
 /// </remarks>
 /// <param name="maxBytes">The most bytes that all incomplete messages together may reserve.</param>
@@ -38,7 +38,7 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
 
     private readonly Lock _lock = new();
     private readonly List<Reassembly> _holders = [];
-    private readonly List<(object Stream, int Bytes, TimeSpan AskedAt)> _waiting = [];
+    private readonly List<(object Stream, int Bytes, TimeSpan AskedAt, TimeSpan Since)> _waiting = [];
     private long _reserved;
 
     /// <summary>The bytes that unfinished messages have reserved.</summary>
@@ -56,14 +56,16 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
             return new(total, now);
         lock (_lock)
         {
-            _waiting.RemoveAll(other => now - other.AskedAt > MaxSilence);
+            _waiting.RemoveAll(other => now - other.AskedAt > (other.Stream == stream ? timeout : MaxSilence));
             var position = _waiting.FindIndex(other => other.Stream == stream);
             if (position < 0)
-                _waiting.Add(default);
+                _waiting.Add((stream, total, now, now));
             position = position < 0 ? _waiting.Count - 1 : position;
-            _waiting[position] = (stream, total, now);
+            var since = _waiting[position].Since;
+            _waiting[position] = (stream, total, now, since);
             var needed = _waiting.Take(position + 1).Sum(other => (long)other.Bytes);
-            while (_reserved + needed > maxBytes && _holders.Find(holder => IsOverdue(holder, now)) is { } overdue)
+            while (_reserved + needed > maxBytes
+                && _holders.Find(held => IsOverdue(held, since, now)) is { } overdue)
                 Release(overdue);
             if (_reserved + needed > maxBytes)
                 return null;
@@ -129,8 +131,10 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
         }
     }
 
-    private bool IsOverdue(Reassembly message, TimeSpan now) =>
-        now - message.GrewAt >= timeout || now - message.BeganAt >= timeout * MaxTimeouts;
+    // A stall counts only while another sender waits. Otherwise the first sender to speak after an outage of this node
+    // would take the memory of all others.
+    private bool IsOverdue(Reassembly message, TimeSpan awaitedSince, TimeSpan now) =>
+        now - Times.Max(message.GrewAt, awaitedSince) >= timeout || now - message.BeganAt >= timeout * MaxTimeouts;
 }
 
 /// <summary>A partly received message. Only its <see cref="ReassemblyBudget"/> may change it.</summary>

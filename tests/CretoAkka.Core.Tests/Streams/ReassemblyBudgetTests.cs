@@ -64,7 +64,8 @@ public sealed class ReassemblyBudgetTests
         Assert.Null(_budget.TryBegin("b", MiB, 4 * Second));
         Assert.NotNull(_budget.TryBegin("small", ReassemblyBudget.FreeBytes, 4 * Second));
 
-        Assert.NotNull(_budget.TryBegin("b", MiB, 5 * Second));
+        Assert.Null(_budget.TryBegin("b", MiB, 8 * Second));
+        Assert.NotNull(_budget.TryBegin("b", MiB, 9 * Second));
         Assert.False(_budget.TryAppend(unfinished, new byte[1], TimeSpan.Zero, out _));
         Assert.Equal(MiB, _budget.Reserved);
     }
@@ -72,7 +73,7 @@ public sealed class ReassemblyBudgetTests
     [Theory]
     [InlineData(1 << 20, 240, true)]
     [InlineData(1 << 20, 241, false)]
-    [InlineData(1000, 41, false)]
+    [InlineData(1000, 61, false)]
     public void A_message_keeps_its_memory_for_eight_timeouts_if_it_grows_by_a_MiB_in_each(int bytes, int seconds, bool keeps)
     {
         var budget = new ReassemblyBudget(20 << 20, TimeSpan.FromSeconds(30));
@@ -86,6 +87,16 @@ public sealed class ReassemblyBudgetTests
         }
 
         Assert.Equal(keeps, isKept);
+    }
+
+    [Fact]
+    public void An_outage_during_which_nobody_asks_costs_no_message_its_memory()
+    {
+        var unfinished = _budget.TryBegin("a", 4 * MiB, default)!;
+        Assert.Null(_budget.TryBegin("b", MiB, default));
+
+        Assert.Null(_budget.TryBegin("b", MiB, 20 * Second));
+        Assert.True(_budget.TryAppend(unfinished, new byte[1], 20 * Second, out _));
     }
 
     [Fact]
