@@ -139,10 +139,9 @@ public sealed class HealthTests
     }
 
     [Theory]
-    [InlineData("a", HealthStatus.Degraded, "a")]
-    [InlineData("ac", HealthStatus.Unhealthy, "a, c")]
-    public void A_target_that_does_not_exist_makes_a_node_unready_if_more_than_f_members_send_to_it(
-        string senders, HealthStatus status, string names)
+    [InlineData("a", "a")]
+    [InlineData("ac", "a, c")]
+    public void A_target_that_does_not_exist_degrades_a_node_while_peers_send_to_it(string senders, string names)
     {
         using var network = new Testing.VirtualNetwork { Hocon = "creto.quorum { fault-model = crash, members { a = 1, b = 1, c = 1 } }" };
         var (a, node, c) = (network.Start("a"), network.Start("b"), network.Start("c"));
@@ -163,7 +162,7 @@ public sealed class HealthTests
         var (early, late) = (After(5), After(10));
         node.System.ActorOf(Props.Empty, "late");
 
-        Assert.Equal((HealthStatus.Healthy, status, HealthStatus.Healthy), (early.Status, late.Status, After(5).Status));
+        Assert.Equal((HealthStatus.Healthy, HealthStatus.Degraded, HealthStatus.Healthy), (early.Status, late.Status, After(5).Status));
         Assert.Equal($"No actor at \"/user/late\" for the messages of {names}.", late.Description);
     }
 

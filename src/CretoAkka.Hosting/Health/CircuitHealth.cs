@@ -23,8 +23,7 @@ internal static class CircuitHealth
         if (quorum.Membership is not { } members)
             return trouble.Length == 0 ? Healthy("No peer is cut off.", data) : Degraded(trouble, data);
 
-        var cut = WeightOf(members, peers, static peer => peer.Reach == PeerReach.CutOff);
-        var reached = quorum.Reached ?? 0;
+        var (cut, reached) = (WeightOf(members, peers, PeerReach.CutOff), quorum.Reached ?? 0);
         foreach (var (word, weight) in Numbers(members.Rule, cut, reached))
             data[word] = long.CreateSaturating(weight);
         if (quorum.IsLocalIsolationSuspected)
@@ -34,9 +33,6 @@ internal static class CircuitHealth
                 Invariant(
                     $"{trouble} Reached: {reached} of {members.Rule.Total}, needed: {members.Rule.Quorum}."),
                 data);
-        // Up to f members may name any path, so they alone must not make this node unready.
-        if (WeightOf(members, peers, static peer => peer.MissingTarget is not null) > members.Rule.Faulty)
-            return Unhealthy(trouble, data);
         if (cut > members.Rule.Faulty)
             return Unhealthy(
                 Invariant($"{trouble} Their weight is {cut}; the protocol tolerates {members.Rule.Faulty}."), data);
@@ -95,8 +91,8 @@ internal static class CircuitHealth
         let who = side.Key ? (First: "This process", Else: names) : (First: names, Else: "this process")
         select $"{who.First} must restart, or else {who.Else}: Akka.Remote has quarantined their connection.";
 
-    private static Int128 WeightOf(Membership members, IEnumerable<PeerReport> peers, Predicate<PeerReport> of) => peers
-        .Where(peer => of(peer) && peer.Peer.Value != members.Self)
+    private static Int128 WeightOf(Membership members, IReadOnlyList<PeerReport> peers, PeerReach reach) => peers
+        .Where(peer => peer.Reach == reach && peer.Peer.Value != members.Self)
         .Aggregate(Int128.Zero, (sum, peer) => sum + members.WeightOf(peer.Peer.Value));
 
     private static (string Word, Int128 Weight)[] Numbers(QuorumRule rule, Int128 cut, Int128 reached) =>
