@@ -64,17 +64,21 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     // A restarted process makes the cluster down its predecessor, and joins at its next attempt. Advice waits for two.
     private const int JoinAttempts = 2;
 
-    // How long the messages of a node that has left are accepted, if its connection does not end.
-    private static readonly TimeSpan MaxFarewell = TimeSpan.FromMinutes(1);
+    // How long a node that has left stays a peer, if its connection does not end.
+    private static readonly TimeSpan MaxStop = TimeSpan.FromMinutes(1);
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Cluster _cluster = Cluster.Get(Context.System);
     private readonly PeerCircuits _circuits;
     private readonly ClusterSensorOptions _options;
     private readonly MemberTable _table;
-    private readonly HashSet<Address> _leaving = [];
     private readonly HashSet<Address> _unnamed = [];
-    private readonly Dictionary<Address, PeerId> _farewells = [];
+
+    // The members that have begun to leave, and whether their connection has ended since.
+    private readonly Dictionary<Address, bool> _leaving = [];
+
+    // The peers that have left the cluster, but are still connected.
+    private readonly Dictionary<Address, PeerId> _stopping = [];
 
     /// <summary>Returns the props of the actor.</summary>
     public static Props Props(PeerCircuits circuits, ClusterSensorOptions options) =>
@@ -87,18 +91,19 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
         _table = new(_circuits.Self, _cluster.SelfAddress, NameOf);
         Receive<CurrentClusterState>(OnSnapshot);
         Receive<MemberUp>(m => OnMembersUp([m.Member]));
-        Receive<MemberLeft>(m => _leaving.Add(m.Member.Address));
+        Receive<MemberLeft>(m => _leaving.TryAdd(m.Member.Address, false));
         Receive<MemberRemoved>(Remove);
+        Receive<MemberExited>(m => _leaving.TryAdd(m.Member.Address, false));
         Receive<MemberJoined>(m => CancelAdvice(m.Member));
-        Receive<IMemberEvent>(_ => { }); // An exiting member changes nothing yet.
+        Receive<IMemberEvent>(_ => { });
         Receive<StillDown>(m => _log.Warning(
             "Akka.Cluster has downed {Peer}, and no new process has joined in its place. Restart that process. Until "
             + "then it counts as a failed member",
             m.Peer));
         Receive<UnreachableMember>(m => Hint(m.Member.Address, PeerHint.MayBeGone));
         Receive<ReachableMember>(m => Hint(m.Member.Address, PeerHint.MayBeBack));
-        Receive<DisassociatedEvent>(m => EndFarewell(m.RemoteAddress));
-        Receive<FarewellOver>(m => EndFarewell(m.Address));
+        Receive<DisassociatedEvent>(m => OnDisconnected(m.RemoteAddress));
+        Receive<StopIsOverdue>(m => RemoveStopped(m.Address));
         Receive<ClusterShuttingDown>(_ => OnClusterShutdown());
     }
 
@@ -133,8 +138,6 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     protected override void PostStop()
     {
         _cluster.Unsubscribe(Self);
-        foreach (var peer in _farewells.Values)
-            _circuits.Cluster.SetLeaving(peer, false);
         _circuits.Cluster.AddsPeers = false;
         _circuits.Cluster.IsOutside &= _cluster.IsTerminated;
     }
@@ -189,6 +192,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
             if (!_table.Up(node))
                 continue;
             changed = true;
+            RemovePredecessors(node);
             if (_options.AddsPeers && before is { } replaced)
                 _circuits.RemovePeer(replaced);
             if (_options.AddsPeers && _table.At(node.Address) is { } peer)
@@ -205,11 +209,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     {
         _log.Warning("This node has left the cluster, so its peers and members no longer change");
         _circuits.Cluster.IsOutside = _options.Supplies;
-        Become(() =>
-        {
-            Receive<FarewellOver>(m => EndFarewell(m.Address));
-            ReceiveAny(static _ => { });
-        });
+        Become(() => ReceiveAny(static _ => { }));
     }
 
     // A downed node stays a member, unless it had already begun to leave gracefully.
@@ -217,8 +217,8 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     {
         var address = removed.Member.Address;
         _unnamed.Remove(address);
-        if (_leaving.Remove(address) || removed.PreviousStatus != MemberStatus.Down)
-            Leave(address);
+        if (_leaving.Remove(address, out var hasStopped) || removed.PreviousStatus != MemberStatus.Down)
+            Leave(address, hasStopped || removed.PreviousStatus == MemberStatus.Down);
         else if (_table.At(address) is { } peer)
         {
             var retry = _cluster.Settings.RetryUnsuccessfulJoinAfter ?? _cluster.Settings.SeedNodeTimeout;
@@ -233,7 +233,9 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
             Timers.Cancel(peer);
     }
 
-    private void Leave(Address address)
+    // A node leaves the cluster early in its shutdown, and sends its last messages at the end. So it stays a peer until
+    // its connection ends.
+    private void Leave(Address address, bool hasStopped)
     {
         var peer = _table.At(address);
         if (!_table.Leave(address))
@@ -241,22 +243,28 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
         DeclareMembers();
         if (!_options.AddsPeers || peer is not { } gone)
             return;
-        // A node leaves the cluster early in its shutdown, and flushes its messages at the end.
-        EndFarewell(address);
-        _farewells[address] = gone;
-        _circuits.Cluster.SetLeaving(gone, true);
-        _circuits.RemovePeer(gone);
-        Timers.StartSingleTimer(address, new FarewellOver(address), MaxFarewell);
+        _stopping[address] = gone;
+        if (hasStopped)
+            RemoveStopped(address);
+        else
+            Timers.StartSingleTimer(address, new StopIsOverdue(address), MaxStop);
     }
 
-    // The messages of a node that has left make it a peer again, but without an address.
-    private void EndFarewell(Address address)
+    private void OnDisconnected(Address address)
     {
-        if (!_farewells.Remove(address, out var peer))
-            return;
+        if (_leaving.ContainsKey(address))
+            _leaving[address] = true;
+        RemoveStopped(address);
+    }
+
+    private void RemovePredecessors(ClusterNode node) => _stopping
+        .Where(old => old.Key == node.Address || old.Value == _table.At(node.Address)).ToList()
+        .ForEach(old => RemoveStopped(old.Key));
+
+    private void RemoveStopped(Address address)
+    {
         Timers.Cancel(address);
-        _circuits.Cluster.SetLeaving(peer, false);
-        if (_circuits.FindPeer(peer) is { Address: null })
+        if (_stopping.Remove(address, out var peer))
             _circuits.RemovePeer(peer);
     }
 
@@ -290,7 +298,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
             _circuits.Hint(peer, hint);
     }
 
-    private sealed record FarewellOver(Address Address) : INoSerializationVerificationNeeded;
+    private sealed record StopIsOverdue(Address Address) : INoSerializationVerificationNeeded;
 
     private sealed record StillDown(PeerId Peer) : INoSerializationVerificationNeeded;
 }

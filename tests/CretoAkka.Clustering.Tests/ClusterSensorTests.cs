@@ -272,15 +272,22 @@ public sealed class ClusterSensorTests : TestKit
         foreach (var node in _systems)
             await Cluster.Get(node).JoinAsync(Cluster.Get(a).SelfAddress);
         await AwaitAssertAsync(() => Assert.Equal((2, 2), (MembersOf(a).Count(), MembersOf(b).Count())), Patience);
+        b.ActorOf(Props.Create(() => new Relay(TestActor)), "replica");
+        var answer = PeerCircuits.Get(a).GetActor("b").Ask<string>("question", Patience);
+        await ExpectMsgAsync("question", Patience);
+        var asker = LastSender;
         var (circuits, goOn) = (PeerCircuits.Get(b), new TaskCompletionSource<Akka.Done>());
         CoordinatedShutdown.Get(b).AddTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "wait", () => goOn.Task);
 
         var stopped = CoordinatedShutdown.Get(b).Run(CoordinatedShutdown.ClrExitReason.Instance);
-        await AwaitAssertAsync(() => Assert.Null(PeerCircuits.Get(a).FindPeer("b")?.Address), Patience);
+        await AwaitAssertAsync(() => Assert.Equal(["a"], MembersOf(a)), Patience);
+        await a.ActorSelection("/user/creto-cluster").Ask<ActorIdentity>(new Identify(null), Patience);
+        asker.Tell("last answer");
         circuits.Send("a", "last words");
         goOn.SetResult(Akka.Done.Instance);
 
         await ExpectMsgAsync("last words", Patience);
+        Assert.Equal("last answer", await answer);
         await stopped;
         await AwaitAssertAsync(() => Assert.Empty(PeersOf(a)), Patience);
     }

@@ -4,7 +4,6 @@ namespace CretoAkka.Peers;
 /// <param name="isExpected">Whether a sensor will start later, so that the node is not ready until then.</param>
 internal sealed class ClusterTie(bool isExpected)
 {
-    private readonly HashSet<PeerId> _leaving = [];
     private volatile bool _isOutside = isExpected;
     private volatile bool _addsPeers;
 
@@ -13,18 +12,4 @@ internal sealed class ClusterTie(bool isExpected)
 
     /// <summary>Whether a sensor adds the nodes of the cluster as peers.</summary>
     public bool AddsPeers { get => _addsPeers; set => _addsPeers = value; }
-
-    /// <summary>Records whether a node has left the cluster, but may still send its last messages.</summary>
-    public void SetLeaving(PeerId peer, bool isLeaving)
-    {
-        lock (_leaving)
-            _ = isLeaving ? _leaving.Add(peer) : _leaving.Remove(peer);
-    }
-
-    /// <summary>Adds a peer if it is leaving. That cannot change meanwhile, so the sensor will remove it.</summary>
-    public bool TryAddLeaving(PeerId peer, PeerTable peers)
-    {
-        lock (_leaving)
-            return _leaving.Contains(peer) && peers.TryGetOrAdd(peer, static settings => settings) is not null;
-    }
 }

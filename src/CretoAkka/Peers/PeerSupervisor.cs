@@ -203,7 +203,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
             _node.MessageLog.DuplicateNodeName(peer, Sender.Path.Address, known: null);
         else if (!_node.Authentication.Knows(peer))
             _node.Authentication.Drop(peer, AuthenticationFailure.NoKey);
-        else if (_commands.Cluster.TryAddLeaving(peer, _peers) || _peers.TryGetOrAddInbound(peer) is not null)
+        else if (_peers.TryGetOrAddInbound(peer) is not null)
             return true;
         else if (_loggedUnknownPeers.Count < MaxLoggedUnknownPeers && _loggedUnknownPeers.Add(peer))
             LogUnknown(peer);
