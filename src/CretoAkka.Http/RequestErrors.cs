@@ -11,9 +11,10 @@ namespace CretoAkka.Http;
 /// </remarks>
 internal static class RequestErrors
 {
-    // Error codes of HTTP/2 (RFC 9113, section 7). Kestrel answers a header above its limit with the first.
-    private const long CompressionError = 0x9;
-    private const long Http11Required = 0xd;
+    // The error codes with which a healthy HTTP/2 server rejects a request (RFC 9113, section 7): STREAM_CLOSED,
+    // REFUSED_STREAM and ENHANCE_YOUR_CALM for too many streams, COMPRESSION_ERROR for a header that is too large, and
+    // HTTP_1_1_REQUIRED.
+    private static readonly long[] Rejections = [0x5, 0x7, 0xb, 0x9, 0xd];
 
     // Where a handler buffers a body, and where HTTP/1.1, HTTP/2 and HTTP/3 send it.
     private static readonly string[] Sending =
@@ -45,7 +46,7 @@ internal static class RequestErrors
     // .NET gives the same code to its own keep-alive ping that times out, but does not name it in that message.
     private static bool IsRejection(Exception error) => error switch
     {
-        HttpProtocolException { ErrorCode: CompressionError or Http11Required } => true,
+        HttpProtocolException { ErrorCode: var code } when Rejections.Contains(code) => true,
         HttpProtocolException => error.Message.Contains("PROTOCOL_ERROR", StringComparison.Ordinal),
         HttpRequestException { HttpRequestError: HttpRequestError.ConfigurationLimitExceeded } => true,
         _ => error.GetType().Name is "HPackDecodingException", // A single header is above the client's limit.

@@ -40,6 +40,9 @@ public sealed class HandlerTests : HttpTest
     }
 
     [Theory]
+    [InlineData(0x5, 0)]
+    [InlineData(0x7, 0)]
+    [InlineData(0xb, 0)]
     [InlineData(0x9, 0)]
     [InlineData(0x9, 1.5)]
     [InlineData(0xd, 1.5)]
