@@ -71,7 +71,7 @@ internal sealed class HttpHealthChecks(
     {
         if (circuits.Find(peer) is not { Peer.IsPinged: false } gate)
             return;
-        if (EndpointsOf(gate)?.Listed is { } listed)
+        if (EndpointsOf(gate)?.Listed is { } listed && listed.Uri.Port == call.Uri.Port) // Another may speak HTTP/1.1.
             Watch(peer, call with { Uri = listed.Uri });
         else if (gate.Peer.HealthCheck is null && WarnedOf.TryAdd(gate, null))
             circuits.Clients.Log.Warning(

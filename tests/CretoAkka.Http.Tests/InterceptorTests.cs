@@ -328,6 +328,20 @@ public sealed class InterceptorTests : HttpTest, IDisposable
     }
 
     [Fact]
+    public async Task The_checks_of_another_port_keep_their_HTTP_version_after_an_intercepted_call()
+    {
+        await using var health = await Server.StartAsync();
+        using var checks = Handler(new() { HealthCheckPath = "/health", PeerOf = _ => Server.Peer, Peers = { health.Address } });
+        using var handler = Handler(new() { HealthCheckPath = "/health" });
+        using var channel = GrpcChannel.ForAddress(Server.Address, new() { HttpHandler = handler });
+        await CallAsync(new(channel.Intercept(new PeerCircuitInterceptor(Circuits, Server.Peer))), Kind.Unary);
+
+        Pass(0.25);
+
+        await health.ReceivesAsync("/health");
+    }
+
+    [Fact]
     public async Task Health_checks_do_not_keep_the_address_of_an_intercepted_call_and_a_warning_says_so()
     {
         using var handler = Handler(new() { HealthCheckPath = "/health" });
