@@ -73,7 +73,7 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
         try
         {
             response = await send().ConfigureAwait(false);
-            var result = attempt.Blame(Judge(response));
+            var result = (attempt with { Request = response.RequestMessage ?? request }).Blame(Judge(response));
             if (response.StatusCode == HttpStatusCode.Unauthorized)
             {
                 _challenged = result;
