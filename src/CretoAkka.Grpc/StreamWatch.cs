@@ -43,7 +43,7 @@ internal sealed class StreamWatch
         }
     }
 
-    /// <summary>Returns a reader whose first result is reported.</summary>
+    /// <summary>Returns a reader that reports its results as long as the circuit wants them.</summary>
     public IAsyncStreamReader<T> Watch<T>(IAsyncStreamReader<T> responses) => new Reader<T>(responses, this);
 
     /// <summary>Returns a writer whose failure is reported. A successful write says nothing about the peer.</summary>
@@ -110,7 +110,7 @@ internal sealed class StreamWatch
     {
         public T Current => inner.Current;
 
-        public Task<bool> MoveNext(CancellationToken cancellationToken) => watch._stream is { HasOutcome: false }
+        public Task<bool> MoveNext(CancellationToken cancellationToken) => watch._stream is { WantsResponse: true }
             ? watch.WatchAsync(inner.MoveNext(cancellationToken))
             : inner.MoveNext(cancellationToken);
     }

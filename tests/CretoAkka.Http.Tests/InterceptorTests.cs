@@ -185,6 +185,21 @@ public sealed class InterceptorTests : HttpTest, IDisposable
     }
 
     [Fact]
+    public async Task The_responses_of_one_stream_close_a_half_open_circuit_and_then_count_no_more()
+    {
+        Virtual.Bring(Server.Peer, CircuitState.HalfOpen);
+        using var chat = Intercepted().Chat();
+
+        for (var i = 0; i < 10; i++)
+        {
+            await chat.RequestStream.WriteAsync(new() { Text = "hello" });
+            Assert.True(await chat.ResponseStream.MoveNext());
+        }
+
+        Assert.Equal((CircuitState.Closed, Circuits.Settings.Default.Circuit.SuccessThreshold), (Stats.State, Stats.Successes));
+    }
+
+    [Fact]
     public async Task A_stream_outlasts_an_open_circuit_and_an_error_after_its_first_response_does_not_count()
     {
         using var chat = Intercepted().Chat();

@@ -9,13 +9,23 @@ internal sealed class ClientStream(CircuitGate gate)
     private readonly TimeSpan _startedAt = gate.Now;
     private int _hasOutcome;
 
+    // A stream may be the only call to its peer. If it began while the peer was in doubt, its responses must therefore
+    // count until the doubt is over.
+    private volatile bool _isProbe = IsInDoubt(gate.Circuit);
+
     /// <summary>Whether the stream has been counted.</summary>
     public bool HasOutcome => Volatile.Read(ref _hasOutcome) != 0;
 
-    /// <summary>Reports how the stream has begun. Only the first report counts.</summary>
+    /// <summary>Whether the next response should be reported.</summary>
+    public bool WantsResponse => !HasOutcome || (_isProbe &= IsInDoubt(gate.Circuit));
+
+    /// <summary>Reports an outcome. After the first, only the successes of a probe count.</summary>
     public void Report(Outcome outcome)
     {
-        if (Interlocked.Exchange(ref _hasOutcome, 1) == 0)
+        if (Interlocked.Exchange(ref _hasOutcome, 1) == 0 || (outcome == Outcome.Success && WantsResponse))
             gate.CompleteWithoutPermit(outcome, FailureCause.Exception, _startedAt);
     }
+
+    private static bool IsInDoubt(Circuit circuit) =>
+        circuit is { State: CircuitState.HalfOpen } or { IsSuspected: true };
 }
