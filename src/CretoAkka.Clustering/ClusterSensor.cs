@@ -118,14 +118,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
                 "Akka.Cluster downs members that it does not reach, and a process that only hung must then restart. "
                 + "To prevent this, set akka.cluster.downing-provider-class = \"\" (now {Provider})",
                 _cluster.DowningProvider.GetType().Name);
-        // Without creto.node and a role that names them, the nodes know each other by their addresses.
-        var isNamed = _circuits.Settings.Node.Length > 0
-            || _cluster.SelfRoles.Any(r => r.StartsWith(ClusterSensorOptions.NamePrefix, StringComparison.Ordinal));
-        if (isNamed && OwnName() is { } name && name != _circuits.Self)
-            _log.Warning(
-                "The other nodes will call this node {Name}, but its creto.node is {Self}. Let the two agree, for "
-                + "example with WithClusterSensor, or add the role {Role} to akka.cluster.roles",
-                name, _circuits.Self, ClusterSensorOptions.NamePrefix + _circuits.Self.Value);
+        CheckOwnName();
         _circuits.Cluster.AddsPeers = _options.AddsPeers;
         Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
         _cluster.Subscribe(
@@ -140,6 +133,20 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
         _cluster.Unsubscribe(Self);
         _circuits.Cluster.AddsPeers = false;
         _circuits.Cluster.IsOutside &= _cluster.IsTerminated;
+    }
+
+    private void CheckOwnName()
+    {
+        const string Prefix = ClusterSensorOptions.NamePrefix;
+        if (OwnName() is not { } name || name == _circuits.Self)
+            return;
+        if (_circuits.Settings.Node.Length > 0)
+            _log.Warning(
+                "The other nodes will call this node {Name}, but its creto.node is {Self}. Let the two agree, for "
+                + "example with WithClusterSensor, or add the role {Role} to akka.cluster.roles",
+                name, _circuits.Self, Prefix + _circuits.Self.Value);
+        else if (_cluster.SelfRoles.Contains(Prefix + name.Value)) // Otherwise the nodes go by their addresses.
+            _log.Warning("The other nodes will call this node {Name}. Set creto.node to that name", name);
     }
 
     private PeerId? OwnName()

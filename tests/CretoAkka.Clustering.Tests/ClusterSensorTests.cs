@@ -119,7 +119,7 @@ public sealed class ClusterSensorTests : TestKit
     [Fact]
     public async Task A_role_with_a_name_that_the_node_does_not_have_logs_a_warning() => Assert.Contains(
         await WarningsAtStartAsync("akka.cluster.roles = [\"creto-id:a\"]"),
-        w => w.Contains("will call this node a", StringComparison.Ordinal));
+        w => w.Contains("will call this node a. Set creto.node", StringComparison.Ordinal));
 
     [Fact]
     public async Task A_node_without_a_name_is_not_told_to_take_that_of_its_actor_system() =>
