@@ -371,6 +371,18 @@ public sealed class SharedTargetTests : TwoNodes
         Assert.Equal(10, Stats.Ledger.Delivered);
     }
 
+    [Fact]
+    public void A_target_that_only_repeats_its_last_confirmation_is_cut_off()
+    {
+        Start("creto.session.ack = processed");
+        Send(0, 2);
+        Pass(0.1);
+
+        Confirm(Enumerable.Repeat(B.Received.Messages[0], 100));
+
+        Assert.NotEqual(CircuitState.Closed, State);
+    }
+
     private void SendFromC(int count, MessageTraits? traits = null)
     {
         for (var i = 0; i < count; i++)

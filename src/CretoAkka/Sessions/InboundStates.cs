@@ -14,6 +14,7 @@ internal sealed class InboundState(InboundHandshake? handshake)
     // The nonces of earlier sessions. They are remembered so that a delayed hello cannot restart an old session.
     private readonly Queue<ulong> _past = [];
     private ulong _active;
+    private long _lastConfirmed = -1;
     private (ulong Nonce, long Incarnation)? _proposed;
     private (ulong Nonce, Inbox Inbox)? _displaced;
 
@@ -86,6 +87,9 @@ internal sealed class InboundState(InboundHandshake? handshake)
         }
         (_active, _proposed, Inbox, Heir) = (nonce, null, inbox, null);
     }
+
+    /// <summary>Records a confirmation, and returns whether it only repeats the last one. Thread-safe.</summary>
+    public bool IsRepeated(long delivery) => Interlocked.Exchange(ref _lastConfirmed, delivery) == delivery;
 
     /// <summary>Takes the lock, and handles the confirmation that the target has processed a delivery.</summary>
     public void Confirm(long delivery, TimeSpan now)

@@ -102,7 +102,10 @@ internal sealed record NodeContext(
     /// <summary>Handles the confirmation of a delivery, also if its sender is no peer at the moment.</summary>
     public void Confirm(PeerId sender, long delivery, TimeSpan now)
     {
+        var state = InboundStates.Find(sender);
+        if (state?.IsRepeated(delivery) == true)
+            return;
         Deliveries.OnConfirmed(delivery, now);
-        InboundStates.Find(sender)?.Confirm(delivery, now);
+        state?.Confirm(delivery, now);
     }
 }
