@@ -11,9 +11,9 @@ namespace CretoAkka.Core.Streams;
 /// </para>
 /// <para>
 /// If there is no room, the sender keeps the message and tries again. Senders get room in the order in which they first
-/// asked. While a sender is waiting, a reservation is revoked if its message has not grown by a MiB within a timeout
-/// of that wait, or is older than eight timeouts, which by default is before the waiting message expires. A peer that
-/// never completes its messages can therefore delay the large messages of other peers, but not block them.
+/// asked. While a sender is waiting, a reservation is revoked if its message has not grown by a MiB within the timeout,
+/// or is older than eight timeouts, which by default is before the waiting message expires. A peer that never completes
+/// its messages can therefore delay the large messages of other peers, but not block them.
 /// </para>
 /// </remarks>
 /// <param name="maxBytes">The most bytes that all incomplete messages together may reserve.</param>
@@ -35,6 +35,10 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
     // A waiting sender tries again after each marker, so at least once per keep-alive interval. A sender that is silent
     // for this long loses its position in the waiting list.
     private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(10);
+
+    // A sender waits this long before it takes memory from others. After an outage of this node all messages look
+    // stalled, and their senders need a moment to go on.
+    private static readonly TimeSpan MinWait = TimeSpan.FromSeconds(5);
 
     private readonly Lock _lock = new();
     private readonly List<Reassembly> _holders = [];
@@ -64,8 +68,8 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
             var since = _waiting[position].Since;
             _waiting[position] = (stream, total, now, since);
             var needed = _waiting.Take(position + 1).Sum(other => (long)other.Bytes);
-            while (_reserved + needed > maxBytes
-                && _holders.Find(held => IsOverdue(held, since, now)) is { } overdue)
+            while (_reserved + needed > maxBytes && now - since >= Times.Min(MinWait, timeout)
+                && _holders.Find(holder => IsOverdue(holder, now)) is { } overdue)
                 Release(overdue);
             if (_reserved + needed > maxBytes)
                 return null;
@@ -131,10 +135,8 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
         }
     }
 
-    // A stall counts only while another sender waits. Otherwise the first sender to speak after an outage of this node
-    // would take the memory of all others.
-    private bool IsOverdue(Reassembly message, TimeSpan awaitedSince, TimeSpan now) =>
-        now - Times.Max(message.GrewAt, awaitedSince) >= timeout || now - message.BeganAt >= timeout * MaxTimeouts;
+    private bool IsOverdue(Reassembly message, TimeSpan now) =>
+        now - message.GrewAt >= timeout || now - message.BeganAt >= timeout * MaxTimeouts;
 }
 
 /// <summary>A partly received message. Only its <see cref="ReassemblyBudget"/> may change it.</summary>

@@ -73,7 +73,7 @@ public sealed class ReassemblyBudgetTests
     [Theory]
     [InlineData(1 << 20, 240, true)]
     [InlineData(1 << 20, 241, false)]
-    [InlineData(1000, 61, false)]
+    [InlineData(1000, 41, false)]
     public void A_message_keeps_its_memory_for_eight_timeouts_if_it_grows_by_a_MiB_in_each(int bytes, int seconds, bool keeps)
     {
         var budget = new ReassemblyBudget(20 << 20, TimeSpan.FromSeconds(30));
