@@ -200,6 +200,25 @@ public sealed class InterceptorTests : HttpTest, IDisposable
     }
 
     [Fact]
+    public async Task The_responses_of_a_stream_close_its_circuit_although_a_new_epoch_has_begun()
+    {
+        Circuits.SetMembership(1, [Circuits.Self]);
+        Circuits.AddPeer(Server.Peer);
+        Virtual.Bring(Server.Peer, CircuitState.HalfOpen);
+        using var chat = Intercepted().Chat();
+        Pass(0.1);
+        Circuits.SetMembership(2, [Circuits.Self, Server.Peer, "c", "d"]);
+
+        for (var i = 0; i < 10; i++)
+        {
+            await chat.RequestStream.WriteAsync(new() { Text = "hello" });
+            Assert.True(await chat.ResponseStream.MoveNext());
+        }
+
+        Assert.Equal(CircuitState.Closed, Stats.State);
+    }
+
+    [Fact]
     public async Task A_stream_outlasts_an_open_circuit_and_an_error_after_its_first_response_does_not_count()
     {
         using var chat = Intercepted().Chat();

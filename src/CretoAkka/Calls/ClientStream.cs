@@ -6,7 +6,7 @@ namespace CretoAkka.Calls;
 /// <summary>A stream that a circuit has admitted. It has no permit and no deadline. Thread-safe.</summary>
 internal sealed class ClientStream(CircuitGate gate)
 {
-    private readonly TimeSpan _startedAt = gate.Now;
+    private TimeSpan _waitsSince = gate.Now;
     private int _hasOutcome;
 
     // A stream may be the only call to its peer. If it began while the peer was in doubt, its responses must therefore
@@ -22,8 +22,10 @@ internal sealed class ClientStream(CircuitGate gate)
     /// <summary>Reports an outcome. After the first, only the successes of a probe count.</summary>
     public void Report(Outcome outcome)
     {
-        if (Interlocked.Exchange(ref _hasOutcome, 1) == 0 || (outcome == Outcome.Success && WantsResponse))
-            gate.CompleteWithoutPermit(outcome, FailureCause.Exception, _startedAt);
+        if (Interlocked.Exchange(ref _hasOutcome, 1) != 0 && !(outcome == Outcome.Success && WantsResponse))
+            return;
+        gate.CompleteWithoutPermit(outcome, FailureCause.Exception, _waitsSince);
+        _waitsSince = gate.Now; // The next response counts also if a new epoch has begun since the stream's start.
     }
 
     private static bool IsInDoubt(Circuit circuit) =>
