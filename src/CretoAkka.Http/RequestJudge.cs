@@ -42,7 +42,7 @@ internal sealed class RequestJudge(PeerCircuitHandlerOptions options, ILoggingAd
     // A late exception may be the timeout of another handler, which is then the only sign that the peer hangs.
     private static bool IsFailure(Exception error, bool isLate) =>
         isLate
-            ? !RequestErrors.IsOfBody(error) && !RequestErrors.IsRejected(error)
+            ? !RequestErrors.IsOfBody(error) && !HttpRejections.IsRejected(error)
             : RequestErrors.IsOfConnection(error);
 
     private Outcome Blame(HttpRequestMessage request, Uri uri, Exception? error = null)
