@@ -31,6 +31,7 @@ internal static class CallErrors
     /// <inheritdoc cref="OutcomeOf(Exception)"/>
     public static Outcome OutcomeOf(Status status) => status switch
     {
+        _ when HttpRejections.IsRejected(status.DebugException) => Outcome.Neutral,
         { StatusCode: StatusCode.Unavailable } => IsLocal(status.DebugException) ? Outcome.Neutral : Outcome.Failure,
         { StatusCode: StatusCode.Cancelled or StatusCode.DeadlineExceeded } => Outcome.Neutral,
         { DebugException: null } => Outcome.Success, // The peer has answered, if only with an error.

@@ -112,7 +112,8 @@ public sealed class PeerCircuitInterceptor : Interceptor
 
     // A local timeout or a disposal may end the call first, and is then the only sign that the peer hangs.
     private static bool IsUnanswered(Exception error) =>
-        CallErrors.OutcomeOf(error) != Outcome.Success && !CallErrors.IsCancelledByPeer(error);
+        CallErrors.OutcomeOf(error) != Outcome.Success && !CallErrors.IsCancelledByPeer(error)
+        && !HttpRejections.IsRejected(error);
 
     private Task<TResponse> RunAsync<TRequest, TResponse>(
         ClientInterceptorContext<TRequest, TResponse> context, Func<CancellationToken, Task<TResponse>> send)

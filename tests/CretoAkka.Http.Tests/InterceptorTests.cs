@@ -218,6 +218,23 @@ public sealed class InterceptorTests : HttpTest, IDisposable
         Assert.Equal(CircuitState.Closed, Stats.State);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1.5)]
+    public async Task A_stream_that_the_server_refuses_as_one_too_many_is_no_failure(double seconds)
+    {
+        using var refuses = new FuncHandler((_, _) =>
+        {
+            Pass(seconds);
+            throw new HttpRequestException(HttpRequestError.HttpProtocolError, "refused", new HttpProtocolException(0x7, "refused", null));
+        });
+        using var channel = GrpcChannel.ForAddress(Server.Address, new() { HttpHandler = refuses });
+
+        await CallAsync(new(channel.Intercept(new PeerCircuitInterceptor(Circuits, Server.Peer))), Kind.Unary);
+
+        Assert.Equal((0, 1), (Stats.Failures, Stats.Neutral));
+    }
+
     [Fact]
     public async Task A_stream_outlasts_an_open_circuit_and_an_error_after_its_first_response_does_not_count()
     {
