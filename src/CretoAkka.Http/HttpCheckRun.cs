@@ -73,6 +73,7 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
         try
         {
             response = await send().ConfigureAwait(false);
+            endpoint.HasAnswered = true;
             var result = (attempt with { Request = response.RequestMessage ?? request }).Blame(Judge(response));
             if (response.StatusCode == HttpStatusCode.Unauthorized)
             {
@@ -89,12 +90,23 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
         return new(HttpStatusCode.OK) { RequestMessage = request };
     }
 
-    private static CheckResult Judge(Exception error, Uri peer, CancellationToken timeout)
+    private CheckResult Judge(Exception error, Uri peer, CancellationToken timeout)
     {
         var isFailure = (error is OperationCanceledException && timeout.IsCancellationRequested)
-            || (RequestErrors.IsOfConnection(error) && !RequestWitness.IsOfOtherHost(error, peer));
+            || (RequestErrors.IsOfConnection(error) && !RequestWitness.IsOfOtherHost(error, peer)
+                && !MayBeMisunderstood(error));
         return CheckResult.Of(isFailure ? Outcome.Failure : Outcome.Neutral, error);
     }
+
+    // A server may close the connection of a check that has the wrong HTTP version, or no client certificate. That is
+    // possible until a request has shown how to call it, or a check has been answered. A refused request shows that
+    // too, but a call that the interceptor refuses does not.
+    private bool MayBeMisunderstood(Exception error) =>
+        endpoint is { Call: null, HasAnswered: false, Owner.Circuits.Clients.HasInterceptor: true }
+        && error is HttpRequestException
+        {
+            HttpRequestError: not (HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError),
+        };
 
     private CheckResult Judge(HttpResponseMessage response)
     {

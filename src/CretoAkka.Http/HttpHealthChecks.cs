@@ -131,6 +131,9 @@ internal sealed class HttpHealthChecks(
 /// <param name="Call">How the client called the peer. Null if the peer is only listed.</param>
 internal sealed record CheckEndpoint(HttpHealthChecks Owner, Uri Uri, CallStyle? Call)
 {
+    /// <summary>Whether a check has had a response here, so that the peer understands the checks.</summary>
+    public bool HasAnswered { get; set; }
+
     /// <summary>Returns the address of a path at this endpoint.</summary>
     public Uri At(string? path) => new(Uri.GetLeftPart(UriPartial.Authority) + path);
 }

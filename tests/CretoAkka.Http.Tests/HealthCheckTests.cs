@@ -105,6 +105,23 @@ public sealed class HealthCheckTests : HttpTest
         Assert.Contains("no database", await WarningAsync("-> Open"), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(0, 0)]
+    [InlineData(1, 1)]
+    public async Task A_closed_connection_fails_the_check_of_a_gRPC_peer_only_once_that_has_answered_one(int answers, int failures)
+    {
+        _ = new Grpc.PeerCircuitInterceptor(Circuits, Server.Peer);
+        var checks = 0;
+        var peer = new FuncHandler((_, _) => checks++ < answers
+            ? Task.FromResult(new HttpResponseMessage())
+            : throw new HttpRequestException(HttpRequestError.ResponseEnded));
+        using var handler = new PeerCircuitHandler(Circuits, new() { HealthCheckPath = "/health", Peers = { Server.Address } }) { InnerHandler = peer };
+
+        await CheckAsync(times: answers + 1);
+
+        Assert.Equal(failures, Stats.Failures);
+    }
+
     [Fact]
     public async Task A_check_that_gets_a_4xx_passes_with_one_warning()
     {
