@@ -1,0 +1,263 @@
+using System.Text.Encodings.Web;
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Event;
+using Akka.Remote;
+using CretoAkka.Peers;
+using static Akka.Cluster.ClusterEvent;
+
+namespace CretoAkka.Clustering;
+
+/// <summary>
+/// Applies the events of the cluster to a <see cref="MemberTable"/>, and the changes of that table to the circuits.
+/// </summary>
+internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
+{
+    // A restarted process makes the cluster down its predecessor, and joins at its next attempt. Advice waits for two.
+    private const int JoinAttempts = 2;
+
+    // How long a node that has left stays a peer, if its connection does not end.
+    private static readonly TimeSpan MaxStop = TimeSpan.FromMinutes(1);
+
+    private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly Cluster _cluster = Cluster.Get(Context.System);
+    private readonly PeerCircuits _circuits;
+    private readonly ClusterSensorOptions _options;
+    private readonly MemberTable _table;
+    private readonly HashSet<Address> _unnamed = [];
+
+    // The members that have begun to leave, and whether their connection has ended since.
+    private readonly Dictionary<Address, bool> _leaving = [];
+
+    // The peers that have left the cluster, but are still connected.
+    private readonly Dictionary<Address, PeerId> _stopping = [];
+
+    /// <summary>Returns the props of the actor.</summary>
+    public static Props Props(PeerCircuits circuits, ClusterSensorOptions options) =>
+        Akka.Actor.Props.Create(() => new ClusterSensorActor(circuits, options));
+
+    /// <summary>Public only so that <see cref="Props"/> can create the actor.</summary>
+    public ClusterSensorActor(PeerCircuits circuits, ClusterSensorOptions options)
+    {
+        (_circuits, _options) = (circuits, options);
+        _table = new(_circuits.Self, _cluster.SelfAddress, NameOf);
+        Receive<CurrentClusterState>(OnSnapshot);
+        Receive<MemberUp>(m => OnMembersUp([m.Member]));
+        Receive<MemberLeft>(m => _leaving.TryAdd(m.Member.Address, false));
+        Receive<MemberRemoved>(Remove);
+        Receive<MemberExited>(m => _leaving.TryAdd(m.Member.Address, false));
+        Receive<MemberJoined>(m => CancelAdvice(m.Member));
+        Receive<IMemberEvent>(_ => { });
+        Receive<StillDown>(m => _log.Warning(
+            "Akka.Cluster has downed {Peer}, and no new process has joined in its place. Restart that process. Until "
+            + "then it counts as a failed member",
+            m.Peer));
+        Receive<UnreachableMember>(m => Hint(m.Member.Address, PeerHint.MayBeGone));
+        Receive<ReachableMember>(m => Hint(m.Member.Address, PeerHint.MayBeBack));
+        Receive<DisassociatedEvent>(m => OnDisconnected(m.RemoteAddress));
+        Receive<StopIsOverdue>(m => RemoveStopped(m.Address));
+        Receive<ClusterShuttingDown>(_ => OnClusterShutdown());
+    }
+
+    /// <inheritdoc/>
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    /// <inheritdoc/>
+    protected override void PreStart()
+    {
+        if (_cluster.DowningProvider is not NoDowning)
+            _log.Warning(
+                "Akka.Cluster downs members that it does not reach, and a process that only hung must then restart. "
+                + "To prevent this, set akka.cluster.downing-provider-class = \"\" (now {Provider})",
+                _cluster.DowningProvider.GetType().Name);
+        CheckOwnName();
+        _circuits.Cluster.AddsPeers = _options.AddsPeers;
+        Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
+        _cluster.Subscribe(
+            Self,
+            SubscriptionInitialStateMode.InitialStateAsSnapshot,
+            typeof(IMemberEvent), typeof(IReachabilityEvent), typeof(ClusterShuttingDown));
+    }
+
+    /// <inheritdoc/>
+    protected override void PostStop()
+    {
+        _cluster.Unsubscribe(Self);
+        _circuits.Cluster.AddsPeers = false;
+        _circuits.Cluster.IsOutside &= _cluster.IsTerminated;
+    }
+
+    private void CheckOwnName()
+    {
+        const string Prefix = ClusterSensorOptions.NamePrefix;
+        if (OwnName() is not { } name || name == _circuits.Self)
+            return;
+        if (_circuits.Settings.Node.Length > 0)
+            _log.Warning(
+                "The other nodes will call this node {Name}, but its creto.node is {Self}. Let the two agree, for "
+                + "example with WithClusterSensor, or add the role {Role} to akka.cluster.roles",
+                name, _circuits.Self, Prefix + _circuits.Self.Value);
+        else if (_cluster.SelfRoles.Contains(Prefix + name.Value)) // Otherwise the nodes go by their addresses.
+            _log.Warning("The other nodes will call this node {Name}. Set creto.node to that name", name);
+    }
+
+    private PeerId? OwnName()
+    {
+        try
+        {
+            return _options.Name(new(_cluster.SelfAddress, _cluster.SelfRoles));
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            return null; // The application's function may know only the other nodes.
+        }
+    }
+
+    // An exception would restart this actor, which would then lose its timers and fail on the same node again.
+    private PeerId? NameOf(ClusterNode node)
+    {
+        try
+        {
+            return _options.Name(node);
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            if (_unnamed.Add(node.Address))
+                _log.Warning(
+                    e,
+                    "The node at {Address} is no peer or member, because ClusterSensorOptions.Name threw. Let it "
+                    + "return a name, or null for a node that is no peer",
+                    JavaScriptEncoder.Default.Encode(node.Address.ToString()));
+            return null;
+        }
+    }
+
+    private void OnSnapshot(CurrentClusterState state) =>
+        OnMembersUp([.. state.Members.Where(m => m.Status == MemberStatus.Up)]);
+
+    private void OnMembersUp(IReadOnlyCollection<Member> members)
+    {
+        var changed = false;
+        foreach (var member in members)
+        {
+            CancelAdvice(member);
+            var node = new ClusterNode(member.Address, member.Roles);
+            if (node.Address != _cluster.SelfAddress && NameOf(node) is { } twin && twin == _circuits.Self)
+                _log.Warning(
+                    "Another node of the cluster is named {Self} too, so it is no peer of this node. Unless it is an "
+                    + "earlier process of this node, give each node its own creto.node",
+                    twin);
+            var before = _table.At(node.Address);
+            if (!_table.Up(node))
+                continue;
+            changed = true;
+            RemovePredecessors(node);
+            if (_options.AddsPeers && before is { } replaced)
+                _circuits.RemovePeer(replaced);
+            if (_options.AddsPeers && _table.At(node.Address) is { } peer)
+                Add(peer, node);
+        }
+        if (changed)
+            DeclareMembers();
+        _circuits.Cluster.IsOutside = _options.Supplies && !_table.IsMember;
+    }
+
+    // After this node has left, the cluster reports all members as removed, although they may be healthy. Ignore all
+    // further events.
+    private void OnClusterShutdown()
+    {
+        _log.Warning("This node has left the cluster, so its peers and members no longer change");
+        _circuits.Cluster.IsOutside = _options.Supplies;
+        Become(() => ReceiveAny(static _ => { }));
+    }
+
+    // A downed node stays a member, unless it had already begun to leave gracefully.
+    private void Remove(MemberRemoved removed)
+    {
+        var address = removed.Member.Address;
+        _unnamed.Remove(address);
+        if (_leaving.Remove(address, out var hasStopped) || removed.PreviousStatus != MemberStatus.Down)
+            Leave(address, hasStopped || removed.PreviousStatus == MemberStatus.Down);
+        else if (_table.At(address) is { } peer)
+        {
+            var retry = _cluster.Settings.RetryUnsuccessfulJoinAfter ?? _cluster.Settings.SeedNodeTimeout;
+            Timers.StartSingleTimer(peer, new StillDown(peer), JoinAttempts * retry);
+            _circuits.Hint(peer, PeerHint.MayBeGone);
+        }
+    }
+
+    private void CancelAdvice(Member joined)
+    {
+        if (joined.Address != _cluster.SelfAddress && NameOf(new(joined.Address, joined.Roles)) is { } peer)
+            Timers.Cancel(peer);
+    }
+
+    // A node leaves the cluster early in its shutdown, and sends its last messages at the end. So it stays a peer until
+    // its connection ends.
+    private void Leave(Address address, bool hasStopped)
+    {
+        var peer = _table.At(address);
+        if (!_table.Leave(address))
+            return;
+        DeclareMembers();
+        if (!_options.AddsPeers || peer is not { } gone)
+            return;
+        _stopping[address] = gone;
+        if (hasStopped)
+            RemoveStopped(address);
+        else
+            Timers.StartSingleTimer(address, new StopIsOverdue(address), MaxStop);
+    }
+
+    private void OnDisconnected(Address address)
+    {
+        if (_leaving.ContainsKey(address))
+            _leaving[address] = true;
+        RemoveStopped(address);
+    }
+
+    private void RemovePredecessors(ClusterNode node) => _stopping
+        .Where(old => old.Key == node.Address || old.Value == _table.At(node.Address)).ToList()
+        .ForEach(old => RemoveStopped(old.Key));
+
+    private void RemoveStopped(Address address)
+    {
+        Timers.Cancel(address);
+        if (_stopping.Remove(address, out var peer))
+            _circuits.RemovePeer(peer);
+    }
+
+    // A node that cannot be added as a peer is still declared as a member, so it counts toward the quorum size.
+    private void Add(PeerId peer, ClusterNode node)
+    {
+        try
+        {
+            _circuits.AddPeer(peer, _options.Target(node));
+        }
+        catch (Exception e) when (e is not OutOfMemoryException) // Target is the application's function.
+        {
+            // Gossip may contain any host name, so characters that are not plain text are escaped.
+            var address = JavaScriptEncoder.Default.Encode(node.Address.ToString());
+            _log.Warning("Peer {Peer} at {Address} is not added: {Reason}", peer, address, e.Message);
+        }
+    }
+
+    private void DeclareMembers()
+    {
+        if (!_options.DeclaresMembers || !_table.IsMember)
+            return;
+        var epoch = (_circuits.GetQuorum().Membership?.Epoch ?? 0) + 1;
+        _circuits.SetMembership(epoch, _table.Members);
+        _log.Info("Members of epoch {Epoch}: {Members}", epoch, string.Join(", ", _table.Members));
+    }
+
+    private void Hint(Address address, PeerHint hint)
+    {
+        if (_table.At(address) is { } peer)
+            _circuits.Hint(peer, hint);
+    }
+
+    private sealed record StopIsOverdue(Address Address) : INoSerializationVerificationNeeded;
+
+    private sealed record StillDown(PeerId Peer) : INoSerializationVerificationNeeded;
+}
