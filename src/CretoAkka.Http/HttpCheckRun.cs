@@ -93,6 +93,7 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
     private CheckResult Judge(Exception error, Uri peer, CancellationToken timeout)
     {
         var isFailure = (error is OperationCanceledException && timeout.IsCancellationRequested)
+            || (HttpRejections.IsOverLimit(error) && !RequestWitness.IsOfOtherHost(error, peer))
             || (RequestErrors.IsOfConnection(error) && !RequestWitness.IsOfOtherHost(error, peer)
                 && !MayBeMisunderstood(error));
         return CheckResult.Of(isFailure ? Outcome.Failure : Outcome.Neutral, error);

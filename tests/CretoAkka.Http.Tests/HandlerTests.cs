@@ -40,6 +40,7 @@ public sealed class HandlerTests : HttpTest
     }
 
     [Theory]
+    [InlineData(0x0, 0)]
     [InlineData(0x5, 0)]
     [InlineData(0x7, 0)]
     [InlineData(0xb, 0)]

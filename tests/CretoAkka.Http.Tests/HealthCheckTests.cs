@@ -123,6 +123,18 @@ public sealed class HealthCheckTests : HttpTest
     }
 
     [Fact]
+    public async Task A_check_fails_if_the_peer_has_no_stream_for_it()
+    {
+        var peer = new FuncHandler((_, _) =>
+            throw new HttpRequestException(HttpRequestError.HttpProtocolError, "calm", new HttpProtocolException(0xb, "calm", null)));
+        using var handler = new PeerCircuitHandler(Circuits, new() { HealthCheckPath = "/health", Peers = { Server.Address } }) { InnerHandler = peer };
+
+        await CheckAsync(times: 2);
+
+        Assert.Equal(CircuitState.Open, Stats.State);
+    }
+
+    [Fact]
     public async Task A_check_that_gets_a_4xx_passes_with_one_warning()
     {
         using var client = Client(new() { HealthCheckPath = "/missing", Peers = { Server.Address } });

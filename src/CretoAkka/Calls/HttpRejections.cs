@@ -3,10 +3,16 @@ namespace CretoAkka.Calls;
 /// <summary>Recognizes the errors of HTTP/2 that say nothing against the health of a peer.</summary>
 internal static class HttpRejections
 {
-    // The error codes with which a healthy HTTP/2 server rejects a request (RFC 9113, section 7): STREAM_CLOSED,
-    // REFUSED_STREAM and ENHANCE_YOUR_CALM for too many streams, COMPRESSION_ERROR for a header that is too large, and
-    // HTTP_1_1_REQUIRED.
-    private static readonly long[] Rejections = [0x5, 0x7, 0xb, 0x9, 0xd];
+    // Error codes of HTTP/2 (RFC 9113, section 7). A server that gets too many streams ends them with NO_ERROR,
+    // STREAM_CLOSED, REFUSED_STREAM or ENHANCE_YOUR_CALM.
+    private static readonly long[] OverLimit = [0x0, 0x5, 0x7, 0xb];
+
+    // COMPRESSION_ERROR for a header that is too large, and HTTP_1_1_REQUIRED.
+    private static readonly long[] Unacceptable = [0x9, 0xd];
+
+    /// <summary>Returns whether the peer has too many streams. A peer that hangs may say so too.</summary>
+    public static bool IsOverLimit(Exception error) => ExceptionChain.Of(error)
+        .Any(static cause => cause is HttpProtocolException { ErrorCode: var code } && OverLimit.Contains(code));
 
     /// <summary>Returns whether the peer did not accept the request, or the client did not accept its answer.</summary>
     public static bool IsRejected(Exception? error) => ExceptionChain.Of(error).Any(IsRejection);
@@ -15,7 +21,8 @@ internal static class HttpRejections
     // .NET gives the same code to its own keep-alive ping that times out, but does not name it in that message.
     private static bool IsRejection(Exception error) => error switch
     {
-        HttpProtocolException { ErrorCode: var code } when Rejections.Contains(code) => true,
+        HttpProtocolException { ErrorCode: var code } when OverLimit.Contains(code) || Unacceptable.Contains(code) =>
+            true,
         HttpProtocolException => error.Message.Contains("PROTOCOL_ERROR", StringComparison.Ordinal),
         HttpRequestException { HttpRequestError: HttpRequestError.ConfigurationLimitExceeded } => true,
         _ => error.GetType().Name is "HPackDecodingException", // A single header is above the client's limit.
