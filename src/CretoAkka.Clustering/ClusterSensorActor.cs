@@ -46,7 +46,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
         Receive<MemberLeft>(m => _leaving.TryAdd(m.Member.Address, false));
         Receive<MemberRemoved>(Remove);
         Receive<MemberExited>(m => _leaving.TryAdd(m.Member.Address, false));
-        Receive<MemberJoined>(m => CancelAdvice(m.Member));
+        Receive<MemberJoined>(m => OnNewProcess(m.Member));
         Receive<IMemberEvent>(_ => { });
         Receive<StillDown>(m => _log.Warning(
             "Akka.Cluster has downed {Peer}, and no new process has joined in its place. Restart that process. Until "
@@ -140,7 +140,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
         var changed = false;
         foreach (var member in members)
         {
-            CancelAdvice(member);
+            OnNewProcess(member);
             var node = new ClusterNode(member.Address, member.Roles);
             if (node.Address != _cluster.SelfAddress && NameOf(node) is { } twin && twin == _circuits.Self)
                 _log.Warning(
@@ -151,7 +151,6 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
             if (!_table.Up(node))
                 continue;
             changed = true;
-            RemovePredecessors(node);
             if (_options.AddsPeers && before is { } replaced)
                 _circuits.RemovePeer(replaced);
             if (_options.AddsPeers && _table.At(node.Address) is { } peer)
@@ -186,10 +185,16 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
         }
     }
 
-    private void CancelAdvice(Member joined)
+    // Its predecessor needs no restart any more, and must not get the messages that are meant for the new process.
+    private void OnNewProcess(Member joined)
     {
-        if (joined.Address != _cluster.SelfAddress && NameOf(new(joined.Address, joined.Roles)) is { } peer)
-            Timers.Cancel(peer);
+        if (joined.Address == _cluster.SelfAddress)
+            return;
+        var peer = NameOf(new(joined.Address, joined.Roles));
+        if (peer is not null)
+            Timers.Cancel(peer.Value);
+        foreach (var old in _stopping.Where(old => old.Key == joined.Address || old.Value == peer).ToList())
+            RemoveStopped(old.Key);
     }
 
     // A node leaves the cluster early in its shutdown, and sends its last messages at the end. So it stays a peer until
@@ -215,10 +220,6 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
             _leaving[address] = true;
         RemoveStopped(address);
     }
-
-    private void RemovePredecessors(ClusterNode node) => _stopping
-        .Where(old => old.Key == node.Address || old.Value == _table.At(node.Address)).ToList()
-        .ForEach(old => RemoveStopped(old.Key));
 
     private void RemoveStopped(Address address)
     {
