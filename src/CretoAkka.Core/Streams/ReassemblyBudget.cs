@@ -60,7 +60,7 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
             return new(total, now);
         lock (_lock)
         {
-            _waiting.RemoveAll(other => now - other.AskedAt > (other.Stream == stream ? timeout : MaxSilence));
+            _waiting.RemoveAll(other => now - other.AskedAt > MaxSilence);
             var position = _waiting.FindIndex(other => other.Stream == stream);
             if (position < 0)
                 _waiting.Add((stream, total, now, now));

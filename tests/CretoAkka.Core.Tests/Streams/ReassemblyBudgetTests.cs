@@ -80,9 +80,10 @@ public sealed class ReassemblyBudgetTests
         var (message, waiting) = (budget.TryBegin("first", 16 << 20, TimeSpan.Zero)!, new object());
         var isKept = true;
 
-        for (var now = TimeSpan.FromSeconds(20); now < TimeSpan.FromSeconds(seconds) && isKept; now += TimeSpan.FromSeconds(20))
+        for (var now = Second; now < TimeSpan.FromSeconds(seconds) && isKept; now += Second)
         {
-            Assert.True(budget.TryAppend(message, new byte[bytes], now, out _));
+            if (now.Seconds % 20 == 0)
+                Assert.True(budget.TryAppend(message, new byte[bytes], now, out _));
             isKept = budget.TryBegin(waiting, 16 << 20, now) is null;
         }
 
