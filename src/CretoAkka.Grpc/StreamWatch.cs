@@ -33,7 +33,8 @@ internal sealed class StreamWatch
         try
         {
             var result = await response.ConfigureAwait(false);
-            _stream?.Report(Outcome.Success);
+            if (result is not false || _stream is { HasOutcome: false }) // The end is no further response.
+                _stream?.Report(Outcome.Success);
             return result;
         }
         catch (Exception e)

@@ -236,6 +236,18 @@ public sealed class InterceptorTests : HttpTest, IDisposable
     }
 
     [Fact]
+    public async Task The_end_of_a_probing_stream_is_no_second_success()
+    {
+        Virtual.Bring(Server.Peer, CircuitState.HalfOpen);
+        using var chat = Intercepted().Chat();
+        await chat.RequestStream.WriteAsync(new() { Text = "hello" });
+        await chat.RequestStream.CompleteAsync();
+
+        Assert.Equal((true, false), (await chat.ResponseStream.MoveNext(), await chat.ResponseStream.MoveNext()));
+        Assert.Equal(1, Stats.Successes);
+    }
+
+    [Fact]
     public async Task A_stream_outlasts_an_open_circuit_and_an_error_after_its_first_response_does_not_count()
     {
         using var chat = Intercepted().Chat();
