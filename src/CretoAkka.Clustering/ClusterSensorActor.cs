@@ -83,6 +83,8 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     protected override void PostStop()
     {
         _cluster.Unsubscribe(Self);
+        foreach (var peer in _cluster.IsTerminated ? [] : _stopping.Values.ToList())
+            _circuits.RemovePeer(peer); // A later sensor would not know of it.
         _circuits.Cluster.AddsPeers = false;
         _circuits.Cluster.IsOutside &= _cluster.IsTerminated;
     }
