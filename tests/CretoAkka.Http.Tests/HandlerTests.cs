@@ -39,8 +39,22 @@ public sealed class HandlerTests : HttpTest
         Assert.Equal((0, 1), (Stats.Failures, Stats.Neutral));
     }
 
+    [Fact]
+    public async Task A_hung_request_that_an_HTTP_2_server_ends_without_an_error_code_is_a_failure()
+    {
+        var ends = new FuncHandler((_, _) =>
+        {
+            Pass(1.5);
+            throw new HttpRequestException(HttpRequestError.HttpProtocolError, "ended", new HttpProtocolException(0x0, "ended", null));
+        });
+        using var client = new HttpClient(new PeerCircuitHandler(Circuits) { InnerHandler = ends });
+
+        await Assert.ThrowsAsync<HttpRequestException>(() => client.GetAsync(Server.Address));
+
+        Assert.Equal(1, Stats.Failures);
+    }
+
     [Theory]
-    [InlineData(0x0, 0)]
     [InlineData(0x5, 0)]
     [InlineData(0x7, 0)]
     [InlineData(0xb, 0)]

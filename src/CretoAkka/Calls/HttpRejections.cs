@@ -3,9 +3,9 @@ namespace CretoAkka.Calls;
 /// <summary>Recognizes the errors of HTTP/2 that say nothing against the health of a peer.</summary>
 internal static class HttpRejections
 {
-    // Error codes of HTTP/2 (RFC 9113, section 7). A server that gets too many streams ends them with NO_ERROR,
-    // STREAM_CLOSED, REFUSED_STREAM or ENHANCE_YOUR_CALM.
-    private static readonly long[] OverLimit = [0x0, 0x5, 0x7, 0xb];
+    // Error codes of HTTP/2 (RFC 9113, section 7). A server that gets too many streams ends them with STREAM_CLOSED,
+    // REFUSED_STREAM or ENHANCE_YOUR_CALM. NO_ERROR is missing, because some servers end a request that hangs with it.
+    private static readonly long[] OverLimit = [0x5, 0x7, 0xb];
 
     // COMPRESSION_ERROR for a header that is too large, and HTTP_1_1_REQUIRED.
     private static readonly long[] Unacceptable = [0x9, 0xd];
