@@ -71,7 +71,8 @@ internal sealed class HttpHealthChecks(
     {
         if (circuits.Find(peer) is not { Peer.IsPinged: false } gate)
             return;
-        if (EndpointsOf(gate)?.Listed is { } listed && listed.Uri.Port == call.Uri.Port) // Another may speak HTTP/1.1.
+        // A different port may speak only HTTP/1.1, so its checks must not imitate the call.
+        if (EndpointsOf(gate)?.Listed is { } listed && listed.Uri.Port == call.Uri.Port)
             Watch(peer, call with { Uri = listed.Uri });
         else if (gate.Peer.HealthCheck is null && WarnedOf.TryAdd(gate, null))
             circuits.Clients.Log.Warning(

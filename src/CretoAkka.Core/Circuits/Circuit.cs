@@ -567,7 +567,7 @@ public sealed record Circuit
 
     private Circuit Open(TimeSpan now, CircuitPolicy policy, TransitionCause cause, in CircuitInput failure)
     {
-        // A last resort probes before the open period is over, so its failure does not show that this was too short.
+        // A last resort probes before the open period ends, so its failure is no reason to lengthen that period.
         var isEarly = State == CircuitState.HalfOpen && Cause == TransitionCause.LastResort;
         var opened = Open(now, policy, cause, failure.Cause, isEarly ? LastExponent : ExponentAt(now, policy));
         opened.IsSessionSilent = IsSessionSilent || failure.Source == OutcomeSource.Session;

@@ -34,7 +34,7 @@ internal sealed class DeliveryProgress
         }
     }
 
-    /// <summary>Looks out for the confirmations of the messages ahead of one delivery. Has one user.</summary>
+    /// <summary>Records when the target confirms a message ahead of one delivery. One session owns it.</summary>
     /// <param name="progress">The confirmations of the node.</param>
     /// <param name="retention">
     /// The time after which a watch that was not renewed is forgotten, because sessions end without notice.

@@ -31,7 +31,7 @@ internal sealed class TargetDispatcher(
         return target;
     }
 
-    /// <summary>Tells the health check that a message has found no actor, as others have since a time.</summary>
+    /// <summary>Tells the health check since when the messages of this peer have found no actor at a path.</summary>
     public void ReportMissing(string path, TimeSpan since, TimeSpan until)
     {
         if (node.Settings.Session.StuckTimeout is { Ticks: > 0 } stuck)
