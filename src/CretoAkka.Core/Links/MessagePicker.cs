@@ -62,11 +62,11 @@ internal sealed class MessagePicker<TItem>(
         {
             isBlocked |= IsBlocked(stream) || (stream.Class == MessageClass.Bulk && !IsClosed);
             if (isBlocked && stream != Bypass)
-                Requeue(stream.Withdraw(MayChangeStreams), now);
+                outbox.Withdraw(stream.Withdraw(MayChangeStreams), now);
         }
         // If all streams wait for the target, the lowest makes way. The receiver has discarded its messages.
         if (Bypass is null && streams[^1].IsAtRest && Array.Exists(streams, HasReplyToAsk))
-            Requeue(streams[^1].Withdraw(static (_, _) => true), now);
+            outbox.Withdraw(streams[^1].Withdraw(static (_, _) => true), now);
     }
 
     // An Ask ignores a second reply, but an actor would get both.
@@ -75,12 +75,6 @@ internal sealed class MessagePicker<TItem>(
 
     private bool HasReplyToAsk(OutboundStream<TItem> stream) =>
         Queue.FirstReply(stream.Class, includesActors: false) is not null;
-
-    private void Requeue(IReadOnlyList<Pending<TItem>> withdrawn, TimeSpan now)
-    {
-        foreach (var message in withdrawn)
-            outbox.Transport.Ended(Queue.Withdraw(message, now));
-    }
 
     // While the circuit is not closed, bulk messages leave only if a probe may depend on them, and the most important
     // normal messages are sent first. If a stuck target has opened the circuit, both classes wait, because they would

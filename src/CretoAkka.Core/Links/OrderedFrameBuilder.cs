@@ -467,6 +467,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
             Outbox.CountBulk(arrived: true, now);
         if (stream.Deferral != deferral && stream.Deferral != Deferral.None)
             Outbox.Transport.Deferred(stream.Deferral);
+        Outbox.Withdraw(stream.WithdrawRevoked(), now);
         return segments > 0;
     }
 

@@ -72,6 +72,13 @@ internal sealed class Outbox<TItem>(
     public void Requeue(IEnumerable<Pending<TItem>> messages, TimeSpan now) =>
         transport.Ended(queue.Requeue(messages, now));
 
+    /// <summary>Returns messages that were not lost to the queue. This uses up none of their retries.</summary>
+    public void Withdraw(IReadOnlyList<Pending<TItem>> messages, TimeSpan now)
+    {
+        for (var i = 0; i < messages.Count; i++)
+            transport.Ended(queue.Withdraw(messages[i], now));
+    }
+
     /// <summary>
     /// Reports to the circuit whether a bulk message arrived. A lost bulk message never opens the circuit.
     /// </summary>

@@ -81,6 +81,12 @@ internal enum Deferral
 
     /// <summary>The receiver has no memory for the message now.</summary>
     NoRoom = 2,
+
+    /// <summary>
+    /// The next chunk belongs to a message whose memory went to another one. The sender must start that message again,
+    /// under new sequence numbers. From wire version 5 on.
+    /// </summary>
+    Revoked = 3,
 }
 
 /// <summary>

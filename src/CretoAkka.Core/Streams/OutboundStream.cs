@@ -225,6 +225,19 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
         return withdrawn ?? (IReadOnlyList<Pending<TItem>>)[];
     }
 
+    /// <summary>
+    /// Withdraws a message whose chunks the receiver has discarded, and all messages behind it, so that they keep their
+    /// order. None of them can still arrive, because the receiver never accepts that message's next chunk.
+    /// </summary>
+    public IReadOnlyList<Pending<TItem>> WithdrawRevoked()
+    {
+        if (Deferral != Deferral.Revoked || _received == Last
+            || this[_received + 1] is not { IsWanted: true, Offset: > 0 })
+            return [];
+        (_next, After, _isRetryInFlight) = (_received + 1, _received, false);
+        return Withdraw(static (_, _) => true);
+    }
+
     /// <summary>Records that the <see cref="Next"/> segment is sent, and returns its number.</summary>
     /// <param name="marker">The number of the first marker that will be sent after the segment.</param>
     public long Send(long marker)

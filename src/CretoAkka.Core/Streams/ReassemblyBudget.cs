@@ -13,7 +13,8 @@ namespace CretoAkka.Core.Streams;
 /// If there is no room, the sender keeps the message and tries again. Senders get room in the order in which they first
 /// asked. While a sender is waiting, a reservation is revoked if its message has not grown by a MiB within the timeout,
 /// or is older than eight timeouts, which by default is before the waiting message expires. A peer that never completes
-/// its messages can therefore delay the large messages of other peers, but not block them.
+/// its messages can therefore delay the large messages of other peers, but not block them. The sender of a revoked
+/// message starts it again.
 /// </para>
 /// </remarks>
 /// <param name="maxBytes">The most bytes that all incomplete messages together may reserve.</param>
@@ -32,8 +33,11 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
     private const int MaxTimeouts = 8;
     private const int ProgressBytes = 1024 * 1024;
 
-    // A waiting sender tries again after each marker, so at least once per keep-alive interval. A sender that is silent
-    // for this long loses its position in the waiting list.
+    // A message that starts again gives the others this many times as long. Otherwise slow senders would take the
+    // memory from each other in turn, and none would finish.
+    private const int RestartBackoff = 4;
+
+    // A waiting sender tries again after each marker. If it is silent for this long, it loses its position in the list.
     private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(10);
 
     // A sender waits this long before it takes memory from others. After an outage of this node all messages look
@@ -54,7 +58,8 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
     /// </param>
     /// <param name="total">The size of the whole message in bytes. It must not exceed the size of the budget.</param>
     /// <param name="now">The current monotonic time.</param>
-    public Reassembly? TryBegin(object stream, int total, TimeSpan now)
+    /// <param name="isRestart">Whether the stream's last reservation was revoked.</param>
+    public Reassembly? TryBegin(object stream, int total, TimeSpan now, bool isRestart = false)
     {
         if (total <= FreeBytes)
             return new(total, now);
@@ -68,8 +73,9 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
             var since = _waiting[position].Since;
             _waiting[position] = (stream, total, now, since);
             var needed = _waiting.Take(position + 1).Sum(other => (long)other.Bytes);
+            var allowed = isRestart ? timeout * RestartBackoff : timeout;
             while (_reserved + needed > maxBytes && now - since >= Times.Min(MinWait, timeout)
-                && _holders.Find(holder => IsOverdue(holder, now)) is { } overdue)
+                && _holders.Find(holder => IsOverdue(holder, allowed, now)) is { } overdue)
                 Release(overdue);
             if (_reserved + needed > maxBytes)
                 return null;
@@ -135,7 +141,7 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
         }
     }
 
-    private bool IsOverdue(Reassembly message, TimeSpan now) =>
+    private static bool IsOverdue(Reassembly message, TimeSpan timeout, TimeSpan now) =>
         now - message.GrewAt >= timeout || now - message.BeganAt >= timeout * MaxTimeouts;
 }
 

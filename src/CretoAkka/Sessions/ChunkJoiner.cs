@@ -17,44 +17,44 @@ internal sealed class ChunkJoiner(NodeContext node)
     private (int Serializer, string Manifest) _type = (0, "");
     private long _nextNumber;
 
+    // The chunk that found its message revoked, until another message has begun. A delayed copy of that chunk must not
+    // be accepted, or the messages behind it would arrive under both their old and their new numbers.
+    private long? _revokedNumber;
+
     /// <summary>Whether the unfinished message is a reply.</summary>
     public bool IsJoiningReply => _message is not null && RouteEnvelope.IsReply(_type.Serializer, _type.Manifest);
 
     /// <summary>Adds the next chunk of the stream.</summary>
     /// <param name="payload">The sequence number and the bytes of the chunk.</param>
-    /// <param name="chunk">The position of the chunk in its message.</param>
+    /// <param name="position">The position of the frame. It must have a chunk.</param>
     /// <param name="arrival">Provides the current time, and the dispatcher that reports a refused message.</param>
     /// <param name="whole">The reassembled message if this chunk completes it; otherwise null.</param>
-    /// <param name="status">Delivered if the chunk was accepted; otherwise the reason for the refusal.</param>
-    /// <returns>
-    /// False if the chunk is the first of a message, and this node has no memory free to reassemble that message.
-    /// </returns>
-    public bool TryAdd(
-        in Payload payload, Chunk chunk, in Arrival arrival, out Payload? whole, out DeliveryStatus status)
+    /// <param name="status">Delivered if the chunk was added; otherwise the reason for the refusal.</param>
+    /// <returns>Why the stream must not accept the chunk's sequence number, or <c>None</c>.</returns>
+    public Deferral Add(
+        in Payload payload, StreamPosition position, in Arrival arrival, out Payload? whole, out DeliveryStatus status)
     {
         (whole, status) = (null, DeliveryStatus.Delivered);
-        if (chunk is { Offset: 0, Total: > 0 })
-        {
-            Release();
-            (_type, _nextNumber) = ((payload.Serializer, payload.Manifest), payload.Number);
-            var envelope = payload.Serializer == RouteEnvelope.Number ? RouteEnvelope.Characters : 0;
-            if (chunk.Total - envelope > node.Codec.MaxMessageBytes - payload.Manifest.Length)
-            {
-                status = DeliveryStatus.TooLarge;
-                arrival.Dispatcher.ReportUnreadable(payload.Manifest, string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"its {chunk.Total} bytes are more than {PayloadCodec.MessageSizeKey}"));
-            }
-            else if ((_message = node.Reassemblies.TryBegin(this, chunk.Total, arrival.Now)) is null)
-                return false;
-        }
-        var isNext = payload.Number == _nextNumber;
-        _nextNumber = payload.Number + 1;
-        if (isNext && _message is null) // The rest of a message that was refused.
+        var chunk = position.Chunk!.Value;
+        if (payload.Number == _revokedNumber)
+            return Deferral.Revoked;
+        if (chunk is { Offset: 0, Total: > 0 } && !TryBegin(payload, chunk.Total, arrival, ref status))
+            return Deferral.NoRoom;
+        if (payload.Number == _nextNumber && _message is null) // The rest of a message that was refused.
             status = status == DeliveryStatus.TooLarge ? status : DeliveryStatus.Unreadable;
-        else if (!isNext || !TryAppend(payload, chunk, arrival.Now, out whole))
-            status = Refuse(arrival);
-        return true;
+        else if (!Continues(payload, chunk))
+            status = Refuse(arrival, "its chunks do not fit together");
+        else if (!TryAppend(payload, arrival.Now, out whole))
+        {
+            if (position.Ack != AckRequest.Unstated) // Wire version 4 cannot start a message again.
+            {
+                _revokedNumber = payload.Number;
+                return Deferral.Revoked;
+            }
+            status = Refuse(arrival, "it took too long while other messages needed the memory");
+        }
+        _nextNumber = payload.Number + 1;
+        return Deferral.None;
     }
 
     /// <summary>
@@ -81,12 +81,34 @@ internal sealed class ChunkJoiner(NodeContext node)
         _message = null;
     }
 
-    private bool TryAppend(in Payload payload, Chunk chunk, TimeSpan now, out Payload? whole)
+    // Returns false if the message must wait for memory.
+    private bool TryBegin(in Payload payload, int total, in Arrival arrival, ref DeliveryStatus status)
+    {
+        Release();
+        (_type, _nextNumber) = ((payload.Serializer, payload.Manifest), payload.Number);
+        var envelope = payload.Serializer == RouteEnvelope.Number ? RouteEnvelope.Characters : 0;
+        if (total - envelope > node.Codec.MaxMessageBytes - payload.Manifest.Length)
+        {
+            status = DeliveryStatus.TooLarge;
+            arrival.Dispatcher.ReportUnreadable(payload.Manifest, string.Create(
+                CultureInfo.InvariantCulture, $"its {total} bytes are more than {PayloadCodec.MessageSizeKey}"));
+        }
+        else if ((_message = node.Reassemblies.TryBegin(this, total, arrival.Now, _revokedNumber is not null)) is null)
+            return false;
+        _revokedNumber = null;
+        return true;
+    }
+
+    private bool Continues(in Payload payload, Chunk chunk) => payload.Number == _nextNumber
+        && chunk.Total == _message!.Total
+        && chunk.Offset == _message.Length
+        && payload.Data.Length <= chunk.Total - chunk.Offset;
+
+    // Returns false if the message's memory has gone to another message.
+    private bool TryAppend(in Payload payload, TimeSpan now, out Payload? whole)
     {
         whole = null;
-        if (chunk.Total != _message!.Total || chunk.Offset != _message.Length
-            || payload.Data.Length > chunk.Total - chunk.Offset
-            || !node.Reassemblies.TryAppend(_message, payload.Data.Span, now, out var data))
+        if (!node.Reassemblies.TryAppend(_message!, payload.Data.Span, now, out var data))
             return false;
         if (data is not null)
         {
@@ -96,11 +118,10 @@ internal sealed class ChunkJoiner(NodeContext node)
         return true;
     }
 
-    private DeliveryStatus Refuse(in Arrival arrival)
+    private DeliveryStatus Refuse(in Arrival arrival, string why)
     {
         Release();
-        arrival.Dispatcher.ReportUnreadable(
-            _type.Manifest, "its chunks do not fit together, or took too long while other messages needed the memory");
+        arrival.Dispatcher.ReportUnreadable(_type.Manifest, why);
         return DeliveryStatus.Unreadable;
     }
 }

@@ -127,7 +127,7 @@ internal sealed class OrderedInbox : Inbox
             if (missingSince is { } since)
                 arrival.Dispatcher.ReportMissing(frame.Target, since, until: arrival.Now + timeout);
             var deferral = arrival.Now - missingSince < timeout ? Deferral.NoTarget
-                : _receiver.HasRoom(position.Class) && TryDeliver(payload, position, arrival) ? Deferral.None
+                : _receiver.HasRoom(position.Class) ? Deliver(payload, position, arrival)
                 : Deferral.NoRoom;
             if (deferral == Deferral.None)
                 continue;
@@ -143,24 +143,25 @@ internal sealed class OrderedInbox : Inbox
         ? RouteEnvelope.IsReply(payload.Serializer, payload.Manifest)
         : _joiners[position.Class.Index]?.IsJoiningReply == true;
 
-    // Returns false if there is no room for the message that this chunk begins.
-    private bool TryDeliver(in Payload payload, StreamPosition position, in Arrival arrival)
+    // Only a chunk can be deferred here.
+    private Deferral Deliver(in Payload payload, StreamPosition position, in Arrival arrival)
     {
-        var (of, status) = (position.Class, DeliveryStatus.Delivered);
+        var (of, status, deferral) = (position.Class, DeliveryStatus.Delivered, Deferral.None);
         Payload? whole = payload;
         if (arrival.Target is null && !IsReply(payload, position))
             (whole, status) = (null, DeliveryStatus.NoTarget);
-        else if (position.Chunk is { } chunk
-            && !(_joiners[of.Index] ??= new(_node)).TryAdd(payload, chunk, arrival, out whole, out status))
-            return false;
+        else if (position.Chunk is not null)
+            deferral = (_joiners[of.Index] ??= new(_node)).Add(payload, position, arrival, out whole, out status);
+        if (deferral != Deferral.None)
+            return deferral;
         _receiver[of].Accept(payload.Number);
         if (whole is { } message)
             status = Dispatch(message, of, arrival);
         if (status == DeliveryStatus.Open)
-            return true;
+            return Deferral.None;
         _receiver[of].SetStatus(payload.Number, status);
         _receiver.Acknowledge(payload.Bytes, arrival.Now);
-        return true;
+        return Deferral.None;
     }
 
     // A bulk message is acknowledged as soon as it is told to the target, without waiting for confirmation. Markers
