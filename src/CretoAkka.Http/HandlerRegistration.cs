@@ -21,13 +21,13 @@ internal sealed class HandlerRegistration(PeerCircuitHandlerOptions options, str
     {
         if (HostCircuits.Of(client.Services) is not { Clients.IsClosed: false } circuits)
             return;
-        var factory = client.Services.GetRequiredService<IHttpClientFactory>();
+        var clients = client.Services.GetRequiredService<CheckClients>();
         client.AdditionalHandlers.Add(new PeerCircuitHandler(circuits, options, ChecksOf(client.Name)));
         if (_listedIn.TryAdd(circuits, this))
             ChecksOf(clientName)?.WatchListedPeers();
 
         HttpHealthChecks? ChecksOf(string? name) => options.HealthCheckPath is null
             ? null
-            : new(circuits, options, () => factory.CreateClient(name ?? Options.DefaultName));
+            : new(circuits, options, () => clients.Create(name ?? Options.DefaultName));
     }
 }

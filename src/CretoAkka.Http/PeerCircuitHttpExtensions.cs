@@ -3,6 +3,7 @@ using CretoAkka.Peers;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Http;
 
 namespace CretoAkka.Http;
@@ -32,6 +33,7 @@ public static class PeerCircuitHttpExtensions
         var options = new PeerCircuitHandlerOptions();
         configure?.Invoke(options);
         options.Validate(nameof(configure));
+        builder.Services.TryAddSingleton(services => new CheckClients(services, builder.Services));
         var registration = new HandlerRegistration(options, builder.Name);
         builder.Services.Configure<HttpClientFactoryOptions>(
             builder.Name, client => client.HttpMessageHandlerBuilderActions.Add(registration.AddHandler));
