@@ -29,7 +29,7 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
 
     /// <inheritdoc/>
     public CheckResult Result => Volatile.Read(ref _ending)?.Result
-        ?? (_challenged is null ? _attempt?.Blame(CheckResult.TimedOut) ?? NotSent : NotRepeated);
+        ?? (_challenged is null ? _attempt?.Unfinished ?? NotSent : NotRepeated);
 
     /// <summary>Returns the check to which a request belongs, or null if it is a request of the application.</summary>
     public static HttpCheckRun? Of(HttpRequestMessage request) =>
@@ -58,6 +58,9 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
     }
 
     /// <summary>Sends the check through the inner handlers, and keeps its result.</summary>
+    /// <remarks>
+    /// The version of a peer that is only listed is a guess. If HTTP/1.1 does not work, the check tries HTTP/2.
+    /// </remarks>
     /// <returns>
     /// Status 200. Otherwise the checks of a dead peer would open a breaker that all hosts of the client share. Only a
     /// 401 is returned as it is, because a handler may need it to renew its token.
@@ -67,47 +70,53 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
     {
         if (endpoint.Call is { } call) // An outer handler, such as a load balancer, may have chosen another host.
             (request.RequestUri, request.Headers.Host) = (endpoint.At(request.RequestUri!.PathAndQuery), call.Host);
-        var attempt = _attempt = new(request, request.RequestUri!);
-        _challenged = null;
+        var sentTo = request.RequestUri!;
+        var reply = await AttemptAsync(new(request, sentTo, CheckResult.TimedOut), send, timeout).ConfigureAwait(false);
+        if (reply.MayBeOfVersion && endpoint.Call is null && request.Version.Major == 1 && request.RequestUri == sentTo)
+        {
+            UseHttp2(request);
+            var second = await AttemptAsync(new(request, sentTo, reply.Result), send, timeout).ConfigureAwait(false);
+            endpoint.NeedsHttp2 = second.IsFromServer;
+            reply = second.IsFromServer ? second : reply;
+        }
+        else if (reply is { IsFromServer: false, Error: HttpRequestException })
+            endpoint.NeedsHttp2 = false; // The next process at this address may speak another version.
+        endpoint.HasAnswered |= reply is { Error: null, MayBeOfVersion: false };
+        if (reply.Challenge is null)
+            End(reply.Result, reply.Error);
+        else
+            _challenged = reply.Result;
+        return reply.Challenge ?? new(HttpStatusCode.OK) { RequestMessage = request };
+    }
+
+    private static void UseHttp2(HttpRequestMessage request) =>
+        (request.Version, request.VersionPolicy) = (HttpVersion.Version20, HttpVersionPolicy.RequestVersionExact);
+
+    private async Task<Reply> AttemptAsync(
+        Attempt attempt, Func<Task<HttpResponseMessage>> send, CancellationToken timeout)
+    {
+        (_attempt, _challenged) = (attempt, null);
         HttpResponseMessage? response = null;
+        Reply reply;
         try
         {
             response = await send().ConfigureAwait(false);
-            endpoint.HasAnswered = true;
-            var result = (attempt with { Request = response.RequestMessage ?? request }).Blame(Judge(response));
+            var result = (attempt with { Request = response.RequestMessage ?? attempt.Request }).Blame(Judge(response));
             if (response.StatusCode == HttpStatusCode.Unauthorized)
-            {
-                _challenged = result;
-                return response;
-            }
-            End(result, error: null);
+                return new(result, Challenge: response);
+            reply = new(result, response.StatusCode is HttpStatusCode.BadRequest
+                or HttpStatusCode.UpgradeRequired or HttpStatusCode.HttpVersionNotSupported);
         }
         catch (Exception e)
         {
-            End(attempt.Blame(Judge(e, attempt.SentTo, timeout)), e);
+            var result = e is OperationCanceledException && timeout.IsCancellationRequested
+                ? CheckResult.TimedOut
+                : CheckErrors.Judge(e, attempt.SentTo, endpoint.MayBeMisunderstood);
+            reply = new(attempt.Blame(result), CheckErrors.MayBeOfVersion(e), e);
         }
         response?.Dispose();
-        return new(HttpStatusCode.OK) { RequestMessage = request };
+        return reply;
     }
-
-    private CheckResult Judge(Exception error, Uri peer, CancellationToken timeout)
-    {
-        var isFailure = (error is OperationCanceledException && timeout.IsCancellationRequested)
-            || (HttpRejections.IsOverLimit(error) && !RequestWitness.IsOfOtherHost(error, peer))
-            || (RequestErrors.IsOfConnection(error) && !RequestWitness.IsOfOtherHost(error, peer)
-                && !MayBeMisunderstood(error));
-        return CheckResult.Of(isFailure ? Outcome.Failure : Outcome.Neutral, error);
-    }
-
-    // A server may close the connection of a check that has the wrong HTTP version, or no client certificate. That is
-    // possible until a request has shown how to call it, or a check has been answered. A refused request shows that
-    // too, but a call that the interceptor refuses does not.
-    private bool MayBeMisunderstood(Exception error) =>
-        endpoint is { Call: null, HasAnswered: false, Owner.Circuits.Clients.HasInterceptor: true }
-        && error is HttpRequestException
-        {
-            HttpRequestError: not (HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError),
-        };
 
     private CheckResult Judge(HttpResponseMessage response)
     {
@@ -123,7 +132,9 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
     {
         var request = new HttpRequestMessage(HttpMethod.Get, endpoint.At(endpoint.Owner.Options.HealthCheckPath));
         if (endpoint.Call is { } call)
-            (request.Headers.Host, request.Version, request.VersionPolicy) = call;
+            (request.Headers.Host, request.Version, request.VersionPolicy, _) = call;
+        else if (endpoint.NeedsHttp2)
+            UseHttp2(request);
         else if (client is not null)
             (request.Version, request.VersionPolicy) = (client.DefaultRequestVersion, client.DefaultVersionPolicy);
         request.Options.Set(Key, this);
@@ -135,8 +146,17 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
 
     private sealed record Ending(CheckResult Result, Exception? Error);
 
-    private sealed record Attempt(HttpRequestMessage Request, Uri SentTo)
+    // How one attempt has ended. The challenge is a response with status 401.
+    private sealed record Reply(
+        CheckResult Result, bool MayBeOfVersion = false, Exception? Error = null, HttpResponseMessage? Challenge = null)
     {
+        public bool IsFromServer => Error is null || HttpRejections.IsReset(Error);
+    }
+
+    private sealed record Attempt(HttpRequestMessage Request, Uri SentTo, CheckResult AtTimeout)
+    {
+        public CheckResult Unfinished => Blame(AtTimeout);
+
         // The failure of a host to which the peer has redirected the check is not the peer's.
         public CheckResult Blame(CheckResult result) =>
             result.Outcome == Outcome.Failure && RequestJudge.IsRedirected(Request, SentTo)

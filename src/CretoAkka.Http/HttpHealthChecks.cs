@@ -48,8 +48,7 @@ internal sealed class HttpHealthChecks(
     }
 
     /// <summary>Returns where a request is about to go. A redirect changes the request, so call this first.</summary>
-    public CheckEndpoint EndpointOf(HttpRequestMessage request) =>
-        new(this, request.RequestUri!, new(request.Headers.Host, request.Version, request.VersionPolicy));
+    public CheckEndpoint EndpointOf(HttpRequestMessage request) => new(this, request.RequestUri!, CallStyle.Of(request));
 
     /// <summary>Checks a known peer at this endpoint, unless it has a session or a check of the application.</summary>
     public void Watch(PeerId peer, CheckEndpoint endpoint)
@@ -62,19 +61,14 @@ internal sealed class HttpHealthChecks(
             circuits.SetHealthCheck(gate, new Endpoints(endpoint, new(circuits.Time)).Begin);
     }
 
-    /// <summary>Lets the checks of a listed peer imitate a gRPC call that the interceptor has admitted.</summary>
+    /// <summary>Warns once if a peer that is called through the gRPC interceptor has no checks.</summary>
     /// <remarks>
-    /// They do not take the call's address. The channel may have resolved it, and if the peer moved, no call could show
-    /// its new address, because the interceptor would refuse them all.
+    /// Checks do not take the address of such a call. The channel may have resolved it, and if the peer moved, no call
+    /// could show its new address, because the interceptor would refuse them all.
     /// </remarks>
-    public void OnInterceptedCall(PeerId peer, CheckEndpoint call)
+    public void WarnIfUnchecked(PeerId peer)
     {
-        if (circuits.Find(peer) is not { Peer.IsPinged: false } gate)
-            return;
-        // A different port may speak only HTTP/1.1, so its checks must not imitate the call.
-        if (EndpointsOf(gate)?.Listed is { } listed && listed.Uri.Port == call.Uri.Port)
-            Watch(peer, call with { Uri = listed.Uri });
-        else if (gate.Peer.HealthCheck is null && WarnedOf.TryAdd(gate, null))
+        if (circuits.Find(peer) is { Peer: { IsPinged: false, HealthCheck: null } } gate && WarnedOf.TryAdd(gate, null))
             circuits.Clients.Log.Warning(
                 "The gRPC peer {Peer} gets no health checks, because its address may change. Add an address that "
                 + "stays the same to PeerCircuitHandlerOptions.Peers",
@@ -110,8 +104,6 @@ internal sealed class HttpHealthChecks(
         public CheckEndpoint Current =>
             _latest is { Call: not null, Owner._isStopped: false } called ? called : _listed ?? _latest;
 
-        public CheckEndpoint? Listed => _listed;
-
         public CheckOvertime Overtime => overtime;
 
         public HttpCheckRun Begin() => new(Current, overtime);
@@ -135,9 +127,23 @@ internal sealed record CheckEndpoint(HttpHealthChecks Owner, Uri Uri, CallStyle?
     /// <summary>Whether a check has had a response here, so that the peer understands the checks.</summary>
     public bool HasAnswered { get; set; }
 
+    /// <summary>Whether the peer has answered HTTP/2 here, and not the client's default version.</summary>
+    public bool NeedsHttp2 { get; set; }
+
+    /// <summary>Whether nothing has shown yet that the peer accepts a plain request from this client.</summary>
+    public bool MayBeMisunderstood => !HasAnswered && Call is null or { IsGrpc: true };
+
     /// <summary>Returns the address of a path at this endpoint.</summary>
     public Uri At(string? path) => new(Uri.GetLeftPart(UriPartial.Authority) + path);
 }
 
 /// <summary>The parts of a request that a check must share to reach the same server.</summary>
-internal readonly record struct CallStyle(string? Host, Version Version, HttpVersionPolicy Policy);
+internal readonly record struct CallStyle(string? Host, Version Version, HttpVersionPolicy Policy, bool IsGrpc)
+{
+    public static CallStyle Of(HttpRequestMessage request) => new(
+        request.Headers.Host,
+        request.Version,
+        request.VersionPolicy,
+        request.Content?.Headers.NonValidated.TryGetValues("Content-Type", out var type) is true
+            && type.ToString().StartsWith("application/grpc", StringComparison.Ordinal));
+}

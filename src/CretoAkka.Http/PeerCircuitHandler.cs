@@ -89,7 +89,7 @@ public sealed class PeerCircuitHandler : DelegatingHandler
         var (peer, endpoint) = (_options.PeerOf(request), _checks?.EndpointOf(request));
         if (IsIntercepted(request))
         {
-            endpoint?.Owner.OnInterceptedCall(peer, endpoint);
+            _checks?.WarnIfUnchecked(peer);
             return await SendAdmitted(caller).ConfigureAwait(false);
         }
         try
@@ -115,9 +115,8 @@ public sealed class PeerCircuitHandler : DelegatingHandler
     }
 
     // The content type tells the gRPC call from other requests in its flow, such as one for a token.
-    private bool IsIntercepted(HttpRequestMessage request) => _circuits.Clients.IsIntercepted
-        && request.Content?.Headers.ContentType?.MediaType is { } type
-        && type.StartsWith("application/grpc", StringComparison.Ordinal);
+    private bool IsIntercepted(HttpRequestMessage request) =>
+        _circuits.Clients.IsIntercepted && CallStyle.Of(request).IsGrpc;
 
     // A request must count once. The factory puts a client's own handlers inside those of the defaults, so the inner
     // handler has the options that were meant for this client.

@@ -11,8 +11,6 @@ public sealed class HealthCheckTests : HttpTest
 {
     private readonly ConcurrentDictionary<string, string> _headers = [];
 
-    private long Outcomes => Stats.Successes + Stats.Failures + Stats.Neutral;
-
     [Fact]
     public async Task A_listed_peer_that_hangs_is_cut_off_without_a_request_and_closed_when_it_answers_a_check()
     {
@@ -103,23 +101,6 @@ public sealed class HealthCheckTests : HttpTest
         await CheckAsync(times: 2);
 
         Assert.Contains("no database", await WarningAsync("-> Open"), StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [InlineData(0, 0)]
-    [InlineData(1, 1)]
-    public async Task A_closed_connection_fails_the_check_of_a_gRPC_peer_only_once_that_has_answered_one(int answers, int failures)
-    {
-        _ = new Grpc.PeerCircuitInterceptor(Circuits, Server.Peer);
-        var checks = 0;
-        var peer = new FuncHandler((_, _) => checks++ < answers
-            ? Task.FromResult(new HttpResponseMessage())
-            : throw new HttpRequestException(HttpRequestError.ResponseEnded));
-        using var handler = new PeerCircuitHandler(Circuits, new() { HealthCheckPath = "/health", Peers = { Server.Address } }) { InnerHandler = peer };
-
-        await CheckAsync(times: answers + 1);
-
-        Assert.Equal(failures, Stats.Failures);
     }
 
     [Fact]
@@ -409,17 +390,6 @@ public sealed class HealthCheckTests : HttpTest
     {
         options.HealthCheckPath = path;
         options.Peers.Add(Server.Address);
-    }
-
-    // Lets checks of a closed circuit run. The clock stands still while a check is on its way, so none times out.
-    private async Task CheckAsync(int times = 1)
-    {
-        for (var i = 0; i < times; i++)
-        {
-            var before = Outcomes;
-            Pass(0.25);
-            await Await.ThatAsync(() => Outcomes > before, "the check ends");
-        }
     }
 
     private async Task<string> WarningAsync(string words)

@@ -38,6 +38,8 @@ public abstract class HttpTest : IAsyncLifetime
 
     protected CircuitStats Stats => Circuits.GetStats(Server.Peer);
 
+    protected long Outcomes => Stats.Successes + Stats.Failures + Stats.Neutral;
+
     protected IEnumerable<string> Warnings => _warnings.Messages.OfType<Warning>().Select(warning => $"{warning.Message}");
 
     private protected Server Server { get; private set; } = null!;
@@ -53,6 +55,17 @@ public abstract class HttpTest : IAsyncLifetime
     private protected virtual Task<Server> StartServerAsync() => Server.StartAsync();
 
     protected void Pass(double seconds) => Virtual.Pass(TimeSpan.FromSeconds(seconds));
+
+    // Lets checks of a closed circuit run. The clock stands still while a check is on its way, so none times out.
+    protected async Task CheckAsync(int times = 1)
+    {
+        for (var i = 0; i < times; i++)
+        {
+            var before = Outcomes;
+            Pass(0.25);
+            await Await.ThatAsync(() => Outcomes > before, "the check ends");
+        }
+    }
 
     protected PeerCircuitHandler Handler(PeerCircuitHandlerOptions? options = null) =>
         new(Circuits, options) { InnerHandler = new SocketsHttpHandler { UseProxy = false } };

@@ -28,12 +28,16 @@ internal sealed class Server : IAsyncDisposable
         Action<WebApplication>? map = null,
         Action<IServiceCollection>? services = null,
         HttpProtocols protocols = HttpProtocols.Http1,
-        int port = 0)
+        int port = 0,
+        Action<ListenOptions>? listen = null)
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
-        builder.WebHost.ConfigureKestrel(
-            kestrel => kestrel.Listen(IPAddress.Loopback, port, listen => listen.Protocols = protocols));
+        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, port, options =>
+        {
+            options.Protocols = protocols;
+            listen?.Invoke(options);
+        }));
         services?.Invoke(builder.Services);
         var server = new Server { _app = builder.Build() };
         server._app.Use(server.ReceiveAsync);

@@ -25,9 +25,6 @@ internal sealed class ClientCalls(PeerTable peers, CallRunner calls, SlotTable s
     /// <summary>Whether the current flow began in <see cref="Intercept"/>, so that its call is counted there.</summary>
     public bool IsIntercepted => _isIntercepted.Value;
 
-    /// <summary>Whether this node has created a gRPC interceptor.</summary>
-    public bool HasInterceptor { get; set; }
-
     /// <summary>Whether the actor system has terminated, so that requests pass without a circuit.</summary>
     public bool IsClosed => slots.IsClosed;
 

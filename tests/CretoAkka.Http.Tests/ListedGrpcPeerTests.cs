@@ -1,0 +1,129 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using CretoAkka.Core.Circuits;
+using CretoAkka.Grpc;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Https;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace CretoAkka.Http.Tests;
+
+/// <summary>Health checks of a listed peer that speaks only HTTP/2, before any request has shown how to call it.</summary>
+public sealed class ListedGrpcPeerTests : HttpTest
+{
+    [Theory]
+    [InlineData(false, "/health", 0)]
+    [InlineData(true, "/health", 0)]
+    [InlineData(false, "/status/503", 2)]
+    [InlineData(true, "/status/503", 2)]
+    public async Task A_check_reaches_its_path_although_the_client_prefers_HTTP_1(bool hasTls, string path, int failures)
+    {
+        using var certificate = CreateCertificate();
+        await using var peer = await Server.StartAsync(protocols: HttpProtocols.Http2, listen: hasTls ? port => port.UseHttps(certificate) : null);
+        using var handler = List(peer, path, certificate);
+
+        await CheckAsync(times: 2);
+
+        Assert.Equal((2, failures), (peer.Count(path), Stats.Failures));
+    }
+
+    [Fact]
+    public async Task A_peer_that_wants_a_client_certificate_passes_with_a_warning()
+    {
+        using var certificate = CreateCertificate();
+        await using var peer = await Server.StartAsync(
+            protocols: HttpProtocols.Http2, listen: port => port.UseHttps(certificate, tls => tls.ClientCertificateMode = ClientCertificateMode.RequireCertificate));
+        using var handler = List(peer, "/health", certificate);
+
+        await CheckAsync(times: 3);
+
+        Assert.Equal(3, Stats.Successes);
+        Assert.Contains("may miss a fault", Assert.Single(Warnings), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(0, 0)]
+    [InlineData(1, 2)]
+    public async Task A_reset_stream_fails_a_check_only_if_the_peer_has_answered_one_before(int answers, int failures)
+    {
+        const int InternalError = 0x2;
+        var checks = 0;
+        await using var peer = await Server.StartAsync(
+            app => app.MapGet("/reset", (HttpContext context) =>
+            {
+                if (Interlocked.Increment(ref checks) > answers)
+                    context.Features.GetRequiredFeature<IHttpResetFeature>().Reset(InternalError);
+            }),
+            protocols: HttpProtocols.Http2);
+        using var handler = List(peer, "/reset");
+
+        await CheckAsync(times: answers + 2);
+
+        Assert.Equal((failures, 0), (Stats.Failures, Stats.Neutral));
+    }
+
+    [Theory]
+    [InlineData("http")]
+    [InlineData("https")]
+    public async Task A_forwarder_that_closes_every_connection_fails_its_checks(string scheme)
+    {
+        await using var forwarder = await Server.StartAsync(listen: port => port.Run(_ => Task.CompletedTask));
+        using var handler = Handler(new() { HealthCheckPath = "/health", PeerOf = _ => Server.Peer, Peers = { new($"{scheme}://{forwarder.Peer}") } });
+
+        await CheckAsync(times: 2);
+
+        Assert.Equal(CircuitState.Open, Stats.State);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_checks_of_a_gRPC_client_work_before_and_after_its_channel_exists(bool hasInterceptor)
+    {
+        var services = new ServiceCollection().AddSingleton(System);
+        var client = services.AddGrpcClient<Echo.EchoClient>(options => options.Address = Server.Address)
+            .ConfigurePrimaryHttpMessageHandler(() => new SocketsHttpHandler { UseProxy = false, PooledConnectionLifetime = TimeSpan.Zero })
+            .AddPeerCircuitHandler(options =>
+            {
+                options.HealthCheckPath = "/health";
+                options.Peers.Add(Server.Address);
+            });
+        if (hasInterceptor)
+            client.AddPeerCircuitInterceptor(Server.Peer);
+        await using var provider = services.BuildServiceProvider();
+        provider.GetRequiredService<IHttpMessageHandlerFactory>().CreateHandler(client.Name);
+
+        await CheckAsync();
+        await provider.GetRequiredService<Echo.EchoClient>().OnceAsync(new());
+        await CheckAsync();
+
+        Assert.Equal((2, 3), (Server.Count("/health"), Stats.Successes));
+    }
+
+    private protected override Task<Server> StartServerAsync() =>
+        Server.StartAsync(app => app.MapGrpcService<EchoService>(), s => s.AddGrpc(), HttpProtocols.Http2);
+
+    private static X509Certificate2 CreateCertificate()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var created = new CertificateRequest("CN=peer", key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(200));
+        return X509CertificateLoader.LoadPkcs12(created.Export(X509ContentType.Pfx), null); // Windows needs a stored key.
+    }
+
+    // The peer has the name of the default server, so that Stats describes it.
+    private PeerCircuitHandler List(Server peer, string path, X509Certificate2? trusted = null) =>
+        new(Circuits, new() { HealthCheckPath = path, PeerOf = _ => Server.Peer, Peers = { peer.Address } })
+        {
+            InnerHandler = new SocketsHttpHandler
+            {
+                UseProxy = false,
+                SslOptions = { RemoteCertificateValidationCallback = (_, shown, _, _) => Equals(shown, trusted) },
+            },
+        };
+}
