@@ -16,21 +16,13 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     // A restarted process makes the cluster down its predecessor, and joins at its next attempt. Advice waits for two.
     private const int JoinAttempts = 2;
 
-    // How long a node that has left stays a peer, if its connection does not end.
-    private static readonly TimeSpan MaxStop = TimeSpan.FromMinutes(1);
-
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Cluster _cluster = Cluster.Get(Context.System);
     private readonly PeerCircuits _circuits;
     private readonly ClusterSensorOptions _options;
     private readonly MemberTable _table;
     private readonly HashSet<Address> _unnamed = [];
-
-    // The members that have begun to leave, and whether their connection has ended since.
-    private readonly Dictionary<Address, bool> _leaving = [];
-
-    // The peers that have left the cluster, but are still connected.
-    private readonly Dictionary<Address, PeerId> _stopping = [];
+    private readonly LeavingNodes _leaving;
 
     /// <summary>Returns the props of the actor.</summary>
     public static Props Props(PeerCircuits circuits, ClusterSensorOptions options) =>
@@ -41,11 +33,12 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     {
         (_circuits, _options) = (circuits, options);
         _table = new(_circuits.Self, _cluster.SelfAddress, NameOf);
+        _leaving = new(circuits, this);
         Receive<CurrentClusterState>(OnSnapshot);
         Receive<MemberUp>(m => OnMembersUp([m.Member]));
-        Receive<MemberLeft>(m => _leaving.TryAdd(m.Member.Address, false));
+        Receive<MemberLeft>(m => _leaving.OnLeaving(m.Member.Address));
         Receive<MemberRemoved>(Remove);
-        Receive<MemberExited>(m => _leaving.TryAdd(m.Member.Address, false));
+        Receive<MemberExited>(m => _leaving.OnLeaving(m.Member.Address));
         Receive<MemberJoined>(m => OnNewProcess(m.Member));
         Receive<IMemberEvent>(_ => { });
         Receive<StillDown>(m => _log.Warning(
@@ -54,8 +47,8 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
             m.Peer));
         Receive<UnreachableMember>(m => Hint(m.Member.Address, PeerHint.MayBeGone));
         Receive<ReachableMember>(m => Hint(m.Member.Address, PeerHint.MayBeBack));
-        Receive<DisassociatedEvent>(m => OnDisconnected(m.RemoteAddress));
-        Receive<StopIsOverdue>(m => RemoveStopped(m.Address));
+        Receive<DisassociatedEvent>(m => _leaving.OnDisconnected(m.RemoteAddress));
+        Receive<LeavingNodes.StopIsOverdue>(m => _leaving.Remove(m.Address));
         Receive<ClusterShuttingDown>(_ => OnClusterShutdown());
     }
 
@@ -83,8 +76,8 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     protected override void PostStop()
     {
         _cluster.Unsubscribe(Self);
-        foreach (var peer in _cluster.IsTerminated ? [] : _stopping.Values.ToList())
-            _circuits.RemovePeer(peer); // A later sensor would not know of it.
+        if (!_cluster.IsTerminated)
+            _leaving.RemoveAll(); // A later sensor would not know of them.
         _circuits.Cluster.AddsPeers = false;
         _circuits.Cluster.IsOutside &= _cluster.IsTerminated;
     }
@@ -177,7 +170,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     {
         var address = removed.Member.Address;
         _unnamed.Remove(address);
-        if (_leaving.Remove(address, out var hasStopped) || removed.PreviousStatus != MemberStatus.Down)
+        if (_leaving.OnRemoved(address, out var hasStopped) || removed.PreviousStatus != MemberStatus.Down)
             Leave(address, hasStopped || removed.PreviousStatus == MemberStatus.Down);
         else if (_table.At(address) is { } peer)
         {
@@ -195,12 +188,9 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
         var peer = NameOf(new(joined.Address, joined.Roles));
         if (peer is not null)
             Timers.Cancel(peer.Value);
-        foreach (var old in _stopping.Where(old => old.Key == joined.Address || old.Value == peer).ToList())
-            RemoveStopped(old.Key);
+        _leaving.RemovePredecessors(peer, joined.Address);
     }
 
-    // A node leaves the cluster early in its shutdown, and sends its last messages at the end. So it stays a peer until
-    // its connection ends.
     private void Leave(Address address, bool hasStopped)
     {
         var peer = _table.At(address);
@@ -209,25 +199,10 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
         DeclareMembers();
         if (!_options.AddsPeers || peer is not { } gone)
             return;
-        _stopping[address] = gone;
         if (hasStopped)
-            RemoveStopped(address);
+            _circuits.RemovePeer(gone);
         else
-            Timers.StartSingleTimer(address, new StopIsOverdue(address), MaxStop);
-    }
-
-    private void OnDisconnected(Address address)
-    {
-        if (_leaving.ContainsKey(address))
-            _leaving[address] = true;
-        RemoveStopped(address);
-    }
-
-    private void RemoveStopped(Address address)
-    {
-        Timers.Cancel(address);
-        if (_stopping.Remove(address, out var peer))
-            _circuits.RemovePeer(peer);
+            _leaving.RemoveWhenStopped(gone, address);
     }
 
     // A node that cannot be added as a peer is still declared as a member, so it counts toward the quorum size.
@@ -259,8 +234,6 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
         if (_table.At(address) is { } peer)
             _circuits.Hint(peer, hint);
     }
-
-    private sealed record StopIsOverdue(Address Address) : INoSerializationVerificationNeeded;
 
     private sealed record StillDown(PeerId Peer) : INoSerializationVerificationNeeded;
 }

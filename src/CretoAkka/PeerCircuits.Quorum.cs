@@ -3,7 +3,7 @@ using Akka.Event;
 using CretoAkka.Circuits;
 using CretoAkka.Configuration.Keys;
 using CretoAkka.Core.Quorums;
-using CretoAkka.Peers;
+using CretoAkka.Gates;
 using CretoAkka.Quorums;
 using CretoAkka.References;
 using static CretoAkka.Quorums.QuorumProtocol;
@@ -15,11 +15,8 @@ public sealed partial class PeerCircuits
 {
     private readonly Lock _declaring = new();
 
-    /// <inheritdoc/>
-    ClusterTie IPeerCommands.Cluster => Cluster;
-
     /// <summary>This node's place in an Akka.Cluster.</summary>
-    internal ClusterTie Cluster { get; }
+    internal ClusterStatus Cluster { get; }
 
     /// <summary>Declares the members of an epoch, all with the same weight.</summary>
     /// <param name="epoch">The number of the epoch. It must be higher than every earlier one.</param>

@@ -301,6 +301,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
             Publish,
             new MessageLog(system, clock, Publish))
         {
+            Cluster = Cluster,
             Carriers = new(system, name, settings.Session.Detours, members, new(_log, Publish)),
             StuckTargets = new(clock),
             HighestVersion = setup.WireVersion,

@@ -213,7 +213,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     private void LogUnknown(PeerId peer)
     {
         // A joining node learns of the others before they see it up, so this happens at most starts of a cluster.
-        if (_commands.Cluster.AddsPeers)
+        if (_node.Cluster.AddsPeers)
             _log.Info("Messages from {Peer} are refused until a node of that name is up in Akka.Cluster", peer);
         else
             _log.Warning(
@@ -340,9 +340,6 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
 /// </summary>
 internal interface IPeerCommands
 {
-    /// <summary>This node's place in an Akka.Cluster.</summary>
-    ClusterTie Cluster { get; }
-
     /// <inheritdoc cref="PeerCircuits.AddPeer(PeerId)"/>
     void AddPeer(PeerId peer);
 

@@ -70,6 +70,9 @@ internal sealed record NodeContext(
     /// <summary>The target actors of this node that take no messages.</summary>
     public required StuckTargets StuckTargets { get; init; }
 
+    /// <summary>This node's place in an Akka.Cluster.</summary>
+    public required ClusterStatus Cluster { get; init; }
+
     /// <summary>How late this node's timers may fire.</summary>
     public TimeSpan TimerLateness { get; init; }
 

@@ -1,8 +1,8 @@
-namespace CretoAkka.Peers;
+namespace CretoAkka.Gates;
 
 /// <summary>What a cluster sensor tells the circuits about this node's place in its cluster. Thread-safe.</summary>
 /// <param name="isExpected">Whether a sensor will start later, so that the node is not ready until then.</param>
-internal sealed class ClusterTie(bool isExpected)
+internal sealed class ClusterStatus(bool isExpected)
 {
     private volatile bool _isOutside = isExpected;
     private volatile bool _addsPeers;
