@@ -110,7 +110,7 @@ public sealed partial class PeerCircuits
             [
                 .. (budget.Membership?.Weights.Keys ?? []).Where(member => member != _node.Name)
                     .Select(member => (PeerId)member)
-                    .Where(peer => _peers.Find(peer) is { Reach: not PeerReach.Reached })
+                    .Where(peer => !_budget.IsReached(peer.Value))
                     .OrderBy(peer => peer.Value, StringComparer.Ordinal),
             ],
         };

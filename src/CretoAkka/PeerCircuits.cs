@@ -80,10 +80,8 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
 
         var isolation = CreateIsolation(settings.Quorum);
         _budget = new SharedBudget(
-            settings.Isolation,
-            peer => _peers!.Find(peer),
-            isolation,
-            () => Supervisor?.Tell(PeerSupervisor.BudgetFreed.Instance));
+            settings.Isolation, peer => _peers!.Find(peer), isolation,
+            () => Supervisor?.Tell(PeerSupervisor.BudgetFreed.Instance), Cluster);
         var meter = CreateMeter(settings.Metrics);
         _peers = new PeerTable(settings, clock, _budget, new MetricsExport(meter, _log), _slots, _log);
         _sender = new BackpressureSender(_node, clock);

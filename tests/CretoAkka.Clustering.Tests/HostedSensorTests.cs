@@ -49,6 +49,29 @@ public sealed class HostedSensorTests
         await host.StopAsync();
     }
 
+    [Theory]
+    [InlineData(true, HealthStatus.Unhealthy, "No answer yet: node-2. Not in the cluster: node-3. Reached: 1 of 3, needed: 2.")]
+    [InlineData(false, HealthStatus.Healthy, "No peer is cut off.")]
+    public async Task A_declared_member_is_not_reached_while_the_sensor_that_adds_the_peers_has_not_added_it(
+        bool addsPeers, HealthStatus status, string description)
+    {
+        using var host = Build(akka => akka
+            .WithCircuitBreakers(options => options.Node = "node-1")
+            .WithClusterSensor(new() { DeclaresMembers = false, AddsPeers = addsPeers }));
+        await host.StartAsync();
+        var system = host.Services.GetRequiredService<ActorSystem>();
+        var checks = host.Services.GetRequiredService<HealthCheckService>();
+        PeerCircuits.Get(system).SetMembership(1, ["node-1", "node-2", "node-3"]);
+        PeerCircuits.Get(system).GetActor("node-2");
+
+        await Cluster.Get(system).JoinAsync(Cluster.Get(system).SelfAddress);
+
+        HealthReportEntry Health() => checks.CheckHealthAsync().Result.Entries.Single().Value;
+        SpinWait.SpinUntil(() => !Health().Description!.Contains("has not joined", StringComparison.Ordinal), TimeSpan.FromMinutes(1));
+        Assert.Equal((status, description), (Health().Status, Health().Description));
+        await host.StopAsync();
+    }
+
     [Fact]
     public async Task A_host_without_the_name_of_its_node_does_not_start_and_says_what_to_set()
     {

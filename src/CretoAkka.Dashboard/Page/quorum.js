@@ -45,9 +45,11 @@ export class QuorumLine {
     this.bar.replaceChildren();
     if (!quorum) return;
     const members = circuits.filter((c) => c.weight > 0);
-    const own = quorum.total - members.reduce((sum, c) => sum + c.weight, 0);
     const reached = members.filter(isReached);
     const others = members.filter((c) => !isReached(c));
+    const weightOf = (some) => some.reduce((sum, c) => sum + c.weight, 0);
+    const away = Math.max(0, quorum.total - quorum.reached - weightOf(others)); // Missing members that are no peers.
+    const own = quorum.total - weightOf(members) - away;
     const block = (weight, tone) => {
       const node = el("span", { class: `block tone-${tone}` });
       node.style.flexGrow = weight;
@@ -59,6 +61,7 @@ export class QuorumLine {
       block(own, "self"),
       ...reached.map((c) => block(c.weight, "closed")),
       ...others.map((c) => block(c.weight, positionOf(c).tone)),
+      ...(away > 0 ? [block(away, "open")] : []),
       mark,
       el("span", { class: "mark-word" }, `quorum ${quorum.quorum}`));
     this.bar.lastChild.style.left = mark.style.left;

@@ -17,7 +17,7 @@ internal static class CircuitHealth
         {
             ["peers"] = peers.ToDictionary(p => p.Peer.Value, Word, StringComparer.Ordinal),
         };
-        var trouble = Trouble(peers);
+        var trouble = Trouble(peers, quorum);
         if (OwnTrouble(circuits) is { } own)
             return Unhealthy($"{own} {trouble}".TrimEnd(), data);
         if (quorum.Membership is not { } members)
@@ -56,8 +56,15 @@ internal static class CircuitHealth
         { Stats: var stats } => $"{stats.State}: {stats.Mode}",
     };
 
-    private static string Trouble(IReadOnlyList<PeerReport> peers) =>
-        string.Join(' ', [.. Unreceived(peers), .. Unreached(peers), .. Detoured(peers), .. Quarantined(peers)]);
+    private static string Trouble(IReadOnlyList<PeerReport> peers, QuorumStats quorum) => string.Join(
+        ' ',
+        [.. Unreceived(peers), .. Unreached(peers), .. Away(peers, quorum), .. Detoured(peers), .. Quarantined(peers)]);
+
+    private static IEnumerable<string> Away(IReadOnlyList<PeerReport> peers, QuorumStats quorum)
+    {
+        if (quorum.Missing.Except(peers.Select(peer => peer.Peer)).ToList() is [_, ..] away)
+            yield return $"Not in the cluster: {string.Join(", ", away)}.";
+    }
 
     private static IEnumerable<string> Unreceived(IReadOnlyList<PeerReport> peers) =>
         from peer in peers

@@ -88,6 +88,8 @@ internal sealed class CircuitGate
         { State: not CircuitState.Closed } => PeerReach.CutOff,
         { IsSuspected: true } => PeerReach.Suspected,
         _ when Peer is { IsPinged: true, Liveness.LastAckAt: null } => PeerReach.NotHeard,
+        _ when _lease.IsFromCluster && Peer is { TakesMessages: false, HealthCheck: null }
+            && Latency.LastAnswer is null => PeerReach.NotHeard,
         _ => PeerReach.Reached,
     };
 

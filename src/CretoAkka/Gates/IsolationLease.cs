@@ -20,6 +20,9 @@ internal sealed class IsolationLease(PeerId peer, SharedBudget? budget)
     /// <summary>Whether the peer is proven faulty.</summary>
     public bool IsCharged => budget?.Charges.Contains(peer.Value) is true;
 
+    /// <summary>Whether the peer is a member whose address a cluster sensor is to supply. Needs no lock.</summary>
+    public bool IsFromCluster => budget?.IsFromCluster(peer.Value) is true;
+
     /// <summary>
     /// Whether the peer is a member, and the members that answer this node's calls are no quorum. Needs no lock.
     /// </summary>

@@ -18,11 +18,13 @@ namespace CretoAkka.Gates;
 /// <param name="find">Finds a peer's gate.</param>
 /// <param name="isolation">Detects whether this node itself is cut off. Null disables the detection.</param>
 /// <param name="freed">Called when a slot is released. It may run under a gate's lock, so it must only enqueue.</param>
+/// <param name="cluster">This node's place in an Akka.Cluster.</param>
 internal sealed class SharedBudget(
     IsolationPolicy policy,
     Func<string, CircuitGate?> find,
     LocalIsolation? isolation = null,
-    Action? freed = null)
+    Action? freed = null,
+    ClusterStatus? cluster = null)
 {
     private const int MembersPerTrip = 64;
 
@@ -82,6 +84,19 @@ internal sealed class SharedBudget(
     /// <summary>Like <see cref="Reached(Membership)"/>, but without the members whose latest call failed.</summary>
     public Int128 Answering(Membership members) => Reached(members, Now, without: null, mustAnswer: true);
 
+    /// <summary>Returns whether this node reaches a member.</summary>
+    /// <remarks>
+    /// A member that is no peer counts as reached, because this node knows of no failure of it. But if a cluster
+    /// supplies the peers, such a member is not running.
+    /// </remarks>
+    public bool IsReached(string member, bool mustAnswer = false) => find(member) is { } gate
+        ? gate.Reach == PeerReach.Reached && !(mustAnswer && gate.HasLatestCallFailed)
+        : !IsFromCluster(member);
+
+    /// <summary>Returns whether a peer is another member, whose address a cluster sensor is to supply.</summary>
+    public bool IsFromCluster(string peer) => cluster is { AddsPeers: true }
+        && Now.Membership is { } members && peer != members.Self && members.WeightOf(peer) > 0;
+
     // Whether an operator's command would cut off a reachable peer and leave less than a quorum. A peer counts as cut
     // off as soon as it holds a slot, even before its circuit opens. Otherwise two concurrent commands could each pass
     // this check and together lose the quorum.
@@ -92,15 +107,13 @@ internal sealed class SharedBudget(
         && find(request.Peer)?.Reach == PeerReach.Reached
         && Reached(members, budget, without: request.Peer) < members.Rule.Quorum;
 
-    // A member that was never added as a peer counts as reached, because this node knows of no failure of that member.
     private Int128 Reached(Membership members, IsolationBudget budget, string? without, bool mustAnswer = false)
     {
         var sum = (Int128)members.WeightOf(members.Self);
         foreach (var (peer, weight) in members.Weights)
         {
             if (peer != members.Self && peer != without && !budget.TryGet(peer, out _)
-                && (find(peer) is not { } gate
-                    || (gate.Reach == PeerReach.Reached && !(mustAnswer && gate.HasLatestCallFailed))))
+                && IsReached(peer, mustAnswer))
                 sum += weight;
         }
         return sum;
