@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
 using Akka.Remote;
+using CretoAkka.Gates;
 using CretoAkka.Peers;
 using static Akka.Cluster.ClusterEvent;
 
@@ -23,6 +24,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     private readonly MemberTable _table;
     private readonly HashSet<Address> _unnamed = [];
     private readonly LeavingNodes _leaving;
+    private readonly EarlyPeers _early;
 
     /// <summary>Returns the props of the actor.</summary>
     public static Props Props(PeerCircuits circuits, ClusterSensorOptions options) =>
@@ -33,12 +35,12 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     {
         (_circuits, _options) = (circuits, options);
         _table = new(_circuits.Self, _cluster.SelfAddress, NameOf);
-        _leaving = new(circuits, this);
+        (_leaving, _early) = (new(circuits, this), new(circuits, this));
         Receive<CurrentClusterState>(OnSnapshot);
         Receive<MemberUp>(m => OnMembersUp([m.Member]));
-        Receive<MemberLeft>(m => _leaving.OnLeaving(m.Member.Address));
+        Receive<MemberLeft>(m => OnLeaving(m.Member.Address));
         Receive<MemberRemoved>(Remove);
-        Receive<MemberExited>(m => _leaving.OnLeaving(m.Member.Address));
+        Receive<MemberExited>(m => OnLeaving(m.Member.Address));
         Receive<MemberJoined>(m => OnNewProcess(m.Member));
         Receive<IMemberEvent>(_ => { });
         Receive<StillDown>(m => _log.Warning(
@@ -49,6 +51,8 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
         Receive<ReachableMember>(m => Hint(m.Member.Address, PeerHint.MayBeBack));
         Receive<DisassociatedEvent>(m => _leaving.OnDisconnected(m.RemoteAddress));
         Receive<LeavingNodes.StopIsOverdue>(m => _leaving.Remove(m.Address));
+        Receive<PeerSupervisor.EarlyHello>(OnHello);
+        Receive<EarlyPeers.Due>(m => _early.RemoveIfGone(m.Peer));
         Receive<ClusterShuttingDown>(_ => OnClusterShutdown());
     }
 
@@ -64,7 +68,9 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
                 + "To prevent this, set akka.cluster.downing-provider-class = \"\" (now {Provider})",
                 _cluster.DowningProvider.GetType().Name);
         CheckOwnName();
-        _circuits.Cluster.AddsPeers = _options.AddsPeers;
+        _circuits.Cluster.Roles = _cluster.SelfRoles;
+        if (_options.AddsPeers)
+            BeginAddingPeers();
         Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
         _cluster.Subscribe(
             Self,
@@ -78,7 +84,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
         _cluster.Unsubscribe(Self);
         if (!_cluster.IsTerminated)
             _leaving.RemoveAll(); // A later sensor would not know of them.
-        _circuits.Cluster.AddsPeers = false;
+        (_circuits.Cluster.Sensor, _circuits.Cluster.Roles) = (null, null);
         _circuits.Cluster.IsOutside &= _cluster.IsTerminated;
     }
 
@@ -127,6 +133,33 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
         }
     }
 
+    private void BeginAddingPeers()
+    {
+        _circuits.Cluster.Sensor = Self;
+        foreach (var gate in _circuits.PeerNames.Select(_circuits.Find))
+        {
+            if (gate?.Peer is { Origin: { Address: { } address, Roles: { } roles } } peer)
+                AddEarly(peer, new(address, roles));
+        }
+    }
+
+    // If the hello has removed a predecessor, the supervisor decides again whether to let its sender in.
+    private void OnHello(PeerSupervisor.EarlyHello early)
+    {
+        AddEarly(early.Peer, new(Sender.Path.Address, early.Hello.Roles!));
+        var isPeer = _circuits.Find(early.Peer.Id)?.Peer == early.Peer;
+        (isPeer ? early.Peer.Actor : _circuits.Supervisor).Forward(early.Hello);
+    }
+
+    private void AddEarly(Peer peer, ClusterNode node)
+    {
+        if (node.Address.Host is null || node.Address.System != _cluster.SelfAddress.System
+            || _table.At(node.Address) is not null || NameOf(node) != peer.Id)
+            return;
+        _leaving.RemovePredecessors(peer.Id, node.Address);
+        Add(peer.Id, node, target => _early.Add(peer, target));
+    }
+
     private void OnSnapshot(CurrentClusterState state) =>
         OnMembersUp([.. state.Members.Where(m => m.Status == MemberStatus.Up)]);
 
@@ -149,7 +182,10 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
             if (_options.AddsPeers && before is { } replaced)
                 _circuits.RemovePeer(replaced);
             if (_options.AddsPeers && _table.At(node.Address) is { } peer)
-                Add(peer, node);
+            {
+                _early.Forget(peer);
+                Add(peer, node, target => _circuits.AddPeer(peer, target));
+            }
         }
         if (changed)
             DeclareMembers();
@@ -162,7 +198,20 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     {
         _log.Warning("This node has left the cluster, so its peers and members no longer change");
         _circuits.Cluster.IsOutside = _options.Supplies;
-        Become(() => ReceiveAny(static _ => { }));
+        _circuits.Cluster.Roles = null;
+        Become(() =>
+        {
+            Receive<PeerSupervisor.EarlyHello>(m => m.Peer.Actor.Forward(m.Hello));
+            ReceiveAny(static _ => { });
+        });
+    }
+
+    // The hellos of a node that is leaving must not make it a peer again.
+    private void OnLeaving(Address address)
+    {
+        _leaving.OnLeaving(address);
+        if (address == _cluster.SelfAddress)
+            _circuits.Cluster.Roles = null;
     }
 
     // A downed node stays a member, unless it had already begun to leave gracefully.
@@ -206,11 +255,11 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     }
 
     // A node that cannot be added as a peer is still declared as a member, so it counts toward the quorum size.
-    private void Add(PeerId peer, ClusterNode node)
+    private void Add(PeerId peer, ClusterNode node, Action<string> addAt)
     {
         try
         {
-            _circuits.AddPeer(peer, _options.Target(node));
+            addAt(_options.Target(node));
         }
         catch (Exception e) when (e is not OutOfMemoryException) // Target is the application's function.
         {

@@ -43,6 +43,9 @@ public sealed partial class PeerCircuits
         _peers.Move(gate, address);
     }
 
+    /// <summary>Changes the address of a peer, without counting it as one that the application has added.</summary>
+    internal bool TrySetAddress(Gates.Peer peer, string address) => _peers.TryMove(peer, address);
+
     /// <summary>Changes the address of a known peer.</summary>
     /// <remarks>
     /// A peer that has answered under its own name gets no messages while another name answers at its address. This

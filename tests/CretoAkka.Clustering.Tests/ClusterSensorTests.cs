@@ -292,11 +292,86 @@ public sealed class ClusterSensorTests : TestKit
         await AwaitAssertAsync(() => Assert.Empty(PeersOf(a)), Patience);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_node_of_the_cluster_can_be_answered_by_name_before_the_cluster_has_reported_it(bool isJoined)
+    {
+        var (a, b) = (Node("a", more: "creto.quorum.max-unknown-peers = 1"), Node("b"));
+        if (isJoined)
+            await Cluster.Get(a).JoinAsync(Cluster.Get(a).SelfAddress);
+
+        await GreetAsync(b, a);
+        PeerCircuits.Get(a).Send("b", "answer");
+
+        await ExpectMsgAsync("answer", Patience);
+        Assert.DoesNotContain("b", MembersOf(a));
+    }
+
+    [Fact]
+    public async Task A_sensor_that_starts_late_gives_an_address_to_the_nodes_that_have_already_sent_messages()
+    {
+        var a = ActorSystem.Create("net", ConfigurationFactory.ParseString("creto.node = a").WithFallback(Clustered));
+        _systems.Add(a);
+        var circuits = PeerCircuits.Get(a);
+        await GreetAsync(Node("b"), a);
+
+        await ClusterSensor.Start(a).Ask<ActorIdentity>(new Identify(null), Patience);
+        circuits.Send("b", "answer");
+
+        await ExpectMsgAsync("answer", Patience);
+    }
+
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(false, false)]
+    public async Task A_sender_gets_no_address_if_the_sensor_would_not_add_it(bool followsNobody, bool adds)
+    {
+        var a = Node("a", followsNobody: followsNobody, adds: adds);
+
+        await GreetAsync(Node("b"), a);
+
+        Assert.Null(PeerCircuits.Get(a).FindPeer("b")!.Address);
+    }
+
+    [Fact]
+    public async Task The_answers_to_a_new_process_do_not_go_to_its_predecessor_that_is_still_stopping()
+    {
+        var (a, old) = (Node("a", more: "creto.quorum.max-unknown-peers = 1"), Node("b"));
+        foreach (var node in _systems)
+            await Cluster.Get(node).JoinAsync(Cluster.Get(a).SelfAddress);
+        await AwaitAssertAsync(() => Assert.Equal(["a", "b"], MembersOf(a)), Patience);
+        var goOn = new TaskCompletionSource<Akka.Done>();
+        CoordinatedShutdown.Get(old).AddTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "wait", () => goOn.Task);
+        var stopped = CoordinatedShutdown.Get(old).Run(CoordinatedShutdown.ClrExitReason.Instance);
+        await AwaitAssertAsync(() => Assert.Equal(["a"], MembersOf(a)), Patience);
+
+        await GreetAsync(Node("b"), a);
+        PeerCircuits.Get(a).Send("b", "answer");
+
+        await ExpectMsgAsync("answer", Patience);
+        goOn.SetResult(Akka.Done.Instance);
+        await stopped;
+    }
+
     protected override void AfterAll()
     {
         foreach (var system in _systems)
             Shutdown(system);
         base.AfterAll();
+    }
+
+    // Sends a message as a node does that has heard of the other one first.
+    private async Task GreetAsync(ActorSystem from, ActorSystem to)
+    {
+        foreach (var node in new[] { from, to })
+            node.ActorOf(Props.Create(() => new Relay(TestActor)), "replica");
+        await from.ActorSelection("/user/creto-cluster").Ask<ActorIdentity>(new Identify(null), Patience);
+        await to.ActorSelection("/user/creto-cluster").Ask<ActorIdentity>(new Identify(null), Patience);
+        var (circuits, name) = (PeerCircuits.Get(from), PeerCircuits.Get(to).Self);
+        circuits.AddPeer(name, Cluster.Get(to).SelfAddress + "/user/replica");
+        circuits.Send(name, "greeting");
+        await ExpectMsgAsync("greeting", Patience);
     }
 
     private async Task<List<string>> WarningsAtStartAsync(string more)

@@ -1,3 +1,6 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+
 namespace CretoAkka.Gates;
 
 /// <summary>What a cluster sensor tells the circuits about this node's place in its cluster. Thread-safe.</summary>
@@ -5,11 +8,18 @@ namespace CretoAkka.Gates;
 internal sealed class ClusterStatus(bool isExpected)
 {
     private volatile bool _isOutside = isExpected;
-    private volatile bool _addsPeers;
+    private volatile IActorRef? _sensor;
+    private volatile ImmutableHashSet<string>? _roles;
 
     /// <summary>Whether this node takes its peers or members from a cluster of which it is not a member.</summary>
     public bool IsOutside { get => _isOutside; set => _isOutside = value; }
 
     /// <summary>Whether a sensor adds the nodes of the cluster as peers.</summary>
-    public bool AddsPeers { get => _addsPeers; set => _addsPeers = value; }
+    public bool AddsPeers => _sensor is not null;
+
+    /// <summary>The sensor that adds the nodes of the cluster as peers, or null if there is none.</summary>
+    public IActorRef? Sensor { get => _sensor; set => _sensor = value; }
+
+    /// <summary>This node's roles. Null if it has no sensor, or has begun to leave the cluster.</summary>
+    public ImmutableHashSet<string>? Roles { get => _roles; set => _roles = value; }
 }

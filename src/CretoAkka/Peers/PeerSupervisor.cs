@@ -190,11 +190,22 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         if (_names.Of(message, Sender) is not { } peer)
             return;
         if (_peers.Find(peer) is { } known)
-            known.Peer.Actor.Forward(message);
+            ForwardInbound(message, known.Peer);
         else if (TryAddInbound(peer))
             HandleInbound(message); // Again, so that the new peer learns where the message came from.
         else if (message.Ack is { } ack)
             _node.OpenSessions.TryPass(ack);
+    }
+
+    // A node of the cluster often speaks before the gossip about it has arrived. The sensor then supplies its address
+    // before the session opens, so that even its first message can be answered by name.
+    private void ForwardInbound(SessionProtocol.IInbound message, Peer peer)
+    {
+        if (message is SessionProtocol.Hello { Roles: not null } hello && _node.Cluster.Sensor is { } sensor
+            && !_peers.Addresses.At(Sender.Path.Address).Contains(peer.Id))
+            sensor.Forward(new EarlyHello(peer, hello));
+        else
+            peer.Actor.Forward(message);
     }
 
     private bool TryAddInbound(PeerId peer)
@@ -320,6 +331,9 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
 
     /// <summary>This node has begun or ceased to suspect that it is cut off from its peers.</summary>
     internal sealed record IsolationChanged(bool IsSuspected) : ILocalMessage;
+
+    /// <summary>A hello of a cluster node that is not known at its address yet. The sensor passes it on.</summary>
+    internal sealed record EarlyHello(Peer Peer, SessionProtocol.Hello Hello) : ILocalMessage;
 
     /// <summary>A child actor has stopped.</summary>
     internal sealed record ActorStopped(IActorRef Actor) : ILocalMessage, IDeadLetterSuppression;

@@ -217,6 +217,20 @@ internal sealed class PeerTable : IPeerLookup
         }
     }
 
+    /// <summary>Like <see cref="Move"/>, but returns false if the peer was removed or has its own transport.</summary>
+    /// <exception cref="ArgumentException">The address is not an absolute actor path.</exception>
+    public bool TryMove(Peer peer, string address)
+    {
+        RemoteTransport.Parse(address);
+        lock (_changing)
+        {
+            if (Find(peer.Id) is not { } gate || gate.Peer != peer || peer.OwnTransport is not null)
+                return false;
+            Move(gate, address);
+            return true;
+        }
+    }
+
     /// <summary>Changes the transport that the application gave a peer.</summary>
     /// <param name="gate">The gate of the peer.</param>
     /// <param name="change">
