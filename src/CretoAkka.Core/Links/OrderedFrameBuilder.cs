@@ -415,7 +415,11 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     {
         _roundTrip.EndDrain(now);
         foreach (var stream in _streams)
+        {
+            if (stream.IsPaused)
+                stream.Window.OnDrained();
             stream.IsPaused = false;
+        }
     }
 
     // Acknowledgements.

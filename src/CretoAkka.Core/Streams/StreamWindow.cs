@@ -35,17 +35,25 @@ internal sealed class StreamWindow(bool isBulk)
     private (TimeSpan Start, long Bytes) _current;
     private long _earlierBytes;
     private long _wanted;
+    private bool _isRefilling;
 
     /// <summary>Returns how long some bytes take on the slowest link that is assumed.</summary>
     public static TimeSpan TimeOnSlowLink(int bytes) => TimeSpan.FromSeconds((double)bytes / SlowLinkRate);
 
     public int Bytes(SessionPolicy policy) => (int)Math.Max(
         isBulk ? Math.Min(MinBulkBytes, policy.WindowBytes) : policy.WindowBytes,
-        Math.Min(Math.Max(policy.WindowBytes, policy.WindowMaxBytes), _wanted));
+        Math.Min(Math.Max(policy.WindowBytes, policy.WindowMaxBytes), _isRefilling ? _wanted / 2 : _wanted));
 
     public int Messages(SessionPolicy policy) => policy.WindowMessagesGrow
         ? (int)Math.Max(policy.WindowMessages, (long)policy.WindowMessages * Bytes(policy) / policy.WindowBytes)
         : policy.WindowMessages;
+
+    /// <summary>Records that the stream goes on after it has let the link drain.</summary>
+    /// <remarks>
+    /// The whole window would leave at once, and other classes would wait behind it for two round trips. Half of it
+    /// fills the link, so the bulk stream sends no more until its next acknowledgement.
+    /// </remarks>
+    public void OnDrained() => _isRefilling = isBulk;
 
     /// <summary>Resizes the window after an acknowledgement. The acknowledgement may cover nothing new.</summary>
     public void OnAck(int messages, long bytes, SessionPolicy policy, TimeSpan roundTrip, TimeSpan now)
@@ -54,6 +62,7 @@ internal sealed class StreamWindow(bool isBulk)
         // byte limit.
         if (policy.WindowMessagesGrow)
             bytes = Math.Max(bytes, (long)messages * policy.WindowBytes / policy.WindowMessages);
+        _isRefilling &= messages == 0;
         var period = Times.Max(MinPeriod, 2 * roundTrip);
         var acknowledged = Add(bytes, period, now);
         _wanted = Math.Max(

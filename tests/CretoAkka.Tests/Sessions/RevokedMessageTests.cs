@@ -48,8 +48,8 @@ public sealed class RevokedMessageTests : IDisposable
     public void Two_slow_senders_do_not_keep_taking_the_memory_from_each_other()
     {
         var (first, second) = Start("");
-        Throttle("a", bytesPerSecond: 28_000);
-        Throttle("c", bytesPerSecond: 28_000);
+        _network.Limit("a", "b", bytesPerSecond: 28_000);
+        _network.Limit("c", "b", bytesPerSecond: 28_000);
 
         first.Send("b", _block, new() { Class = MessageClass.Bulk });
         second.Send("b", _block, new() { Class = MessageClass.Bulk });
@@ -65,16 +65,5 @@ public sealed class RevokedMessageTests : IDisposable
         _network.Introduce();
         _network.Pass(TimeSpan.FromSeconds(3));
         return senders;
-    }
-
-    private void Throttle(string sender, double bytesPerSecond)
-    {
-        var (wire, freeAt) = (_network.Wire(sender, "b"), TimeSpan.Zero);
-        wire.Delay = message =>
-        {
-            var bytes = (message as Frame)?.Position?.Chunk?.Length ?? 0;
-            freeAt = (freeAt > _network.Now ? freeAt : _network.Now) + TimeSpan.FromSeconds(bytes / bytesPerSecond);
-            return freeAt - _network.Now + wire.Latency;
-        };
     }
 }
