@@ -48,7 +48,8 @@ internal sealed class HttpHealthChecks(
     }
 
     /// <summary>Returns where a request is about to go. A redirect changes the request, so call this first.</summary>
-    public CheckEndpoint EndpointOf(HttpRequestMessage request) => new(this, request.RequestUri!, CallStyle.Of(request));
+    public CheckEndpoint EndpointOf(HttpRequestMessage request) =>
+        new(this, request.RequestUri!, CallStyle.Of(request));
 
     /// <summary>Checks a known peer at this endpoint, unless it has a session or a check of the application.</summary>
     public void Watch(PeerId peer, CheckEndpoint endpoint)

@@ -293,8 +293,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
                 ?? new RemoteTransport(system, address, SupervisorName.Of(Instance)),
             () => BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))),
             new NodeAuthentication(
-                setup.Authenticator,
-                _log,
+                setup.Authenticator, _log,
                 (peer, contradiction) => ReportEvidence(peer, EvidenceKind.SessionViolation, contradiction)),
             Publish,
             new MessageLog(system, clock, Publish))
