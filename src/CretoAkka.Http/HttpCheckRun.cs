@@ -66,16 +66,16 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
     /// 401 is returned as it is, because a handler may need it to renew its token.
     /// </returns>
     public async Task<HttpResponseMessage> SendAsync(
-        HttpRequestMessage request, Func<Task<HttpResponseMessage>> send, CancellationToken timeout)
+        HttpRequestMessage request, Func<HttpRequestMessage, Task<HttpResponseMessage>> send, CancellationToken timeout)
     {
         if (endpoint.Call is { } call) // An outer handler, such as a load balancer, may have chosen another host.
             (request.RequestUri, request.Headers.Host) = (endpoint.At(request.RequestUri!.PathAndQuery), call.Host);
         var sentTo = request.RequestUri!;
+        using var http2 = endpoint.Call is null && request.Version.Major == 1 ? CopyForHttp2(request) : null;
         var reply = await AttemptAsync(new(request, sentTo, CheckResult.TimedOut), send, timeout).ConfigureAwait(false);
-        if (reply.MayBeOfVersion && endpoint.Call is null && request.Version.Major == 1 && request.RequestUri == sentTo)
+        if (reply.MayBeOfVersion && http2 is not null && !RequestJudge.IsRedirected(request, sentTo))
         {
-            UseHttp2(request);
-            var second = await AttemptAsync(new(request, sentTo, reply.Result), send, timeout).ConfigureAwait(false);
+            var second = await AttemptAsync(new(http2, sentTo, reply.Result), send, timeout).ConfigureAwait(false);
             endpoint.NeedsHttp2 = second.IsFromServer;
             reply = second.IsFromServer ? second : reply;
         }
@@ -92,15 +92,27 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
     private static void UseHttp2(HttpRequestMessage request) =>
         (request.Version, request.VersionPolicy) = (HttpVersion.Version20, HttpVersionPolicy.RequestVersionExact);
 
+    // The inner handlers change a request, and may fail if they get it twice.
+    private static HttpRequestMessage CopyForHttp2(HttpRequestMessage request)
+    {
+        var copy = new HttpRequestMessage(request.Method, request.RequestUri);
+        foreach (var (name, values) in request.Headers.NonValidated)
+            copy.Headers.TryAddWithoutValidation(name, values);
+        foreach (var (key, value) in request.Options)
+            copy.Options.Set(new(key), value);
+        UseHttp2(copy);
+        return copy;
+    }
+
     private async Task<Reply> AttemptAsync(
-        Attempt attempt, Func<Task<HttpResponseMessage>> send, CancellationToken timeout)
+        Attempt attempt, Func<HttpRequestMessage, Task<HttpResponseMessage>> send, CancellationToken timeout)
     {
         (_attempt, _challenged) = (attempt, null);
         HttpResponseMessage? response = null;
         Reply reply;
         try
         {
-            response = await send().ConfigureAwait(false);
+            response = await send(attempt.Request).ConfigureAwait(false);
             var result = (attempt with { Request = response.RequestMessage ?? attempt.Request }).Blame(Judge(response));
             if (response.StatusCode == HttpStatusCode.Unauthorized)
                 return new(result, Challenge: response);

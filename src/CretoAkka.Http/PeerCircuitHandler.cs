@@ -84,7 +84,7 @@ public sealed class PeerCircuitHandler : DelegatingHandler
             return await send(request, caller).ConfigureAwait(false);
         PeerHeader.Write(request, _circuits.Self);
         if (HttpCheckRun.Of(request) is { } check)
-            return await check.SendAsync(request, () => send(request, caller), caller).ConfigureAwait(false);
+            return await check.SendAsync(request, sent => send(sent, caller), caller).ConfigureAwait(false);
 
         var (peer, endpoint) = (_options.PeerOf(request), _checks?.EndpointOf(request));
         if (IsIntercepted(request))

@@ -105,6 +105,21 @@ public sealed class ListedGrpcPeerTests : HttpTest
         Assert.Equal((2, 3), (Server.Count("/health"), Stats.Successes));
     }
 
+    [Fact]
+    public async Task An_inner_handler_can_add_its_token_to_both_attempts_of_a_check()
+    {
+        using var handler = List(Server, "/health");
+        handler.InnerHandler = new FuncHandler((request, send) =>
+        {
+            request.Headers.Add("Authorization", "Bearer token");
+            return send();
+        }) { InnerHandler = handler.InnerHandler! };
+
+        await CheckAsync();
+
+        Assert.Equal(1, Server.Count("/health"));
+    }
+
     private protected override Task<Server> StartServerAsync() =>
         Server.StartAsync(app => app.MapGrpcService<EchoService>(), s => s.AddGrpc(), HttpProtocols.Http2);
 
