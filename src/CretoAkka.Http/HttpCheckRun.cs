@@ -19,6 +19,10 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
     private static readonly CheckResult NotRepeated =
         new(Outcome.Neutral, "it got status 401, and an outer handler then failed or took too long");
 
+    // A check that cannot work may need a new connection each time, and on a long link that alone takes too long.
+    private static readonly CheckResult Slow =
+        new(Outcome.Neutral, "it took too long, and the check before it could not work");
+
     private volatile Attempt? _attempt;
 
     // The result of a 401. It counts unless an outer handler repeats the request with a new token.
@@ -72,7 +76,8 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
             (request.RequestUri, request.Headers.Host) = (endpoint.At(request.RequestUri!.PathAndQuery), call.Host);
         var sentTo = request.RequestUri!;
         using var http2 = endpoint.Call is null && request.Version.Major == 1 ? CopyForHttp2(request) : null;
-        var reply = await AttemptAsync(new(request, sentTo, CheckResult.TimedOut), send, timeout).ConfigureAwait(false);
+        var atTimeout = endpoint is { MayBeMisunderstood: true, WasInconclusive: true } ? Slow : CheckResult.TimedOut;
+        var reply = await AttemptAsync(new(request, sentTo, atTimeout), send, timeout).ConfigureAwait(false);
         if (reply.MayBeOfVersion && http2 is not null && !RequestJudge.IsRedirected(request, sentTo))
         {
             var second = await AttemptAsync(new(http2, sentTo, reply.Result), send, timeout).ConfigureAwait(false);
@@ -82,6 +87,7 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
         else if (reply is { IsFromServer: false, Error: HttpRequestException })
             endpoint.NeedsHttp2 = false; // The next process at this address may speak another version.
         endpoint.HasAnswered |= reply is { Error: null, MayBeOfVersion: false };
+        endpoint.WasInconclusive = reply.Result.Outcome == Outcome.Neutral;
         if (reply.Challenge is null)
             End(reply.Result, reply.Error);
         else
@@ -122,7 +128,7 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
         catch (Exception e)
         {
             var result = e is OperationCanceledException && timeout.IsCancellationRequested
-                ? CheckResult.TimedOut
+                ? attempt.AtTimeout
                 : CheckErrors.Judge(e, attempt.SentTo, endpoint.MayBeMisunderstood);
             reply = new(attempt.Blame(result), CheckErrors.MayBeOfVersion(e), e);
         }

@@ -131,6 +131,9 @@ internal sealed record CheckEndpoint(HttpHealthChecks Owner, Uri Uri, CallStyle?
     /// <summary>Whether the peer has answered HTTP/2 here, and not the client's default version.</summary>
     public bool NeedsHttp2 { get; set; }
 
+    /// <summary>Whether the latest check said nothing about the peer.</summary>
+    public bool WasInconclusive { get; set; }
+
     /// <summary>Whether nothing has shown yet that the peer accepts a plain request from this client.</summary>
     public bool MayBeMisunderstood => !HasAnswered && Call is null or { IsGrpc: true };
 

@@ -33,7 +33,7 @@ public sealed class ListedGrpcPeerTests : HttpTest
     }
 
     [Fact]
-    public async Task A_peer_that_wants_a_client_certificate_passes_with_a_warning()
+    public async Task Checks_without_the_client_certificate_that_a_peer_wants_count_for_nothing()
     {
         using var certificate = CreateCertificate();
         await using var peer = await Server.StartAsync(
@@ -42,8 +42,8 @@ public sealed class ListedGrpcPeerTests : HttpTest
 
         await CheckAsync(times: 3);
 
-        Assert.Equal(3, Stats.Successes);
-        Assert.Contains("may miss a fault", Assert.Single(Warnings), StringComparison.Ordinal);
+        Assert.Equal(3, Stats.Neutral);
+        Assert.Contains("says nothing", Assert.Single(Warnings), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -68,16 +68,16 @@ public sealed class ListedGrpcPeerTests : HttpTest
     }
 
     [Theory]
-    [InlineData("http")]
-    [InlineData("https")]
-    public async Task A_forwarder_that_closes_every_connection_fails_its_checks(string scheme)
+    [InlineData("http", CircuitState.Open)]
+    [InlineData("https", CircuitState.Closed)]
+    public async Task A_port_that_closes_every_connection_fails_its_checks_unless_it_may_want_a_certificate(string scheme, CircuitState state)
     {
         await using var forwarder = await Server.StartAsync(listen: port => port.Run(_ => Task.CompletedTask));
         using var handler = Handler(new() { HealthCheckPath = "/health", PeerOf = _ => Server.Peer, Peers = { new($"{scheme}://{forwarder.Peer}") } });
 
         await CheckAsync(times: 2);
 
-        Assert.Equal(CircuitState.Open, Stats.State);
+        Assert.Equal(state, Stats.State);
     }
 
     [Theory]
@@ -118,6 +118,22 @@ public sealed class ListedGrpcPeerTests : HttpTest
         await CheckAsync();
 
         Assert.Equal(1, Server.Count("/health"));
+    }
+
+    [Fact]
+    public async Task A_timeout_counts_for_nothing_while_the_peer_turns_the_checks_away()
+    {
+        var isSlow = false;
+        await using var peer = await Server.StartAsync(listen: port => port.Run(connection =>
+            Volatile.Read(ref isSlow) ? new TaskCompletionSource().Task.WaitAsync(connection.ConnectionClosed) : Task.CompletedTask));
+        using var handler = Handler(new() { HealthCheckPath = "/health", PeerOf = _ => Server.Peer, Peers = { new($"https://{peer.Peer}") } });
+        await CheckAsync();
+
+        Volatile.Write(ref isSlow, true);
+        Pass(1);
+
+        Assert.Equal(0, Stats.Failures);
+        Assert.InRange(Stats.Neutral, 3, 5);
     }
 
     private protected override Task<Server> StartServerAsync() =>
