@@ -24,8 +24,11 @@ internal static class CheckErrors
         error);
 
     /// <summary>Returns whether the same check might get through with another HTTP version.</summary>
-    public static bool MayBeOfVersion(Exception error) =>
-        error is HttpRequestException && !(IsWhileConnecting(error) && RequestErrors.IsOfConnection(error));
+    public static bool MayBeOfVersion(Exception error) => error is HttpRequestException && !IsUnreachable(error);
+
+    /// <summary>Returns whether no server has accepted the connection.</summary>
+    public static bool IsUnreachable(Exception? error) =>
+        error is not null && IsWhileConnecting(error) && RequestErrors.IsOfConnection(error);
 
     private static bool IsClosedTlsConnection(Exception error, Uri peer) => peer.Scheme == Uri.UriSchemeHttps
         && error is HttpRequestException && !IsWhileConnecting(error);

@@ -87,6 +87,7 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
         else if (reply is { IsFromServer: false, Error: HttpRequestException })
             endpoint.NeedsHttp2 = false; // The next process at this address may speak another version.
         endpoint.HasAnswered |= reply is { Error: null, MayBeOfVersion: false };
+        endpoint.HasAnswered &= !CheckErrors.IsUnreachable(reply.Error); // It may be another kind of server, too.
         endpoint.WasInconclusive = reply.Result.Outcome == Outcome.Neutral;
         if (reply.Challenge is null)
             End(reply.Result, reply.Error);

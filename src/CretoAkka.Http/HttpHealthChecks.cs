@@ -125,7 +125,7 @@ internal sealed class HttpHealthChecks(
 /// <param name="Call">How the client called the peer. Null if the peer is only listed.</param>
 internal sealed record CheckEndpoint(HttpHealthChecks Owner, Uri Uri, CallStyle? Call)
 {
-    /// <summary>Whether a check has had a response here, so that the peer understands the checks.</summary>
+    /// <summary>Whether the server that runs here has answered a check, and so understands the checks.</summary>
     public bool HasAnswered { get; set; }
 
     /// <summary>Whether the peer has answered HTTP/2 here, and not the client's default version.</summary>

@@ -136,6 +136,22 @@ public sealed class ListedGrpcPeerTests : HttpTest
         Assert.InRange(Stats.Neutral, 3, 5);
     }
 
+    [Fact]
+    public async Task A_server_that_resets_every_check_is_not_judged_by_the_answers_of_the_server_before_it()
+    {
+        Exception? error = null;
+        var peer = new FuncHandler((_, _) => error is null ? Task.FromResult(new HttpResponseMessage()) : throw error);
+        using var handler = new PeerCircuitHandler(Circuits, new() { HealthCheckPath = "/health", Peers = { Server.Address } }) { InnerHandler = peer };
+        await CheckAsync();
+        error = new HttpRequestException(HttpRequestError.ConnectionError);
+        await CheckAsync();
+
+        error = new HttpRequestException(HttpRequestError.HttpProtocolError, "reset", new HttpProtocolException(0x2, "reset", null));
+        await CheckAsync();
+
+        Assert.Equal((2, 1), (Stats.Successes, Stats.Failures));
+    }
+
     private protected override Task<Server> StartServerAsync() =>
         Server.StartAsync(app => app.MapGrpcService<EchoService>(), s => s.AddGrpc(), HttpProtocols.Http2);
 
