@@ -19,10 +19,6 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
     private static readonly CheckResult NotRepeated =
         new(Outcome.Neutral, "it got status 401, and an outer handler then failed or took too long");
 
-    // A check that cannot work may need a new connection each time, and on a long link that alone takes too long.
-    private static readonly CheckResult Slow =
-        new(Outcome.Neutral, "it took too long, and the check before it could not work");
-
     private volatile Attempt? _attempt;
 
     // The result of a 401. It counts unless an outer handler repeats the request with a new token.
@@ -34,6 +30,8 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
     /// <inheritdoc/>
     public CheckResult Result => Volatile.Read(ref _ending)?.Result
         ?? (_challenged is null ? _attempt?.Unfinished ?? NotSent : NotRepeated);
+
+    private CheckedServer Server => endpoint.Server;
 
     /// <summary>Returns the check to which a request belongs, or null if it is a request of the application.</summary>
     public static HttpCheckRun? Of(HttpRequestMessage request) =>
@@ -76,19 +74,17 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
             (request.RequestUri, request.Headers.Host) = (endpoint.At(request.RequestUri!.PathAndQuery), call.Host);
         var sentTo = request.RequestUri!;
         using var http2 = endpoint.Call is null && request.Version.Major == 1 ? CopyForHttp2(request) : null;
-        var atTimeout = endpoint is { MayBeMisunderstood: true, WasInconclusive: true } ? Slow : CheckResult.TimedOut;
-        var reply = await AttemptAsync(new(request, sentTo, atTimeout), send, timeout).ConfigureAwait(false);
+        var reply = await AttemptAsync(new(request, sentTo, Server.TimedOut), send, timeout).ConfigureAwait(false);
         if (reply.MayBeOfVersion && http2 is not null && !RequestJudge.IsRedirected(request, sentTo))
         {
             var second = await AttemptAsync(new(http2, sentTo, reply.Result), send, timeout).ConfigureAwait(false);
-            endpoint.NeedsHttp2 = second.IsFromServer;
+            Server.NeedsHttp2 = second.IsFromServer;
             reply = second.IsFromServer ? second : reply;
         }
-        else if (reply is { IsFromServer: false, Error: HttpRequestException })
-            endpoint.NeedsHttp2 = false; // The next process at this address may speak another version.
-        endpoint.HasAnswered |= reply is { Error: null, MayBeOfVersion: false };
-        endpoint.HasAnswered &= !CheckErrors.IsUnreachable(reply.Error); // It may be another kind of server, too.
-        endpoint.WasInconclusive = reply.Result.Outcome == Outcome.Neutral;
+        if (reply.Error is not null)
+            Server.OnError(reply.Error, reply.Result);
+        else if (!reply.MayBeOfVersion)
+            Server.OnAnswer();
         if (reply.Challenge is null)
             End(reply.Result, reply.Error);
         else
@@ -130,8 +126,8 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
         {
             var result = e is OperationCanceledException && timeout.IsCancellationRequested
                 ? attempt.AtTimeout
-                : CheckErrors.Judge(e, attempt.SentTo, endpoint.MayBeMisunderstood);
-            reply = new(attempt.Blame(result), CheckErrors.MayBeOfVersion(e), e);
+                : Server.Judge(e, attempt.SentTo);
+            reply = new(attempt.Blame(result), CheckedServer.MayBeOfVersion(e), e);
         }
         response?.Dispose();
         return reply;
@@ -152,7 +148,7 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
         var request = new HttpRequestMessage(HttpMethod.Get, endpoint.At(endpoint.Owner.Options.HealthCheckPath));
         if (endpoint.Call is { } call)
             (request.Headers.Host, request.Version, request.VersionPolicy, _) = call;
-        else if (endpoint.NeedsHttp2)
+        else if (Server.NeedsHttp2)
             UseHttp2(request);
         else if (client is not null)
             (request.Version, request.VersionPolicy) = (client.DefaultRequestVersion, client.DefaultVersionPolicy);

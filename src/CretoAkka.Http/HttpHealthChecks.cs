@@ -125,17 +125,8 @@ internal sealed class HttpHealthChecks(
 /// <param name="Call">How the client called the peer. Null if the peer is only listed.</param>
 internal sealed record CheckEndpoint(HttpHealthChecks Owner, Uri Uri, CallStyle? Call)
 {
-    /// <summary>Whether the server that runs here has answered a check, and so understands the checks.</summary>
-    public bool HasAnswered { get; set; }
-
-    /// <summary>Whether the peer has answered HTTP/2 here, and not the client's default version.</summary>
-    public bool NeedsHttp2 { get; set; }
-
-    /// <summary>Whether the latest check said nothing about the peer.</summary>
-    public bool WasInconclusive { get; set; }
-
-    /// <summary>Whether nothing has shown yet that the peer accepts a plain request from this client.</summary>
-    public bool MayBeMisunderstood => !HasAnswered && Call is null or { IsGrpc: true };
+    /// <summary>What the checks have learned here.</summary>
+    public CheckedServer Server { get; } = new(getsRequests: Call is { IsGrpc: false });
 
     /// <summary>Returns the address of a path at this endpoint.</summary>
     public Uri At(string? path) => new(Uri.GetLeftPart(UriPartial.Authority) + path);

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Grpc;
 using Microsoft.AspNetCore.Builder;
@@ -33,7 +34,7 @@ public sealed class ListedGrpcPeerTests : HttpTest
     }
 
     [Fact]
-    public async Task Checks_without_the_client_certificate_that_a_peer_wants_count_for_nothing()
+    public async Task Checks_without_the_client_certificate_that_a_peer_wants_pass_with_a_warning()
     {
         using var certificate = CreateCertificate();
         await using var peer = await Server.StartAsync(
@@ -42,8 +43,8 @@ public sealed class ListedGrpcPeerTests : HttpTest
 
         await CheckAsync(times: 3);
 
-        Assert.Equal(3, Stats.Neutral);
-        Assert.Contains("says nothing", Assert.Single(Warnings), StringComparison.Ordinal);
+        Assert.Equal(3, Stats.Successes);
+        Assert.Contains("may miss a fault", Assert.Single(Warnings), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -121,7 +122,7 @@ public sealed class ListedGrpcPeerTests : HttpTest
     }
 
     [Fact]
-    public async Task A_timeout_counts_for_nothing_while_the_peer_turns_the_checks_away()
+    public async Task A_timeout_is_no_failure_while_the_peer_turns_the_checks_away()
     {
         var isSlow = false;
         await using var peer = await Server.StartAsync(listen: port => port.Run(connection =>
@@ -133,23 +134,44 @@ public sealed class ListedGrpcPeerTests : HttpTest
         Pass(1);
 
         Assert.Equal(0, Stats.Failures);
-        Assert.InRange(Stats.Neutral, 3, 5);
+        Assert.InRange(Stats.Successes, 3, 5);
     }
 
-    [Fact]
-    public async Task A_server_that_resets_every_check_is_not_judged_by_the_answers_of_the_server_before_it()
+    [Theory]
+    [InlineData(HttpRequestError.ConnectionError)]
+    [InlineData(HttpRequestError.ResponseEnded)]
+    public async Task A_server_that_resets_every_check_is_not_judged_by_the_answers_of_the_server_before_it(HttpRequestError outage)
     {
         Exception? error = null;
         var peer = new FuncHandler((_, _) => error is null ? Task.FromResult(new HttpResponseMessage()) : throw error);
         using var handler = new PeerCircuitHandler(Circuits, new() { HealthCheckPath = "/health", Peers = { Server.Address } }) { InnerHandler = peer };
         await CheckAsync();
-        error = new HttpRequestException(HttpRequestError.ConnectionError);
+        error = new HttpRequestException(outage);
         await CheckAsync();
 
-        error = new HttpRequestException(HttpRequestError.HttpProtocolError, "reset", new HttpProtocolException(0x2, "reset", null));
+        error = new HttpRequestException(HttpRequestError.HttpProtocolError, "reset", new HttpProtocolException(0x2, "The HTTP/2 server reset the stream.", null));
         await CheckAsync();
 
         Assert.Equal((2, 1), (Stats.Successes, Stats.Failures));
+    }
+
+    [Fact]
+    public async Task A_server_that_answers_HTTP_2_in_HTTP_1_keeps_getting_its_checks_in_HTTP_1()
+    {
+        var status = 400;
+        await using var peer = await Server.StartAsync(listen: port => port.Run(async connection =>
+        {
+            await connection.Transport.Input.ReadAsync();
+            var response = $"HTTP/1.1 {Volatile.Read(ref status)} No\r\nContent-Length: 0\r\nConnection: close\r\n\r\n";
+            await connection.Transport.Output.WriteAsync(Encoding.ASCII.GetBytes(response));
+        }));
+        using var handler = List(peer, "/health");
+        await CheckAsync();
+
+        Volatile.Write(ref status, 503);
+        await CheckAsync(times: 2);
+
+        Assert.Equal(CircuitState.Open, Stats.State);
     }
 
     private protected override Task<Server> StartServerAsync() =>

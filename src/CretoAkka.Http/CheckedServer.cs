@@ -1,0 +1,69 @@
+using CretoAkka.Calls;
+using CretoAkka.Gates;
+
+namespace CretoAkka.Http;
+
+/// <summary>What the checks have learned of the server at an endpoint, and what their errors mean there.</summary>
+/// <remarks>
+/// A healthy server may reject every check. gRPC's C core resets the stream of any GET, and a TLS server closes a
+/// connection that has no client certificate. Both pass, like a status 4xx, until the server has answered a check.
+/// Thread-safe.
+/// </remarks>
+/// <param name="getsRequests">Whether the client sends plain requests here, so that its checks must work too.</param>
+internal sealed class CheckedServer(bool getsRequests)
+{
+    // Each check of such a server needs a new connection, and on a long link that alone takes too long.
+    private static readonly CheckResult Slow =
+        new(Outcome.Success, "it took too long, and the peer has closed the TLS connections of earlier checks");
+
+    private volatile bool _needsHttp2;
+    private volatile bool _acceptsGet;
+    private volatile bool _acceptsClient;
+    private volatile bool _rejectsClient;
+
+    /// <summary>Whether the server has answered HTTP/2, and not the client's default version.</summary>
+    public bool NeedsHttp2 { get => _needsHttp2; set => _needsHttp2 = value; }
+
+    /// <summary>The result of a check that times out.</summary>
+    public CheckResult TimedOut => _rejectsClient ? Slow : CheckResult.TimedOut;
+
+    /// <summary>Returns whether the same check might get through with another HTTP version.</summary>
+    public static bool MayBeOfVersion(Exception error) => error is HttpRequestException && !IsUnreachable(error);
+
+    /// <summary>Returns the result of a check that has thrown before its timeout.</summary>
+    public CheckResult Judge(Exception error, Uri peer) => CheckResult.Of(
+        error switch
+        {
+            _ when RequestWitness.IsOfOtherHost(error, peer) => Outcome.Neutral,
+            _ when HttpRejections.IsOverLimit(error) => Outcome.Failure,
+            _ when IsRejection(error, peer) => Outcome.Success,
+            _ => RequestErrors.IsOfConnection(error) ? Outcome.Failure : Outcome.Neutral,
+        },
+        error);
+
+    /// <summary>Records that the server has understood a check.</summary>
+    public void OnAnswer() => (_acceptsGet, _acceptsClient, _rejectsClient) = (true, true, false);
+
+    /// <summary>Records how a check has ended without an answer.</summary>
+    public void OnError(Exception error, CheckResult result)
+    {
+        if (HttpRejections.IsReset(error))
+            (_acceptsClient, _rejectsClient) = (true, false);
+        else if (error is HttpRequestException)
+        {
+            // The connection has ended, and the next one may lead to a different server.
+            (_needsHttp2, _acceptsGet) = (false, false);
+            _acceptsClient &= !IsUnreachable(error);
+            _rejectsClient = result.Outcome == Outcome.Success;
+        }
+    }
+
+    private static bool IsUnreachable(Exception error) => RequestErrors.IsOfConnection(error)
+        && (error as HttpRequestException)?.HttpRequestError is null or HttpRequestError.ConnectionError
+            or HttpRequestError.NameResolutionError or HttpRequestError.ProxyTunnelError;
+
+    private bool IsRejection(Exception error, Uri peer) => !getsRequests && (HttpRejections.IsReset(error)
+        ? !_acceptsGet
+        : !_acceptsClient && peer.Scheme == Uri.UriSchemeHttps
+            && RequestErrors.IsOfConnection(error) && !IsUnreachable(error));
+}
