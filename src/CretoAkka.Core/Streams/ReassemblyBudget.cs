@@ -115,9 +115,10 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
                 return false;
         }
         chunk.CopyTo(buffer.AsSpan(message.Length));
-        if (length / ProgressBytes > message.Length / ProgressBytes)
+        lock (_lock)
         {
-            lock (_lock)
+            message.HeardAt = now;
+            if (length / ProgressBytes > message.Length / ProgressBytes)
                 message.GrewAt = now;
         }
         message.Length = length;
@@ -141,8 +142,9 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
         }
     }
 
-    private static bool IsOverdue(Reassembly message, TimeSpan timeout, TimeSpan now) =>
-        now - message.GrewAt >= timeout || now - message.BeganAt >= timeout * MaxTimeouts;
+    private bool IsOverdue(Reassembly message, TimeSpan allowed, TimeSpan now) => now - message.HeardAt >= timeout
+        || now - message.GrewAt >= allowed
+        || now - message.BeganAt >= allowed * MaxTimeouts;
 }
 
 /// <summary>A partly received message. Only its <see cref="ReassemblyBudget"/> may change it.</summary>
@@ -158,6 +160,9 @@ internal sealed class Reassembly(int total, TimeSpan beganAt)
 
     /// <summary>When the message began, or last completed a MiB.</summary>
     public TimeSpan GrewAt { get; set; } = beganAt;
+
+    /// <summary>When the latest chunk arrived.</summary>
+    public TimeSpan HeardAt { get; set; } = beganAt;
 
     /// <summary>The number of bytes that have arrived.</summary>
     public int Length { get; set; }

@@ -90,6 +90,22 @@ public sealed class ReassemblyBudgetTests
         Assert.Equal(keeps, isKept);
     }
 
+    [Theory]
+    [InlineData(false, 5)]
+    [InlineData(true, 20)]
+    public void A_message_that_starts_again_gives_a_slow_one_four_timeouts_and_a_silent_one_only_one(bool isGrowing, int seconds)
+    {
+        var (holder, now) = (_budget.TryBegin("a", 4 * MiB, default)!, TimeSpan.Zero);
+
+        for (; _budget.TryBegin("b", MiB, now, isRestart: true) is null; now += Second)
+        {
+            if (isGrowing)
+                _budget.TryAppend(holder, new byte[1], now, out _);
+        }
+
+        Assert.Equal(seconds * Second, now);
+    }
+
     [Fact]
     public void An_outage_during_which_nobody_asks_costs_no_message_its_memory()
     {
