@@ -17,6 +17,10 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     private const int MinRing = 16;
     private const int MaxIdleRing = 256;
 
+    // The first chunk of a message that needs a reservation on the receiver. It is sent again and again until there is
+    // room, so a full chunk would take the bandwidth from the messages that must finish first.
+    private const int OpeningBytes = 64;
+
     // A ring buffer of the segments with the sequence numbers _first to Last.
     private Segment<TItem>[] _ring = [];
     private long _first = 1;
@@ -167,8 +171,11 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     }
 
     /// <summary>Returns the size of the next new segment of a message.</summary>
-    public int NextBytes(Pending<TItem> message, int chunkBytes) =>
-        Math.Min(chunkBytes, message.Bytes - (message == Partial ? _partialOffset : 0));
+    public int NextBytes(Pending<TItem> message, int chunkBytes) => Math.Min(
+        chunkBytes,
+        message == Partial ? message.Bytes - _partialOffset
+            : message.Bytes > Math.Max(chunkBytes, ReassemblyBudget.FreeBytes) ? OpeningBytes
+            : message.Bytes);
 
     /// <summary>
     /// Creates a segment from the next bytes of a message and gives it a sequence number. It becomes the

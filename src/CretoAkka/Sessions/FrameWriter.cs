@@ -156,12 +156,14 @@ internal sealed class FrameWriter(
     }
 
     // The link's chunk offsets count the manifest as the first bytes of the message, but offsets on the wire count only
-    // the data. This method converts the link's offsets to wire offsets.
+    // the data. This method converts the link's offsets to wire offsets. Offset 0 begins a message, so the first chunk
+    // gets a byte of data even if it is shorter than the manifest.
     private static Chunk WithoutManifest(Chunk chunk, Outgoing message)
     {
         var manifest = message.Bytes - message.Data.Length;
-        var start = Math.Max(0, chunk.Offset - manifest);
-        var end = Math.Max(0, chunk.Offset + chunk.Length - manifest);
+        var first = Math.Min(1, message.Data.Length);
+        var start = chunk.Offset == 0 ? 0 : Math.Max(first, chunk.Offset - manifest);
+        var end = Math.Max(first, chunk.Offset + chunk.Length - manifest);
         return new(start, end - start, message.Data.Length);
     }
 }

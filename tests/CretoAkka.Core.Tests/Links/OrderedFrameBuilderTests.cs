@@ -73,8 +73,11 @@ public sealed class OrderedFrameBuilderTests : OrderedLinkWorld
     {
         ApplySettings(Policy with { WindowBytes = window * Kilobyte, FrameMaxBytes = 76 * Kilobyte });
         Send("large", 500 * Kilobyte, of);
+        Acknowledge();
 
-        Assert.Equal(new(0, expected * Kilobyte, 500 * Kilobyte), Frames[0].Position!.Chunk);
+        Assert.Equal(
+            [new(0, 64, 500 * Kilobyte), new(64, expected * Kilobyte, 500 * Kilobyte)],
+            Frames.Select(frame => frame.Position!.Chunk).Where(chunk => chunk is not null).Take(2));
     }
 
     [Fact]

@@ -298,7 +298,7 @@ public sealed class OrderedTraceTests : OrderedLinkWorld
     [Fact]
     public void Higher_classes_pass_between_the_chunks_of_a_bulk_message()
     {
-        Send("state", 200_000, MessageClass.Bulk);
+        Send("state", 100_000, MessageClass.Bulk);
         Send("vote");
         Pass(T / 10);
         Acknowledge();

@@ -58,6 +58,51 @@ public sealed class RevokedMessageTests : IDisposable
         Assert.All(Receiver.Received.Messages, message => Assert.True(_block.AsSpan().SequenceEqual((byte[])message)));
     }
 
+    [Theory]
+    [InlineData(MessageClass.Normal)]
+    [InlineData(MessageClass.Bulk)]
+    public void A_sender_that_waits_for_memory_leaves_the_bandwidth_to_the_one_that_has_it(MessageClass of)
+    {
+        var (first, second) = Start("");
+        _network.Limit("a", "b", bytesPerSecond: 125_000);
+        first.Send("b", _block, new() { Class = MessageClass.Bulk });
+        _network.Pass(TimeSpan.FromSeconds(1));
+        second.Send("b", _block, new() { Class = of });
+        _network.Pass(TimeSpan.FromSeconds(1));
+        var retried = 0;
+        _network.Wire("c", "b").Carries = message =>
+        {
+            retried += (message as Frame)?.Position?.Chunk?.Length ?? 0;
+            return [message];
+        };
+
+        _network.Pass(TimeSpan.FromSeconds(10));
+
+        Assert.InRange(retried, 1, 20_000);
+        _network.PassUntil(() => Receiver.Received.Messages.Count == 2, Minute);
+    }
+
+    [Fact]
+    public void A_message_whose_manifest_is_longer_than_its_first_chunk_asks_for_memory_only_once()
+    {
+        var (first, _) = Start("");
+        first.RegisterMessage<SnapshotWithALongName>();
+        Receiver.Circuits.RegisterMessage<SnapshotWithALongName>();
+        var beginnings = new List<Frame>();
+        _network.Wire("a", "b").Carries = message =>
+        {
+            if (message is Frame { Position.Chunk.Offset: 0 } frame)
+                beginnings.Add(frame);
+            return [message];
+        };
+        var snapshot = new SnapshotWithALongName(new('x', 500_000));
+
+        first.Send("b", snapshot);
+        _network.PassUntil(() => Receiver.Received.Messages.Contains(snapshot), Minute);
+
+        Assert.InRange(Assert.Single(beginnings).Payloads[0].Manifest.Length, 64, 1000);
+    }
+
     private (PeerCircuits First, PeerCircuits Second) Start(string hocon)
     {
         _network.Start("b", hocon: "creto.circuit-breaker.fallback.max-total-bytes = 3MiB\ncreto.session.max-message-size = 3MiB");
@@ -66,4 +111,6 @@ public sealed class RevokedMessageTests : IDisposable
         _network.Pass(TimeSpan.FromSeconds(3));
         return senders;
     }
+
+    private sealed record SnapshotWithALongName(string State);
 }
