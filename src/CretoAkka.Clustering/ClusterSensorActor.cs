@@ -35,7 +35,8 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     {
         (_circuits, _options) = (circuits, options);
         _table = new(_circuits.Self, _cluster.SelfAddress, NameOf);
-        (_leaving, _early) = (new(circuits, this), new(circuits, this));
+        _early = new(circuits, this);
+        _leaving = new(_early.RemoveUnlessRestarted, this);
         Receive<CurrentClusterState>(OnSnapshot);
         Receive<MemberUp>(m => OnMembersUp([m.Member]));
         Receive<MemberLeft>(m => OnLeaving(m.Member.Address));
@@ -51,7 +52,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
         Receive<ReachableMember>(m => Hint(m.Member.Address, PeerHint.MayBeBack));
         Receive<DisassociatedEvent>(m => _leaving.OnDisconnected(m.RemoteAddress));
         Receive<LeavingNodes.StopIsOverdue>(m => _leaving.Remove(m.Address));
-        Receive<PeerSupervisor.EarlyHello>(OnHello);
+        Receive<PeerSupervisor.ClusterHello>(OnHello);
         Receive<EarlyPeers.Due>(m => _early.RemoveIfGone(m.Peer));
         Receive<ClusterShuttingDown>(_ => OnClusterShutdown());
     }
@@ -68,7 +69,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
                 + "To prevent this, set akka.cluster.downing-provider-class = \"\" (now {Provider})",
                 _cluster.DowningProvider.GetType().Name);
         CheckOwnName();
-        _circuits.Cluster.Roles = _cluster.SelfRoles;
+        _circuits.Cluster.Self = new(_cluster.SelfUniqueAddress.Uid, _cluster.SelfRoles);
         if (_options.AddsPeers)
             BeginAddingPeers();
         Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
@@ -84,7 +85,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
         _cluster.Unsubscribe(Self);
         if (!_cluster.IsTerminated)
             _leaving.RemoveAll(); // A later sensor would not know of them.
-        (_circuits.Cluster.Sensor, _circuits.Cluster.Roles) = (null, null);
+        (_circuits.Cluster.Sensor, _circuits.Cluster.Self) = (null, null);
         _circuits.Cluster.IsOutside &= _cluster.IsTerminated;
     }
 
@@ -138,15 +139,15 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
         _circuits.Cluster.Sensor = Self;
         foreach (var gate in _circuits.PeerNames.Select(_circuits.Find))
         {
-            if (gate?.Peer is { Origin: { Address: { } address, Roles: { } roles } } peer)
+            if (gate?.Peer is { Origin: { Address: { } address, Cluster.Roles: { } roles } } peer)
                 AddEarly(peer, new(address, roles));
         }
     }
 
     // If the hello has removed a predecessor, the supervisor decides again whether to let its sender in.
-    private void OnHello(PeerSupervisor.EarlyHello early)
+    private void OnHello(PeerSupervisor.ClusterHello early)
     {
-        AddEarly(early.Peer, new(Sender.Path.Address, early.Hello.Roles!));
+        AddEarly(early.Peer, new(Sender.Path.Address, early.Hello.Cluster!.Roles));
         var isPeer = _circuits.Find(early.Peer.Id)?.Peer == early.Peer;
         (isPeer ? early.Peer.Actor : _circuits.Supervisor).Forward(early.Hello);
     }
@@ -198,10 +199,10 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     {
         _log.Warning("This node has left the cluster, so its peers and members no longer change");
         _circuits.Cluster.IsOutside = _options.Supplies;
-        _circuits.Cluster.Roles = null;
+        _circuits.Cluster.Self = null;
         Become(() =>
         {
-            Receive<PeerSupervisor.EarlyHello>(m => m.Peer.Actor.Forward(m.Hello));
+            Receive<PeerSupervisor.ClusterHello>(m => m.Peer.Actor.Forward(m.Hello));
             ReceiveAny(static _ => { });
         });
     }
@@ -211,7 +212,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     {
         _leaving.OnLeaving(address);
         if (address == _cluster.SelfAddress)
-            _circuits.Cluster.Roles = null;
+            _circuits.Cluster.Self = null;
     }
 
     // A downed node stays a member, unless it had already begun to leave gracefully.
@@ -220,7 +221,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
         var address = removed.Member.Address;
         _unnamed.Remove(address);
         if (_leaving.OnRemoved(address, out var hasStopped) || removed.PreviousStatus != MemberStatus.Down)
-            Leave(address, hasStopped || removed.PreviousStatus == MemberStatus.Down);
+            Leave(removed.Member.UniqueAddress, hasStopped || removed.PreviousStatus == MemberStatus.Down);
         else if (_table.At(address) is { } peer)
         {
             var retry = _cluster.Settings.RetryUnsuccessfulJoinAfter ?? _cluster.Settings.SeedNodeTimeout;
@@ -240,18 +241,18 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
         _leaving.RemovePredecessors(peer, joined.Address);
     }
 
-    private void Leave(Address address, bool hasStopped)
+    private void Leave(UniqueAddress process, bool hasStopped)
     {
-        var peer = _table.At(address);
-        if (!_table.Leave(address))
+        var peer = _table.At(process.Address);
+        if (!_table.Leave(process.Address))
             return;
         DeclareMembers();
         if (!_options.AddsPeers || peer is not { } gone)
             return;
         if (hasStopped)
-            _circuits.RemovePeer(gone);
+            _early.RemoveUnlessRestarted(gone, process);
         else
-            _leaving.RemoveWhenStopped(gone, address);
+            _leaving.RemoveWhenStopped(gone, process);
     }
 
     // A node that cannot be added as a peer is still declared as a member, so it counts toward the quorum size.

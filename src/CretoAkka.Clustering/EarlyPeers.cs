@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Cluster;
 using CretoAkka.Gates;
 using CretoAkka.Quorums;
 
@@ -20,10 +21,18 @@ internal sealed class EarlyPeers(PeerCircuits circuits, IWithTimers sensor)
     /// <remarks>The peer still counts against <c>max-unknown-peers</c>.</remarks>
     public void Add(Peer peer, string address)
     {
-        if ((peer.TakesMessages && !Contains(peer)) || !circuits.TrySetAddress(peer, address))
-            return;
-        _addresses[peer.Id] = address;
-        sensor.Timers.StartPeriodicTimer(new Due(peer.Id), new Due(peer.Id), MaxSilence / 4);
+        if ((!peer.TakesMessages || Contains(peer)) && circuits.TrySetAddress(peer, address))
+            Watch(peer.Id, address);
+    }
+
+    /// <summary>Removes a peer whose process has left, unless a new process already speaks from its address.</summary>
+    public void RemoveUnlessRestarted(PeerId peer, UniqueAddress left)
+    {
+        if (circuits.Find(peer)?.Peer is { Address: { } address, Origin: { Cluster: { } latest } origin }
+            && origin.Address == left.Address && latest.Uid != left.Uid)
+            Watch(peer, address);
+        else
+            circuits.RemovePeer(peer);
     }
 
     /// <summary>Stops watching a peer, because the cluster has reported it.</summary>
@@ -39,6 +48,12 @@ internal sealed class EarlyPeers(PeerCircuits circuits, IWithTimers sensor)
             Forget(peer);
         else if (gate.Reach != PeerReach.Reached && !(gate.Now - gate.Peer.Liveness.HeardAt < MaxSilence))
             circuits.RemovePeer(peer);
+    }
+
+    private void Watch(PeerId peer, string address)
+    {
+        _addresses[peer] = address;
+        sensor.Timers.StartPeriodicTimer(new Due(peer), new Due(peer), MaxSilence / 4);
     }
 
     private bool Contains(Peer peer) => _addresses.TryGetValue(peer.Id, out var address) && address == peer.Address;

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Cluster;
 
 namespace CretoAkka.Clustering;
 
@@ -7,7 +8,7 @@ namespace CretoAkka.Clustering;
 /// A node leaves the cluster early in its shutdown, and sends its last messages at the end. So it stays a peer until
 /// its connection ends.
 /// </remarks>
-internal sealed class LeavingNodes(PeerCircuits circuits, IWithTimers sensor)
+internal sealed class LeavingNodes(Action<PeerId, UniqueAddress> remove, IWithTimers sensor)
 {
     // How long a node that has left stays a peer, if its connection does not end.
     private static readonly TimeSpan MaxStop = TimeSpan.FromMinutes(1);
@@ -16,17 +17,17 @@ internal sealed class LeavingNodes(PeerCircuits circuits, IWithTimers sensor)
     private readonly Dictionary<Address, bool> _leaving = [];
 
     // The peers that have left the cluster, but are still connected.
-    private readonly Dictionary<Address, PeerId> _stopping = [];
+    private readonly Dictionary<Address, (PeerId Peer, UniqueAddress Process)> _stopping = [];
 
     public void OnLeaving(Address address) => _leaving.TryAdd(address, false);
 
     /// <summary>Records that the cluster has removed a node, and returns whether it had begun to leave.</summary>
     public bool OnRemoved(Address address, out bool hasStopped) => _leaving.Remove(address, out hasStopped);
 
-    public void RemoveWhenStopped(PeerId peer, Address address)
+    public void RemoveWhenStopped(PeerId peer, UniqueAddress process)
     {
-        _stopping[address] = peer;
-        sensor.Timers.StartSingleTimer(address, new StopIsOverdue(address), MaxStop);
+        _stopping[process.Address] = (peer, process);
+        sensor.Timers.StartSingleTimer(process.Address, new StopIsOverdue(process.Address), MaxStop);
     }
 
     public void OnDisconnected(Address address)
@@ -39,15 +40,15 @@ internal sealed class LeavingNodes(PeerCircuits circuits, IWithTimers sensor)
     /// <summary>Removes the predecessors of a new process, so that they do not get its messages.</summary>
     public void RemovePredecessors(PeerId? peer, Address address)
     {
-        foreach (var old in _stopping.Where(old => old.Key == address || old.Value == peer).ToList())
+        foreach (var old in _stopping.Where(old => old.Key == address || old.Value.Peer == peer).ToList())
             Remove(old.Key);
     }
 
     public void Remove(Address address)
     {
         sensor.Timers.Cancel(address);
-        if (_stopping.Remove(address, out var peer))
-            circuits.RemovePeer(peer);
+        if (_stopping.Remove(address, out var stopped))
+            remove(stopped.Peer, stopped.Process);
     }
 
     public void RemoveAll() => _stopping.Keys.ToList().ForEach(Remove);

@@ -1,5 +1,5 @@
-using System.Collections.Immutable;
 using Akka.Actor;
+using CretoAkka.Wire;
 
 namespace CretoAkka.Gates;
 
@@ -9,7 +9,7 @@ internal sealed class ClusterStatus(bool isExpected)
 {
     private volatile bool _isOutside = isExpected;
     private volatile IActorRef? _sensor;
-    private volatile ImmutableHashSet<string>? _roles;
+    private volatile ClusterIdentity? _self;
 
     /// <summary>Whether this node takes its peers or members from a cluster of which it is not a member.</summary>
     public bool IsOutside { get => _isOutside; set => _isOutside = value; }
@@ -20,6 +20,6 @@ internal sealed class ClusterStatus(bool isExpected)
     /// <summary>The sensor that adds the nodes of the cluster as peers, or null if there is none.</summary>
     public IActorRef? Sensor { get => _sensor; set => _sensor = value; }
 
-    /// <summary>This node's roles. Null if it has no sensor, or has begun to leave the cluster.</summary>
-    public ImmutableHashSet<string>? Roles { get => _roles; set => _roles = value; }
+    /// <summary>What this node says of itself. Null if it has no sensor, or has begun to leave the cluster.</summary>
+    public ClusterIdentity? Self { get => _self; set => _self = value; }
 }

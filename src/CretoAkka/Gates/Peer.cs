@@ -215,6 +215,5 @@ internal interface IReplyTargets
 /// <param name="Address">The address that the hello came from.</param>
 /// <param name="IsUnnamed">Whether other nodes may use the same name.</param>
 /// <param name="KeepAlive">How often the node checks an idle session.</param>
-/// <param name="Roles">The roles that the node has stated, if it follows an Akka.Cluster.</param>
-internal sealed record PeerOrigin(
-    Address? Address, bool IsUnnamed, TimeSpan KeepAlive, ImmutableHashSet<string>? Roles = null);
+/// <param name="Cluster">The node in its Akka.Cluster, if it follows one.</param>
+internal sealed record PeerOrigin(Address? Address, bool IsUnnamed, TimeSpan KeepAlive, ClusterIdentity? Cluster = null);

@@ -31,7 +31,7 @@ internal sealed class InboundEntryPoint : DirectActorRef
     /// <inheritdoc/>
     protected override void TellInternal(object message, IActorRef sender)
     {
-        if (message is SessionProtocol.Hello { Roles: not null })
+        if (message is SessionProtocol.Hello { Cluster: not null })
             _supervisor.Tell(message, sender); // A cluster sensor may have to see it first.
         else if (message is SessionProtocol.IInbound inbound && _names.Of(inbound, sender) is { } peer)
             (_peers.Find(peer)?.Peer.Actor ?? _supervisor).Tell(message, sender);

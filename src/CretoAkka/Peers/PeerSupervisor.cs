@@ -201,9 +201,8 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     // before the session opens, so that even its first message can be answered by name.
     private void ForwardInbound(SessionProtocol.IInbound message, Peer peer)
     {
-        if (message is SessionProtocol.Hello { Roles: not null } hello && _node.Cluster.Sensor is { } sensor
-            && !_peers.Addresses.At(Sender.Path.Address).Contains(peer.Id))
-            sensor.Forward(new EarlyHello(peer, hello));
+        if (message is SessionProtocol.Hello { Cluster: not null } hello && _node.Cluster.Sensor is { } sensor)
+            sensor.Forward(new ClusterHello(peer, hello));
         else
             peer.Actor.Forward(message);
     }
@@ -332,8 +331,8 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     /// <summary>This node has begun or ceased to suspect that it is cut off from its peers.</summary>
     internal sealed record IsolationChanged(bool IsSuspected) : ILocalMessage;
 
-    /// <summary>A hello of a cluster node that is not known at its address yet. The sensor passes it on.</summary>
-    internal sealed record EarlyHello(Peer Peer, SessionProtocol.Hello Hello) : ILocalMessage;
+    /// <summary>A hello of a cluster node. The sensor passes it on.</summary>
+    internal sealed record ClusterHello(Peer Peer, SessionProtocol.Hello Hello) : ILocalMessage;
 
     /// <summary>A child actor has stopped.</summary>
     internal sealed record ActorStopped(IActorRef Actor) : ILocalMessage, IDeadLetterSuppression;

@@ -74,7 +74,7 @@ internal sealed class FrameWriter(
         var hello = new Hello(node.Name, nonce, node.Incarnation, ping, LowestVersion, node.HighestVersion)
         {
             KeepAlive = node.Settings.Session.KeepAlive,
-            Roles = node.Cluster.Roles,
+            Cluster = node.Cluster.Self,
         };
         if (node.Authentication.Authenticator is { } authenticator)
             return (Handshake ??= new(authenticator, gate.Peer.Id, node, nonce)).Sign(hello);

@@ -81,8 +81,8 @@ internal static class SessionProtocol
         /// <summary>How often the sender checks an idle session. Zero if it does not say.</summary>
         public TimeSpan KeepAlive { get; init; }
 
-        /// <summary>The sender's roles in its Akka.Cluster. Null if it follows none, or has begun to leave.</summary>
-        public ImmutableHashSet<string>? Roles { get; init; }
+        /// <summary>The sender in its Akka.Cluster. Null if it follows none, or has begun to leave.</summary>
+        public Wire.ClusterIdentity? Cluster { get; init; }
 
         /// <summary>
         /// The signature of the node that opens the session. Null if the message is not authenticated.

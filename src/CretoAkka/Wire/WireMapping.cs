@@ -26,7 +26,7 @@ internal static class WireMapping
         HighestVersion = (uint)m.HighestVersion,
         Unnamed = m.IsUnnamed,
         KeepAlive = (uint)m.KeepAlive.TotalMilliseconds,
-        Cluster = m.Roles is null ? null : new() { Roles = { m.Roles } },
+        Cluster = m.Cluster is null ? null : new() { Uid = m.Cluster.Uid, Roles = { m.Cluster.Roles } },
         Key = ToWire(m.Proof?.Key),
         Signature = ToWire(m.Proof?.Signature),
     };
@@ -101,7 +101,7 @@ internal static class WireMapping
         {
             IsUnnamed = m.Unnamed,
             KeepAlive = TimeSpan.FromMilliseconds(m.KeepAlive),
-            Roles = m.Cluster is null ? null : [.. m.Cluster.Roles],
+            Cluster = m.Cluster is null ? null : new(m.Cluster.Uid, [.. m.Cluster.Roles]),
             Proof = ProofOf(m.Key, m.Signature),
         };
 
