@@ -23,6 +23,9 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     private readonly ClusterSensorOptions _options;
     private readonly MemberTable _table;
     private readonly HashSet<Address> _unnamed = [];
+
+    // The members that are up, including those whose name a later one has taken.
+    private readonly Dictionary<Address, Member> _up = [];
     private readonly LeavingNodes _leaving;
     private readonly EarlyPeers _early;
 
@@ -169,6 +172,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
         var changed = false;
         foreach (var member in members)
         {
+            _up[member.Address] = member;
             OnNewProcess(member);
             var node = new ClusterNode(member.Address, member.Roles);
             if (node.Address != _cluster.SelfAddress && NameOf(node) is { } twin && twin == _circuits.Self)
@@ -220,6 +224,9 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     {
         var address = removed.Member.Address;
         _unnamed.Remove(address);
+        _up.Remove(address);
+        if (_table.At(address) is { } name) // An earlier node of that name may still be up, and then gets it back.
+            OnMembersUp([.. _up.Values.Where(other => NameOf(new(other.Address, other.Roles)) == name)]);
         if (_leaving.OnRemoved(address, out var hasStopped) || removed.PreviousStatus != MemberStatus.Down)
             Leave(removed.Member.UniqueAddress, hasStopped || removed.PreviousStatus == MemberStatus.Down);
         else if (_table.At(address) is { } peer)
