@@ -5,6 +5,7 @@ using Akka.Event;
 using Akka.Remote;
 using CretoAkka.Gates;
 using CretoAkka.Peers;
+using CretoAkka.Quorums;
 using static Akka.Cluster.ClusterEvent;
 
 namespace CretoAkka.Clustering;
@@ -23,6 +24,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     private readonly ClusterSensorOptions _options;
     private readonly MemberTable _table;
     private readonly HashSet<Address> _unnamed = [];
+    private readonly HashSet<PeerId> _withWaitingSuccessor = [];
 
     // The members that are up, including those whose name a later one has taken.
     private readonly Dictionary<Address, Member> _up = [];
@@ -150,9 +152,22 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     // If the hello has removed a predecessor, the supervisor decides again whether to let its sender in.
     private void OnHello(PeerSupervisor.ClusterHello early)
     {
+        if (MustWait(early.Peer.Id, Sender.Path.Address))
+            return; // The sender keeps its messages, and repeats its hello.
         AddEarly(early.Peer, new(Sender.Path.Address, early.Hello.Cluster!.Roles));
         var isPeer = _circuits.Find(early.Peer.Id)?.Peer == early.Peer;
         (isPeer ? early.Peer.Actor : _circuits.Supervisor).Forward(early.Hello);
+    }
+
+    // Two processes of one name would keep ending each other's session, and all answers would go to the older one.
+    private bool MustWait(PeerId peer, Address address)
+    {
+        if (_up.ContainsKey(address) || !_table.IsElsewhere(peer, address)
+            || _circuits.Find(peer)?.Reach != PeerReach.Reached)
+            return false;
+        if (_withWaitingSuccessor.Add(peer))
+            _log.Info("Messages from a new process of {Peer} wait until it is up, or the old one has gone", peer);
+        return true;
     }
 
     private void AddEarly(Peer peer, ClusterNode node)
@@ -189,6 +204,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
             if (_options.AddsPeers && _table.At(node.Address) is { } peer)
             {
                 _early.Forget(peer);
+                _withWaitingSuccessor.Remove(peer);
                 Add(peer, node, target => _circuits.AddPeer(peer, target));
             }
         }

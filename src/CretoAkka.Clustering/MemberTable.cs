@@ -22,6 +22,9 @@ internal sealed class MemberTable(PeerId self, Address selfAddress, Func<Cluster
     /// <summary>Returns the member at an address, or null if no member has that address.</summary>
     public PeerId? At(Address address) => _names.TryGetValue(address, out var peer) ? peer : (PeerId?)null;
 
+    /// <summary>Returns whether a name belongs to a node at another address.</summary>
+    public bool IsElsewhere(PeerId peer, Address address) => _peers.ContainsKey(peer) && At(address) != peer;
+
     /// <summary>
     /// Adds a node that is up. An earlier node with the same name is replaced, because a node may restart at another
     /// address. An earlier node with the same address is replaced too, because two nodes cannot run at one address.

@@ -354,11 +354,76 @@ public sealed class ClusterSensorTests : TestKit
         await stopped;
     }
 
+    [Fact]
+    public async Task A_new_process_at_the_same_address_stays_a_peer_when_the_cluster_removes_its_predecessor()
+    {
+        var (a, old) = (Node("a", declares: false), Node("b"));
+        var member = await ReportUpAsync(old, to: a);
+        await ReportAsync(new ClusterEvent.MemberLeft(member.Copy(MemberStatus.Leaving)), to: a);
+        await old.Terminate();
+        await GreetAsync(Node("b", more: $"akka.remote.dot-netty.tcp.port = {member.Address.Port}"), a);
+
+        await ReportAsync(new ClusterEvent.MemberRemoved(member.Copy(MemberStatus.Removed), MemberStatus.Down), to: a);
+        PeerCircuits.Get(a).Send("b", "answer");
+
+        await ExpectMsgAsync("answer", Patience);
+    }
+
+    [Fact]
+    public async Task A_new_process_waits_while_its_predecessor_at_another_address_still_answers()
+    {
+        var (a, old, next) = (Node("a", declares: false, more: "akka.loglevel = INFO"), Node("b", declares: false), Node("b", declares: false));
+        await ReportUpAsync(old, to: a);
+        await AwaitAssertAsync(() => Assert.Equal(Quorums.PeerReach.Reached, PeerCircuits.Get(a).FindPeer("b")!.Reach), Patience);
+        var log = CreateTestProbe();
+        a.EventStream.Subscribe(log, typeof(Info));
+
+        var greeting = GreetAsync(next, a);
+        await log.FishForMessageAsync<Info>(info => info.ToString().Contains("wait until it is up", StringComparison.Ordinal), Patience);
+        Assert.False(greeting.IsCompleted);
+        await ReportUpAsync(next, to: a);
+        await greeting;
+        PeerCircuits.Get(a).Send("b", "answer");
+
+        await ExpectMsgAsync("answer", Patience);
+    }
+
+    [Theory]
+    [InlineData(MemberStatus.Exiting)]
+    [InlineData(MemberStatus.Down)]
+    public async Task A_node_gets_its_name_back_when_a_second_one_of_that_name_is_removed(MemberStatus last)
+    {
+        var a = Node("a", declares: false);
+        var first = await ReportUpAsync(Node("b"), to: a);
+        var second = await ReportUpAsync(Node("b"), to: a);
+
+        await ReportAsync(new ClusterEvent.MemberRemoved(second.Copy(MemberStatus.Removed), last), to: a);
+
+        Assert.Equal(first.Address + "/user/replica", PeerCircuits.Get(a).FindPeer("b")?.Address);
+    }
+
     protected override void AfterAll()
     {
         foreach (var system in _systems)
             Shutdown(system);
         base.AfterAll();
+    }
+
+    // The node forms a cluster of its own, so that the test decides which events the other sensor sees, and when.
+    private async Task<Member> ReportUpAsync(ActorSystem node, ActorSystem to)
+    {
+        var cluster = Cluster.Get(node);
+        await cluster.JoinAsync(cluster.SelfAddress);
+        await AwaitAssertAsync(() => Assert.Equal(MemberStatus.Up, cluster.SelfMember.Status), Patience);
+        await ReportAsync(new ClusterEvent.MemberUp(cluster.SelfMember), to);
+        return cluster.SelfMember;
+    }
+
+    private static async Task ReportAsync(ClusterEvent.IMemberEvent change, ActorSystem to)
+    {
+        var sensor = to.ActorSelection("/user/creto-cluster");
+        sensor.Tell(change);
+        await sensor.Ask<ActorIdentity>(new Identify(null), Patience);
     }
 
     // Sends a message as a node does that has heard of the other one first.
