@@ -1,3 +1,4 @@
+using System.Net;
 using CretoAkka.Calls;
 using CretoAkka.Gates;
 
@@ -29,6 +30,15 @@ internal sealed class CheckedServer(bool getsRequests)
 
     /// <summary>Returns whether the same check might get through with another HTTP version.</summary>
     public static bool MayBeOfVersion(Exception error) => error is HttpRequestException && !IsUnreachable(error);
+
+    /// <inheritdoc cref="MayBeOfVersion(Exception)"/>
+    /// <remarks>The HTTP/2 server of Node.js turns HTTP/1.1 away with status 403, in HTTP/1.0.</remarks>
+    public static bool MayBeOfVersion(HttpResponseMessage response) => response.StatusCode switch
+    {
+        HttpStatusCode.BadRequest or HttpStatusCode.UpgradeRequired or HttpStatusCode.HttpVersionNotSupported => true,
+        HttpStatusCode.Forbidden => response.Version == HttpVersion.Version10,
+        _ => false,
+    };
 
     /// <summary>Returns the result of a check that has thrown before its timeout.</summary>
     public CheckResult Judge(Exception error, Uri peer) => CheckResult.Of(

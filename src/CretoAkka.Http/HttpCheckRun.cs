@@ -119,8 +119,7 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
             var result = (attempt with { Request = response.RequestMessage ?? attempt.Request }).Blame(Judge(response));
             if (response.StatusCode == HttpStatusCode.Unauthorized)
                 return new(result, Challenge: response);
-            reply = new(result, response.StatusCode is HttpStatusCode.BadRequest
-                or HttpStatusCode.UpgradeRequired or HttpStatusCode.HttpVersionNotSupported);
+            reply = new(result, CheckedServer.MayBeOfVersion(response));
         }
         catch (Exception e)
         {

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
@@ -172,6 +173,19 @@ public sealed class ListedGrpcPeerTests : HttpTest
         await CheckAsync(times: 2);
 
         Assert.Equal(CircuitState.Open, Stats.State);
+    }
+
+    [Fact]
+    public async Task A_check_that_is_forbidden_in_HTTP_1_0_tries_HTTP_2()
+    {
+        using var handler = List(Server, "/health");
+        handler.InnerHandler = new FuncHandler((request, send) => request.Version.Major == 1
+            ? Task.FromResult(new HttpResponseMessage(HttpStatusCode.Forbidden) { Version = HttpVersion.Version10 })
+            : send()) { InnerHandler = handler.InnerHandler! };
+
+        await CheckAsync();
+
+        Assert.Equal(1, Server.Count("/health"));
     }
 
     private protected override Task<Server> StartServerAsync() =>
