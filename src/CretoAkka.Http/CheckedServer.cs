@@ -13,20 +13,20 @@ namespace CretoAkka.Http;
 /// <param name="getsRequests">Whether the client sends plain requests here, so that its checks must work too.</param>
 internal sealed class CheckedServer(bool getsRequests)
 {
-    // Each check of such a server needs a new connection, and on a long link that alone takes too long.
+    // A rejection may take long. It can cost a new connection, and some servers delay it on purpose.
     private static readonly CheckResult Slow =
-        new(Outcome.Success, "it took too long, and the peer has closed the TLS connections of earlier checks");
+        new(Outcome.Success, "it took too long, and the peer has rejected the earlier checks");
 
     private volatile bool _needsHttp2;
     private volatile bool _acceptsGet;
     private volatile bool _acceptsClient;
-    private volatile bool _rejectsClient;
+    private volatile bool _rejectsChecks;
 
     /// <summary>Whether the server has answered HTTP/2, and not the client's default version.</summary>
     public bool NeedsHttp2 { get => _needsHttp2; set => _needsHttp2 = value; }
 
     /// <summary>The result of a check that times out.</summary>
-    public CheckResult TimedOut => _rejectsClient ? Slow : CheckResult.TimedOut;
+    public CheckResult TimedOut => _rejectsChecks ? Slow : CheckResult.TimedOut;
 
     /// <summary>Returns whether the same check might get through with another HTTP version.</summary>
     public static bool MayBeOfVersion(Exception error) => error is HttpRequestException && !IsUnreachable(error);
@@ -52,20 +52,18 @@ internal sealed class CheckedServer(bool getsRequests)
         error);
 
     /// <summary>Records that the server has understood a check.</summary>
-    public void OnAnswer() => (_acceptsGet, _acceptsClient, _rejectsClient) = (true, true, false);
+    public void OnAnswer() => (_acceptsGet, _acceptsClient, _rejectsChecks) = (true, true, false);
 
     /// <summary>Records how a check has ended without an answer.</summary>
     public void OnError(Exception error, CheckResult result)
     {
+        if (error is not HttpRequestException)
+            return;
+        _rejectsChecks = result.Outcome == Outcome.Success;
         if (HttpRejections.IsReset(error))
-            (_acceptsClient, _rejectsClient) = (true, false);
-        else if (error is HttpRequestException)
-        {
-            // The connection has ended, and the next one may lead to a different server.
-            (_needsHttp2, _acceptsGet) = (false, false);
-            _acceptsClient &= !IsUnreachable(error);
-            _rejectsClient = result.Outcome == Outcome.Success;
-        }
+            _acceptsClient = true;
+        else // The connection has ended, and the next one may lead to a different server.
+            (_needsHttp2, _acceptsGet, _acceptsClient) = (false, false, _acceptsClient && !IsUnreachable(error));
     }
 
     private static bool IsUnreachable(Exception error) => RequestErrors.IsOfConnection(error)

@@ -188,6 +188,21 @@ public sealed class ListedGrpcPeerTests : HttpTest
         Assert.Equal(1, Server.Count("/health"));
     }
 
+    [Fact]
+    public async Task A_timeout_is_no_failure_while_the_peer_resets_the_checks()
+    {
+        await using var peer = await Server.StartAsync(
+            app => app.MapGet("/reset", (HttpContext context) => context.Abort()), protocols: HttpProtocols.Http2);
+        using var handler = List(peer, "/reset");
+        await CheckAsync();
+
+        peer.Hangs = true;
+        Pass(1);
+
+        Assert.Equal(0, Stats.Failures);
+        Assert.InRange(Stats.Successes, 3, 5);
+    }
+
     private protected override Task<Server> StartServerAsync() =>
         Server.StartAsync(app => app.MapGrpcService<EchoService>(), s => s.AddGrpc(), HttpProtocols.Http2);
 
