@@ -100,6 +100,27 @@ public sealed class ReplyOrderTests : TwoNodes
         Network.PassUntil(() => B.Received.Messages.Contains("urgent"), Seconds(0.15));
     }
 
+    [Theory]
+    [InlineData(50_000)]
+    [InlineData(1_000_000)]
+    public void Replies_go_on_when_they_have_filled_the_windows_behind_two_unconfirmed_messages(int bytes)
+    {
+        Start("creto.session.ack = processed", roundTrip: 0.08);
+        Send(0, 1, Critical);
+        Send(1, 1);
+
+        for (var asks = 1; asks <= 8; asks++)
+        {
+            var answer = B.Circuits.GetActor("a").Ask("question", Patience);
+            Network.PassUntil(() => A.Received.Senders.Count == asks, Seconds(1));
+            var question = (CircuitProtocol.Delivery)A.Received.Messages[^1];
+            A.Circuits.Supervisor.Tell(new CircuitProtocol.Processed(question.Peer, question.Number));
+            A.Received.Senders[^1].Tell(new byte[bytes], A.Replica);
+            Network.PassUntil(() => answer.IsCompleted, Seconds(3));
+            Assert.True(answer.IsCompletedSuccessfully);
+        }
+    }
+
     [Fact]
     public async Task A_reply_passes_messages_that_wait_for_confirmations()
     {

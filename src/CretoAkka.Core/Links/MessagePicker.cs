@@ -21,16 +21,19 @@ namespace CretoAkka.Core.Links;
 /// <param name="outbox">The queue and the circuit.</param>
 /// <param name="streams">The streams, from the highest class to the lowest.</param>
 /// <param name="isWindowFull">Returns whether a stream lacks room for the next message of its class.</param>
+/// <param name="hasRoomForChunk">Returns whether a stream has room for a segment of any size.</param>
 internal sealed class MessagePicker<TItem>(
-    Outbox<TItem> outbox, OutboundStream<TItem>[] streams, Func<OutboundStream<TItem>, bool> isWindowFull)
+    Outbox<TItem> outbox,
+    OutboundStream<TItem>[] streams,
+    Func<OutboundStream<TItem>, bool> isWindowFull,
+    Func<OutboundStream<TItem>, bool> hasRoomForChunk)
 {
     /// <summary>The state of the target actor's mailbox, as the peer last reported it.</summary>
     public MailboxState Mailbox { get; set; }
 
     /// <summary>The stream for replies that pass blocked messages. Null if all streams are blocked.</summary>
     public OutboundStream<TItem>? Bypass =>
-        !IsBlocked(streams[0]) ? streams[0] : !IsBlocked(streams[1]) ? streams[1]
-        : !IsBlocked(streams[2]) ? streams[2] : null;
+        IsClear(streams[0]) ? streams[0] : IsClear(streams[1]) ? streams[1] : IsClear(streams[2]) ? streams[2] : null;
 
     /// <summary>
     /// Whether the circuit is not closed while the peer's target holds up its messages: the target is stuck, or has not
@@ -123,6 +126,10 @@ internal sealed class MessagePicker<TItem>(
 
     private bool IsBlocked(OutboundStream<TItem> stream) =>
         stream.Deferral == Deferral.NoTarget || (stream.HasUnconfirmed && isWindowFull(stream));
+
+    // Replies stay in a window behind an unconfirmed message. They can fill it although its own class is not waiting.
+    private bool IsClear(OutboundStream<TItem> stream) =>
+        !IsBlocked(stream) && (!stream.HasUnconfirmed || hasRoomForChunk(stream));
 
     // Returns whether the messages of a higher class are blocked. A stream below them may then send only replies.
     private bool IsOutranked(OutboundStream<TItem> stream)

@@ -50,7 +50,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     public OrderedFrameBuilder(Outbox<TItem> outbox, ulong nonce, long incarnation)
         : base(outbox, incarnation) =>
-        (_nonce, _settle, _picker) = (nonce, Settle, new(outbox, _streams, IsWindowFull));
+        (_nonce, _settle, _picker) = (nonce, Settle, new(outbox, _streams, IsWindowFull, HasRoomForChunk));
 
     public override MarkerSchedule Markers { get; } = new();
 
@@ -282,6 +282,8 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     private bool HasRoomForNext(OutboundStream<TItem> stream) => stream.HasRoom(
         stream.IsRewound ? stream.Next.Bytes : stream.NextBytes(_picker.Next(stream)!, ChunkBytes(stream)), Policy);
+
+    private bool HasRoomForChunk(OutboundStream<TItem> stream) => stream.HasRoom(ChunkBytes(stream), Policy);
 
     private bool IsWindowFull(OutboundStream<TItem> stream) =>
         (stream.Partial ?? Queue.HeadOf(stream.Class)) is { } next
