@@ -216,4 +216,5 @@ internal interface IReplyTargets
 /// <param name="IsUnnamed">Whether other nodes may use the same name.</param>
 /// <param name="KeepAlive">How often the node checks an idle session.</param>
 /// <param name="Cluster">The node in its Akka.Cluster, if it follows one.</param>
-internal sealed record PeerOrigin(Address? Address, bool IsUnnamed, TimeSpan KeepAlive, ClusterIdentity? Cluster = null);
+internal sealed record PeerOrigin(
+    Address? Address, bool IsUnnamed, TimeSpan KeepAlive, ClusterIdentity? Cluster = null);
