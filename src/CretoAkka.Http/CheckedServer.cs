@@ -6,9 +6,8 @@ namespace CretoAkka.Http;
 
 /// <summary>What the checks have learned of the server at an endpoint, and what their errors mean there.</summary>
 /// <remarks>
-/// A healthy server may reject every check. gRPC's C core resets the stream of any GET, and a TLS server closes a
-/// connection that has no client certificate. Both pass, like a status 4xx, until the server has answered a check.
-/// Thread-safe.
+/// A healthy server may reject every check. gRPC's C core resets the stream of any GET, and TLS fails if only another
+/// client has the certificates. Both pass, like a status 4xx, until the server has answered a check. Thread-safe.
 /// </remarks>
 /// <param name="getsRequests">Whether the client sends plain requests here, so that its checks must work too.</param>
 internal sealed class CheckedServer(bool getsRequests)
@@ -72,6 +71,7 @@ internal sealed class CheckedServer(bool getsRequests)
 
     private bool IsRejection(Exception error, Uri peer) => !getsRequests && (HttpRejections.IsReset(error)
         ? !_acceptsGet
-        : !_acceptsClient && peer.Scheme == Uri.UriSchemeHttps
-            && RequestErrors.IsOfConnection(error) && !IsUnreachable(error));
+        : !_acceptsClient && peer.Scheme == Uri.UriSchemeHttps && !IsUnreachable(error)
+            && (RequestErrors.IsOfConnection(error)
+                || error is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError }));
 }

@@ -34,13 +34,15 @@ public sealed class ListedGrpcPeerTests : HttpTest
         Assert.Equal((2, failures), (peer.Count(path), Stats.Failures));
     }
 
-    [Fact]
-    public async Task Checks_without_the_client_certificate_that_a_peer_wants_pass_with_a_warning()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Checks_that_lack_a_certificate_pass_with_a_warning(bool trustsPeer)
     {
         using var certificate = CreateCertificate();
         await using var peer = await Server.StartAsync(
             protocols: HttpProtocols.Http2, listen: port => port.UseHttps(certificate, tls => tls.ClientCertificateMode = ClientCertificateMode.RequireCertificate));
-        using var handler = List(peer, "/health", certificate);
+        using var handler = List(peer, "/health", trustsPeer ? certificate : null);
 
         await CheckAsync(times: 3);
 
