@@ -163,7 +163,8 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     private bool MustWait(PeerId peer, Address address)
     {
         if (_up.ContainsKey(address) || !_table.IsElsewhere(peer, address)
-            || _circuits.Find(peer)?.Reach != PeerReach.Reached)
+            || _circuits.Find(peer) is not { Reach: PeerReach.Reached } gate
+            || gate.Peer.IsSilent(_circuits.Settings.Session.KeepAlive, gate.Now)) // Not every mode opens a circuit.
             return false;
         if (_withWaitingSuccessor.Add(peer))
             _log.Info("Messages from a new process of {Peer} wait until it is up, or the old one has gone", peer);

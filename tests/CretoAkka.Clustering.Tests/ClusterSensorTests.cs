@@ -402,6 +402,19 @@ public sealed class ClusterSensorTests : TestKit
         Assert.Equal(first.Address + "/user/replica", PeerCircuits.Get(a).FindPeer("b")?.Address);
     }
 
+    [Fact]
+    public async Task A_new_process_does_not_wait_for_a_dead_predecessor_whose_circuit_only_observes()
+    {
+        var (a, old) = (Node("a", declares: false, more: "creto.circuit-breaker.mode = observe-only"), Node("b", declares: false));
+        await ReportUpAsync(old, to: a);
+        await AwaitAssertAsync(() => Assert.Equal(Quorums.PeerReach.Reached, PeerCircuits.Get(a).FindPeer("b")!.Reach), Patience);
+        var next = Node("b");
+
+        await old.Terminate();
+
+        await GreetAsync(next, a);
+    }
+
     protected override void AfterAll()
     {
         foreach (var system in _systems)
