@@ -18,7 +18,7 @@ internal sealed class CheckedServer(bool getsRequests)
 
     private volatile bool _needsHttp2;
     private volatile bool _acceptsGet;
-    private volatile bool _acceptsClient;
+    private volatile bool _acceptsHandshake;
     private volatile bool _rejectsChecks;
 
     /// <summary>Whether the server has answered HTTP/2, and not the client's default version.</summary>
@@ -46,7 +46,7 @@ internal sealed class CheckedServer(bool getsRequests)
         error);
 
     /// <summary>Records that the server has understood a check.</summary>
-    public void OnAnswer() => (_acceptsGet, _acceptsClient, _rejectsChecks) = (true, true, false);
+    public void OnAnswer() => (_acceptsGet, _acceptsHandshake, _rejectsChecks) = (true, true, false);
 
     /// <summary>Records how a check has ended without an answer.</summary>
     public void OnError(Exception error, CheckResult result)
@@ -55,18 +55,19 @@ internal sealed class CheckedServer(bool getsRequests)
             return;
         _rejectsChecks = result.Outcome == Outcome.Success;
         if (HttpRejections.IsReset(error))
-            _acceptsClient = true;
+            _acceptsHandshake = true;
         else // The connection has ended, and the next one may lead to a different server.
-            (_needsHttp2, _acceptsGet, _acceptsClient) = (false, false, _acceptsClient && !IsUnreachable(error));
+            (_needsHttp2, _acceptsGet, _acceptsHandshake) = (false, false, _acceptsHandshake && !IsUnreachable(error));
     }
 
     private static bool IsUnreachable(Exception error) => RequestErrors.IsOfConnection(error)
         && (error as HttpRequestException)?.HttpRequestError is null or HttpRequestError.ConnectionError
             or HttpRequestError.NameResolutionError or HttpRequestError.ProxyTunnelError;
 
-    private bool IsRejection(Exception error, Uri peer) => !getsRequests && (HttpRejections.IsReset(error)
-        ? !_acceptsGet
-        : !_acceptsClient && peer.Scheme == Uri.UriSchemeHttps && !IsUnreachable(error)
-            && (RequestErrors.IsOfConnection(error)
-                || error is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError }));
+    private bool IsRejection(Exception error, Uri peer) => !getsRequests && error switch
+    {
+        HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } => !_acceptsHandshake,
+        _ when _acceptsGet || IsUnreachable(error) => false,
+        _ => HttpRejections.IsReset(error) || (peer.Scheme == "https" && RequestErrors.IsOfConnection(error)),
+    };
 }

@@ -214,6 +214,23 @@ public sealed class ListedGrpcPeerTests : HttpTest
         Assert.InRange(Stats.Successes, 3, 5);
     }
 
+    [Theory]
+    [InlineData(HttpRequestError.ResponseEnded, CircuitState.Closed)]
+    [InlineData(HttpRequestError.SecureConnectionError, CircuitState.Open)]
+    public async Task A_peer_that_has_answered_and_then_closes_its_connections_lives_if_it_completes_their_handshakes(
+        HttpRequestError error, CircuitState state)
+    {
+        var checks = 0;
+        var peer = new FuncHandler((_, _) => checks++ == 0
+            ? Task.FromResult(new HttpResponseMessage())
+            : throw new HttpRequestException(error, "closed", new IOException("closed")));
+        using var handler = new PeerCircuitHandler(Circuits, new() { HealthCheckPath = "/health", Peers = { new($"https://{Server.Peer}") } }) { InnerHandler = peer };
+
+        await CheckAsync(times: 3);
+
+        Assert.Equal(state, Stats.State);
+    }
+
     private protected override Task<Server> StartServerAsync() =>
         Server.StartAsync(app => app.MapGrpcService<EchoService>(), s => s.AddGrpc(), HttpProtocols.Http2);
 
