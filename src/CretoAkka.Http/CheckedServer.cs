@@ -31,8 +31,13 @@ internal sealed class CheckedServer(bool getsRequests)
     public static bool MayBeOfVersion(Exception error) => error is HttpRequestException && !IsUnreachable(error);
 
     /// <inheritdoc cref="MayBeOfVersion(Exception)"/>
-    public static bool MayBeOfVersion(HttpResponseMessage response) => response.StatusCode
-        is HttpStatusCode.BadRequest or HttpStatusCode.UpgradeRequired or HttpStatusCode.HttpVersionNotSupported;
+    /// <remarks>The HTTP/2 server of Node.js turns HTTP/1.1 away with status 403, in HTTP/1.0.</remarks>
+    public static bool MayBeOfVersion(HttpResponseMessage response) => response.StatusCode switch
+    {
+        HttpStatusCode.BadRequest or HttpStatusCode.UpgradeRequired or HttpStatusCode.HttpVersionNotSupported => true,
+        HttpStatusCode.Forbidden => response.Version == HttpVersion.Version10,
+        _ => false,
+    };
 
     /// <summary>Returns the result of a check that has thrown before its timeout.</summary>
     public CheckResult Judge(Exception error, Uri peer) => CheckResult.Of(

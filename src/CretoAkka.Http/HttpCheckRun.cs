@@ -151,9 +151,6 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
             UseHttp2(request);
         else if (client is not null)
             (request.Version, request.VersionPolicy) = (client.DefaultRequestVersion, client.DefaultVersionPolicy);
-        if (endpoint is { Call: null, Uri.Scheme: "https" }
-            && request is { Version.Major: 1, VersionPolicy: HttpVersionPolicy.RequestVersionOrLower })
-            request.Version = HttpVersion.Version20; // TLS negotiates the version, which saves a second attempt.
         request.Options.Set(Key, this);
         return request;
     }

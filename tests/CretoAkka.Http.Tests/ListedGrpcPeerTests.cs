@@ -1,3 +1,4 @@
+using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
@@ -176,27 +177,17 @@ public sealed class ListedGrpcPeerTests : HttpTest
         Assert.Equal(CircuitState.Open, Stats.State);
     }
 
-    [Theory]
-    [InlineData(HttpProtocols.Http1)]
-    [InlineData(HttpProtocols.Http2)]
-    public async Task With_TLS_the_first_connection_finds_the_version(HttpProtocols protocols)
+    [Fact]
+    public async Task A_check_that_is_forbidden_in_HTTP_1_0_tries_HTTP_2()
     {
-        using var certificate = CreateCertificate();
-        var connections = 0;
-        await using var peer = await Server.StartAsync(protocols: protocols, listen: port =>
-        {
-            port.Use(next => connection =>
-            {
-                Interlocked.Increment(ref connections);
-                return next(connection);
-            });
-            port.UseHttps(certificate);
-        });
-        using var handler = List(peer, "/health", certificate);
+        using var handler = List(Server, "/health");
+        handler.InnerHandler = new FuncHandler((request, send) => request.Version.Major == 1
+            ? Task.FromResult(new HttpResponseMessage(HttpStatusCode.Forbidden) { Version = HttpVersion.Version10 })
+            : send()) { InnerHandler = handler.InnerHandler! };
 
         await CheckAsync();
 
-        Assert.Equal((1, 1), (peer.Count("/health"), connections));
+        Assert.Equal(1, Server.Count("/health"));
     }
 
     [Fact]
