@@ -64,13 +64,17 @@ internal sealed class MessagePicker<TItem>(
         foreach (var stream in streams)
         {
             isBlocked |= IsBlocked(stream) || (stream.Class == MessageClass.Bulk && !IsClosed);
-            if (isBlocked && stream != Bypass)
+            if (isBlocked && stream != Bypass && !CanFinishPartial(stream))
                 outbox.Withdraw(stream.Withdraw(MayChangeStreams), now);
         }
         // If all streams wait for the target, the lowest makes way. The receiver has discarded its messages.
         if (Bypass is null && streams[^1].IsAtRest && Array.Exists(streams, HasReplyToAsk))
             outbox.Withdraw(streams[^1].Withdraw(static (_, _) => true), now);
     }
+
+    // A large reply would otherwise start again each time that another stream becomes the bypass.
+    private bool CanFinishPartial(OutboundStream<TItem> stream) =>
+        stream.Partial is not null && !IsBlocked(stream) && (IsClosed || IsCutOffByTarget);
 
     // An Ask ignores a second reply, but an actor would get both.
     private bool MayChangeStreams(Pending<TItem> message, bool isWhollySent) =>
