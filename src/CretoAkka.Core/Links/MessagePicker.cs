@@ -74,7 +74,7 @@ internal sealed class MessagePicker<TItem>(
 
     // A large reply would otherwise start again each time that another stream becomes the bypass.
     private bool CanFinishPartial(OutboundStream<TItem> stream) =>
-        stream.Partial is not null && !IsBlocked(stream) && (IsClosed || IsCutOffByTarget);
+        IsClosed && stream.Partial is not null && !IsBlocked(stream);
 
     // An Ask ignores a second reply, but an actor would get both.
     private bool MayChangeStreams(Pending<TItem> message, bool isWhollySent) =>
