@@ -163,7 +163,7 @@ internal sealed class InboundStates(int maxRetired)
     {
         lock (_lock)
         {
-            var inbox = _entries.Values.Select(entry => entry.State.Surrender(nonce, state))
+            var inbox = _entries.Select(entry => entry.Value.State.Surrender(nonce, state))
                 .FirstOrDefault(found => found is not null);
             lock (state.Lock)
             {
