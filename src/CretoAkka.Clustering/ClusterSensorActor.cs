@@ -197,7 +197,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
                     + "earlier process of this node, give each node its own creto.node",
                     twin);
             var before = _table.At(node.Address);
-            if (!_table.Up(node))
+            if (HasSuccessor(member) || !_table.Up(node))
                 continue;
             changed = true;
             if (_options.AddsPeers && before is { } replaced)
@@ -213,6 +213,13 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
             DeclareMembers();
         _circuits.Cluster.IsOutside = _options.Supplies && !_table.IsMember;
     }
+
+    // A node that joins learns of the members in any order, and must choose the same process as the other nodes.
+    private bool HasSuccessor(Member member) => member.Address != _cluster.SelfAddress
+        && NameOf(new(member.Address, member.Roles)) is { } name
+        && _table.AddressOf(name) is { } address
+        && _up.TryGetValue(address, out var holder)
+        && member.IsOlderThan(holder);
 
     // After this node has left, the cluster reports all members as removed, although they may be healthy. Ignore all
     // further events.

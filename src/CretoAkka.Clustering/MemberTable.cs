@@ -22,6 +22,9 @@ internal sealed class MemberTable(PeerId self, Address selfAddress, Func<Cluster
     /// <summary>Returns the member at an address, or null if no member has that address.</summary>
     public PeerId? At(Address address) => _names.TryGetValue(address, out var peer) ? peer : (PeerId?)null;
 
+    /// <summary>Returns the address of a member, or null if no node has that name.</summary>
+    public Address? AddressOf(PeerId peer) => _peers.TryGetValue(peer, out var node) ? node.Address : null;
+
     /// <summary>Returns whether a name belongs to a node at another address.</summary>
     public bool IsElsewhere(PeerId peer, Address address) => _peers.ContainsKey(peer) && At(address) != peer;
 

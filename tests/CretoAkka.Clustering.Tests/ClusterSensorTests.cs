@@ -403,6 +403,17 @@ public sealed class ClusterSensorTests : TestKit
     }
 
     [Fact]
+    public async Task The_younger_of_two_nodes_gets_their_name_although_the_older_one_is_reported_last()
+    {
+        var a = Node("a", declares: false);
+        var younger = await ReportUpAsync(Node("b"), to: a, upNumber: 2);
+
+        await ReportUpAsync(Node("b"), to: a, upNumber: 1);
+
+        Assert.Equal(younger.Address + "/user/replica", PeerCircuits.Get(a).FindPeer("b")?.Address);
+    }
+
+    [Fact]
     public async Task A_new_process_does_not_wait_for_a_dead_predecessor_whose_circuit_only_observes()
     {
         var (a, old) = (Node("a", declares: false, more: "creto.circuit-breaker.mode = observe-only"), Node("b", declares: false));
@@ -423,12 +434,12 @@ public sealed class ClusterSensorTests : TestKit
     }
 
     // The node forms a cluster of its own, so that the test decides which events the other sensor sees, and when.
-    private async Task<Member> ReportUpAsync(ActorSystem node, ActorSystem to)
+    private async Task<Member> ReportUpAsync(ActorSystem node, ActorSystem to, int? upNumber = null)
     {
         var cluster = Cluster.Get(node);
         await cluster.JoinAsync(cluster.SelfAddress);
         await AwaitAssertAsync(() => Assert.Equal(MemberStatus.Up, cluster.SelfMember.Status), Patience);
-        await ReportAsync(new ClusterEvent.MemberUp(cluster.SelfMember), to);
+        await ReportAsync(new ClusterEvent.MemberUp(cluster.SelfMember.CopyUp(upNumber ?? _systems.IndexOf(node) + 1)), to);
         return cluster.SelfMember;
     }
 
