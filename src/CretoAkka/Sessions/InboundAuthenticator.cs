@@ -29,6 +29,9 @@ internal sealed class InboundAuthenticator(CircuitGate gate, NodeContext node, I
     private long _highestMarker;
     private bool _isCharged;
 
+    // The session before that one, and its highest marker.
+    private (ulong? Session, long Marker) _previous;
+
     // The highest marker at two earlier times, at least MaxLeadOfCopy apart, and the later of those times.
     private (long Older, long Newer, TimeSpan At) _pastMarkers;
 
@@ -44,15 +47,15 @@ internal sealed class InboundAuthenticator(CircuitGate gate, NodeContext node, I
     }
 
     /// <summary>
-    /// Returns whether the MAC of a frame is valid. If the frame's session is unknown, the sender gets a rate-limited
-    /// <see cref="UnknownSession"/> answer.
+    /// Returns whether the MAC of a frame is valid, and its session is now the active one. If the session is unknown,
+    /// the sender gets a rate-limited <see cref="UnknownSession"/> answer.
     /// </summary>
     public bool Verify(AuthenticatedFrame frame, IActorRef sender, TimeSpan now)
     {
         if (!Handshake.Knows(frame.Nonce))
             Deny(frame.Nonce, sender, now);
         else if (Handshake.HasValidMac(frame))
-            return true;
+            return frame.Nonce != Handshake.DisplacedNonce || TryResume(frame);
         else
             Drop(AuthenticationFailure.Forged);
         return false;
@@ -62,8 +65,11 @@ internal sealed class InboundAuthenticator(CircuitGate gate, NodeContext node, I
     public bool IsCurrent(ulong nonce) => _session == nonce;
 
     /// <summary>Records the first verified frame of a session.</summary>
-    public void BeginSession(ulong nonce) =>
-        (_session, _highestMarker, _isCharged, _pastMarkers) = (nonce, 0, false, default);
+    public void BeginSession(ulong nonce)
+    {
+        (_highestMarker, _previous) = (EarlierMarkerOf(nonce), (_session, _highestMarker));
+        (_session, _isCharged, _pastMarkers) = (nonce, false, default);
+    }
 
     /// <summary>
     /// Records the marker of a frame. Returns true if the marker is the highest so far, which proves that the frame is
@@ -119,12 +125,28 @@ internal sealed class InboundAuthenticator(CircuitGate gate, NodeContext node, I
         node.Authentication.Drop(gate.Peer.Id, failure);
     }
 
-    private void Deny(ulong nonce, IActorRef sender, TimeSpan now)
+    /// <summary>Tells a sender that its session is unknown or has ended, so that it begins another.</summary>
+    public void Deny(ulong nonce, IActorRef sender, TimeSpan now)
     {
         anomalies.Increment(SessionAnomaly.WrongNonce);
-        if (now < _nextDenial || state.IsPast(nonce))
+        if (now < _nextDenial)
             return;
         _nextDenial = now + MinDenialInterval;
         sender.Tell(Handshake.Deny(nonce), gate.Peer.Actor);
+    }
+
+    private long EarlierMarkerOf(ulong nonce) => _previous.Session == nonce ? _previous.Marker : 0;
+
+    // Only a frame with something new resumes the displaced session. Otherwise replays would disturb the active one.
+    private bool TryResume(AuthenticatedFrame verified)
+    {
+        if (state.Displaced(verified.Nonce) is not { } inbox || Mac.Frame(verified) is not { } frame
+            || (frame.Marker <= EarlierMarkerOf(verified.Nonce) && !inbox.Awaits(frame)))
+        {
+            anomalies.Increment(SessionAnomaly.WrongNonce);
+            return false;
+        }
+        state.Resume();
+        return true;
     }
 }

@@ -6,8 +6,8 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Sessions;
 
 /// <summary>
-/// Authenticates the sessions that one peer opens: the active session, and the proposed ones. Used only by the actor
-/// of the peer's circuit.
+/// Authenticates the sessions that one peer opens: the active session, the one that it has displaced, and the proposed
+/// ones. Used only by the actor of the peer's circuit.
 /// </summary>
 /// <remarks>
 /// A signed hello may be a replay, so a hello only proposes a session and does not end the active session. The proposed
@@ -23,12 +23,16 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
     private readonly List<Proposal> _pending = [];
     private IKeyExchange? _own;
     private Proposal? _live;
+    private Proposal? _displaced;
 
     /// <summary>The keys of the active session.</summary>
     public SessionKeys? Keys => _live?.Keys;
 
     /// <summary>Identifies the process of the active session.</summary>
     public long? Incarnation => _live?.HandshakeData.Incarnation;
+
+    /// <summary>The nonce of the displaced session.</summary>
+    public ulong? DisplacedNonce => _displaced?.HandshakeData.Nonce;
 
     /// <summary>Verifies a signed hello, and creates the signed answer.</summary>
     /// <returns>
@@ -60,7 +64,7 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
     public bool IsStillValid() => _live is { Hello: { } hello } session
         && by.Verify(peer, session.HandshakeData.Hello(hello.Ping), hello.Proof!.Signature.Span);
 
-    /// <summary>Returns whether a session with this nonce is active or proposed.</summary>
+    /// <summary>Returns whether a session with this nonce is active, displaced or proposed.</summary>
     public bool Knows(ulong nonce) => Find(nonce) is not null;
 
     /// <summary>
@@ -71,15 +75,21 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
     {
         if (Find(m.Nonce) is not { } session || !Mac.Verify(session.Keys.Frames, m.Bytes))
             return false;
-        if (!ReferenceEquals(session, _live))
+        if (!ReferenceEquals(session, _live) && !ReferenceEquals(session, _displaced))
         {
-            _live = session;
+            (_live, _displaced) = (session, IsStillValid() ? _live : null); // A replaced key keeps no session.
             _pending.Clear();
             _own?.Dispose();
             _own = null;
         }
         return true;
     }
+
+    /// <summary>Makes the displaced session the active one again.</summary>
+    public void Resume() => (_live, _displaced) = (_displaced, _live);
+
+    /// <summary>Discards the keys of the displaced session.</summary>
+    public void EndDisplaced() => _displaced = null;
 
     /// <summary>Reads a report about other peers.</summary>
     /// <returns>
@@ -126,7 +136,8 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
             Proof = new(ownKey, by.Sign(handshake.Welcome(ping, node.Incarnation, version, ownKey.Span))),
         };
 
-    private Proposal? Find(ulong nonce) => _live?.HandshakeData.Nonce == nonce ? _live : FindPending(nonce);
+    private Proposal? Find(ulong nonce) =>
+        _live?.HandshakeData.Nonce == nonce ? _live : DisplacedNonce == nonce ? _displaced : FindPending(nonce);
 
     // A method of its own, so that the closure is not allocated for each frame.
     private Proposal? FindPending(ulong nonce) => _pending.Find(proposal => proposal.HandshakeData.Nonce == nonce);

@@ -66,10 +66,12 @@ internal sealed class InboundSession(
     {
         lock (_state.Lock)
         {
+            var isOfOtherNode = IsOfOtherNode(message, sender);
+            _state.HasMoved |= isOfOtherNode || gate.Peer.HasMoved;
+            if (isOfOtherNode)
+                SendAck(now, mayWait: false); // A displaced session sends no acknowledgements.
             if (_state.Handshake is not null)
                 return HandleAuthenticated(message, sender, now);
-            if (gate.Peer.HasMoved)
-                _state.HasMoved = true;
             if (message is not Frame frame || _state.IsActive(frame.Nonce) || frame.To != node.Incarnation)
                 return HandleUnauthenticated(message, sender, now);
         }
@@ -166,6 +168,11 @@ internal sealed class InboundSession(
     /// </summary>
     public void Retire() => node.InboundStates.Release(gate.Peer.Id);
 
+    // Two processes of one name overlap if the successor starts first. Their sessions then take turns.
+    private bool IsOfOtherNode(IInbound message, IActorRef sender) =>
+        ((message as Frame)?.Nonce ?? (message as AuthenticatedFrame)?.Nonce) is { } nonce && !_state.IsActive(nonce)
+        && Address is { } active && active != sender.Path.Address;
+
     // The session may be new, or may have come under another peer's name so far.
     private PeerActivity HandleFirstFrame(Frame frame, IActorRef sender, TimeSpan now) =>
         node.InboundStates.WithSession(frame.Nonce, _state, () => HandleUnauthenticated(frame, sender, now));
@@ -190,11 +197,15 @@ internal sealed class InboundSession(
             case Hello { Proof: not null } or AuthenticatedFrame or AuthenticatedPrimaryReport:
                 Authenticator.Drop(AuthenticationFailure.NoAuthenticator);
                 break;
-            case Hello m when IsAcceptable(m):
+            case Hello m when _state.IsPast(m.Nonce):
+                anomalies.Increment(SessionAnomaly.WrongNonce);
+                sender.Tell(new UnknownSession(node.Name, m.Nonce, node.Incarnation), gate.Peer.Actor);
+                break;
+            case Hello m when HasCommonVersion(m):
                 Welcome(m, sender);
                 break;
             case Hello or Unknown:
-                anomalies.Increment(KindOf(message));
+                anomalies.Increment(SessionAnomaly.UnknownMessage);
                 break;
             case Frame m when m.Payloads.Length > policy.FrameMessages:
                 anomalies.Increment(SessionAnomaly.OversizedFrame);
@@ -216,13 +227,7 @@ internal sealed class InboundSession(
         return PeerActivity.Alive;
     }
 
-    private bool IsAcceptable(Hello m) =>
-        CommonVersion(m.LowestVersion, m.HighestVersion) is not null && !_state.IsPast(m.Nonce);
-
-    // An unacceptable hello has an unsupported version, or belongs to an earlier session.
-    private SessionAnomaly KindOf(IInbound message) => message is Hello m && _state.IsPast(m.Nonce)
-        ? SessionAnomaly.WrongNonce
-        : SessionAnomaly.UnknownMessage;
+    private static bool HasCommonVersion(Hello m) => CommonVersion(m.LowestVersion, m.HighestVersion) is not null;
 
     private void Welcome(Hello hello, IActorRef sender)
     {
@@ -273,9 +278,12 @@ internal sealed class InboundSession(
     {
         switch (message)
         {
-            case Hello m when !IsAcceptable(m):
+            case Hello m when _state.IsPast(m.Nonce):
+                Authenticator.Deny(m.Nonce, sender, now);
+                return PeerActivity.None;
+            case Hello m when !HasCommonVersion(m):
             case Unknown:
-                anomalies.Increment(KindOf(message));
+                anomalies.Increment(SessionAnomaly.UnknownMessage);
                 return PeerActivity.None;
             case Hello { Proof: not null } m:
                 if (Authenticator.Answer(m) is not { } welcome)

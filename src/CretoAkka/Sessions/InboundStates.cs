@@ -11,9 +11,10 @@ internal sealed class InboundState(InboundHandshake? handshake)
 {
     private const int MaxPast = 16;
 
-    // The nonces of earlier sessions. They are remembered so that a delayed hello cannot restart an old session.
+    // The nonces of ended sessions. They are remembered so that a delayed hello cannot restart an old session.
     private readonly Queue<ulong> _past = [];
     private ulong _active;
+    private long _process;
     private long _lastConfirmed = -1;
     private (ulong Nonce, long Incarnation)? _proposed;
     private (ulong Nonce, Inbox Inbox)? _displaced;
@@ -30,14 +31,25 @@ internal sealed class InboundState(InboundHandshake? handshake)
     public InboundState? Heir { get; private set; }
 
     /// <summary>
-    /// Whether the peer has moved to another node, or was removed and added again. The old node may then go on with its
-    /// session, so the last session that another process has displaced is kept.
+    /// Whether the peer has moved, has sent from a second address, or was removed and added again. The old node may
+    /// then go on with its session, so the last session that another process has displaced is kept.
     /// </summary>
     public bool HasMoved { get; set; }
 
     public bool IsActive(ulong nonce) => Inbox is not null && nonce == _active;
 
-    public bool IsPast(ulong nonce) => _past.Contains(nonce) && !IsActive(nonce) && nonce != _displaced?.Nonce;
+    public bool IsPast(ulong nonce) => _past.Contains(nonce) && !IsActive(nonce);
+
+    /// <summary>Returns the inbox of a session if that session is the displaced one.</summary>
+    public Inbox? Displaced(ulong nonce) => nonce == _displaced?.Nonce ? _displaced.Value.Inbox : null;
+
+    /// <summary>Makes the displaced session of a peer with keys the active one again.</summary>
+    public void Resume()
+    {
+        ((var nonce, var inbox), _displaced) = (_displaced!.Value, null);
+        handshake!.Resume();
+        Activate(nonce, inbox);
+    }
 
     /// <summary>Returns whether a session is active or proposed.</summary>
     public bool Knows(ulong nonce) => IsActive(nonce) || nonce == _proposed?.Nonce;
@@ -74,18 +86,19 @@ internal sealed class InboundState(InboundHandshake? handshake)
     {
         if (_proposed is { } proposed && proposed.Nonce == nonce)
             inbox.SenderIncarnation = proposed.Incarnation;
+        var process = handshake?.Incarnation ?? inbox.SenderIncarnation;
         if (Inbox is not null)
         {
-            if (_past.Count == MaxPast)
-                _past.Dequeue();
-            _past.Enqueue(_active);
-            var mayGoOn = HasMoved && Inbox.SenderIncarnation != inbox.SenderIncarnation;
-            _displaced?.Inbox.Close();
-            _displaced = mayGoOn ? (_active, Inbox) : null;
-            if (!mayGoOn)
-                Inbox.Close();
+            EndDisplaced();
+            _displaced = (_active, Inbox);
+            if (!HasMoved || _process == process)
+                EndDisplaced();
         }
-        (_active, _proposed, Inbox, Heir) = (nonce, null, inbox, null);
+        if (_displaced is null)
+            handshake?.EndDisplaced();
+        if (_proposed?.Nonce == nonce) // Otherwise a session has resumed, and must not keep a new one from opening.
+            _proposed = null;
+        (_active, _process, Inbox, Heir) = (nonce, process, inbox, null);
     }
 
     /// <summary>Records a confirmation, and returns whether it only repeats the last one. Thread-safe.</summary>
@@ -102,6 +115,7 @@ internal sealed class InboundState(InboundHandshake? handshake)
             lock (state.Lock)
             {
                 state.Inbox?.Confirm(delivery, now);
+                state._displaced?.Inbox.Confirm(delivery, now);
                 heir = state.Heir;
             }
         }
@@ -112,6 +126,17 @@ internal sealed class InboundState(InboundHandshake? handshake)
     {
         Inbox?.Close();
         _displaced?.Inbox.Close();
+    }
+
+    private void EndDisplaced()
+    {
+        if (_displaced is not { } ended)
+            return;
+        if (_past.Count == MaxPast)
+            _past.Dequeue();
+        _past.Enqueue(ended.Nonce);
+        ended.Inbox.Close();
+        _displaced = null;
     }
 }
 

@@ -39,6 +39,9 @@ internal abstract class Inbox(NodeContext node, SessionPolicy policy)
     /// <summary>Returns whether a frame has the form of this session's wire version.</summary>
     public abstract bool CanRead(Frame frame);
 
+    /// <summary>Returns whether a frame has the next message of its stream. False before version 4.</summary>
+    public virtual bool Awaits(Frame frame) => false;
+
     /// <summary>Delivers the new messages of a frame, and schedules their acknowledgement.</summary>
     /// <param name="frame">The frame that was received from the peer.</param>
     /// <param name="dispatcher">Gives messages to their target.</param>

@@ -49,6 +49,11 @@ internal sealed class OrderedInbox : Inbox
         frame.Position is { Class: >= MessageClass.Critical and <= MessageClass.Bulk } position
         && (position.Chunk is null || frame.Payloads.Length == 1);
 
+    public override bool Awaits(Frame frame) => CanRead(frame)
+        && frame is { Position: { } position, Payloads: [.., var last] }
+        && _receiver[position.Class].IsInOrder(position.After)
+        && _receiver[position.Class].IsNew(last.Number);
+
     public override void Confirm(long delivery, TimeSpan now) => _receiver.Confirm(delivery, now);
 
     public override TimeSpan? NextExpiry(TimeSpan timeout) => NeedsConfirmation ? _receiver.NextExpiry(timeout) : null;

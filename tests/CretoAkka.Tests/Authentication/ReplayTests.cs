@@ -117,6 +117,25 @@ public sealed class ReplayTests : AuthenticNetworkTest
         Assert.Equal(hellos, Network.LogOf<Hello>("a").Count);
     }
 
+    [Fact]
+    public void Replayed_frames_of_a_displaced_session_are_not_answered()
+    {
+        var (a, _) = Acquainted();
+        var old = Network.LogOf<Frame>("b").Select(sent => sent.What).ToList();
+        a.Circuits.UpdatePeer(B, VirtualNode.AddressOf("c")); // The session of a peer that has moved is kept.
+        var next = Network.Start("b", TestSettings.Of(Peer));
+        next.Circuits.AddPeer(A, VirtualNode.AddressOf("a"));
+        next.Circuits.Send(A, 1);
+        Network.Pass(Ms(500));
+        var before = Network.LogOf<Acknowledged>("a").Count;
+
+        old.ForEach(frame => Network.Tell("a", frame));
+        Network.Pass(Ms(500));
+
+        Assert.Equal([0, 1], a.Received.Messages);
+        Assert.DoesNotContain(Network.LogOf<Acknowledged>("a").Skip(before), sent => sent.What.Acknowledgement.Nonce == old[0].Nonce);
+    }
+
     // Two nodes with a session from b to a, and a hello of the process that b was before.
     private (VirtualNode A, VirtualNode B, Hello Hello) AcquaintedAgain(bool openedThen)
     {

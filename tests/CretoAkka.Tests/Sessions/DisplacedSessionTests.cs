@@ -1,6 +1,7 @@
 using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Tests.Support;
+using CretoAkka.Tests.Support.Virtual;
 using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Sessions;
@@ -72,6 +73,48 @@ public sealed class DisplacedSessionTests : RemoteNetworkTest
         isDone.Set();
 
         Assert.Equal(got.Distinct(), got);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_messages_of_two_processes_with_one_name_arrive_once_and_in_order(bool hasKeys)
+    {
+        var (target, twins) = Twins(2, hasKeys);
+
+        for (var i = 0; i < 40; i++)
+        {
+            twins[i % 2].Circuits.Send("a", i);
+            target.ExpectMsg(i, Wait);
+        }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_process_is_heard_again_after_two_others_of_its_name_have_displaced_its_session(bool hasKeys)
+    {
+        var (target, twins) = Twins(3, hasKeys);
+        twins[1..].ForEach(twin => Shutdown(twin.System));
+
+        twins[0].Circuits.Send("a", "still here");
+
+        target.FishForMessage(message => message is "still here", Wait);
+    }
+
+    // Starts processes with the name b. Each has sent a message to the target before the next one starts.
+    private (Akka.TestKit.TestProbe Target, List<RemoteNode> Twins) Twins(int count, bool hasKeys)
+    {
+        var server = Node("a", by: hasKeys ? AuthenticNetworkTest.Of("a") : null);
+        var target = CreateTestProbe(server, "target");
+        var twins = Enumerable.Range(0, count).Select(_ => Node("b", by: hasKeys ? AuthenticNetworkTest.Of("b") : null)).ToList();
+        foreach (var twin in twins)
+        {
+            twin.Circuits.AddPeer("a", server.AddressOf("target"));
+            twin.Circuits.Send("a", twin.Root);
+            target.FishForMessage(twin.Root.Equals, Wait);
+        }
+        return (target, twins);
     }
 
     // Opens a session by hand, and returns its first frame.
