@@ -426,6 +426,23 @@ public sealed class ClusterSensorTests : TestKit
         await GreetAsync(next, a);
     }
 
+    [Fact]
+    public async Task A_peer_that_stops_without_ever_coming_up_is_removed_after_two_minutes()
+    {
+        var time = new JumpingTime();
+        var (a, b) = (Node("a", declares: false, time: time), Node("b"));
+        await GreetAsync(b, a);
+        await b.Terminate();
+        await AwaitAssertAsync(() => Assert.Equal(CircuitState.Open, PeerCircuits.Get(a).GetState("b")), Patience);
+        await ReportAsync(new EarlyPeers.Due("b"), to: a);
+        Assert.Equal(["b"], PeersOf(a));
+
+        time.Jump(seconds: 120);
+        await ReportAsync(new EarlyPeers.Due("b"), to: a);
+
+        Assert.Empty(PeersOf(a));
+    }
+
     protected override void AfterAll()
     {
         foreach (var system in _systems)
@@ -443,7 +460,7 @@ public sealed class ClusterSensorTests : TestKit
         return cluster.SelfMember;
     }
 
-    private static async Task ReportAsync(ClusterEvent.IMemberEvent change, ActorSystem to)
+    private static async Task ReportAsync(object change, ActorSystem to)
     {
         var sensor = to.ActorSelection("/user/creto-cluster");
         sensor.Tell(change);
@@ -481,7 +498,7 @@ public sealed class ClusterSensorTests : TestKit
     }
 
     private ActorSystem Node(
-        string name, bool declares = true, bool followsNobody = false, string more = "", bool adds = true)
+        string name, bool declares = true, bool followsNobody = false, string more = "", bool adds = true, TimeProvider? time = null)
     {
         var own = ConfigurationFactory.ParseString(
             $$"""
@@ -489,7 +506,8 @@ public sealed class ClusterSensorTests : TestKit
             creto.node = {{name}}
             {{more}}
             """);
-        var system = ActorSystem.Create("net", own.WithFallback(ConfigurationFactory.ParseString(Clustered)));
+        var setup = BootstrapSetup.Create().WithConfig(own.WithFallback(ConfigurationFactory.ParseString(Clustered)));
+        var system = ActorSystem.Create("net", setup.And(new PeerCircuitsSetup { Time = time ?? TimeProvider.System }));
         _systems.Add(system);
         var options = new ClusterSensorOptions { DeclaresMembers = declares, AddsPeers = adds };
         ClusterSensor.Start(system, followsNobody ? options with { Name = static _ => null } : options);
@@ -507,5 +525,14 @@ public sealed class ClusterSensorTests : TestKit
     private sealed class Relay : ReceiveActor
     {
         public Relay(IActorRef test) => ReceiveAny(m => test.Forward(m));
+    }
+
+    private sealed class JumpingTime : TimeProvider
+    {
+        private long _ahead;
+
+        public void Jump(int seconds) => Interlocked.Add(ref _ahead, seconds * TimestampFrequency);
+
+        public override long GetTimestamp() => base.GetTimestamp() + Interlocked.Read(ref _ahead);
     }
 }
