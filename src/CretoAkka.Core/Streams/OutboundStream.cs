@@ -136,12 +136,12 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     /// nothing else is in flight.
     /// </summary>
     /// <remarks>
-    /// A large message that has begun never waits for confirmations. The target may have failed on an earlier message,
-    /// and only the confirmation of a later one shows that.
+    /// A message that has begun, or is sent again, never waits for confirmations. The target may be awaiting it, or may
+    /// have failed on an earlier message, which only the confirmation of a later one shows.
     /// </remarks>
     public bool HasRoom(int bytes, SessionPolicy policy)
     {
-        var (segments, inFlight) = Partial is null
+        var (segments, inFlight) = Partial is null && !IsRewound
             ? (SegmentsInFlight, BytesInFlight)
             : (_next - 1 - _received, BytesInTransit);
         var fits = inFlight + bytes <= Window.Bytes(policy) && segments < Window.Messages(policy);

@@ -43,6 +43,35 @@ public sealed class LargeReplyTests
         }
     }
 
+    [Fact]
+    public void A_lost_reply_is_sent_again_without_waiting_for_the_unconfirmed_messages_before_it()
+    {
+        using var network = new VirtualNetwork { Hocon = "creto.session.ack = processed" };
+        var (a, answer) = AskBehindUnconfirmed(network, jobs: 90, latency: TimeSpan.Zero);
+
+        network.Wire("a", "b").Loses = message => message is Frame { Position.Chunk: { Offset: > 0 } };
+        a.Received.Senders[0].Tell(new byte[100_000], a.Replica);
+        network.Pass(TimeSpan.FromMilliseconds(100));
+        network.Wire("a", "b").Loses = _ => false;
+        network.Pass(TimeSpan.FromSeconds(3));
+
+        Assert.True(answer.IsCompletedSuccessfully);
+    }
+
+    private static (VirtualNode A, Task<object> Answer) AskBehindUnconfirmed(VirtualNetwork network, int jobs, TimeSpan latency)
+    {
+        var (a, b) = (network.Start("a"), network.Start("b"));
+        network.Wire("a", "b").Latency = network.Wire("b", "a").Latency = latency;
+        network.Introduce();
+        var answer = b.Circuits.GetActor("a").Ask("snapshot", TimeSpan.FromMinutes(10));
+        network.PassUntil(() => a.Received.Senders.Count == 1, TimeSpan.FromSeconds(1));
+        Confirm(a, 0);
+        for (var i = 0; i < jobs; i++)
+            a.Circuits.Send("b", new byte[1000]);
+        network.PassUntil(() => b.Received.Messages.Count == jobs, TimeSpan.FromSeconds(1));
+        return (a, answer);
+    }
+
     private static void Confirm(VirtualNode node, int index)
     {
         var delivery = (Delivery)node.Received.Messages[index];
