@@ -72,10 +72,9 @@ internal sealed class MessagePicker<TItem>(
             outbox.Withdraw(streams[^1].Withdraw(static (_, _) => true), now);
     }
 
-    // A begun reply waits for no confirmations, so it need not start again in the bypass. Behind an unconfirmed
-    // message, the receiver would not even learn that it was given up, and would keep its memory.
-    private bool CanFinishPartial(OutboundStream<TItem> stream) => stream.Partial is not null
-        && (stream.Deferral == Deferral.None ? IsClosed || stream.HasUnconfirmed : IsClosed && !IsBlocked(stream));
+    // A large reply would otherwise start again each time that another stream becomes the bypass.
+    private bool CanFinishPartial(OutboundStream<TItem> stream) =>
+        IsClosed && stream.Partial is not null && !IsBlocked(stream);
 
     // An Ask ignores a second reply, but an actor would get both.
     private bool MayChangeStreams(Pending<TItem> message, bool isWhollySent) =>

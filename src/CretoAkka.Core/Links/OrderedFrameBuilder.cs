@@ -465,11 +465,9 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     private bool Apply(in StreamReport report, TimeSpan now)
     {
         var stream = _streams[report.Class.Index];
-        var (deferral, delivered, inTransit) = (stream.Deferral, _delivered, stream.BytesInTransit);
+        var (deferral, delivered) = (stream.Deferral, _delivered);
         var (segments, bytes) = stream.OnReport(report, _settle, Policy, now);
-        // Chunks behind an unconfirmed message do not end, but their arrival shows what the link carries.
-        var carried = stream is { Partial: not null, HasUnconfirmed: true } ? inTransit - stream.BytesInTransit : bytes;
-        stream.Window.OnAck(segments, carried, Policy, _roundTrip.Value, now);
+        stream.Window.OnAck(segments, bytes, Policy, _roundTrip.Value, now);
         AcknowledgedBytes += bytes;
         if (stream.Class == MessageClass.Bulk && _delivered > delivered)
             Outbox.CountBulk(arrived: true, now);
