@@ -67,7 +67,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         var (now, timeout) = (clock.Now, peers.Settings.Session.MinTimeout);
         if (!gate.TryAdmitCheck(now, timeout, out var admission))
             return false;
-        var (run, wasRefuted) = (check.Begin(), check.IsRefuted);
+        var run = check.Begin();
         var options = new CallOptions
         {
             ClassifyResult = _ => Judge(),
@@ -76,11 +76,11 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         };
         var running = Start(
             gate, new(admission, Samples: null, now, timeout),
-            (run, token) => Nothing.Of(new(check.RunAsync(run, token))), run, options, CancellationToken.None);
+            static (run, token) => Nothing.Of(new(run.RunAsync(token))), run, options, CancellationToken.None);
         await Await(running).ConfigureAwait(false);
         return run.Result.Outcome == Outcome.Success;
 
-        Outcome Judge() => Record(gate, check, wasRefuted ? check.Discount(run.Result) : run.Result);
+        Outcome Judge() => Record(gate, check, run.Result);
     }
 
     /// <summary>Asks for a permit that the application completes itself.</summary>
@@ -118,7 +118,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
                 Printable.Line(result.Problem!));
         if (result.Outcome == Outcome.Neutral && gate.Circuit.OpenedBy == OutcomeSource.Session)
             gate.MayBeBack(); // Checks have opened the circuit and cannot close it, so calls must.
-        return result.IsUnanswered && gate.Circuit.State == CircuitState.HalfOpen ? Outcome.Neutral : result.Outcome;
+        return result.Outcome;
     }
 
     // Returns null if the call is admitted, otherwise the circuit that refuses it.

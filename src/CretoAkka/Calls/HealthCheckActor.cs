@@ -67,7 +67,7 @@ internal sealed class HealthCheckActor : ReceiveActor, IWithTimers
     {
         var isAnswering = gate.Now - gate.Latency.LastAnswer < Pings.KeepAlive;
         return circuit.State == CircuitState.Closed
-            ? isAnswering && gate.Peer.HealthCheck is not { IsRefuted: true } // It must pass to count again.
+            ? isAnswering
             : circuit is { State: CircuitState.HalfOpen, OpenedBy: OutcomeSource.Calls }
                 && (isAnswering || circuit.ProbesInFlight > 0 || gate.Now - circuit.EnteredAt < Pings.ProbeInterval);
     }

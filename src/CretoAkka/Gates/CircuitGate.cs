@@ -914,8 +914,6 @@ internal sealed class CircuitGate
             return step.Reply;
 
         _circuit = after;
-        if (before.State == CircuitState.HalfOpen)
-            Peer.HealthCheck?.OnProbed(before, after);
         _outage = _outage.After(before, after, step.Observed, now);
         if (before.Generation == after.Generation)
             _published.Circuit = after;

@@ -1,21 +1,14 @@
 using Akka.Actor;
 using CretoAkka.Calls;
-using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Gates;
 
 /// <summary>The health check of one peer, with its latest result. Thread-safe.</summary>
-/// <remarks>
-/// A run that gets no response may have a problem that calls do not have. Such runs can open a circuit, but they never
-/// keep calls from probing it, and they stop counting once the peer has refuted them.
-/// </remarks>
 /// <param name="begin">Prepares a run of the check. It must not throw.</param>
 /// <param name="actor">The actor that starts the runs.</param>
 internal sealed class HealthCheck(Func<ICheckRun> begin, IActorRef actor)
 {
     private volatile CheckResult? _last;
-    private volatile bool _hasPassed;
-    private volatile bool _isRefuted;
 
     // One bit for each outcome.
     private int _reportedOutcomes;
@@ -25,11 +18,8 @@ internal sealed class HealthCheck(Func<ICheckRun> begin, IActorRef actor)
     /// <summary>The actor that starts the runs. The gate notifies it when the circuit becomes half-open.</summary>
     public IActorRef Actor => actor;
 
-    /// <summary>Whether the latest run may be wrong about the peer, so that calls must probe the circuit.</summary>
-    public bool IsInconclusive => _last is { Outcome: Outcome.Neutral } or { IsUnanswered: true };
-
-    /// <summary>Whether the peer has shown that it lives while the runs got no response in time.</summary>
-    public bool IsRefuted => _isRefuted;
+    /// <summary>Whether the latest run said nothing about the peer, so that calls must probe the circuit.</summary>
+    public bool IsInconclusive => _last is { Outcome: Outcome.Neutral };
 
     /// <summary>Why the latest run failed. Null if it did not fail.</summary>
     public string? LastFailure => _last is { Outcome: Outcome.Failure } last ? last.Problem : null;
@@ -38,41 +28,8 @@ internal sealed class HealthCheck(Func<ICheckRun> begin, IActorRef actor)
     public bool Record(CheckResult result)
     {
         _last = result;
-        if (!result.IsUnanswered)
-            _isRefuted = false;
-        if (result.Outcome == Outcome.Success)
-            _hasPassed = true;
         var bit = 1 << (int)result.Outcome;
         return result.Problem is not null && (Interlocked.Or(ref _reportedOutcomes, bit) & bit) == 0;
-    }
-
-    /// <summary>Makes a result neutral if the peer has refuted it.</summary>
-    public CheckResult Discount(CheckResult result) => result.IsUnanswered && _isRefuted
-        ? result with { Outcome = Outcome.Neutral, Problem = $"{result.Problem}, although the peer has answered" }
-        : result;
-
-    /// <summary>Runs a check to its end, which may come after its timeout.</summary>
-    public async Task RunAsync(ICheckRun run, CancellationToken timeout)
-    {
-        try
-        {
-            await run.RunAsync(timeout).ConfigureAwait(false);
-        }
-        finally
-        {
-            // If an earlier run was in time, the peer has become slow. Otherwise the timeout is too short for the link.
-            if (timeout.IsCancellationRequested && run.Result.Outcome == Outcome.Success && !_hasPassed)
-                _isRefuted = _last is { IsUnanswered: true };
-        }
-    }
-
-    /// <summary>Records a change of the half-open circuit, which shows how its probes end.</summary>
-    public void OnProbed(Circuit before, Circuit after)
-    {
-        if (after.Cause == TransitionCause.ProbeFailed)
-            _isRefuted = false;
-        else if (after.ProbesSucceeded > before.ProbesSucceeded || after.Cause == TransitionCause.ProbesSucceeded)
-            _isRefuted = _last is { IsUnanswered: true };
     }
 }
 
@@ -94,9 +51,6 @@ internal sealed record CheckResult(Outcome Outcome, string? Problem)
     public static readonly CheckResult Passed = new(Outcome.Success, null);
 
     public static readonly CheckResult TimedOut = new(Outcome.Failure, "it took longer than creto.session.min-timeout");
-
-    /// <summary>Whether an HTTP check has failed without a response. False for the application's own checks.</summary>
-    public bool IsUnanswered { get; init; }
 
     /// <summary>Returns the result of a run that ended with an exception.</summary>
     public static CheckResult Of(Outcome outcome, Exception error)
