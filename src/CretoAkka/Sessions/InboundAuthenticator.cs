@@ -40,7 +40,7 @@ internal sealed class InboundAuthenticator(CircuitGate gate, NodeContext node, I
     /// <summary>Returns the answer to a signed hello, or null if the hello fails verification and is dropped.</summary>
     public Welcome? Answer(Hello hello)
     {
-        var welcome = Handshake.Answer(hello);
+        var welcome = Handshake.Answer(hello, hasEnded: state.IsPast(hello.Nonce));
         if (welcome is null)
             Drop(AuthenticationFailure.Forged);
         return welcome;
@@ -125,8 +125,7 @@ internal sealed class InboundAuthenticator(CircuitGate gate, NodeContext node, I
         node.Authentication.Drop(gate.Peer.Id, failure);
     }
 
-    /// <summary>Tells a sender that its session is unknown or has ended, so that it begins another.</summary>
-    public void Deny(ulong nonce, IActorRef sender, TimeSpan now)
+    private void Deny(ulong nonce, IActorRef sender, TimeSpan now)
     {
         anomalies.Increment(SessionAnomaly.WrongNonce);
         if (now < _nextDenial)

@@ -39,7 +39,7 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
     /// The answer. Null if the signature is invalid, or if the hello has an unusable version or key, or contradicts an
     /// earlier hello of the same session.
     /// </returns>
-    public Welcome? Answer(Hello m)
+    public Welcome? Answer(Hello m, bool hasEnded = false)
     {
         var handshake = new HandshakeData(
             peer.Value, node.Name, m.Nonce, m.Incarnation, m.LowestVersion, m.HighestVersion, m.Proof!.Key);
@@ -48,7 +48,9 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
             return null;
         if (!by.Verify(peer, handshake.Hello(m.Ping), m.Proof.Signature.Span))
             return null;
-        if (known is null && PathPings.Includes(m.Ping)) // Every carrier gets such a hello, so it proposes nothing.
+        // Every carrier gets a path's ping, so it proposes nothing. An answer without a key also shows the sender of a
+        // session that has ended that it must begin another.
+        if (known is null && (hasEnded || PathPings.Includes(m.Ping)))
             return CommonVersion(m.LowestVersion, m.HighestVersion) is { } version
                 ? Sign(handshake, m.Ping, version, ownKey: default)
                 : null;

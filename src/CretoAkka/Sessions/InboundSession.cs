@@ -278,9 +278,6 @@ internal sealed class InboundSession(
     {
         switch (message)
         {
-            case Hello m when _state.IsPast(m.Nonce):
-                Authenticator.Deny(m.Nonce, sender, now);
-                return PeerActivity.None;
             case Hello m when !HasCommonVersion(m):
             case Unknown:
                 anomalies.Increment(SessionAnomaly.UnknownMessage);
@@ -289,7 +286,7 @@ internal sealed class InboundSession(
                 if (Authenticator.Answer(m) is not { } welcome)
                     return PeerActivity.None;
                 Answer(welcome, sender);
-                return PeerActivity.Alive;
+                return _state.IsPast(m.Nonce) ? PeerActivity.None : PeerActivity.Alive;
             case AuthenticatedFrame m:
                 return Authenticator.Verify(m, sender, now) ? HandleVerified(m, sender, now) : PeerActivity.None;
             case AuthenticatedPrimaryReport m:

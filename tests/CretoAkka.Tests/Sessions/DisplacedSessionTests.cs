@@ -90,11 +90,12 @@ public sealed class DisplacedSessionTests : RemoteNetworkTest
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_process_is_heard_again_after_two_others_of_its_name_have_displaced_its_session(bool hasKeys)
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public void A_process_is_heard_again_after_two_others_of_its_name_have_displaced_its_session(bool hasKeys, bool detours)
     {
-        var (target, twins) = Twins(3, hasKeys);
+        var (target, twins) = Twins(3, hasKeys, detours);
         twins[1..].ForEach(twin => Shutdown(twin.System));
 
         twins[0].Circuits.Send("a", "still here");
@@ -103,11 +104,11 @@ public sealed class DisplacedSessionTests : RemoteNetworkTest
     }
 
     // Starts processes with the name b. Each has sent a message to the target before the next one starts.
-    private (Akka.TestKit.TestProbe Target, List<RemoteNode> Twins) Twins(int count, bool hasKeys)
+    private (Akka.TestKit.TestProbe Target, List<RemoteNode> Twins) Twins(int count, bool hasKeys, bool detours = false)
     {
         var server = Node("a", by: hasKeys ? AuthenticNetworkTest.Of("a") : null);
         var target = CreateTestProbe(server, "target");
-        var twins = Enumerable.Range(0, count).Select(_ => Node("b", by: hasKeys ? AuthenticNetworkTest.Of("b") : null)).ToList();
+        var twins = Enumerable.Range(0, count).Select(_ => Node("b", by: hasKeys ? AuthenticNetworkTest.Of("b") : null, detours: detours)).ToList();
         foreach (var twin in twins)
         {
             twin.Circuits.AddPeer("a", server.AddressOf("target"));
