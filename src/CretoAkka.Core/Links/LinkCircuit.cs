@@ -44,6 +44,8 @@ internal abstract class LinkCircuit(LinkPolicy policy)
 
     public SessionTimeout Timeouts => field ??= new(this);
 
+    public TargetPace Target => field ??= new(this);
+
     public RecentSilence Silence => field ??= new(this);
 
     /// <summary>How long the circuit stays open after its first trip.</summary>
@@ -60,6 +62,7 @@ internal abstract class LinkCircuit(LinkPolicy policy)
     {
         Timeouts.Clear();
         Silence.Clear();
+        Target.Clear();
     }
 }
 

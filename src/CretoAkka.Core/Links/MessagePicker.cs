@@ -46,6 +46,9 @@ internal sealed class MessagePicker<TItem>(
     public bool IsFlushing =>
         Mailbox == MailboxState.Stuck && outbox.Circuit is { IsStopping: true, Mode: CircuitMode.Automatic };
 
+    public bool HasWaitingReply =>
+        Array.Exists(streams, stream => Queue.FirstReply(stream.Class, includesActors: true) is not null);
+
     private OutboundQueue<TItem> Queue => outbox.Queue;
 
     private bool MayProbeWithBulk => outbox.Circuit.NeedsProbeMessage || outbox.Circuit.SendsForCalls;

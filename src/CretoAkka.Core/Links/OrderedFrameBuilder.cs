@@ -100,6 +100,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     // probe fail.
     public override void OnTrip(TimeSpan now)
     {
+        Outbox.Circuit.Target.OnTrip(releasesReply: _picker.HasWaitingReply, _roundTrip.Value, now);
         Markers.ForgetSends();
         EndDrain(now);
     }
@@ -225,6 +226,9 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
             markers = [.. markers.Select(static marker => marker with { Latency = null })];
         hasConfirmed |= acknowledgement.BacklogProgress > _backlogProgress;
         _backlogProgress = Math.Max(_backlogProgress, acknowledgement.BacklogProgress);
+        Outbox.Circuit.Target.OnAck(hasConfirmed, isWaiting: acknowledgement.WaitingMarker != 0, now);
+        if (acknowledgement.WaitingMarker > _arrivedMarker)
+            Outbox.Circuit.Target.OnWaitingMarker(now);
         // Only a later message can show that the target has lost its backlog. Without one, the backlog must expire.
         if (hasConfirmed || (acknowledgement.WaitingMarker != 0 && Queue.Count > 0))
             Outbox.KeepInFlight(now);
@@ -522,6 +526,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         if (Markers.Log.Waiting == 0)
             return;
         var timeout = Outbox.Circuit.Timeout;
-        Markers.Log.Postpone(now + timeout - Times.Min(_roundTrip.Value, timeout / 2), maxWait);
+        var wait = Times.Max(timeout - Times.Min(_roundTrip.Value, timeout / 2), Outbox.Circuit.Target.MinTimeout);
+        Markers.Log.Postpone(now + Times.Min(wait, timeout), maxWait);
     }
 }

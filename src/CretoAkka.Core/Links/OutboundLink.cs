@@ -256,11 +256,13 @@ public sealed class OutboundLink<TItem, TPermit>
                 foreach (var marker in markers)
                     Settle(marker, now);
                 // A probe may wait behind the target's backlog for longer than the circuit stays half-open.
-                if (hasConfirmed && !_circuit.IsClosed && _markers.SucceedThrough(acknowledgement.WaitingMarker, now))
+                if (_circuit is { IsClosed: false, Target.HasConfirmed: true }
+                    && _markers.SucceedThrough(acknowledgement.WaitingMarker, now))
                     OnSuccess();
                 // An authenticated ack without news may be a replay. One that only reports a waiting marker says that
                 // the target is still busy, so an early probe would fail.
-                if (hasDelivered || markers.Count > 0 || (!isProven && acknowledgement.WaitingMarker == 0))
+                if (hasDelivered || hasConfirmed || markers.Count > 0
+                    || (!isProven && acknowledgement.WaitingMarker == 0))
                     Hear(now);
                 return AckVerdict.Accepted;
             case AckVerdict.OtherIncarnation when !isProven:
@@ -644,6 +646,7 @@ public sealed class OutboundLink<TItem, TPermit>
         _transport.Left();
         _session!.Requeue(now);
         _whileOpen.EndSession();
+        _circuit.Target.Clear();
         (_session, Nonce) = (null, _transport.NextNonce());
         if (incarnation is { } process)
             RecordIncarnation(process, now);

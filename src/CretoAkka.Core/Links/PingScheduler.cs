@@ -209,7 +209,9 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
         // Calls that fail during a detour say nothing about how stable the peer is.
         if (circuit.Mode != CircuitMode.Automatic || circuit is { IsDetoured: true, SendsForCalls: true })
             return;
-        circuit.Silence.OnTrip(now - failingFor);
+        // A peer whose target is slow was not silent. A penalty would only leave that target without work.
+        if (circuit.Circuit.LastFailure == FailureCause.Disconnected || !circuit.Target.IsBusy(now))
+            circuit.Silence.OnTrip(now - failingFor);
         circuit.Timeouts.OnTrip(circuit.Silence.Penalty);
     }
 

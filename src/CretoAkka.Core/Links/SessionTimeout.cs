@@ -6,6 +6,7 @@ namespace CretoAkka.Core.Links;
 /// <list type="number">
 /// <item>On a link that stalls repeatedly, <see cref="StallMemory"/> keeps it steady.</item>
 /// <item>For an unstable peer, it is limited by the peer's shortest latency.</item>
+/// <item>A target that is regularly slow gets the time that it needs, see <see cref="TargetPace"/>.</item>
 /// <item>The session's minimum and maximum apply.</item>
 /// <item>The first probe of a half-open circuit gets at least a second.</item>
 /// </list>
@@ -25,7 +26,8 @@ internal sealed class SessionTimeout(LinkCircuit circuit)
     private TimeSpan? _minLatency;
     private bool _isUnstable;
 
-    public TimeSpan ForMarker => Bounded(Times.Min(_stalls.Steady(Bounded(circuit.AdaptiveTimeout)), UnstableLimit));
+    public TimeSpan ForMarker => Bounded(Times.Max(
+        Times.Min(_stalls.Steady(Bounded(circuit.AdaptiveTimeout)), UnstableLimit), circuit.Target.MinTimeout));
 
     /// <summary>The timeout of a ping that has a permit.</summary>
     public TimeSpan ForProbe => circuit.IsClosed ? ForMarker : Times.Max(ForMarker, MinProbeTimeout);
@@ -46,6 +48,9 @@ internal sealed class SessionTimeout(LinkCircuit circuit)
     /// </summary>
     public void OnTrip(TimeSpan penalty) =>
         (_isUnstable, _minLatency) = (penalty >= circuit.Policy.ProbeInterval, null);
+
+    /// <summary>Limits the timeout like that of an unstable peer with this latency.</summary>
+    public void LimitBy(TimeSpan latency) => (_isUnstable, _minLatency) = (true, latency);
 
     public void Clear()
     {
