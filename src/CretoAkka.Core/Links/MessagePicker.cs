@@ -39,8 +39,7 @@ internal sealed class MessagePicker<TItem>(
     /// Whether the circuit is not closed while the peer's target holds up its messages: the target is stuck, or has not
     /// confirmed them. The target may then be waiting for a reply.
     /// </summary>
-    public bool IsCutOffByTarget => !IsClosed
-        && (Mailbox == MailboxState.Stuck || Array.Exists(streams, static stream => stream.HasUnconfirmed));
+    public bool IsCutOffByTarget => !IsClosed && (Mailbox == MailboxState.Stuck || HasUnconfirmed);
 
     /// <summary>Whether this node is stopping, and so gives a stuck target all the messages that wait for it.</summary>
     public bool IsFlushing =>
@@ -50,6 +49,8 @@ internal sealed class MessagePicker<TItem>(
         Array.Exists(streams, stream => Queue.FirstReply(stream.Class, includesActors: true) is not null);
 
     private OutboundQueue<TItem> Queue => outbox.Queue;
+
+    private bool HasUnconfirmed => Array.Exists(streams, static stream => stream.HasUnconfirmed);
 
     private bool MayProbeWithBulk => outbox.Circuit.NeedsProbeMessage || outbox.Circuit.SendsForCalls;
 
@@ -75,9 +76,10 @@ internal sealed class MessagePicker<TItem>(
             outbox.Withdraw(streams[^1].Withdraw(static (_, _) => true), now);
     }
 
-    // A large reply would otherwise start again each time that another stream becomes the bypass.
-    private bool CanFinishPartial(OutboundStream<TItem> stream) =>
-        IsClosed && stream.Partial is not null && !IsBlocked(stream);
+    // A begun reply waits for no confirmations, so it need not start again in the bypass. Behind an unconfirmed
+    // message, the receiver would not even learn that it was given up, and would keep its memory.
+    private bool CanFinishPartial(OutboundStream<TItem> stream) => stream.Partial is not null
+        && (stream.Deferral == Deferral.None ? IsClosed || HasUnconfirmed : IsClosed && !IsBlocked(stream));
 
     // An Ask ignores a second reply, but an actor would get both.
     private bool MayChangeStreams(Pending<TItem> message, bool isWhollySent) =>

@@ -465,20 +465,20 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         return pause is null || markers.Count < 2 ? markers : [markers[0] with { Latency = pause }, .. markers.Skip(1)];
     }
 
-    // Returns whether the report acknowledges something new.
+    // Returns whether the report acknowledges something new, or more of a reply that the target may be awaiting.
     private bool Apply(in StreamReport report, TimeSpan now)
     {
         var stream = _streams[report.Class.Index];
-        var (deferral, delivered) = (stream.Deferral, _delivered);
+        var (deferral, delivered, carried) = (stream.Deferral, _delivered, stream.CarriedBytes);
         var (segments, bytes) = stream.OnReport(report, _settle, Policy, now);
-        stream.Window.OnAck(segments, bytes, Policy, _roundTrip.Value, now);
+        stream.Window.OnAck(segments, stream.CarriedBytes - carried, Policy, _roundTrip.Value, now);
         AcknowledgedBytes += bytes;
         if (stream.Class == MessageClass.Bulk && _delivered > delivered)
             Outbox.CountBulk(arrived: true, now);
         if (stream.Deferral != deferral && stream.Deferral != Deferral.None)
             Outbox.Transport.Deferred(stream.Deferral);
         Outbox.Withdraw(stream.WithdrawRevoked(), now);
-        return segments > 0;
+        return segments > 0 || (stream.CarriedBytes > carried && stream.Partial is { Reply: not ReplyKind.None });
     }
 
     private void Settle(Segment<TItem> segment, DeliveryStatus status)

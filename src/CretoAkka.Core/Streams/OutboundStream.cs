@@ -89,6 +89,10 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     /// </summary>
     public long Confirmations { get; private set; }
 
+    /// <summary>The bytes that size the window: chunks that have arrived, and messages that have ended.</summary>
+    /// <remarks>Chunks behind an unconfirmed message all end at once, which says nothing about the link.</remarks>
+    public long CarriedBytes { get; private set; }
+
     /// <summary>Whether segments wait to be sent again.</summary>
     public bool IsRewound => _next <= Last;
 
@@ -271,6 +275,8 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
         var awaited = _first <= _received ? _first : 0; // It has arrived, so only the target can be holding it up.
         if (report.Received >= _received)
         {
+            for (var number = _received + 1; number <= report.Received; number++)
+                CarriedBytes += this[number].IsChunk ? this[number].Bytes : 0;
             _isRetryInFlight &= report.Received == _received && report.Deferral != Deferral.None;
             (_received, Deferral) = (report.Received, report.Deferral);
             (_next, After) = (Math.Max(_next, _received + 1), Math.Max(After, _received));
@@ -336,14 +342,15 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
             _ring = [];
     }
 
-    private static bool TrySettle(
+    private bool TrySettle(
         in Segment<TItem> segment, DeliveryStatus status, Action<Segment<TItem>, DeliveryStatus> settle)
     {
-        if (!segment.IsWanted)
-            return true;
-        if (status != DeliveryStatus.Open)
+        if (segment.IsWanted && status == DeliveryStatus.Open)
+            return false;
+        CarriedBytes += segment.IsChunk ? 0 : segment.Bytes;
+        if (segment.IsWanted)
             settle(segment, status);
-        return status != DeliveryStatus.Open;
+        return true;
     }
 
     private (int Segments, long Bytes) SettleOpen(

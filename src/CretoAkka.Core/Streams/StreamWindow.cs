@@ -62,7 +62,7 @@ internal sealed class StreamWindow(bool isBulk)
         // byte limit.
         if (policy.WindowMessagesGrow)
             bytes = Math.Max(bytes, (long)messages * policy.WindowBytes / policy.WindowMessages);
-        _isRefilling &= messages == 0;
+        _isRefilling &= bytes == 0;
         var period = Times.Max(MinPeriod, 2 * roundTrip);
         var acknowledged = Add(bytes, period, now);
         _wanted = Math.Max(

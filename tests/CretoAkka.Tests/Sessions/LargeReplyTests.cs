@@ -58,6 +58,25 @@ public sealed class LargeReplyTests
         Assert.True(answer.IsCompletedSuccessfully);
     }
 
+    [Fact]
+    public void A_large_reply_behind_an_unconfirmed_message_is_sent_once_and_at_the_speed_of_the_link()
+    {
+        using var network = new VirtualNetwork { Hocon = "creto.session.ack = processed" };
+        var (a, answer) = AskBehindUnconfirmed(network, jobs: 1, latency: TimeSpan.FromMilliseconds(20));
+        network.Limit("a", "b", bytesPerSecond: 12_500_000);
+        var starts = 0;
+        network.Wire("a", "b").Carries = message =>
+        {
+            starts += message is Frame { Position.Chunk.Offset: 0 } ? 1 : 0;
+            return [message];
+        };
+
+        a.Received.Senders[0].Tell(new byte[15_000_000], a.Replica);
+        network.Pass(TimeSpan.FromSeconds(2));
+
+        Assert.Equal((true, 1), (answer.IsCompletedSuccessfully, starts));
+    }
+
     private static (VirtualNode A, Task<object> Answer) AskBehindUnconfirmed(VirtualNetwork network, int jobs, TimeSpan latency)
     {
         var (a, b) = (network.Start("a"), network.Start("b"));

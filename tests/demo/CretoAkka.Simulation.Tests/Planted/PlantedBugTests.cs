@@ -28,7 +28,7 @@ public sealed class PlantedBugTests(ITestOutputHelper output)
         new("a window holds one message too many", "CretoAkka.Core/Streams/OutboundStream.cs",
             "segments < Window.Messages(policy)", "segments <= Window.Messages(policy)"),
         new("an acknowledgement without news postpones markers", "CretoAkka.Core/Links/OrderedFrameBuilder.cs",
-            "return segments > 0;", "return segments >= 0;", FirstRun: 12),
+            "return segments > 0 ", "return segments >= 0 ", FirstRun: 12),
         new("data of the peer postpones markers too long", "CretoAkka.Core/Links/OrderedFrameBuilder.cs",
             "PostponeMarkers(Policy.MaxWaitBehindData, now)", "PostponeMarkers(Policy.MaxTimeout, now)"),
         new("half-open has no deadline", "CretoAkka.Core/Circuits/Circuit.cs",
