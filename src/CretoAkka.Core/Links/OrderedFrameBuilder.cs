@@ -462,7 +462,10 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         var markers = Markers.Log.Settle(acknowledgement.Marker, now, Policy, judged: null, delay);
         if (markers is [.., var latest])
             _roundTrip.OnSettled(latest, now);
-        return pause is null || markers.Count < 2 ? markers : [markers[0] with { Latency = pause }, .. markers.Skip(1)];
+        // The reported delay is that of the latest marker. The answer to the oldest may have waited for longer.
+        return markers.Count > 1 && pause > markers[^1].Latency + SessionPolicy.MaxAckDelay
+            ? [markers[0] with { Latency = pause }, .. markers.Skip(1)]
+            : markers;
     }
 
     // Returns whether the report acknowledges something new, or more of a reply that the target may be awaiting.

@@ -163,6 +163,21 @@ public sealed class DelayedAckTests : OrderedLinkWorld
     }
 
     [Fact]
+    public void The_delay_is_no_latency_of_an_earlier_marker_that_gets_the_same_answer()
+    {
+        SendMarked();
+        StandStill(Ms(15));
+        Link.Reconnected(Now);
+        Link.Advance(Now);
+        StandStill(Ms(2));
+        Take(PeersAck());
+
+        var trace = Trace();
+        Assert.EndsWith("success after 0.002 s", trace, StringComparison.Ordinal);
+        Assert.DoesNotContain("success after 0.017 s", trace, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_marker_whose_answer_may_wait_has_25_ms_more()
     {
         SendMarked();
