@@ -25,7 +25,7 @@ internal sealed class CheckedServer(bool getsRequests)
     public bool NeedsHttp2 { get => _needsHttp2; set => _needsHttp2 = value; }
 
     /// <summary>The result of a check that times out.</summary>
-    public CheckResult TimedOut => _rejectsChecks ? Slow : CheckResult.TimedOut;
+    public CheckResult TimedOut => _rejectsChecks ? Slow : CheckResult.TimedOut with { IsUnanswered = true };
 
     /// <summary>Returns whether the same check might get through with another HTTP version.</summary>
     public static bool MayBeOfVersion(Exception error) => error is HttpRequestException && !IsUnreachable(error);
@@ -40,15 +40,18 @@ internal sealed class CheckedServer(bool getsRequests)
     };
 
     /// <summary>Returns the result of a check that has thrown before its timeout.</summary>
-    public CheckResult Judge(Exception error, Uri peer) => CheckResult.Of(
-        error switch
+    public CheckResult Judge(Exception error, Uri peer)
+    {
+        var outcome = error switch
         {
             _ when RequestWitness.IsOfOtherHost(error, peer) => Outcome.Neutral,
             _ when HttpRejections.IsOverLimit(error) => Outcome.Failure,
             _ when IsRejection(error, peer) => Outcome.Success,
             _ => RequestErrors.IsOfConnection(error) ? Outcome.Failure : Outcome.Neutral,
-        },
-        error);
+        };
+        var isUnanswered = outcome == Outcome.Failure && !IsUnreachable(error);
+        return CheckResult.Of(outcome, error) with { IsUnanswered = isUnanswered };
+    }
 
     /// <summary>Records that the server has understood a check.</summary>
     public void OnAnswer() => (_acceptsGet, _acceptsHandshake, _rejectsChecks) = (true, true, false);

@@ -67,7 +67,8 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         var (now, timeout) = (clock.Now, peers.Settings.Session.MinTimeout);
         if (!gate.TryAdmitCheck(now, timeout, out var admission))
             return false;
-        var run = check.Begin();
+        var (run, circuit, outcome) = (check.Begin(), gate.Circuit, Outcome.Neutral);
+        var start = new CheckStart(now, circuit.AdmitsFreely, circuit.IsSuspected, gate.Latency.LastAnswer);
         var options = new CallOptions
         {
             ClassifyResult = _ => Judge(),
@@ -78,9 +79,10 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
             gate, new(admission, Samples: null, now, timeout),
             static (run, token) => Nothing.Of(new(run.RunAsync(token))), run, options, CancellationToken.None);
         await Await(running).ConfigureAwait(false);
-        return run.Result.Outcome == Outcome.Success;
+        return outcome == Outcome.Success;
 
-        Outcome Judge() => Record(gate, check, run.Result);
+        Outcome Judge() =>
+            outcome = Record(gate, check, check.Doubt.Review(run.Result, start, gate.Latency.LastAnswer));
     }
 
     /// <summary>Asks for a permit that the application completes itself.</summary>
@@ -143,9 +145,9 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         // The circuit waits for a probe as long as its timeout, so that must be finite even if the caller ends it.
         if (options?.MaxWait <= usual)
             timeout = Core.Times.Min(timeout, NodeClock.SaturatingAdd(usual, usual));
-        if (!(options?.MaxWait > usual))
-            return gate.Admit(now, timeout, out admission);
         admission = new(gate.Circuit.Generation, Counter: null, HasPermit: false);
+        if (!(options?.MaxWait > usual))
+            return gate.TryAdmitTrial(isLong: false, now) ? null : gate.Admit(now, timeout, out admission);
         return gate.AdmitWithoutPermit(options.MaxWait == TimeSpan.MaxValue ? null : (now, usual));
     }
 

@@ -329,7 +329,7 @@ internal sealed class CircuitGate
     /// <returns>Null if the work is admitted. Otherwise the circuit that refused it.</returns>
     public Circuit? AdmitWithoutPermit((TimeSpan Start, TimeSpan CountsFor)? call = null)
     {
-        if (TryAdmitFreely(out _))
+        if (TryAdmitFreely(out _) || TryAdmitTrial(isLong: true, Now))
             return null;
         lock (_lock)
         {
@@ -341,6 +341,11 @@ internal sealed class CircuitGate
             return _circuit;
         }
     }
+
+    /// <summary>Asks to pass the open circuit without a permit, see <see cref="CheckDoubt"/>.</summary>
+    public bool TryAdmitTrial(bool isLong, TimeSpan now) => Peer.HealthCheck is { } check
+        && Circuit is { State: CircuitState.Open, Mode: CircuitMode.Automatic }
+        && check.Doubt.TryBeginTrial(isLong, now);
 
     private bool IsChecked => Peer.HealthCheck is { IsInconclusive: false };
 

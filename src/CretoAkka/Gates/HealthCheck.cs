@@ -18,6 +18,9 @@ internal sealed class HealthCheck(Func<ICheckRun> begin, IActorRef actor)
     /// <summary>The actor that starts the runs. The gate notifies it when the circuit becomes half-open.</summary>
     public IActorRef Actor => actor;
 
+    /// <summary>Decides whether the runs that get no response count.</summary>
+    public CheckDoubt Doubt { get; } = new();
+
     /// <summary>Whether the latest run said nothing about the peer, so that calls must probe the circuit.</summary>
     public bool IsInconclusive => _last is { Outcome: Outcome.Neutral };
 
@@ -51,6 +54,9 @@ internal sealed record CheckResult(Outcome Outcome, string? Problem)
     public static readonly CheckResult Passed = new(Outcome.Success, null);
 
     public static readonly CheckResult TimedOut = new(Outcome.Failure, "it took longer than creto.session.min-timeout");
+
+    /// <summary>Whether an HTTP check has failed without a response, although its connection was not refused.</summary>
+    public bool IsUnanswered { get; init; }
 
     /// <summary>Returns the result of a run that ended with an exception.</summary>
     public static CheckResult Of(Outcome outcome, Exception error)

@@ -1,0 +1,180 @@
+using System.Net;
+using System.Net.Sockets;
+using CretoAkka.Core.Circuits;
+using CretoAkka.Peers;
+
+namespace CretoAkka.Http.Tests;
+
+/// <summary>Health checks get no response, although the same real server answers the requests.</summary>
+public sealed class UnansweredCheckTests : HttpTest
+{
+    private Func<Task<HttpResponseMessage>> _check = Passes;
+    private int _hung;
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task One_answered_request_ends_the_outage_and_the_checks_do_not_begin_another(bool hangs)
+    {
+        using var client = await InDoubtAsync(hangs ? Hangs : Breaks);
+        await client.GetAsync(Server.At("/health"));
+        Pass(100);
+
+        Assert.Equal(CircuitState.Closed, Stats.State);
+        Assert.Single(Warnings, warning => warning.Contains("although the peer answers calls", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("/hung")]
+    [InlineData("/poll")]
+    public void A_hung_peer_gets_one_request_in_half_a_minute_although_it_sends_hints(string path)
+    {
+        using var client = OpenedBy(Hangs);
+
+        for (var i = 0; i < 500; i++, Pass(0.2))
+        {
+            Circuits.Hint(Server.Peer, PeerHint.MayBeBack);
+            _ = client.GetAsync(Server.At(path));
+        }
+
+        Assert.Equal(3, _hung);
+    }
+
+    [Fact]
+    public async Task A_quiet_poll_does_not_take_the_trial_from_other_requests()
+    {
+        using var client = OpenedBy(Hangs);
+        Pass(40);
+
+        _ = client.GetAsync(Server.At("/poll"));
+
+        Assert.Equal(HttpStatusCode.OK, (await client.GetAsync(Server.At("/health"))).StatusCode);
+    }
+
+    [Fact]
+    public async Task Checks_in_doubt_notice_a_hang_that_only_polls_meet_and_the_next_answer_heals_it()
+    {
+        using var client = await InDoubtAsync(Hangs);
+
+        _ = client.GetAsync(Server.At("/poll"));
+        Pass(15);
+        Assert.Equal(CircuitState.Open, Stats.State);
+
+        await client.GetAsync(Server.At("/health"));
+        Pass(3);
+        Assert.Equal(CircuitState.Closed, Stats.State);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_refused_connection_or_a_failing_response_always_counts_and_gives_no_trial(bool isRefused)
+    {
+        using var client = await InDoubtAsync(Hangs);
+
+        _check = () => isRefused
+            ? throw new HttpRequestException(HttpRequestError.ConnectionError, inner: new SocketException())
+            : Task.FromResult(new HttpResponseMessage(HttpStatusCode.ServiceUnavailable));
+        Pass(50);
+
+        var refusal = await Assert.ThrowsAsync<HttpRequestException>(() => client.GetAsync(Server.At("/health")));
+        Assert.IsType<CircuitOpenException>(refusal.InnerException);
+    }
+
+    [Theory]
+    [InlineData(0.7, CircuitState.Closed)]
+    [InlineData(15, CircuitState.Open)]
+    public async Task Checks_count_again_only_when_they_have_worked_for_a_while(double seconds, CircuitState state)
+    {
+        using var client = await InDoubtAsync(Hangs);
+        _check = Passes;
+        Pass(seconds);
+
+        _check = Hangs;
+        Pass(10);
+
+        Assert.Equal(state, Stats.State);
+    }
+
+    [Fact]
+    public async Task A_peer_that_is_back_for_its_trial_leaves_no_doubt()
+    {
+        using var client = OpenedBy(Hangs);
+        Pass(40);
+        _check = Passes;
+        await client.GetAsync(Server.At("/health"));
+        Pass(1);
+        Assert.Equal(CircuitState.Closed, Stats.State);
+
+        _check = Hangs;
+        Pass(10);
+
+        Assert.Equal(CircuitState.Open, Stats.State);
+    }
+
+    [Fact]
+    public async Task A_member_that_is_suspected_only_for_its_checks_is_trusted_again()
+    {
+        Circuits.SetMembership(1, [Circuits.Self, Server.Peer]);
+        _check = Hangs;
+        using var client = ListingClient();
+        Pass(10);
+        Assert.True(Stats.IsSuspected);
+
+        await client.GetAsync(Server.At("/health"));
+        Pass(60);
+
+        Assert.False(Stats.IsSuspected);
+    }
+
+    private static Task<HttpResponseMessage> Passes() => Task.FromResult(new HttpResponseMessage());
+
+    private static Task<HttpResponseMessage> Hangs() => new TaskCompletionSource<HttpResponseMessage>().Task;
+
+    private static Task<HttpResponseMessage> Breaks() => throw new HttpRequestException(HttpRequestError.ResponseEnded);
+
+    private async Task<HttpClient> InDoubtAsync(Func<Task<HttpResponseMessage>> check)
+    {
+        var client = OpenedBy(check);
+        Pass(40);
+        await client.GetAsync(Server.At("/health"));
+        Pass(3);
+        Assert.Equal(CircuitState.Closed, Stats.State);
+        return client;
+    }
+
+    private HttpClient OpenedBy(Func<Task<HttpResponseMessage>> check)
+    {
+        _check = check;
+        var client = ListingClient();
+        Pass(2);
+        Assert.Equal(CircuitState.Open, Stats.State);
+        return client;
+    }
+
+    private Task<HttpResponseMessage> CountHung()
+    {
+        _hung++;
+        return Hangs();
+    }
+
+    private PeerCircuitHandlerOptions Listing() => new()
+    {
+        HealthCheckPath = "/check",
+        Peers = { Server.Address },
+        TimeoutOf = request => request.RequestUri!.AbsolutePath == "/poll" ? Timeout.InfiniteTimeSpan : null,
+    };
+
+    private HttpClient ListingClient() => new(new PeerCircuitHandler(Circuits, Listing())
+    {
+        InnerHandler = new FuncHandler((request, send) => request.RequestUri!.AbsolutePath switch
+        {
+            "/check" => _check(),
+            "/hung" or "/poll" => CountHung(),
+            _ => send(),
+        })
+        {
+            InnerHandler = new SocketsHttpHandler { UseProxy = false },
+        },
+    });
+}
