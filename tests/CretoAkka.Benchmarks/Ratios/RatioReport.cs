@@ -18,8 +18,8 @@ internal static class RatioReport
         result.Bound is { } bound ? "<= " + Number(bound) : "-",
         Figure(result.Ours, result.Unit),
         Figure(result.Theirs, result.Unit),
-        Bytes(result.OursBytes),
-        Bytes(result.TheirsBytes),
+        Bytes(result, result.OursBytes),
+        Bytes(result, result.TheirsBytes),
         $"{Verdict(result)}{result.What}, against {result.Against}");
 
     public static async Task Write(IReadOnlyList<RatioResult> results, DirectoryInfo folder)
@@ -48,5 +48,7 @@ internal static class RatioReport
     private static string Figure(double value, string unit) =>
         string.Create(CultureInfo.InvariantCulture, $"{value:0.0} {unit}");
 
-    private static string Bytes(double value) => value.ToString("0 B", CultureInfo.InvariantCulture);
+    // Rounds run in other processes, and have rows of their own for their bytes.
+    private static string Bytes(RatioResult result, double value) =>
+        result.Name.StartsWith("round/", StringComparison.Ordinal) ? "-" : value.ToString("0 B", CultureInfo.InvariantCulture);
 }
