@@ -422,6 +422,7 @@ public sealed class OutboundLink<TItem, TPermit>
             _session = _circuit.Policy.Session.IsOrdered
                 ? new OrderedFrameBuilder<TItem>(_outbox, Nonce, incarnation)
                 : new UnorderedFrameBuilder<TItem>(_outbox, Nonce, incarnation);
+            _outbox.OnSessionOpened(incarnation);
             _markers.AllowAtOnce();
             _lastEarlyPing = _hasUsedDetour ? _pings.LastPing : 0;
         }

@@ -13,6 +13,7 @@ internal sealed class Outbox<TItem>(
     IPeerWay<TItem> transport,
     Action<bool, TimeSpan> countBulk)
 {
+    private readonly FormerReceivers<TItem> _formerReceivers = new();
     private TimeSpan _inFlightCheckedAt;
     private TimeSpan? _keptAt;
 
@@ -68,9 +69,20 @@ internal sealed class Outbox<TItem>(
             transport.Ended(message, outcome);
     }
 
-    /// <summary>Returns messages in flight to their positions in the queue.</summary>
-    public void Requeue(IEnumerable<Pending<TItem>> messages, TimeSpan now) =>
-        transport.Ended(queue.Requeue(messages, now));
+    /// <summary>Returns the messages in flight to their positions in the queue, because their session ends.</summary>
+    public void Requeue(IEnumerable<Pending<TItem>> messages, TimeSpan now)
+    {
+        var inFlight = messages.Where(static message => message.State == PendingState.InFlight).ToList();
+        _formerReceivers.Add(inFlight);
+        transport.Ended(queue.Requeue(inFlight, now));
+    }
+
+    /// <summary>Ends the messages that the process of a new session got before another process replaced it.</summary>
+    public void OnSessionOpened(long incarnation)
+    {
+        foreach (var message in _formerReceivers.Open(incarnation))
+            Fail(message, DeliveryStatus.Open);
+    }
 
     /// <summary>Returns messages that were not lost to the queue. This uses up none of their retries.</summary>
     public void Withdraw(IReadOnlyList<Pending<TItem>> messages, TimeSpan now)
@@ -98,6 +110,7 @@ internal sealed class Outbox<TItem>(
         if (now < _inFlightCheckedAt + circuit.Policy.ProbeInterval)
             return;
         _inFlightCheckedAt = now;
+        _formerReceivers.ForgetEnded();
         // Messages in flight must expire too, or they would be kept forever if the peer never comes back. While the
         // circuit is closed they get more time, because their acknowledgement is probably on its way.
         var more = circuit.Policy.Session.DeliveryTimeout ?? circuit.OpenTimeout;

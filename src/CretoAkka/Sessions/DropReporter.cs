@@ -162,6 +162,8 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
             DeliveryStatus.Unconfirmed =>
                 $"The target on {Peer} got it, but did not confirm it within creto.session.delivery-timeout."
                 + " It may have thrown an exception, or stopped.",
+            DeliveryStatus.Open =>
+                $"{Peer} has returned to an older process, which may have got it already. It is not sent there twice.",
             DeliveryStatus.TooLarge =>
                 $"It is larger than {PayloadCodec.MessageSizeKey} on {Peer}. Raise that on all nodes.",
             DeliveryStatus.NoTarget => $"{Peer} has no actor at {target}.",

@@ -219,6 +219,23 @@ public sealed class OrderedFrameBuilderTests : OrderedLinkWorld
     }
 
     [Fact]
+    public void A_process_that_returns_after_its_successor_gets_no_message_twice()
+    {
+        Send("to both");
+        AcknowledgeAs(Process + 1);
+        Welcome(Process + 1);
+        Send("to the successor");
+        AcknowledgeAs(Process);
+        Pass(T / 2);
+        Frames.Clear();
+
+        Welcome(Process);
+
+        Assert.Equal(["to the successor"], Sent);
+        Assert.Equal(PendingOutcome.Exhausted, Ends["to both"]);
+    }
+
+    [Fact]
     public void Acknowledged_chunks_count_as_progress_before_their_message_ends()
     {
         Send("state", 40 * Kilobyte, MessageClass.Bulk);
