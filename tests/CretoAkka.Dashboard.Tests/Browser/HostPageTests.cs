@@ -60,6 +60,19 @@ public sealed class HostPageTests(Chromium chromium)
     }
 
     [ChromiumFact]
+    public async Task Members_that_the_cluster_lacks_fill_their_share_of_the_quorum_bar()
+    {
+        await using var host = await Host.StartAsync();
+        host.Circuits.Cluster.Sensor = host.System.DeadLetters;
+        host.Circuits.SetMembership(1, [host.Circuits.Self, "x", "y", "z"]);
+        await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
+
+        await page.QuorumSaysAsync("1 of 4 reachable");
+        await Expect(page.Page.Locator("#quorum .block.tone-self")).ToHaveCSSAsync("flex-grow", "1");
+        await Expect(page.Page.Locator("#quorum .block.tone-open")).ToHaveCSSAsync("flex-grow", "3");
+    }
+
+    [ChromiumFact]
     public async Task A_row_is_chosen_by_the_keyboard_and_states_are_words()
     {
         await using var other = await Host.StartAsync("creto.node = node-2");
