@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Dispatch;
+using CretoAkka.AkkaInternals;
 
 namespace CretoAkka.Testing;
 
@@ -33,7 +34,14 @@ internal sealed class RunningActors
     /// <returns>
     /// False if an actor is still running after two seconds. A test's own actor may run that long on purpose.
     /// </returns>
-    public bool WaitForNone()
+    /// <remarks>
+    /// A thread outside the dispatchers, such as the one that reports the end of an Ask, marks a mailbox as scheduled
+    /// before the run is counted. Until that thread goes on, only the waiting messages show that the actor has work.
+    /// </remarks>
+    public bool WaitForNone(params IActorRef[] actors) =>
+        WaitForRuns() && SpinWait.SpinUntil(() => !actors.Any(LiveActor.HasMessages), IdleTimeout) && WaitForRuns();
+
+    private bool WaitForRuns()
     {
         lock (_changed)
             return _count == 0 || Monitor.Wait(_changed, IdleTimeout);

@@ -147,7 +147,7 @@ public sealed class VirtualNode : IDisposable
     /// <returns>An action that blocks until all have answered.</returns>
     internal Action Ask()
     {
-        if (IsDead || _running?.WaitForNone() == true)
+        if (IsDead || _running?.WaitForNone(Circuits.Supervisor, Replica) == true)
             return static () => { };
         _running = null;
         return SettleBarrier.Ask(Circuits, [Replica]);

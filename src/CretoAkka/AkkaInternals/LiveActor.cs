@@ -21,6 +21,10 @@ internal sealed class LiveActor
     /// <summary>Returns whether an actor is known to have stopped.</summary>
     public static bool HasStopped(IActorRef actor) => actor is InternalActorRefBase { IsTerminated: true };
 
+    /// <summary>Returns whether a message waits for a local actor or for one of its descendants.</summary>
+    public static bool HasMessages(IActorRef actor) =>
+        actor is ActorRefWithCell local && (local.Underlying.HasMessages || local.Children.Any(HasMessages));
+
     /// <summary>
     /// Captures a running actor. Returns null if the actor has stopped, or has no mailbox in this process.
     /// </summary>
