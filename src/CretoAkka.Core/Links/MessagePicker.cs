@@ -11,7 +11,7 @@ namespace CretoAkka.Core.Links;
 /// A stream sends the messages of its class in order, replies included. But the peer may be unable to go on without a
 /// reply: its target may await the reply in a handler, or may be created only after the reply has arrived. So a reply
 /// to an Ask passes the messages before it while they are blocked. A reply to another actor does so while the target is
-/// stuck.
+/// stuck or slow to confirm.
 /// </para>
 /// <para>
 /// Such a reply travels in the <em>bypass</em>, which is the critical stream unless that one is blocked too. The reply
@@ -45,12 +45,11 @@ internal sealed class MessagePicker<TItem>(
     public bool IsFlushing =>
         Mailbox == MailboxState.Stuck && outbox.Circuit is { IsStopping: true, Mode: CircuitMode.Automatic };
 
-    public bool HasWaitingReply =>
-        Array.Exists(streams, stream => Queue.FirstReply(stream.Class, includesActors: true) is not null);
-
     private OutboundQueue<TItem> Queue => outbox.Queue;
 
     private bool HasUnconfirmed => Array.Exists(streams, static stream => stream.HasUnconfirmed);
+
+    private bool MayAwaitActor => IsCutOffByTarget || outbox.Circuit.Target.IsSlow;
 
     private bool MayProbeWithBulk => outbox.Circuit.NeedsProbeMessage || outbox.Circuit.SendsForCalls;
 
@@ -83,7 +82,7 @@ internal sealed class MessagePicker<TItem>(
 
     // An Ask ignores a second reply, but an actor would get both.
     private bool MayChangeStreams(Pending<TItem> message, bool isWhollySent) =>
-        message.Reply == ReplyKind.ToAsk || (message.Reply == ReplyKind.ToActor && IsCutOffByTarget && !isWhollySent);
+        message.Reply == ReplyKind.ToAsk || (message.Reply == ReplyKind.ToActor && MayAwaitActor && !isWhollySent);
 
     private bool HasReplyToAsk(OutboundStream<TItem> stream) =>
         Queue.FirstReply(stream.Class, includesActors: false) is not null;
@@ -110,7 +109,7 @@ internal sealed class MessagePicker<TItem>(
         foreach (var stream in streams)
         {
             isBlocked |= IsBlocked(stream);
-            if (!isBlocked || Queue.FirstReply(stream.Class, includesActors: IsCutOffByTarget) is not { } first)
+            if (!isBlocked || Queue.FirstReply(stream.Class, includesActors: MayAwaitActor) is not { } first)
                 continue;
             var reply = KeepsOrder(first, bypass) ? first : Queue.FirstReply(stream.Class, includesActors: false);
             if (reply is not null)

@@ -100,7 +100,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     // probe fail.
     public override void OnTrip(TimeSpan now)
     {
-        Outbox.Circuit.Target.OnTrip(releasesReply: _picker.HasWaitingReply, _roundTrip.Value, now);
+        Outbox.Circuit.Target.OnTrip();
         Markers.ForgetSends();
         EndDrain(now);
     }
@@ -481,7 +481,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         if (stream.Deferral != deferral && stream.Deferral != Deferral.None)
             Outbox.Transport.Deferred(stream.Deferral);
         Outbox.Withdraw(stream.WithdrawRevoked(), now);
-        return segments > 0 || (stream.CarriedBytes > carried && stream.Partial is { Reply: not ReplyKind.None });
+        return segments > 0 || stream.CarriedBytes > carried;
     }
 
     private void Settle(Segment<TItem> segment, DeliveryStatus status)

@@ -49,9 +49,6 @@ internal sealed class SessionTimeout(LinkCircuit circuit)
     public void OnTrip(TimeSpan penalty) =>
         (_isUnstable, _minLatency) = (penalty >= circuit.Policy.ProbeInterval, null);
 
-    /// <summary>Limits the timeout like that of an unstable peer with this latency.</summary>
-    public void LimitBy(TimeSpan latency) => (_isUnstable, _minLatency) = (true, latency);
-
     public void Clear()
     {
         _stalls.Clear();

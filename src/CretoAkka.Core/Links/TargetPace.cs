@@ -12,6 +12,9 @@ internal sealed class TargetPace(LinkCircuit circuit)
     // Only markers show a wait, so it can be a little longer than it seems.
     private const double Margin = 1.25;
 
+    // In shortest timeouts. A slightly longer wait can open the circuit.
+    private const double SlowTimeouts = 1.5;
+
     private static readonly TimeSpan Retention = TimeSpan.FromSeconds(30);
 
     // The recent waits for a confirmation that were long enough to matter.
@@ -19,8 +22,11 @@ internal sealed class TargetPace(LinkCircuit circuit)
     private TimeSpan? _waitsSince;
     private TimeSpan? _busyAt;
 
-    /// <summary>The timeout for the second longest recent wait, so that a single hang has no effect.</summary>
-    public TimeSpan MinTimeout { get; private set; }
+    // The second longest recent wait, so that a single hang has no effect.
+    private TimeSpan _usualWait;
+
+    /// <summary>The timeout that the target needs.</summary>
+    public TimeSpan MinTimeout => Margin * _usualWait;
 
     /// <summary>Returns whether the peer has just reported that a new marker waits for its target.</summary>
     public bool IsBusy(TimeSpan now) => now - _busyAt < circuit.Timeout;
@@ -28,19 +34,12 @@ internal sealed class TargetPace(LinkCircuit circuit)
     /// <summary>Whether the target has confirmed a message since the circuit last opened.</summary>
     public bool HasConfirmed { get; private set; }
 
-    /// <summary>Records that the circuit has opened, and whether that lets a reply pass the backlog.</summary>
-    /// <remarks>
-    /// The target may have been awaiting that reply. Such a wait must not lengthen the timeout, or the next reply would
-    /// wait even longer.
-    /// </remarks>
-    public void OnTrip(bool releasesReply, TimeSpan roundTrip, TimeSpan now)
-    {
-        HasConfirmed = false;
-        if (!releasesReply || !IsBusy(now))
-            return;
-        _waitsSince = null;
-        circuit.Timeouts.LimitBy(roundTrip);
-    }
+    /// <summary>Whether the target keeps a confirmation waiting for long, now or regularly.</summary>
+    public bool IsSlow => Times.Max(_usualWait, (_busyAt - _waitsSince).GetValueOrDefault())
+        >= SlowTimeouts * circuit.Policy.Session.MinTimeout;
+
+    /// <summary>Records that the circuit has opened.</summary>
+    public void OnTrip() => HasConfirmed = false;
 
     /// <summary>Records that the peer has reported a marker which waits for its target, for the first time.</summary>
     public void OnWaitingMarker(TimeSpan now) => (_waitsSince, _busyAt) = (_waitsSince ?? now, now);
@@ -68,9 +67,9 @@ internal sealed class TargetPace(LinkCircuit circuit)
     public void Clear()
     {
         _waits.Clear();
-        (_waitsSince, _busyAt, HasConfirmed, MinTimeout) = (null, null, false, TimeSpan.Zero);
+        (_waitsSince, _busyAt, HasConfirmed, _usualWait) = (null, null, false, TimeSpan.Zero);
     }
 
     private void Recompute() =>
-        MinTimeout = Margin * _waits.Select(static wait => wait.Length).OrderDescending().ElementAtOrDefault(1);
+        _usualWait = _waits.Select(static wait => wait.Length).OrderDescending().ElementAtOrDefault(1);
 }

@@ -89,8 +89,8 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     /// </summary>
     public long Confirmations { get; private set; }
 
-    /// <summary>The bytes that size the window: chunks that have arrived, and messages that have ended.</summary>
-    /// <remarks>Chunks behind an unconfirmed message all end at once, which says nothing about the link.</remarks>
+    /// <summary>The bytes that size the window: those of the segments that have ended.</summary>
+    /// <remarks>A reply's chunks count when they arrive, because the target may confirm nothing without it.</remarks>
     public long CarriedBytes { get; private set; }
 
     /// <summary>Whether segments wait to be sent again.</summary>
@@ -276,7 +276,7 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
         if (report.Received >= _received)
         {
             for (var number = _received + 1; number <= report.Received; number++)
-                CarriedBytes += this[number].IsChunk ? this[number].Bytes : 0;
+                CarriedBytes += this[number].IsChunkOfReply ? this[number].Bytes : 0;
             _isRetryInFlight &= report.Received == _received && report.Deferral != Deferral.None;
             (_received, Deferral) = (report.Received, report.Deferral);
             (_next, After) = (Math.Max(_next, _received + 1), Math.Max(After, _received));
@@ -347,7 +347,7 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     {
         if (segment.IsWanted && status == DeliveryStatus.Open)
             return false;
-        CarriedBytes += segment.IsChunk ? 0 : segment.Bytes;
+        CarriedBytes += segment.IsChunkOfReply ? 0 : segment.Bytes;
         if (segment.IsWanted)
             settle(segment, status);
         return true;
@@ -423,6 +423,8 @@ internal struct Segment<TItem>
     public readonly bool IsWanted => Message.State == PendingState.InFlight && !IsWithdrawn;
 
     public readonly bool IsChunk => Bytes != Message.Bytes;
+
+    public readonly bool IsChunkOfReply => IsChunk && Message.Reply != ReplyKind.None;
 
     public readonly bool IsLast => Offset + Bytes == Message.Bytes;
 }

@@ -74,15 +74,17 @@ public sealed class TargetPaceTests : IDisposable
         Assert.NotEqual(CircuitState.Closed, _a.Circuits.GetState("b"));
     }
 
-    [Fact]
-    public void A_target_that_awaits_replies_to_an_actor_does_not_wait_longer_each_time()
+    [Theory]
+    [InlineData(0.4)]
+    [InlineData(3)]
+    public void A_target_that_keeps_awaiting_replies_to_an_actor_soon_gets_them_at_once(double seconds)
     {
         var replies = 0;
         var asker = _b.System.ActorOf(actor => actor.Receive<string>((_, _) => replies++));
         Send(100, 30_000);
         for (var i = 0; i < 8; i++)
         {
-            Work(2, 0.4);
+            Work(2, seconds);
             _b.Circuits.GetActor("a").Tell(i, asker);
             _network.PassUntil(() => _a.Received.Senders.Count > i, TimeSpan.FromSeconds(1));
             Confirm(_a, i);
@@ -90,7 +92,7 @@ public sealed class TargetPaceTests : IDisposable
             var sentAt = _network.Now;
             _network.PassUntil(() => replies > i, TimeSpan.FromMinutes(1));
 
-            Assert.InRange((_network.Now - sentAt).TotalSeconds, 0, i == 0 ? 5 : 2.5);
+            Assert.InRange((_network.Now - sentAt).TotalSeconds, 0, i < 2 ? 2.5 : 0.1);
         }
     }
 
