@@ -52,17 +52,46 @@ public sealed class UnansweredCheckTests : HttpTest
     }
 
     [Fact]
-    public async Task Checks_in_doubt_notice_a_hang_that_only_polls_meet_and_the_next_answer_heals_it()
+    public async Task Checks_in_doubt_do_not_open_the_circuit_during_a_long_poll()
     {
         using var client = await InDoubtAsync(Hangs);
 
         _ = client.GetAsync(Server.At("/poll"));
-        Pass(15);
-        Assert.Equal(CircuitState.Open, Stats.State);
+        Pass(25);
+
+        Assert.Equal(CircuitState.Closed, Stats.State);
+    }
+
+    [Fact]
+    public async Task Checks_in_doubt_do_not_close_a_circuit_until_a_request_has_succeeded()
+    {
+        using var client = await InDoubtAsync(Hangs);
+        for (var i = 0; i < 10 && Stats.State == CircuitState.Closed; i++)
+            await client.GetAsync(Server.At("/status/500"));
+        Pass(5);
+        await client.GetAsync(Server.At("/status/500"));
+        Pass(120);
+        Assert.NotEqual(CircuitState.Closed, Stats.State);
 
         await client.GetAsync(Server.At("/health"));
-        Pass(3);
+        Pass(40);
+
         Assert.Equal(CircuitState.Closed, Stats.State);
+    }
+
+    [Fact]
+    public async Task The_doubt_ends_with_its_cause_although_requests_never_pause()
+    {
+        using var client = await InDoubtAsync(Hangs);
+        await client.GetAsync(Server.At("/health"));
+        _check = Passes;
+        for (var i = 0; i < 300; i++, Pass(0.1))
+            await client.GetAsync(Server.At("/health"));
+
+        _check = Hangs;
+        Pass(10);
+
+        Assert.Equal(CircuitState.Open, Stats.State);
     }
 
     [Theory]

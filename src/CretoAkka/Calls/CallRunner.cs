@@ -67,8 +67,8 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         var (now, timeout) = (clock.Now, peers.Settings.Session.MinTimeout);
         if (!gate.TryAdmitCheck(now, timeout, out var admission))
             return false;
-        var (run, circuit, outcome) = (check.Begin(), gate.Circuit, Outcome.Neutral);
-        var start = new CheckStart(now, circuit.AdmitsFreely, circuit.IsSuspected, gate.Latency.LastAnswer);
+        var (run, circuit, lastAnswer) = (check.Begin(), gate.Circuit, gate.Latency.LastAnswer);
+        var outcome = Outcome.Neutral;
         var options = new CallOptions
         {
             ClassifyResult = _ => Judge(),
@@ -82,7 +82,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         return outcome == Outcome.Success;
 
         Outcome Judge() =>
-            outcome = Record(gate, check, check.Doubt.Review(run.Result, start, gate.Latency.LastAnswer));
+            outcome = Record(gate, check, check.Doubt.Review(run.Result, circuit, lastAnswer, clock.Now));
     }
 
     /// <summary>Asks for a permit that the application completes itself.</summary>

@@ -48,7 +48,6 @@ internal sealed class ClientCalls(PeerTable peers, CallRunner calls, SlotTable s
         Func<Exception, Exception> translate,
         CancellationToken caller)
     {
-        OnRequest(peers.Find(peer));
         var request = new Request<T>(send, slots);
         using var link = caller.UnsafeRegister(static request => ((Request<T>)request!).Cancel(), request);
         try
@@ -84,7 +83,6 @@ internal sealed class ClientCalls(PeerTable peers, CallRunner calls, SlotTable s
     {
         if (IsClosed || TryGetOrAdd(peer) is not { } gate)
             return null;
-        OnRequest(gate);
         if (gate.AdmitWithoutPermit() is not { } refusing)
             return new(gate);
         CircuitTelemetry.Refuse(refusing, peer);
@@ -104,12 +102,6 @@ internal sealed class ClientCalls(PeerTable peers, CallRunner calls, SlotTable s
         {
             _isIntercepted.Value = before;
         }
-    }
-
-    private static void OnRequest(CircuitGate? gate)
-    {
-        if (gate is { Peer.HealthCheck: { } check, Circuit.AdmitsFreely: true })
-            check.Doubt.OnRequest(gate);
     }
 
     private CircuitGate? TryGetOrAdd(PeerId peer)

@@ -1,75 +1,83 @@
 using CretoAkka.Calls;
+using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Gates;
 
 /// <summary>Lets calls overrule health checks that get no response. Thread-safe.</summary>
 /// <remarks>
 /// Such checks may have a problem that calls do not have: a dead connection, a missing certificate, or a timeout that
-/// is too short for the link. So a trial call passes the open circuit from time to time. If the peer answers a call
-/// between two unanswered checks, the checks are in doubt, and pass for as long as the peer answers its calls.
+/// is too short for the link. So a trial call passes the open circuit from time to time. If a call succeeds between two
+/// unanswered checks, the checks are in doubt. They then pass, and only calls can notice a hang.
 /// </remarks>
 internal sealed class CheckDoubt
 {
     // A check that is only sometimes in time must stay in doubt.
-    private const int ResponsesToTrust = 10;
+    private const int ResponsesToTrust = 5;
 
     private static readonly TimeSpan TrialInterval = TimeSpan.FromSeconds(30);
 
-    // Streams, polls and calls with a short deadline do not fail on a hung peer. Checks count again after this wait.
-    private static readonly TimeSpan MaxWaitForAnswer = TimeSpan.FromSeconds(10);
+    // A check that times out can cost the client a connection, so a busy client rarely tries one.
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(20);
 
     private readonly Lock _lock = new();
 
     // Long calls have trials of their own. Otherwise a quiet stream might take every trial.
     private (TimeSpan? Short, TimeSpan? Long) _trialAt;
 
-    // The start of the latest check, if it got no response.
-    private TimeSpan? _unansweredAt;
+    // When the latest check ended, if it failed, and whether it got no response.
+    private TimeSpan? _failedAt;
+    private bool _isUnanswered;
 
-    // Unless the peer has answered a call after Since, checks in doubt count again from Until on.
-    private (TimeSpan Since, TimeSpan Until)? _wait;
-    private volatile int _responsesNeeded;
+    // Since when unanswered checks are the only evidence against a peer that is cut off or suspected.
+    private TimeSpan? _onlyChecksSince;
+    private int _responsesNeeded;
 
     private bool IsInDoubt => _responsesNeeded > 0;
 
     /// <summary>Records the result of a check, and returns the result that counts.</summary>
-    public CheckResult Review(CheckResult result, in CheckStart start, TimeSpan? lastAnswer)
+    /// <param name="result">How the check has ended.</param>
+    /// <param name="circuit">The circuit when the check began.</param>
+    /// <param name="lastAnswer">When the peer had last answered a call, as of then.</param>
+    /// <param name="now">The current time.</param>
+    public CheckResult Review(CheckResult result, Circuit circuit, TimeSpan? lastAnswer, TimeSpan now)
     {
         lock (_lock)
         {
-            if (start.IsClosed)
-                _trialAt = default;
-            var isBetween = start.LastAnswer >= _unansweredAt;
-            _unansweredAt = result.IsUnanswered ? start.At : null;
+            _trialAt = circuit.AdmitsFreely ? default : _trialAt;
+            (_failedAt, _isUnanswered) = (result.Outcome == Outcome.Failure ? now : null, result.IsUnanswered);
             if (!result.IsUnanswered)
             {
-                if (result.Outcome == Outcome.Failure)
-                    _wait = (start.At, start.At);
-                else if (IsInDoubt)
+                if (IsInDoubt && result.Outcome != Outcome.Failure)
                     _responsesNeeded--;
+                else
+                    _onlyChecksSince = null;
                 return result;
             }
-            if (IsInDoubt || (isBetween && (start.IsSuspected || !start.IsClosed)))
+            var isTrusted = circuit is { AdmitsFreely: true, IsSuspected: false };
+            _onlyChecksSince = isTrusted ? null : _onlyChecksSince ?? now;
+            if (isTrusted ? IsInDoubt : lastAnswer > _onlyChecksSince)
+            {
                 _responsesNeeded = ResponsesToTrust;
-            if (IsInDoubt && !(IsWaiting(lastAnswer) && _wait?.Until <= start.At))
                 return new(Outcome.Success, $"{result.Problem}, although the peer answers calls");
-            var firstTrial = IsInDoubt ? start.At : start.At + TrialInterval;
+            }
+            var firstTrial = IsInDoubt ? now : now + TrialInterval;
             _trialAt = (_trialAt.Short ?? firstTrial, _trialAt.Long ?? firstTrial);
             return result;
         }
     }
 
-    /// <summary>Records that a client sends a request to the peer.</summary>
-    public void OnRequest(CircuitGate gate)
+    /// <summary>Records a failed call. Neither its own answer nor an earlier one can overrule a check.</summary>
+    public void OnCallFailed()
     {
-        if (!IsInDoubt)
-            return;
         lock (_lock)
-        {
-            var now = gate.Now;
-            if (!IsWaiting(gate.Latency.LastAnswer))
-                _wait = (now, now + MaxWaitForAnswer);
-        }
+            _onlyChecksSince = null;
+    }
+
+    /// <summary>Returns whether to run a check although calls are answered, to learn if it works again.</summary>
+    public bool WantsCheck(TimeSpan now)
+    {
+        lock (_lock)
+            return IsInDoubt && !(now - _failedAt < RetryInterval);
     }
 
     /// <summary>Returns whether a call may pass the open circuit as a trial.</summary>
@@ -78,17 +86,10 @@ internal sealed class CheckDoubt
         lock (_lock)
         {
             ref var dueAt = ref isLong ? ref _trialAt.Long : ref _trialAt.Short;
-            if (_unansweredAt is null || !(dueAt <= now))
+            if (!_isUnanswered || !(dueAt <= now))
                 return false;
             dueAt = now + TrialInterval;
             return true;
         }
     }
-
-    // The time of an answer is exact only to a millisecond.
-    private bool IsWaiting(TimeSpan? lastAnswer) =>
-        _wait is { } wait && !(lastAnswer + TimeSpan.FromMilliseconds(1) > wait.Since);
 }
-
-/// <summary>What was known of a peer when a health check began.</summary>
-internal readonly record struct CheckStart(TimeSpan At, bool IsClosed, bool IsSuspected, TimeSpan? LastAnswer);
