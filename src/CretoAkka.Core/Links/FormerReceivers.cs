@@ -9,19 +9,23 @@ namespace CretoAkka.Core.Links;
 internal sealed class FormerReceivers<TItem>
 {
     private readonly List<(long Process, Pending<TItem> Message)> _sent = [];
-    private long _current;
+    private long _receiver;
+    private bool _isReplaced;
 
     /// <summary>Records the unacknowledged messages of the session that ends.</summary>
     public void Add(IEnumerable<Pending<TItem>> messages) =>
-        _sent.AddRange(messages.Distinct().Select(message => (_current, message)));
+        _sent.AddRange(messages.Distinct().Select(message => (_receiver, message)));
+
+    /// <summary>Records that another process has answered, even if it never opens a session.</summary>
+    public void OnReplaced() => _isReplaced = true;
 
     /// <summary>Records a new session. If an older process is back, returns the messages that it may have.</summary>
     public List<Pending<TItem>> Open(long process)
     {
-        var isOther = process != _current;
-        _current = process;
         ForgetEnded();
-        return [.. _sent.Where(sent => isOther && sent.Process == process).Select(sent => sent.Message).Distinct()];
+        var had = _isReplaced ? _sent.FindAll(sent => sent.Process == process) : [];
+        (_receiver, _isReplaced) = (process, false);
+        return [.. had.Select(static sent => sent.Message).Distinct()];
     }
 
     public void ForgetEnded()

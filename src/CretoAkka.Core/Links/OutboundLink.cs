@@ -657,8 +657,10 @@ public sealed class OutboundLink<TItem, TPermit>
     // half-open. A new ping is therefore sent at once, or after one marker interval if the peer is distrusted.
     private void RecordIncarnation(long incarnation, TimeSpan now)
     {
-        if (_restarts.DetectRestart(incarnation, now))
-            _pings.PingAt(_restarts.IsDistrusted ? now + _circuit.MarkerInterval : now);
+        if (!_restarts.DetectRestart(incarnation, now))
+            return;
+        _outbox.OnProcessReplaced();
+        _pings.PingAt(_restarts.IsDistrusted ? now + _circuit.MarkerInterval : now);
     }
 }
 

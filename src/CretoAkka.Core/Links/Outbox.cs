@@ -77,6 +77,9 @@ internal sealed class Outbox<TItem>(
         transport.Ended(queue.Requeue(inFlight, now));
     }
 
+    /// <inheritdoc cref="FormerReceivers{TItem}.OnReplaced"/>
+    public void OnProcessReplaced() => _formerReceivers.OnReplaced();
+
     /// <summary>Ends the messages that the process of a new session got before another process replaced it.</summary>
     public void OnSessionOpened(long incarnation)
     {

@@ -151,19 +151,23 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
 
     /// <summary>Reports a message that the peer cannot deliver. Call this method before <see cref="Ended"/>.</summary>
     /// <param name="message">The message that the peer received but did not deliver.</param>
-    /// <param name="status">The reason that the peer gave.</param>
+    /// <param name="status">The reason that the peer gave, or <c>Open</c> if it can no longer say.</param>
     /// <param name="dialect">The dialect of the session.</param>
     /// <param name="target">The path of the peer's target actor.</param>
     public void Undelivered(Outgoing message, DeliveryStatus status, Dialect? dialect, string target)
     {
         _undelivered = message;
+        if (status == DeliveryStatus.Open)
+        {
+            var reason = $"{Peer} has returned to an older process, which may have got it already.";
+            node.MessageLog.GaveUp(Peer, message, reason, Circuit);
+            return;
+        }
         var refusal = Refuse(message.Message, dialect?.WhyUndelivered(message, status, target) ?? status switch
         {
             DeliveryStatus.Unconfirmed =>
                 $"The target on {Peer} got it, but did not confirm it within creto.session.delivery-timeout."
                 + " It may have thrown an exception, or stopped.",
-            DeliveryStatus.Open =>
-                $"{Peer} has returned to an older process, which may have got it already. It is not sent there twice.",
             DeliveryStatus.TooLarge =>
                 $"It is larger than {PayloadCodec.MessageSizeKey} on {Peer}. Raise that on all nodes.",
             DeliveryStatus.NoTarget => $"{Peer} has no actor at {target}.",

@@ -236,6 +236,18 @@ public sealed class OrderedFrameBuilderTests : OrderedLinkWorld
     }
 
     [Fact]
+    public void A_process_gets_no_message_twice_although_its_successor_never_opened_a_session()
+    {
+        Send("vote");
+        AcknowledgeAs(Process + 1);
+
+        Welcome(Process);
+
+        Assert.Equal(["vote"], Sent);
+        Assert.Equal(PendingOutcome.Exhausted, Ends["vote"]);
+    }
+
+    [Fact]
     public void Acknowledged_chunks_count_as_progress_before_their_message_ends()
     {
         Send("state", 40 * Kilobyte, MessageClass.Bulk);
