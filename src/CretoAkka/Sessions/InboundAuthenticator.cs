@@ -23,14 +23,10 @@ internal sealed class InboundAuthenticator(CircuitGate gate, NodeContext node, I
 
     private TimeSpan _nextDenial;
 
-    // The session of the last verified frame, the highest marker seen in that session, and whether an invalid frame of
-    // that session has already been reported as evidence against the peer.
+    // The session of the last verified frame, and whether an invalid frame of that session has already been reported as
+    // evidence against the peer.
     private ulong? _session;
-    private long _highestMarker;
     private bool _isCharged;
-
-    // The session before that one, and its highest marker.
-    private (ulong? Session, long Marker) _previous;
 
     // The highest marker at two earlier times, at least MaxLeadOfCopy apart, and the later of those times.
     private (long Older, long Newer, TimeSpan At) _pastMarkers;
@@ -55,7 +51,7 @@ internal sealed class InboundAuthenticator(CircuitGate gate, NodeContext node, I
         if (!Handshake.Knows(frame.Nonce))
             Deny(frame.Nonce, sender, now);
         else if (Handshake.HasValidMac(frame))
-            return frame.Nonce != Handshake.DisplacedNonce || TryResume(frame);
+            return frame.Nonce == Handshake.Nonce || TryResume(frame);
         else
             Drop(AuthenticationFailure.Forged);
         return false;
@@ -65,11 +61,7 @@ internal sealed class InboundAuthenticator(CircuitGate gate, NodeContext node, I
     public bool IsCurrent(ulong nonce) => _session == nonce;
 
     /// <summary>Records the first verified frame of a session.</summary>
-    public void BeginSession(ulong nonce)
-    {
-        (_highestMarker, _previous) = (EarlierMarkerOf(nonce), (_session, _highestMarker));
-        (_session, _isCharged, _pastMarkers) = (nonce, false, default);
-    }
+    public void BeginSession(ulong nonce) => (_session, _isCharged, _pastMarkers) = (nonce, false, default);
 
     /// <summary>
     /// Records the marker of a frame. Returns true if the marker is the highest so far, which proves that the frame is
@@ -77,11 +69,12 @@ internal sealed class InboundAuthenticator(CircuitGate gate, NodeContext node, I
     /// </summary>
     public bool TryAdvanceMarker(long marker, TimeSpan now)
     {
+        var inbox = state.Inbox!;
         if (now - _pastMarkers.At >= MaxLeadOfCopy)
-            _pastMarkers = (_pastMarkers.Newer, _highestMarker, now);
-        if (marker <= _highestMarker)
+            _pastMarkers = (_pastMarkers.Newer, inbox.HighestMarker, now);
+        if (marker <= inbox.HighestMarker)
             return false;
-        _highestMarker = marker;
+        inbox.HighestMarker = marker;
         return true;
     }
 
@@ -134,18 +127,16 @@ internal sealed class InboundAuthenticator(CircuitGate gate, NodeContext node, I
         sender.Tell(Handshake.Deny(nonce), gate.Peer.Actor);
     }
 
-    private long EarlierMarkerOf(ulong nonce) => _previous.Session == nonce ? _previous.Marker : 0;
-
-    // Only a frame with something new resumes the displaced session. Otherwise replays would disturb the active one.
+    // Only a frame with something new resumes a displaced session. Otherwise replays would disturb the active one.
     private bool TryResume(AuthenticatedFrame verified)
     {
         if (state.Displaced(verified.Nonce) is not { } inbox || Mac.Frame(verified) is not { } frame
-            || (frame.Marker <= EarlierMarkerOf(verified.Nonce) && !inbox.Awaits(frame)))
+            || (frame.Marker <= inbox.HighestMarker && !inbox.Awaits(frame)))
         {
             anomalies.Increment(SessionAnomaly.WrongNonce);
             return false;
         }
-        state.Resume();
+        state.Resume(verified.Nonce);
         return true;
     }
 }

@@ -6,7 +6,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Sessions;
 
 /// <summary>
-/// Authenticates the sessions that one peer opens: the active session, the one that it has displaced, and the proposed
+/// Authenticates the sessions that one peer opens: the active session, those that it has displaced, and the proposed
 /// ones. Used only by the actor of the peer's circuit.
 /// </summary>
 /// <remarks>
@@ -21,9 +21,9 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
     private const int MaxProposals = 64;
 
     private readonly List<Proposal> _pending = [];
+    private readonly List<Proposal> _displaced = [];
     private IKeyExchange? _own;
     private Proposal? _live;
-    private Proposal? _displaced;
 
     /// <summary>The keys of the active session.</summary>
     public SessionKeys? Keys => _live?.Keys;
@@ -31,8 +31,8 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
     /// <summary>Identifies the process of the active session.</summary>
     public long? Incarnation => _live?.HandshakeData.Incarnation;
 
-    /// <summary>The nonce of the displaced session.</summary>
-    public ulong? DisplacedNonce => _displaced?.HandshakeData.Nonce;
+    /// <summary>The nonce of the active session.</summary>
+    public ulong? Nonce => _live?.HandshakeData.Nonce;
 
     /// <summary>Verifies a signed hello, and creates the signed answer.</summary>
     /// <returns>
@@ -63,8 +63,7 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
     /// <summary>
     /// Returns whether the hello that opened the active session still verifies with the peer's current key.
     /// </summary>
-    public bool IsStillValid() => _live is { Hello: { } hello } session
-        && by.Verify(peer, session.HandshakeData.Hello(hello.Ping), hello.Proof!.Signature.Span);
+    public bool IsStillValid() => IsStillValid(_live);
 
     /// <summary>Returns whether a session with this nonce is active, displaced or proposed.</summary>
     public bool Knows(ulong nonce) => Find(nonce) is not null;
@@ -77,9 +76,10 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
     {
         if (Find(m.Nonce) is not { } session || !Mac.Verify(session.Keys.Frames, m.Bytes))
             return false;
-        if (!ReferenceEquals(session, _live) && !ReferenceEquals(session, _displaced))
+        if (!ReferenceEquals(session, _live) && _pending.Contains(session))
         {
-            (_live, _displaced) = (session, IsStillValid() ? _live : null); // A replaced key keeps no session.
+            Activate(session);
+            _displaced.RemoveAll(other => !IsStillValid(other)); // A replaced key keeps no session.
             _pending.Clear();
             _own?.Dispose();
             _own = null;
@@ -87,11 +87,11 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
         return true;
     }
 
-    /// <summary>Makes the displaced session the active one again.</summary>
-    public void Resume() => (_live, _displaced) = (_displaced, _live);
+    /// <summary>Makes a displaced session the active one again.</summary>
+    public void Resume(ulong nonce) => Activate(Find(nonce)!);
 
-    /// <summary>Discards the keys of the displaced session.</summary>
-    public void EndDisplaced() => _displaced = null;
+    /// <summary>Discards the keys of a displaced session.</summary>
+    public void EndDisplaced(ulong nonce) => _displaced.RemoveAll(session => session.HandshakeData.Nonce == nonce);
 
     /// <summary>Reads a report about other peers.</summary>
     /// <returns>
@@ -138,11 +138,24 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
             Proof = new(ownKey, by.Sign(handshake.Welcome(ping, node.Incarnation, version, ownKey.Span))),
         };
 
-    private Proposal? Find(ulong nonce) =>
-        _live?.HandshakeData.Nonce == nonce ? _live : DisplacedNonce == nonce ? _displaced : FindPending(nonce);
+    private bool IsStillValid(Proposal? session) => session is { Hello: { } hello }
+        && by.Verify(peer, session.HandshakeData.Hello(hello.Ping), hello.Proof!.Signature.Span);
+
+    private void Activate(Proposal session)
+    {
+        _displaced.Remove(session);
+        if (_displaced.Count > InboundState.MaxDisplaced) // Nothing else ends a session whose frames were all invalid.
+            _displaced.RemoveAt(0);
+        if (_live is not null)
+            _displaced.Add(_live);
+        _live = session;
+    }
+
+    private Proposal? Find(ulong nonce) => Nonce == nonce ? _live : FindInactive(nonce);
 
     // A method of its own, so that the closure is not allocated for each frame.
-    private Proposal? FindPending(ulong nonce) => _pending.Find(proposal => proposal.HandshakeData.Nonce == nonce);
+    private Proposal? FindInactive(ulong nonce) =>
+        _displaced.Concat(_pending).FirstOrDefault(session => session.HandshakeData.Nonce == nonce);
 
     private Proposal? Propose(HandshakeData handshake)
     {

@@ -9,15 +9,20 @@ namespace CretoAkka.Sessions;
 /// </remarks>
 internal sealed class InboundState(InboundHandshake? handshake)
 {
+    /// <summary>The most sessions of other processes that are kept beside the active one.</summary>
+    public const int MaxDisplaced = 7;
+
     private const int MaxPast = 16;
 
     // The nonces of ended sessions. They are remembered so that a delayed hello cannot restart an old session.
     private readonly Queue<ulong> _past = [];
+
+    // Oldest first, at most one for each process.
+    private readonly List<(ulong Nonce, long Process, Inbox Inbox)> _displaced = [];
     private ulong _active;
     private long _process;
     private long _lastConfirmed = -1;
     private (ulong Nonce, long Incarnation)? _proposed;
-    private (ulong Nonce, Inbox Inbox)? _displaced;
 
     public Lock Lock { get; } = new();
 
@@ -32,7 +37,7 @@ internal sealed class InboundState(InboundHandshake? handshake)
 
     /// <summary>
     /// Whether the peer has moved, has sent from a second address, or was removed and added again. The old node may
-    /// then go on with its session, so the last session that another process has displaced is kept.
+    /// then go on with its session, so the sessions that other processes have displaced are kept.
     /// </summary>
     public bool HasMoved { get; set; }
 
@@ -40,15 +45,14 @@ internal sealed class InboundState(InboundHandshake? handshake)
 
     public bool IsPast(ulong nonce) => _past.Contains(nonce) && !IsActive(nonce);
 
-    /// <summary>Returns the inbox of a session if that session is the displaced one.</summary>
-    public Inbox? Displaced(ulong nonce) => nonce == _displaced?.Nonce ? _displaced.Value.Inbox : null;
+    /// <summary>Returns the inbox of a session if that session is displaced.</summary>
+    public Inbox? Displaced(ulong nonce) => _displaced.Find(session => session.Nonce == nonce).Inbox;
 
-    /// <summary>Makes the displaced session of a peer with keys the active one again.</summary>
-    public void Resume()
+    /// <summary>Makes a displaced session of a peer with keys the active one again.</summary>
+    public void Resume(ulong nonce)
     {
-        ((var nonce, var inbox), _displaced) = (_displaced!.Value, null);
-        handshake!.Resume();
-        Activate(nonce, inbox);
+        handshake!.Resume(nonce);
+        Activate(nonce, TakeDisplaced(nonce)!);
     }
 
     /// <summary>Returns whether a session is active or proposed.</summary>
@@ -70,11 +74,8 @@ internal sealed class InboundState(InboundHandshake? handshake)
     {
         lock (Lock)
         {
-            if (_displaced is { } displaced && displaced.Nonce == nonce)
-            {
-                _displaced = null;
-                return displaced.Inbox;
-            }
+            if (TakeDisplaced(nonce) is { } displaced)
+                return displaced;
             if (!IsActive(nonce) || heir == this)
                 return null;
             (var inbox, Inbox, Heir) = (Inbox, null, heir);
@@ -88,14 +89,11 @@ internal sealed class InboundState(InboundHandshake? handshake)
             inbox.SenderIncarnation = proposed.Incarnation;
         var process = handshake?.Incarnation ?? inbox.SenderIncarnation;
         if (Inbox is not null)
-        {
-            EndDisplaced();
-            _displaced = (_active, Inbox);
-            if (!HasMoved || _process == process)
-                EndDisplaced();
-        }
-        if (_displaced is null)
-            handshake?.EndDisplaced();
+            _displaced.Add((_active, _process, Inbox));
+        foreach (var outdated in _displaced.FindAll(session => !HasMoved || session.Process == process))
+            EndDisplaced(outdated.Nonce);
+        if (_displaced.Count > MaxDisplaced)
+            EndDisplaced(_displaced[0].Nonce);
         if (_proposed?.Nonce == nonce) // Otherwise a session has resumed, and must not keep a new one from opening.
             _proposed = null;
         (_active, _process, Inbox, Heir) = (nonce, process, inbox, null);
@@ -115,7 +113,8 @@ internal sealed class InboundState(InboundHandshake? handshake)
             lock (state.Lock)
             {
                 state.Inbox?.Confirm(delivery, now);
-                state._displaced?.Inbox.Confirm(delivery, now);
+                foreach (var displaced in state._displaced)
+                    displaced.Inbox.Confirm(delivery, now);
                 heir = state.Heir;
             }
         }
@@ -125,18 +124,24 @@ internal sealed class InboundState(InboundHandshake? handshake)
     public void Close()
     {
         Inbox?.Close();
-        _displaced?.Inbox.Close();
+        foreach (var displaced in _displaced)
+            displaced.Inbox.Close();
     }
 
-    private void EndDisplaced()
+    private Inbox? TakeDisplaced(ulong nonce)
     {
-        if (_displaced is not { } ended)
-            return;
+        var inbox = Displaced(nonce);
+        _displaced.RemoveAll(session => session.Nonce == nonce);
+        return inbox;
+    }
+
+    private void EndDisplaced(ulong nonce)
+    {
         if (_past.Count == MaxPast)
             _past.Dequeue();
-        _past.Enqueue(ended.Nonce);
-        ended.Inbox.Close();
-        _displaced = null;
+        _past.Enqueue(nonce);
+        TakeDisplaced(nonce)?.Close();
+        handshake?.EndDisplaced(nonce);
     }
 }
 

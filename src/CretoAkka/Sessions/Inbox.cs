@@ -16,6 +16,9 @@ internal abstract class Inbox(NodeContext node, SessionPolicy policy)
     /// <summary>Identifies the process that sends the frames, as its hello said. 0 if the session has keys.</summary>
     public long SenderIncarnation { get; set; }
 
+    /// <summary>The highest marker of an authenticated frame, by which replays are recognized.</summary>
+    public long HighestMarker { get; set; }
+
     /// <summary>When the next acknowledgement must be sent. Null if there is nothing to acknowledge.</summary>
     public TimeSpan? AckDueAt => _heldUntil ?? ReceiverDueAt;
 

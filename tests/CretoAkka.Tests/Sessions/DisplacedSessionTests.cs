@@ -1,5 +1,6 @@
 using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
+using CretoAkka.Sessions;
 using CretoAkka.Tests.Support;
 using CretoAkka.Tests.Support.Virtual;
 using static CretoAkka.Sessions.SessionProtocol;
@@ -15,7 +16,7 @@ public sealed class DisplacedSessionTests : RemoteNetworkTest
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void The_old_node_goes_on_with_its_session_although_the_new_node_has_begun_one(bool isRemovedFirst)
+    public void The_old_node_goes_on_with_its_session_although_the_new_node_keeps_restarting(bool isRemovedFirst)
     {
         var (server, first, second) = (Node("server"), Node("first"), Node("second"));
         var (atFirst, atSecond) = (CreateTestProbe(first.System), CreateTestProbe(second.System));
@@ -26,7 +27,8 @@ public sealed class DisplacedSessionTests : RemoteNetworkTest
         if (isRemovedFirst)
             server.Circuits.RemovePeer("leader");
         server.Circuits.AddPeer("leader", second.AddressOf("target"));
-        Begin(second, entry, atSecond, nonce: 2);
+        for (var process = 2UL; process < 2 + InboundState.MaxDisplaced; process++)
+            Begin(second, entry, atSecond, nonce: process);
         first.System.ActorSelection(entry).Tell(oldFrame with { Marker = 2 }, atFirst);
 
         Assert.Equal(2, atFirst.ExpectMsg<Acknowledged>(Wait).Acknowledgement.Marker);
@@ -78,13 +80,13 @@ public sealed class DisplacedSessionTests : RemoteNetworkTest
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void The_messages_of_two_processes_with_one_name_arrive_once_and_in_order(bool hasKeys)
+    public void The_messages_of_several_processes_with_one_name_arrive_once_and_in_order(bool hasKeys)
     {
-        var (target, twins) = Twins(2, hasKeys);
+        var (target, twins) = Twins(4, hasKeys);
 
         for (var i = 0; i < 40; i++)
         {
-            twins[i % 2].Circuits.Send("a", i);
+            twins[i % 4].Circuits.Send("a", i);
             target.ExpectMsg(i, Wait);
         }
     }
@@ -93,9 +95,9 @@ public sealed class DisplacedSessionTests : RemoteNetworkTest
     [InlineData(false, false)]
     [InlineData(true, false)]
     [InlineData(true, true)]
-    public void A_process_is_heard_again_after_two_others_of_its_name_have_displaced_its_session(bool hasKeys, bool detours)
+    public void A_process_is_heard_again_after_too_many_others_of_its_name_have_displaced_its_session(bool hasKeys, bool detours)
     {
-        var (target, twins) = Twins(3, hasKeys, detours);
+        var (target, twins) = Twins(InboundState.MaxDisplaced + 2, hasKeys, detours);
         twins[1..].ForEach(twin => Shutdown(twin.System));
 
         twins[0].Circuits.Send("a", "still here");
