@@ -25,9 +25,9 @@ public sealed class UnansweredCheckTests : HttpTest
     }
 
     [Theory]
-    [InlineData("/hung")]
-    [InlineData("/poll")]
-    public void A_hung_peer_gets_one_request_in_half_a_minute_although_it_sends_hints(string path)
+    [InlineData("/hung", 3)]
+    [InlineData("/poll", 0)]
+    public void A_hung_peer_gets_one_request_in_half_a_minute_and_no_endless_poll(string path, int trials)
     {
         using var client = OpenedBy(Hangs);
 
@@ -37,7 +37,7 @@ public sealed class UnansweredCheckTests : HttpTest
             _ = client.GetAsync(Server.At(path));
         }
 
-        Assert.Equal(3, _hung);
+        Assert.Equal(trials, _hung);
     }
 
     [Fact]

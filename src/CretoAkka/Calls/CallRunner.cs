@@ -146,8 +146,10 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         if (options?.MaxWait <= usual)
             timeout = Core.Times.Min(timeout, NodeClock.SaturatingAdd(usual, usual));
         admission = new(gate.Circuit.Generation, Counter: null, HasPermit: false);
+        if (gate.TryAdmitTrial(options?.MaxWait ?? timeout, now))
+            return null;
         if (!(options?.MaxWait > usual))
-            return gate.TryAdmitTrial(isLong: false, now) ? null : gate.Admit(now, timeout, out admission);
+            return gate.Admit(now, timeout, out admission);
         return gate.AdmitWithoutPermit(options.MaxWait == TimeSpan.MaxValue ? null : (now, usual));
     }
 

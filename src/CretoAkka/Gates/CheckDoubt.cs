@@ -21,8 +21,7 @@ internal sealed class CheckDoubt
 
     private readonly Lock _lock = new();
 
-    // Long calls have trials of their own. Otherwise a quiet stream might take every trial.
-    private (TimeSpan? Short, TimeSpan? Long) _trialAt;
+    private TimeSpan? _trialAt;
 
     // When the latest check ended, if it failed, and whether it got no response.
     private TimeSpan? _failedAt;
@@ -43,7 +42,7 @@ internal sealed class CheckDoubt
     {
         lock (_lock)
         {
-            _trialAt = circuit.AdmitsFreely ? default : _trialAt;
+            _trialAt = circuit.AdmitsFreely ? null : _trialAt;
             (_failedAt, _isUnanswered) = (result.Outcome == Outcome.Failure ? now : null, result.IsUnanswered);
             if (!result.IsUnanswered)
             {
@@ -60,8 +59,7 @@ internal sealed class CheckDoubt
                 _responsesNeeded = ResponsesToTrust;
                 return new(Outcome.Success, $"{result.Problem}, although the peer answers calls");
             }
-            var firstTrial = IsInDoubt ? now : now + TrialInterval;
-            _trialAt = (_trialAt.Short ?? firstTrial, _trialAt.Long ?? firstTrial);
+            _trialAt ??= IsInDoubt ? now : now + TrialInterval;
             return result;
         }
     }
@@ -81,14 +79,14 @@ internal sealed class CheckDoubt
     }
 
     /// <summary>Returns whether a call may pass the open circuit as a trial.</summary>
-    public bool TryBeginTrial(bool isLong, TimeSpan now)
+    /// <remarks>The peer may really hang, so a call that would wait for long is never a trial.</remarks>
+    public bool TryBeginTrial(TimeSpan maxWait, TimeSpan now)
     {
         lock (_lock)
         {
-            ref var dueAt = ref isLong ? ref _trialAt.Long : ref _trialAt.Short;
-            if (!_isUnanswered || !(dueAt <= now))
+            if (!_isUnanswered || maxWait > 2 * TrialInterval || !(_trialAt <= now))
                 return false;
-            dueAt = now + TrialInterval;
+            _trialAt = now + TrialInterval;
             return true;
         }
     }

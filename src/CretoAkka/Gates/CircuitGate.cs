@@ -329,7 +329,7 @@ internal sealed class CircuitGate
     /// <returns>Null if the work is admitted. Otherwise the circuit that refused it.</returns>
     public Circuit? AdmitWithoutPermit((TimeSpan Start, TimeSpan CountsFor)? call = null)
     {
-        if (TryAdmitFreely(out _) || TryAdmitTrial(isLong: true, Now))
+        if (TryAdmitFreely(out _))
             return null;
         lock (_lock)
         {
@@ -343,9 +343,9 @@ internal sealed class CircuitGate
     }
 
     /// <summary>Asks to pass the open circuit without a permit, see <see cref="CheckDoubt"/>.</summary>
-    public bool TryAdmitTrial(bool isLong, TimeSpan now) => Peer.HealthCheck is { } check
+    public bool TryAdmitTrial(TimeSpan maxWait, TimeSpan now) => Peer.HealthCheck is { } check
         && Circuit is { State: CircuitState.Open, Mode: CircuitMode.Automatic }
-        && check.Doubt.TryBeginTrial(isLong, now);
+        && check.Doubt.TryBeginTrial(maxWait, now);
 
     private bool IsChecked => Peer.HealthCheck is { IsInconclusive: false };
 
