@@ -41,6 +41,17 @@ public sealed class UnansweredCheckTests : HttpTest
     }
 
     [Fact]
+    public async Task A_hint_just_before_a_request_does_not_prevent_its_trial()
+    {
+        using var client = OpenedBy(Hangs);
+        Pass(40);
+
+        Circuits.Hint(Server.Peer, PeerHint.MayBeBack);
+
+        Assert.Equal(HttpStatusCode.OK, (await client.GetAsync(Server.At("/health"))).StatusCode);
+    }
+
+    [Fact]
     public async Task A_quiet_poll_does_not_take_the_trial_from_other_requests()
     {
         using var client = OpenedBy(Hangs);

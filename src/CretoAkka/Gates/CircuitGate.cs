@@ -342,9 +342,10 @@ internal sealed class CircuitGate
         }
     }
 
-    /// <summary>Asks to pass the open circuit without a permit, see <see cref="CheckDoubt"/>.</summary>
+    /// <summary>Asks to pass a circuit that refuses calls, without a permit, see <see cref="CheckDoubt"/>.</summary>
     public bool TryAdmitTrial(TimeSpan maxWait, TimeSpan now) => Peer.HealthCheck is { } check
-        && Circuit is { State: CircuitState.Open, Mode: CircuitMode.Automatic }
+        && Circuit is { Mode: CircuitMode.Automatic }
+            and ({ State: CircuitState.Open } or { OpenedBy: OutcomeSource.Session })
         && check.Doubt.TryBeginTrial(maxWait, now);
 
     private bool IsChecked => Peer.HealthCheck is { IsInconclusive: false };
