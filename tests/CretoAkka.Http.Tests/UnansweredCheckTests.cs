@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using CretoAkka.Calls;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Peers;
 
@@ -49,6 +50,21 @@ public sealed class UnansweredCheckTests : HttpTest
         Circuits.Hint(Server.Peer, PeerHint.MayBeBack);
 
         Assert.Equal(HttpStatusCode.OK, (await client.GetAsync(Server.At("/health"))).StatusCode);
+    }
+
+    [Fact]
+    public async Task A_call_that_began_before_the_outage_does_not_overrule_the_checks()
+    {
+        var answer = new TaskCompletionSource<int>();
+        var call = Circuits.ExecuteAsync(Server.Peer, _ => answer.Task, options: new CallOptions { Timeout = TimeSpan.FromMinutes(1) }).AsTask();
+        using var client = OpenedBy(Breaks);
+        Pass(5);
+
+        answer.SetResult(1);
+        await call;
+        Pass(10);
+
+        Assert.Equal(CircuitState.Open, Stats.State);
     }
 
     [Fact]

@@ -67,7 +67,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         var (now, timeout) = (clock.Now, peers.Settings.Session.MinTimeout);
         if (!gate.TryAdmitCheck(now, timeout, out var admission))
             return false;
-        var (run, circuit, lastAnswer) = (check.Begin(), gate.Circuit, gate.Latency.LastAnswer);
+        var (run, circuit, lastSuccess) = (check.Begin(), gate.Circuit, check.Doubt.LastSuccess);
         var outcome = Outcome.Neutral;
         var options = new CallOptions
         {
@@ -82,7 +82,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         return outcome == Outcome.Success;
 
         Outcome Judge() =>
-            outcome = Record(gate, check, check.Doubt.Review(run.Result, circuit, lastAnswer, clock.Now));
+            outcome = Record(gate, check, check.Doubt.Review(run.Result, circuit, lastSuccess, clock.Now));
     }
 
     /// <summary>Asks for a permit that the application completes itself.</summary>

@@ -185,6 +185,8 @@ internal abstract class PermitSlot(SlotTable table)
             return CompletionReply.Stale;
         if (_samples is not { } samples)
             return Gate.CompleteCheck(_admission, outcome, cause);
+        if (outcome == Outcome.Success)
+            Gate.Peer.HealthCheck?.Doubt.LastSuccess = _startedAt;
         if (!_admission.HasPermit)
             return Gate.CompleteWithoutPermit(outcome, cause, _startedAt);
         if (outcome != Outcome.Neutral)

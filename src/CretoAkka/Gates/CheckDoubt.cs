@@ -30,15 +30,23 @@ internal sealed class CheckDoubt
     // Since when unanswered checks are the only evidence against a peer that is cut off or suspected.
     private TimeSpan? _onlyChecksSince;
     private int _responsesNeeded;
+    private long _lastSuccess;
+
+    /// <summary>When the latest successful call began. A stopping server still finishes older calls.</summary>
+    public TimeSpan LastSuccess
+    {
+        get => new(Volatile.Read(ref _lastSuccess));
+        set => Volatile.Write(ref _lastSuccess, Math.Max(value.Ticks, Volatile.Read(ref _lastSuccess)));
+    }
 
     private bool IsInDoubt => _responsesNeeded > 0;
 
     /// <summary>Records the result of a check, and returns the result that counts.</summary>
     /// <param name="result">How the check has ended.</param>
     /// <param name="circuit">The circuit when the check began.</param>
-    /// <param name="lastAnswer">When the peer had last answered a call, as of then.</param>
+    /// <param name="lastSuccess">The value of <see cref="LastSuccess"/> when the check began.</param>
     /// <param name="now">The current time.</param>
-    public CheckResult Review(CheckResult result, Circuit circuit, TimeSpan? lastAnswer, TimeSpan now)
+    public CheckResult Review(CheckResult result, Circuit circuit, TimeSpan lastSuccess, TimeSpan now)
     {
         lock (_lock)
         {
@@ -54,7 +62,7 @@ internal sealed class CheckDoubt
             }
             var isTrusted = circuit is { AdmitsFreely: true, IsSuspected: false };
             _onlyChecksSince = isTrusted ? null : _onlyChecksSince ?? now;
-            if (isTrusted ? IsInDoubt : lastAnswer > _onlyChecksSince)
+            if (isTrusted ? IsInDoubt : lastSuccess > _onlyChecksSince)
             {
                 _responsesNeeded = ResponsesToTrust;
                 return new(Outcome.Success, $"{result.Problem}, although the peer answers calls");
@@ -64,7 +72,7 @@ internal sealed class CheckDoubt
         }
     }
 
-    /// <summary>Records a failed call. Neither its own answer nor an earlier one can overrule a check.</summary>
+    /// <summary>Records a failed call. Only a later success can overrule a check.</summary>
     public void OnCallFailed()
     {
         lock (_lock)
