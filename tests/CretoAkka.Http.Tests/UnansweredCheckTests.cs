@@ -68,6 +68,20 @@ public sealed class UnansweredCheckTests : HttpTest
     }
 
     [Fact]
+    public async Task A_single_check_in_time_does_not_undo_a_trial()
+    {
+        using var client = OpenedBy(Hangs);
+        Pass(40);
+        var count = 0;
+        _check = () => count++ == 0 ? Passes() : Hangs();
+
+        await client.GetAsync(Server.At("/health"));
+        Pass(5);
+
+        Assert.Equal(CircuitState.Closed, Stats.State);
+    }
+
+    [Fact]
     public async Task A_quiet_poll_does_not_take_the_trial_from_other_requests()
     {
         using var client = OpenedBy(Hangs);

@@ -56,15 +56,15 @@ internal sealed class CheckDoubt
             {
                 if (IsInDoubt && result.Outcome != Outcome.Failure)
                     _responsesNeeded--;
-                else
-                    _onlyChecksSince = null;
+                else if (result.Outcome == Outcome.Failure || circuit.OpenedBy != OutcomeSource.Session)
+                    _onlyChecksSince = null; // A single pass does not end an outage that checks have begun.
                 return result;
             }
             var isTrusted = circuit is { AdmitsFreely: true, IsSuspected: false };
             _onlyChecksSince = isTrusted ? null : _onlyChecksSince ?? now;
             if (isTrusted ? IsInDoubt : lastSuccess > _onlyChecksSince)
             {
-                _responsesNeeded = ResponsesToTrust;
+                (_responsesNeeded, _trialAt) = (ResponsesToTrust, null);
                 return new(Outcome.Success, $"{result.Problem}, although the peer answers calls");
             }
             _trialAt ??= IsInDoubt ? now : now + TrialInterval;
