@@ -82,6 +82,18 @@ public sealed class UnansweredCheckTests : HttpTest
     }
 
     [Fact]
+    public async Task Checks_in_doubt_rarely_take_a_connection_from_requests_that_come_every_few_seconds()
+    {
+        using var client = await InDoubtAsync(Hangs);
+        _check = CountHung;
+
+        for (var i = 0; i < 10; i++, Pass(5))
+            await client.GetAsync(Server.At("/health"));
+
+        Assert.Equal(2, _hung);
+    }
+
+    [Fact]
     public async Task A_quiet_poll_does_not_take_the_trial_from_other_requests()
     {
         using var client = OpenedBy(Hangs);
@@ -157,6 +169,7 @@ public sealed class UnansweredCheckTests : HttpTest
     public async Task Checks_count_again_only_when_they_have_worked_for_a_while(double seconds, CircuitState state)
     {
         using var client = await InDoubtAsync(Hangs);
+        Pass(20);
         _check = Passes;
         Pass(seconds);
 

@@ -67,7 +67,7 @@ internal sealed class HealthCheckActor : ReceiveActor, IWithTimers
     {
         var isAnswering = gate.Now - gate.Latency.LastAnswer < Pings.KeepAlive;
         return circuit.State == CircuitState.Closed
-            ? isAnswering && gate.Peer.HealthCheck?.Doubt.WantsCheck(gate.Now) is not true
+            ? !(gate.Peer.HealthCheck?.Doubt.WantsCheck(gate.Now) ?? !isAnswering)
             : circuit is { State: CircuitState.HalfOpen, OpenedBy: OutcomeSource.Calls }
                 && (isAnswering || circuit.ProbesInFlight > 0 || gate.Now - circuit.EnteredAt < Pings.ProbeInterval);
     }

@@ -23,9 +23,8 @@ internal sealed class CheckDoubt
 
     private TimeSpan? _trialAt;
 
-    // When the latest check ended, if it failed, and whether it got no response.
-    private TimeSpan? _failedAt;
-    private bool _isUnanswered;
+    // When the latest check ended, if it got no response.
+    private TimeSpan? _unansweredAt;
 
     // Since when unanswered checks are the only evidence against a peer that is cut off or suspected.
     private TimeSpan? _onlyChecksSince;
@@ -51,7 +50,7 @@ internal sealed class CheckDoubt
         lock (_lock)
         {
             _trialAt = circuit.AdmitsFreely ? null : _trialAt;
-            (_failedAt, _isUnanswered) = (result.Outcome == Outcome.Failure ? now : null, result.IsUnanswered);
+            _unansweredAt = result.IsUnanswered ? now : null;
             if (!result.IsUnanswered)
             {
                 if (IsInDoubt && result.Outcome != Outcome.Failure)
@@ -79,11 +78,11 @@ internal sealed class CheckDoubt
             _onlyChecksSince = null;
     }
 
-    /// <summary>Returns whether to run a check although calls are answered, to learn if it works again.</summary>
-    public bool WantsCheck(TimeSpan now)
+    /// <summary>Returns whether a closed circuit should run a check now. Null if the checks are not in doubt.</summary>
+    public bool? WantsCheck(TimeSpan now)
     {
         lock (_lock)
-            return IsInDoubt && !(now - _failedAt < RetryInterval);
+            return IsInDoubt ? !(now - _unansweredAt < RetryInterval && now - LastSuccess < RetryInterval) : null;
     }
 
     /// <summary>Returns whether a call may pass the open circuit as a trial.</summary>
@@ -92,7 +91,7 @@ internal sealed class CheckDoubt
     {
         lock (_lock)
         {
-            if (!_isUnanswered || maxWait > 2 * TrialInterval || !(_trialAt <= now))
+            if (_unansweredAt is null || maxWait > 2 * TrialInterval || !(_trialAt <= now))
                 return false;
             _trialAt = now + TrialInterval;
             return true;
