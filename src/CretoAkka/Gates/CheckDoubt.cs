@@ -64,7 +64,8 @@ internal sealed class CheckDoubt
             if (isTrusted ? IsInDoubt : lastSuccess > _onlyChecksSince)
             {
                 (_responsesNeeded, _trialAt) = (ResponsesToTrust, null);
-                return new(Outcome.Success, $"{result.Problem}, although the peer answers calls");
+                var problem = $"{result.Problem}, although the peer answers calls";
+                return result with { Outcome = Outcome.Success, Problem = problem };
             }
             _trialAt ??= IsInDoubt ? now : now + TrialInterval;
             return result;

@@ -10,7 +10,7 @@ internal sealed class HealthCheck(Func<ICheckRun> begin, IActorRef actor)
 {
     private volatile CheckResult? _last;
 
-    // One bit for each outcome.
+    // Two bits for each outcome: with a response, and without.
     private int _reportedOutcomes;
 
     public Func<ICheckRun> Begin => begin;
@@ -31,7 +31,7 @@ internal sealed class HealthCheck(Func<ICheckRun> begin, IActorRef actor)
     public bool Record(CheckResult result)
     {
         _last = result;
-        var bit = 1 << (int)result.Outcome;
+        var bit = (result.IsUnanswered ? 2 : 1) << (2 * (int)result.Outcome);
         return result.Problem is not null && (Interlocked.Or(ref _reportedOutcomes, bit) & bit) == 0;
     }
 }
