@@ -10,7 +10,7 @@ public sealed class ClusteredNodeTests : IAsyncLifetime
     public Task InitializeAsync()
     {
         for (var i = 0; i < _nodes.Length; i++)
-            Start(i);
+            Start(i, _ports);
         return Task.CompletedTask;
     }
 
@@ -30,7 +30,7 @@ public sealed class ClusteredNodeTests : IAsyncLifetime
             _nodes[i].Interrupt();
             Assert.Equal(0, await _nodes[i].ExitAsync());
             await _nodes[i].DisposeAsync();
-            Start(i);
+            Restart(i);
             await AllHearEachOtherAsync();
             Assert.DoesNotContain(_nodes.SelectMany(node => node.Output), IsAdviceToRestart);
             Assert.DoesNotContain(_nodes.SelectMany(node => node.Output), line => line.Contains("max-unknown-peers", StringComparison.Ordinal));
@@ -43,7 +43,7 @@ public sealed class ClusteredNodeTests : IAsyncLifetime
         await AllHearEachOtherAsync();
 
         await _nodes[2].DisposeAsync();
-        Start(2);
+        Restart(2);
 
         await _nodes[2].ThatAsync(() => _nodes[2].Output.Any(line => line.Contains("Members of epoch", StringComparison.Ordinal)), "is up");
         await AllHearEachOtherAsync();
@@ -53,8 +53,11 @@ public sealed class ClusteredNodeTests : IAsyncLifetime
     private static bool IsAdviceToRestart(string line) =>
         line.Contains("must restart", StringComparison.Ordinal) || line.Contains("Restart that", StringComparison.Ordinal);
 
-    private void Start(int index) => _nodes[index] = SampleProcess.Start(
-        "ClusteredNode", "--node", $"node-{index}", "--port", $"{_ports[index]}", "--seeds", string.Join(',', _ports));
+    // On a busy machine, the first seed would find no answer in time, and form a cluster of its own.
+    private void Restart(int index) => Start(index, _ports.Where(port => port != _ports[index]));
+
+    private void Start(int index, IEnumerable<int> seeds) => _nodes[index] = SampleProcess.Start(
+        "ClusteredNode", "--node", $"node-{index}", "--port", $"{_ports[index]}", "--seeds", string.Join(',', seeds));
 
     private async Task AllHearEachOtherAsync()
     {
