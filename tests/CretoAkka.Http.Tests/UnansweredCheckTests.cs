@@ -26,9 +26,9 @@ public sealed class UnansweredCheckTests : HttpTest
     }
 
     [Theory]
-    [InlineData("/hung", 3)]
+    [InlineData("/hung", 2)]
     [InlineData("/poll", 0)]
-    public void A_hung_peer_gets_one_request_in_half_a_minute_and_no_endless_poll(string path, int trials)
+    public void A_hung_peer_gets_one_request_a_minute_and_no_endless_poll(string path, int trials)
     {
         using var client = OpenedBy(Hangs);
 

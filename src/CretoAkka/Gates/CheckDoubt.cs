@@ -94,7 +94,7 @@ internal sealed class CheckDoubt
         {
             if (_unansweredAt is null || maxWait > 2 * TrialInterval || !(_trialAt <= now))
                 return false;
-            _trialAt = now + TrialInterval;
+            _trialAt = now + TrialInterval + (3 * maxWait); // A hung peer must not take all of a caller's time.
             return true;
         }
     }
