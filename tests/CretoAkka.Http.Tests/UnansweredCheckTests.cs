@@ -94,6 +94,22 @@ public sealed class UnansweredCheckTests : HttpTest
     }
 
     [Fact]
+    public async Task A_success_between_two_outages_does_not_overrule_the_checks()
+    {
+        using var client = OpenedBy(Hangs);
+        _check = Passes;
+        for (var i = 0; i < 200 && Stats.State != CircuitState.Closed; i++)
+            Pass(0.01);
+        await client.GetAsync(Server.At("/health"));
+        _check = Hangs;
+
+        Circuits.ForceOpen(Server.Peer, TimeSpan.FromSeconds(5));
+        Pass(15);
+
+        Assert.Equal(CircuitState.Open, Stats.State);
+    }
+
+    [Fact]
     public async Task A_quiet_poll_does_not_take_the_trial_from_other_requests()
     {
         using var client = OpenedBy(Hangs);

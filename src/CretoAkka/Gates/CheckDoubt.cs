@@ -49,14 +49,14 @@ internal sealed class CheckDoubt
     {
         lock (_lock)
         {
-            _trialAt = circuit.AdmitsFreely ? null : _trialAt;
             _unansweredAt = result.IsUnanswered ? now : null;
             if (!result.IsUnanswered)
             {
+                // A single pass does not end an outage that checks have begun, so a trial before it still counts.
                 if (IsInDoubt && result.Outcome != Outcome.Failure)
                     _responsesNeeded--;
                 else if (result.Outcome == Outcome.Failure || circuit.OpenedBy != OutcomeSource.Session)
-                    _onlyChecksSince = null; // A single pass does not end an outage that checks have begun.
+                    _onlyChecksSince = null;
                 return result;
             }
             var isTrusted = circuit is { AdmitsFreely: true, IsSuspected: false };
@@ -77,6 +77,13 @@ internal sealed class CheckDoubt
     {
         lock (_lock)
             _onlyChecksSince = null;
+    }
+
+    /// <summary>Records that a closed circuit has opened. Nothing from an earlier outage counts for this one.</summary>
+    public void OnOutage()
+    {
+        lock (_lock)
+            _onlyChecksSince = _trialAt = null;
     }
 
     /// <summary>Returns whether a closed circuit should run a check now. Null if the checks are not in doubt.</summary>

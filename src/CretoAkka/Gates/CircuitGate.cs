@@ -947,6 +947,8 @@ internal sealed class CircuitGate
             Peer.Liveness.OnTripped(now);
         if (after is { State: CircuitState.Closed, IsSuspected: false } && before.State != CircuitState.Closed)
             BeginRecovery();
+        if (before.AdmitsFreely && !after.AdmitsFreely)
+            Peer.HealthCheck?.Doubt.OnOutage();
 
         _published = new(after);
         if (after is { State: CircuitState.Closed, Mode: CircuitMode.Automatic } && _lease.IsCharged)
