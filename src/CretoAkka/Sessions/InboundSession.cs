@@ -67,7 +67,7 @@ internal sealed class InboundSession(
         lock (_state.Lock)
         {
             var isOfOtherNode = IsOfOtherNode(message, sender);
-            _state.HasMoved |= isOfOtherNode || gate.Peer.HasMoved;
+            _state.MayHaveMoved |= isOfOtherNode || gate.Peer is { HasMoved: true } or { OwnTransport: not null };
             if (isOfOtherNode)
                 SendAck(now, mayWait: false); // A displaced session sends no acknowledgements.
             if (_state.Handshake is not null)

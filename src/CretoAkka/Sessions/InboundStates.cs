@@ -36,10 +36,11 @@ internal sealed class InboundState(InboundHandshake? handshake)
     public InboundState? Heir { get; private set; }
 
     /// <summary>
-    /// Whether the peer has moved, has sent from a second address, or was removed and added again. The old node may
-    /// then go on with its session, so the sessions that other processes have displaced are kept.
+    /// Whether the peer has moved, has sent from a second address, was removed and added again, or uses connections of
+    /// the application, which show no address. The old node may then go on with its session, so the sessions that other
+    /// processes have displaced are kept.
     /// </summary>
-    public bool HasMoved { get; set; }
+    public bool MayHaveMoved { get; set; }
 
     public bool IsActive(ulong nonce) => Inbox is not null && nonce == _active;
 
@@ -90,7 +91,7 @@ internal sealed class InboundState(InboundHandshake? handshake)
         var process = handshake?.Incarnation ?? inbox.SenderIncarnation;
         if (Inbox is not null)
             _displaced.Add((_active, _process, Inbox));
-        foreach (var outdated in _displaced.FindAll(session => !HasMoved || session.Process == process))
+        foreach (var outdated in _displaced.FindAll(session => !MayHaveMoved || session.Process == process))
             EndDisplaced(outdated.Nonce);
         if (_displaced.Count > MaxDisplaced)
             EndDisplaced(_displaced[0].Nonce);
@@ -174,7 +175,7 @@ internal sealed class InboundStates(int maxRetired)
             if (entry.Retired is { } retired)
                 _retired.Remove(retired);
             if (entry.Users > 0 || entry.Retired is not null)
-                entry.State.HasMoved = true;
+                entry.State.MayHaveMoved = true;
             (entry.Users, entry.Retired) = (entry.Users + 1, null);
             return entry.State;
         }

@@ -39,6 +39,35 @@ public sealed class ConnectionTests : IDisposable
     }
 
     [Fact]
+    public void An_older_process_that_is_connected_again_repeats_no_message()
+    {
+        Send(0, 1);
+        PassUntil(() => _b.Received.Count == 1);
+        _toA.IsCut = true;
+        Send(1, 9);
+        PassUntil(() => _b.Received.Count == 10);
+        _toB.IsCut = true;
+        var successor = new End("a");
+        using (successor.System)
+        {
+            _b.Circuits.Connect("a", "/user/replica", new Cable(successor.Circuits, "b"));
+            successor.Circuits.Connect("b", "/user/replica", new Cable(_b.Circuits, "a"));
+            successor.Circuits.Send("b", new Vote(10));
+            PassUntil(() =>
+            {
+                successor.Virtual.Pass(Moment);
+                return _b.Received.Count == 11;
+            });
+        }
+
+        Connect();
+        Send(11, 1);
+        PassUntil(() => _b.Received.Contains(11));
+
+        Assert.Equal(Enumerable.Range(0, 12), _b.Received);
+    }
+
+    [Fact]
     public void Frames_stay_within_32_KiB_however_fast_the_peer_is()
     {
         for (var i = 0; i < 100; i++)
