@@ -66,10 +66,10 @@ internal sealed class HealthCheckActor : ReceiveActor, IWithTimers
     private bool AreCallsEnough(CircuitGate gate, Circuit circuit)
     {
         var isAnswering = gate.Now - gate.Latency.LastAnswer < Pings.KeepAlive;
-        return circuit.State == CircuitState.Closed
-            ? !(gate.Peer.HealthCheck?.Doubt.WantsCheck(gate.Now) ?? !isAnswering)
-            : circuit is { State: CircuitState.HalfOpen, OpenedBy: OutcomeSource.Calls }
-                && (isAnswering || circuit.ProbesInFlight > 0 || gate.Now - circuit.EnteredAt < Pings.ProbeInterval);
+        if (circuit.State == CircuitState.Closed)
+            return gate.Peer.HealthCheck?.Doubt is { IsInDoubt: true } doubt ? doubt.IsPausing(gate.Now) : isAnswering;
+        return circuit is { State: CircuitState.HalfOpen, OpenedBy: OutcomeSource.Calls }
+            && (isAnswering || circuit.ProbesInFlight > 0 || gate.Now - circuit.EnteredAt < Pings.ProbeInterval);
     }
 
     private void Probe(CircuitGate gate)

@@ -14,14 +14,11 @@ internal sealed class CheckDoubt
     // A check that is only sometimes in time must stay in doubt.
     private const int ResponsesToTrust = 5;
 
-    private static readonly TimeSpan TrialInterval = TimeSpan.FromSeconds(30);
-
     // A check that times out can cost the client a connection, so a busy client rarely tries one.
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(20);
 
     private readonly Lock _lock = new();
-
-    private TimeSpan? _trialAt;
+    private readonly TrialSchedule _trials = new();
 
     // When the latest check ended, if it got no response.
     private TimeSpan? _unansweredAt;
@@ -38,7 +35,8 @@ internal sealed class CheckDoubt
         set => Volatile.Write(ref _lastSuccess, Math.Max(value.Ticks, Volatile.Read(ref _lastSuccess)));
     }
 
-    private bool IsInDoubt => _responsesNeeded > 0;
+    /// <summary>Whether a call has overruled the checks, and they have not worked for long enough since.</summary>
+    public bool IsInDoubt => Volatile.Read(ref _responsesNeeded) > 0;
 
     /// <summary>Records the result of a check, and returns the result that counts.</summary>
     /// <param name="result">How the check has ended.</param>
@@ -63,11 +61,12 @@ internal sealed class CheckDoubt
             _onlyChecksSince = isTrusted ? null : _onlyChecksSince ?? now;
             if (isTrusted ? IsInDoubt : lastSuccess > _onlyChecksSince)
             {
-                (_responsesNeeded, _trialAt) = (ResponsesToTrust, null);
+                _responsesNeeded = ResponsesToTrust;
+                _trials.Stop();
                 var problem = $"{result.Problem}, although the peer answers calls";
                 return result with { Outcome = Outcome.Success, Problem = problem };
             }
-            _trialAt ??= IsInDoubt ? now : now + TrialInterval;
+            _trials.Start(now, atOnce: IsInDoubt);
             return result;
         }
     }
@@ -83,26 +82,23 @@ internal sealed class CheckDoubt
     public void OnOutage()
     {
         lock (_lock)
-            _onlyChecksSince = _trialAt = null;
+        {
+            _onlyChecksSince = null;
+            _trials.Stop();
+        }
     }
 
-    /// <summary>Returns whether a closed circuit should run a check now. Null if the checks are not in doubt.</summary>
-    public bool? WantsCheck(TimeSpan now)
+    /// <summary>Returns whether checks in doubt should wait, because one has just failed while calls succeed.</summary>
+    public bool IsPausing(TimeSpan now)
     {
         lock (_lock)
-            return IsInDoubt ? !(now - _unansweredAt < RetryInterval && now - LastSuccess < RetryInterval) : null;
+            return now - _unansweredAt < RetryInterval && now - LastSuccess < RetryInterval;
     }
 
     /// <summary>Returns whether a call may pass the open circuit as a trial.</summary>
-    /// <remarks>The peer may really hang, so a call that would wait for long is never a trial.</remarks>
     public bool TryBeginTrial(TimeSpan maxWait, TimeSpan now)
     {
         lock (_lock)
-        {
-            if (_unansweredAt is null || maxWait > 2 * TrialInterval || !(_trialAt <= now))
-                return false;
-            _trialAt = now + TrialInterval + (3 * maxWait); // A hung peer must not take all of a caller's time.
-            return true;
-        }
+            return _unansweredAt is not null && _trials.TryBegin(maxWait, now);
     }
 }
