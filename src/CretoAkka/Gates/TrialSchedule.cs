@@ -15,9 +15,10 @@ internal sealed class TrialSchedule
     public void Stop() => _dueAt = null;
 
     /// <summary>Returns whether a call that may wait for this long is the next trial.</summary>
+    /// <remarks>A long call gets a trial only when it is overdue, so that shorter calls go first.</remarks>
     public bool TryBegin(TimeSpan maxWait, TimeSpan now)
     {
-        if (_dueAt is not { } due || now < due || maxWait > LongWait)
+        if (_dueAt is not { } due || now < due || maxWait > LongWait + (now - due))
             return false;
         _dueAt = now + Interval + (3 * maxWait);
         return true;
