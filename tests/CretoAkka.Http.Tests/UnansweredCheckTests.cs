@@ -41,6 +41,60 @@ public sealed class UnansweredCheckTests : HttpTest
         Assert.Equal(trials, _hung);
     }
 
+    [Theory]
+    [InlineData(65, 0)]
+    [InlineData(75, 1)]
+    public void A_request_with_a_long_timeout_gets_its_trial_later(int seconds, int trials)
+    {
+        using var client = OpenedBy(Hangs);
+        Pass(seconds);
+
+        _ = client.GetAsync(Server.At("/long"));
+
+        Assert.Equal(trials, _hung);
+    }
+
+    [Fact]
+    public async Task A_request_that_always_fails_does_not_take_every_trial()
+    {
+        using var client = OpenedBy(Hangs);
+        Pass(40);
+
+        await client.GetAsync(Server.At("/status/501"));
+        Pass(0.01);
+        await client.GetAsync(Server.At("/health"));
+        Pass(3);
+
+        Assert.Equal(CircuitState.Closed, Stats.State);
+    }
+
+    [Fact]
+    public async Task A_peer_that_fails_each_trial_at_once_gets_five_in_a_row()
+    {
+        using var client = OpenedBy(Hangs);
+        Pass(40);
+
+        for (var i = 0; i < 5; i++)
+            await client.GetAsync(Server.At("/status/501"));
+
+        var refusal = await Assert.ThrowsAsync<HttpRequestException>(() => client.GetAsync(Server.At("/health")));
+        Assert.IsType<CircuitOpenException>(refusal.InnerException);
+    }
+
+    [Fact]
+    public async Task A_warning_about_a_status_does_not_hide_the_one_about_overruled_checks()
+    {
+        var count = 0;
+        _check = () => count++ == 0 ? Task.FromResult(new HttpResponseMessage(HttpStatusCode.NotFound)) : Hangs();
+        using var client = ListingClient();
+        Pass(45);
+
+        await client.GetAsync(Server.At("/health"));
+        Pass(3);
+
+        Assert.Equal(2, Warnings.Count(warning => warning.Contains("may miss a fault", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public async Task A_hint_just_before_a_request_does_not_prevent_its_trial()
     {
@@ -261,7 +315,12 @@ public sealed class UnansweredCheckTests : HttpTest
     {
         HealthCheckPath = "/check",
         Peers = { Server.Address },
-        TimeoutOf = request => request.RequestUri!.AbsolutePath == "/poll" ? Timeout.InfiniteTimeSpan : null,
+        TimeoutOf = request => request.RequestUri!.AbsolutePath switch
+        {
+            "/poll" => Timeout.InfiniteTimeSpan,
+            "/long" => TimeSpan.FromSeconds(100),
+            _ => null,
+        },
     };
 
     private HttpClient ListingClient() => new(new PeerCircuitHandler(Circuits, Listing())
@@ -269,7 +328,7 @@ public sealed class UnansweredCheckTests : HttpTest
         InnerHandler = new FuncHandler((request, send) => request.RequestUri!.AbsolutePath switch
         {
             "/check" => _check(),
-            "/hung" or "/poll" => CountHung(),
+            "/hung" or "/long" or "/poll" => CountHung(),
             _ => send(),
         })
         {

@@ -72,10 +72,14 @@ internal sealed class CheckDoubt
     }
 
     /// <summary>Records a failed call. Only a later success can overrule a check.</summary>
-    public void OnCallFailed()
+    public void OnCallFailed(TimeSpan now)
     {
         lock (_lock)
-            _onlyChecksSince = null;
+        {
+            if (_onlyChecksSince is not null)
+                _onlyChecksSince = now;
+            _trials.OnCallFailed(now);
+        }
     }
 
     /// <summary>Records that a closed circuit has opened. Nothing from an earlier outage counts for this one.</summary>

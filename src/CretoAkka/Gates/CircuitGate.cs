@@ -503,7 +503,7 @@ internal sealed class CircuitGate
     /// <param name="cause">The kind of failure.</param>
     public CompletionReply ReportFailure(TimeSpan? startedAt, FailureCause cause = FailureCause.Reported)
     {
-        Peer.HealthCheck?.Doubt.OnCallFailed();
+        Peer.HealthCheck?.Doubt.OnCallFailed(Now);
         lock (_lock)
         {
             var now = AdvanceTime();
@@ -546,7 +546,7 @@ internal sealed class CircuitGate
     private CompletionReply Fail(long generation, FailureCause cause, OutcomeSource source, TimeSpan now)
     {
         if (source == OutcomeSource.Calls)
-            Peer.HealthCheck?.Doubt.OnCallFailed();
+            Peer.HealthCheck?.Doubt.OnCallFailed(now);
         var failure = CircuitInput.Fail(generation, cause, source);
         return generation == _circuit.Generation && _circuit.State == CircuitState.Closed
             ? FailClosed(failure, source == OutcomeSource.Session ? _windows.Session : _windows.Calls, cause, now)

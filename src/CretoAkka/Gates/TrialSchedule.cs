@@ -4,15 +4,20 @@ namespace CretoAkka.Gates;
 /// <remarks>The peer may really hang, so trials must take only a small part of a caller's time.</remarks>
 internal sealed class TrialSchedule
 {
+    private const int MaxQuickFailures = 5;
+
+    private static readonly TimeSpan QuickFailure = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan LongWait = TimeSpan.FromMinutes(1);
 
     private TimeSpan? _dueAt;
+    private TimeSpan? _beganAt;
+    private int _quickFailures;
 
     /// <summary>Schedules the first trial, unless one is scheduled.</summary>
     public void Start(TimeSpan now, bool atOnce) => _dueAt ??= atOnce ? now : now + Interval;
 
-    public void Stop() => _dueAt = null;
+    public void Stop() => (_dueAt, _beganAt, _quickFailures) = (null, null, 0);
 
     /// <summary>Returns whether a call that may wait for this long is the next trial.</summary>
     /// <remarks>A long call gets a trial only when it is overdue, so that shorter calls go first.</remarks>
@@ -20,7 +25,16 @@ internal sealed class TrialSchedule
     {
         if (_dueAt is not { } due || now < due || maxWait > LongWait + (now - due))
             return false;
-        _dueAt = now + Interval + (3 * maxWait);
+        (_beganAt, _dueAt) = (now, now + Interval + (3 * maxWait));
         return true;
+    }
+
+    /// <summary>Records a failed call. A trial that fails quickly costs little, so a few more follow at once.</summary>
+    /// <remarks>Otherwise a request that always fails could take every trial of a periodic job.</remarks>
+    public void OnCallFailed(TimeSpan now)
+    {
+        if (now - _beganAt < QuickFailure && ++_quickFailures % MaxQuickFailures != 0)
+            _dueAt = now;
+        _beganAt = null;
     }
 }
