@@ -280,6 +280,25 @@ public sealed class UnansweredCheckTests : HttpTest
         Assert.False(Stats.IsSuspected);
     }
 
+    [Fact]
+    public async Task An_earlier_outage_does_not_overrule_the_checks_of_a_suspected_member()
+    {
+        using var client = OpenedBy(Hangs);
+        _check = Passes;
+        for (var i = 0; i < 200 && Stats.State != CircuitState.Closed; i++)
+            Pass(0.01);
+        _check = Hangs;
+        Circuits.SetMembership(1, [Circuits.Self, Server.Peer]);
+        for (var i = 0; i < 6; i++)
+            await client.GetAsync(Server.At("/status/500"));
+        Pass(0.01);
+        await client.GetAsync(Server.At("/health"));
+
+        Pass(60);
+
+        Assert.True(Stats.IsSuspected);
+    }
+
     private static Task<HttpResponseMessage> Passes() => Task.FromResult(new HttpResponseMessage());
 
     private static Task<HttpResponseMessage> Hangs() => new TaskCompletionSource<HttpResponseMessage>().Task;

@@ -59,7 +59,7 @@ internal sealed class CheckDoubt
             }
             var isTrusted = circuit is { AdmitsFreely: true, IsSuspected: false };
             _onlyChecksSince = isTrusted ? null : _onlyChecksSince ?? now;
-            if (isTrusted ? IsInDoubt : lastSuccess > _onlyChecksSince)
+            if (isTrusted ? IsInDoubt : lastSuccess >= _onlyChecksSince)
             {
                 _responsesNeeded = ResponsesToTrust;
                 _trials.Stop();
@@ -76,13 +76,12 @@ internal sealed class CheckDoubt
     {
         lock (_lock)
         {
-            if (_onlyChecksSince is not null)
-                _onlyChecksSince = now;
+            _onlyChecksSince = null;
             _trials.OnCallFailed(now);
         }
     }
 
-    /// <summary>Records that a closed circuit has opened. Nothing from an earlier outage counts for this one.</summary>
+    /// <summary>Records that the peer is newly cut off or suspected. Nothing from an earlier outage counts.</summary>
     public void OnOutage()
     {
         lock (_lock)
@@ -103,6 +102,11 @@ internal sealed class CheckDoubt
     public bool TryBeginTrial(TimeSpan maxWait, TimeSpan now)
     {
         lock (_lock)
-            return _unansweredAt is not null && _trials.TryBegin(maxWait, now);
+        {
+            if (_unansweredAt is null || !_trials.TryBegin(maxWait, now))
+                return false;
+            _onlyChecksSince ??= now; // This trial counts even if another has just failed.
+            return true;
+        }
     }
 }

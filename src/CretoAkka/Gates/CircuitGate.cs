@@ -922,6 +922,8 @@ internal sealed class CircuitGate
         if (ReferenceEquals(before, after))
             return step.Reply;
 
+        if (before.AdmitsFreely && (!after.AdmitsFreely || (after.IsSuspected && !before.IsSuspected)))
+            Peer.HealthCheck?.Doubt.OnOutage();
         _circuit = after;
         _outage = _outage.After(before, after, step.Observed, now);
         if (before.Generation == after.Generation)
@@ -947,8 +949,6 @@ internal sealed class CircuitGate
             Peer.Liveness.OnTripped(now);
         if (after is { State: CircuitState.Closed, IsSuspected: false } && before.State != CircuitState.Closed)
             BeginRecovery();
-        if (before.AdmitsFreely && !after.AdmitsFreely)
-            Peer.HealthCheck?.Doubt.OnOutage();
 
         _published = new(after);
         if (after is { State: CircuitState.Closed, Mode: CircuitMode.Automatic } && _lease.IsCharged)
