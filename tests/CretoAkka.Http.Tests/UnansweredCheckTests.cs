@@ -299,6 +299,22 @@ public sealed class UnansweredCheckTests : HttpTest
         Assert.True(Stats.IsSuspected);
     }
 
+    [Fact]
+    public async Task The_pause_after_a_trial_depends_on_its_duration_and_not_on_its_timeout()
+    {
+        using var client = OpenedBy(Hangs);
+        Pass(40);
+        var answer = new TaskCompletionSource<int>();
+        var trial = Circuits.ExecuteAsync(Server.Peer, _ => answer.Task, options: new CallOptions { Timeout = TimeSpan.FromMinutes(1) }).AsTask();
+        Pass(2);
+        answer.SetException(new IOException());
+        await Assert.ThrowsAsync<IOException>(() => trial);
+
+        Pass(35);
+
+        Assert.Equal(HttpStatusCode.OK, (await client.GetAsync(Server.At("/health"))).StatusCode);
+    }
+
     private static Task<HttpResponseMessage> Passes() => Task.FromResult(new HttpResponseMessage());
 
     private static Task<HttpResponseMessage> Hangs() => new TaskCompletionSource<HttpResponseMessage>().Task;

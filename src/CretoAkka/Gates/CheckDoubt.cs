@@ -72,13 +72,10 @@ internal sealed class CheckDoubt
     }
 
     /// <summary>Records a failed call. Only a later success can overrule a check.</summary>
-    public void OnCallFailed(TimeSpan now)
+    public void OnCallFailed()
     {
         lock (_lock)
-        {
             _onlyChecksSince = null;
-            _trials.OnCallFailed(now);
-        }
     }
 
     /// <summary>Records that the peer is newly cut off or suspected. Nothing from an earlier outage counts.</summary>
@@ -108,5 +105,12 @@ internal sealed class CheckDoubt
             _onlyChecksSince ??= now; // This trial counts even if another has just failed.
             return true;
         }
+    }
+
+    /// <inheritdoc cref="TrialSchedule.OnCallEnded"/>
+    public void OnCallEnded(Outcome outcome, TimeSpan began, TimeSpan now)
+    {
+        lock (_lock)
+            _trials.OnCallEnded(outcome, began, now);
     }
 }

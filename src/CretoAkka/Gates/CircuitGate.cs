@@ -490,12 +490,14 @@ internal sealed class CircuitGate
     {
         lock (_lock)
             _probes?.RemoveLong(began);
-        return outcome switch
+        var reply = outcome switch
         {
             Outcome.Success => ReportSuccess(latency: null, began),
             Outcome.Failure => ReportFailure(began, cause),
             _ => CompletionReply.Recorded,
         };
+        Peer.HealthCheck?.Doubt.OnCallEnded(outcome, began, Now);
+        return reply;
     }
 
     /// <summary>Records a failure that the application reported without a permit.</summary>
@@ -503,7 +505,7 @@ internal sealed class CircuitGate
     /// <param name="cause">The kind of failure.</param>
     public CompletionReply ReportFailure(TimeSpan? startedAt, FailureCause cause = FailureCause.Reported)
     {
-        Peer.HealthCheck?.Doubt.OnCallFailed(Now);
+        Peer.HealthCheck?.Doubt.OnCallFailed();
         lock (_lock)
         {
             var now = AdvanceTime();
@@ -546,7 +548,7 @@ internal sealed class CircuitGate
     private CompletionReply Fail(long generation, FailureCause cause, OutcomeSource source, TimeSpan now)
     {
         if (source == OutcomeSource.Calls)
-            Peer.HealthCheck?.Doubt.OnCallFailed(now);
+            Peer.HealthCheck?.Doubt.OnCallFailed();
         var failure = CircuitInput.Fail(generation, cause, source);
         return generation == _circuit.Generation && _circuit.State == CircuitState.Closed
             ? FailClosed(failure, source == OutcomeSource.Session ? _windows.Session : _windows.Calls, cause, now)

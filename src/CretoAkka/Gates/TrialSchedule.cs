@@ -1,3 +1,6 @@
+using CretoAkka.Calls;
+using CretoAkka.Core;
+
 namespace CretoAkka.Gates;
 
 /// <summary>Decides which calls are the trials of <see cref="CheckDoubt"/>. Not thread-safe.</summary>
@@ -25,16 +28,23 @@ internal sealed class TrialSchedule
     {
         if (_dueAt is not { } due || now < due || maxWait > LongWait + (now - due))
             return false;
-        (_beganAt, _dueAt) = (now, now + Interval + (3 * maxWait));
+        (_beganAt, _dueAt) = (now, now + PauseAfter(maxWait));
         return true;
     }
 
-    /// <summary>Records a failed call. A trial that fails quickly costs little, so a few more follow at once.</summary>
-    /// <remarks>Otherwise a request that always fails could take every trial of a periodic job.</remarks>
-    public void OnCallFailed(TimeSpan now)
+    /// <summary>Records the end of a call. If it was the latest trial, its duration decides about the next.</summary>
+    /// <remarks>
+    /// A trial that ends quickly without success costs little, so a few more follow at once. Otherwise a request that
+    /// always fails could take every trial of a periodic job.
+    /// </remarks>
+    public void OnCallEnded(Outcome outcome, TimeSpan began, TimeSpan now)
     {
-        if (now - _beganAt < QuickFailure && ++_quickFailures % MaxQuickFailures != 0)
-            _dueAt = now;
-        _beganAt = null;
+        if (began != _beganAt)
+            return;
+        var isQuickFailure = outcome != Outcome.Success && now - began < QuickFailure;
+        _quickFailures = isQuickFailure ? (_quickFailures + 1) % MaxQuickFailures : 0;
+        (_beganAt, _dueAt) = (null, _quickFailures > 0 ? now : began + PauseAfter(now - began));
     }
+
+    private static TimeSpan PauseAfter(TimeSpan duration) => Interval + (3 * Times.Max(duration, TimeSpan.Zero));
 }
