@@ -10,16 +10,16 @@ internal static class ConfigurationPage
     private const string Head = """
         # Configuration
 
-        Every key with its default, meaning, unit and bounds. A test generates this page from
+        Every setting with its default, meaning, unit and bounds. A test generates this page from
         [reference.conf](../hocon/reference.conf).
 
         - A duration needs a unit: `ns`, `us`, `ms`, `s`, `m`, `h` or `d`. A size is in bytes, or has a unit: `KiB` is
           1024 bytes, `kB` is 1000. A switch is `on` or `off`.
-        - `${?X}` is the value of the key or environment variable X. If there is none, the earlier value stays.
+        - `${?X}` stands for the setting or environment variable X. If there is none, the earlier value stays.
         - `null` removes a value or a section of an earlier file, for example one peer. The default then applies.
         - A file has at most 16 MiB and 100,000 values, in sections at most 64 levels deep. Files include each other
           at most 16 levels deep, and 1,000 in all.
-        - An unknown key below `creto` stops the start. In Akka's own section, and for a key that one file sets twice,
+        - An unknown setting below `creto` stops the start. In Akka's own section, and for a setting that one file sets twice,
           there is a warning. `creto config check node.conf` finds all of them beforehand.
 
         """;
