@@ -217,7 +217,7 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
         else
             _log.Warning(
                 "The node at {Address} calls itself {Peer}, which is at {Known} in the settings: two nodes have the "
-                + "same creto.node, or the address is wrong",
+                + "same creto.node, the address is wrong, or the peer has just moved",
                 address, peer, known.HostPort());
     }
 
