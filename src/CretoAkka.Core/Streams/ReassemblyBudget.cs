@@ -44,6 +44,9 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
     // stalled, and their senders need a moment to go on.
     private static readonly TimeSpan MinWait = TimeSpan.FromSeconds(5);
 
+    // A displaced session that is silent for this long probably belongs to a process that has ended.
+    private static readonly TimeSpan MaxDisplacedSilence = TimeSpan.FromSeconds(2);
+
     private readonly Lock _lock = new();
     private readonly List<Reassembly> _holders = [];
     private readonly List<(object Stream, int Bytes, TimeSpan AskedAt, TimeSpan Since)> _waiting = [];
@@ -74,8 +77,10 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
             _waiting[position] = (stream, total, now, since);
             var needed = _waiting.Take(position + 1).Sum(other => (long)other.Bytes);
             var allowed = isRestart ? timeout * RestartBackoff : timeout;
-            while (_reserved + needed > maxBytes && now - since >= Times.Min(MinWait, timeout)
-                && _holders.Find(holder => IsOverdue(holder, allowed, now)) is { } overdue)
+            var hasWaited = now - since >= Times.Min(MinWait, timeout);
+            bool IsRevocable(Reassembly holder) =>
+                (!isRestart && IsAbandoned(holder, now)) || (hasWaited && IsOverdue(holder, allowed, now));
+            while (_reserved + needed > maxBytes && _holders.Find(IsRevocable) is { } overdue)
                 Release(overdue);
             if (_reserved + needed > maxBytes)
                 return null;
@@ -117,7 +122,7 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
         chunk.CopyTo(buffer.AsSpan(message.Length));
         lock (_lock)
         {
-            message.HeardAt = now;
+            (message.HeardAt, message.IsDisplaced) = (now, false);
             if (length / ProgressBytes > message.Length / ProgressBytes)
                 message.GrewAt = now;
         }
@@ -142,6 +147,16 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
         }
     }
 
+    /// <summary>Records that another process has displaced the session of a message, until its next chunk.</summary>
+    public void OnDisplaced(Reassembly message)
+    {
+        lock (_lock)
+            message.IsDisplaced = true;
+    }
+
+    private static bool IsAbandoned(Reassembly message, TimeSpan now) =>
+        message.IsDisplaced && now - message.HeardAt >= MaxDisplacedSilence;
+
     private bool IsOverdue(Reassembly message, TimeSpan allowed, TimeSpan now) => now - message.HeardAt >= timeout
         || now - message.GrewAt >= allowed
         || now - message.BeganAt >= allowed * MaxTimeouts;
@@ -163,6 +178,9 @@ internal sealed class Reassembly(int total, TimeSpan beganAt)
 
     /// <summary>When the latest chunk arrived.</summary>
     public TimeSpan HeardAt { get; set; } = beganAt;
+
+    /// <summary>Whether another process has displaced the message's session since the latest chunk.</summary>
+    public bool IsDisplaced { get; set; }
 
     /// <summary>The number of bytes that have arrived.</summary>
     public int Length { get; set; }

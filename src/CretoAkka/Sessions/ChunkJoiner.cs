@@ -67,6 +67,13 @@ internal sealed class ChunkJoiner(NodeContext node)
             Release();
     }
 
+    /// <inheritdoc cref="Inbox.OnDisplaced"/>
+    public void OnDisplaced()
+    {
+        if (_message is not null)
+            node.Reassemblies.OnDisplaced(_message);
+    }
+
     /// <summary>Releases the reassembly memory. Call this method when the session has ended.</summary>
     public void Close()
     {

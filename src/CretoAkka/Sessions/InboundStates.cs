@@ -89,6 +89,7 @@ internal sealed class InboundState(InboundHandshake? handshake)
         if (_proposed is { } proposed && proposed.Nonce == nonce)
             inbox.SenderIncarnation = proposed.Incarnation;
         var process = handshake?.Incarnation ?? inbox.SenderIncarnation;
+        Inbox?.OnDisplaced();
         if (Inbox is not null)
             _displaced.Add((_active, _process, Inbox));
         foreach (var outdated in _displaced.FindAll(session => !MayHaveMoved || session.Process == process))

@@ -95,6 +95,11 @@ internal abstract class Inbox(NodeContext node, SessionPolicy policy)
     {
     }
 
+    /// <summary>Offers the session's reserved memory to others, because another process has displaced it.</summary>
+    public virtual void OnDisplaced()
+    {
+    }
+
     protected abstract bool OnFrame(Frame frame, TargetDispatcher dispatcher, TimeSpan timeout, TimeSpan now);
 
     protected abstract Acknowledgement OnAckDue(TimeSpan now);

@@ -76,6 +76,12 @@ internal sealed class OrderedInbox : Inbox
             _receiver.DueBy(now);
     }
 
+    public override void OnDisplaced()
+    {
+        foreach (var joiner in _joiners)
+            joiner?.OnDisplaced();
+    }
+
     public override void Close()
     {
         foreach (var joiner in _joiners)

@@ -20,6 +20,21 @@ public sealed class ReassemblyBudgetTests
         Assert.InRange(message.Buffer!.Length, 100, 400);
     }
 
+    [Theory]
+    [InlineData(2, false, false, true)]
+    [InlineData(1, false, false, false)]
+    [InlineData(2, true, false, false)]
+    [InlineData(2, false, true, false)]
+    public void A_displaced_session_that_stays_silent_gives_its_memory_to_a_new_message(int seconds, bool goesOn, bool isRestart, bool getsRoom)
+    {
+        var holder = _budget.TryBegin("a", 4 * MiB, default)!;
+        _budget.OnDisplaced(holder);
+        if (goesOn)
+            _budget.TryAppend(holder, new byte[100], TimeSpan.Zero, out _);
+
+        Assert.Equal(getsRoom, _budget.TryBegin("b", MiB, seconds * Second, isRestart) is not null);
+    }
+
     [Fact]
     public void A_stream_that_has_ended_is_removed_from_the_waiting_list()
     {

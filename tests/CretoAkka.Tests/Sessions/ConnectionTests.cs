@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Text;
 using Akka.Actor;
 using CretoAkka.Authentication;
+using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Tests.Support;
 using CretoAkka.Wire;
@@ -65,6 +66,30 @@ public sealed class ConnectionTests : IDisposable
         PassUntil(() => _b.Received.Contains(11));
 
         Assert.Equal(Enumerable.Range(0, 12), _b.Received);
+    }
+
+    [Fact]
+    public void A_process_that_died_in_the_middle_of_a_large_message_does_not_block_that_of_its_successor()
+    {
+        _toB.IsCut = true;
+
+        Assert.Equal(0, SendFromNewProcess(new Cable(_b.Circuits, "a") { BreaksAfterFrameOf = 1000 }, 16_700_000));
+        Assert.Equal(1, SendFromNewProcess(new Cable(_b.Circuits, "a"), 200_000));
+
+        long SendFromNewProcess(Cable cable, int bytes)
+        {
+            var process = new End("a", CretoSettings.Reference);
+            using var system = process.System;
+            _b.Circuits.Connect("a", "/user/replica", new Cable(process.Circuits, "b"));
+            process.Circuits.Connect("b", "/user/replica", cable);
+            process.Circuits.Send("b", new byte[bytes]);
+            for (var passed = TimeSpan.Zero; passed < TimeSpan.FromSeconds(3); passed += Moment)
+            {
+                process.Virtual.Pass(Moment);
+                _b.Virtual.Pass(Moment);
+            }
+            return process.Circuits.GetMessages("b").Ledger.Delivered;
+        }
     }
 
     [Fact]
@@ -305,10 +330,10 @@ public sealed class ConnectionTests : IDisposable
 
     private sealed class End
     {
-        public End(string name)
+        public End(string name, CretoSettings? settings = null)
         {
             System = ActorSystem.Create(
-                name, VirtualCircuits.Setup(TestSettings.Of(TestSettings.Peer) with { Node = name }));
+                name, VirtualCircuits.Setup((settings ?? TestSettings.Of(TestSettings.Peer)) with { Node = name }));
             Virtual = VirtualCircuits.Of(System);
             Circuits.RegisterMessage<Vote>();
             Virtual.Include(System.ActorOf(Props.Create(() => new Replica(Received)), "replica"));
@@ -335,6 +360,8 @@ public sealed class ConnectionTests : IDisposable
 
         public bool Throws { get; set; }
 
+        public int BreaksAfterFrameOf { get; init; } = int.MaxValue;
+
         public ReadOnlyMemory<byte> Last { get; private set; }
 
         public int Largest { get; private set; }
@@ -353,6 +380,8 @@ public sealed class ConnectionTests : IDisposable
             Frames.Enqueue(frame.ToArray());
             if (!IsCut)
                 to.Receive(from, frame.Span);
+            if (frame.Length >= BreaksAfterFrameOf)
+                IsCut = true;
         }
     }
 }
