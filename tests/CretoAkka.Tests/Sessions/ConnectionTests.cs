@@ -21,7 +21,12 @@ public sealed class ConnectionTests : IDisposable
     private Cable _toA = null!;
     private Cable _toB = null!;
 
-    public ConnectionTests() => Connect();
+    // The first hello is lost if it arrives before the other node has its connection.
+    public ConnectionTests()
+    {
+        Connect();
+        PassUntil(() => _a.Circuits.GetMessages("b").IsEstablished && _b.Circuits.GetMessages("a").IsEstablished);
+    }
 
     public void Dispose()
     {
