@@ -63,8 +63,8 @@ public sealed class ExperimentTests
         Assert.NotNull(run.Advised);
         Assert.True(run.NextView >= run.Advised, $"{run.NextView} {run.Advised}");
         Assert.True(run.Pause < run.Hung.Length, $"{run.Pause}");
-        Assert.Equal((0, 1, 0), (
-            run.ViewChanges(run.Healthy), run.ViewChanges(run.Hung), run.ViewChanges(run.Slow)));
+        Assert.Equal((0, 1), (run.ViewChanges(run.Healthy), run.ViewChanges(run.Hung)));
+        Assert.True(run.ViewChanges(run.Slow) == 0, $"The slow primary was replaced. Its longest stop took {run.LongestStop}.");
     }
 
     [Theory]

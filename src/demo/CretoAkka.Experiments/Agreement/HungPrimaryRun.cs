@@ -34,6 +34,9 @@ internal sealed record HungPrimaryRun
     /// <summary>The time in which the next primary was slow.</summary>
     public required Measures.Span Slow { get; init; }
 
+    /// <summary>The slow primary's longest stop. A stalled machine makes it exceed <see cref="SlowStop"/>.</summary>
+    public TimeSpan LongestStop { get; init; }
+
     /// <summary>
     /// When the circuit of each backup to the primary opened, or would have; null: it did not while the primary hung.
     /// </summary>
@@ -110,7 +113,9 @@ internal sealed record HungPrimaryRun
 
         var backup = fleet[AgreementGroup.Backup];
         var next = AgreementGroup.PrimaryOf(await backup.ViewAsync(cancellation));
-        var slow = await DuringAsync(() => SlowDownAsync(fleet[next], plan.Slow, cancellation));
+        var longestStop = TimeSpan.Zero;
+        var slow = await DuringAsync(
+            async () => longestStop = await SlowDownAsync(fleet[next], plan.Slow, cancellation));
 
         var reports = await Task.WhenAll(
             AgreementGroup.Names.Select(name => fleet[name].StopReplicaAsync(cancellation)));
@@ -119,6 +124,7 @@ internal sealed record HungPrimaryRun
             Healthy = healthy,
             Hung = hung,
             Slow = slow,
+            LongestStop = longestStop,
             Noticed = [.. reports.Skip(1).Select(report => FirstIn(hung, report.Trips))],
             Advised = FirstIn(hung, reports.SelectMany(report => report.Advice)) - hung.From,
             Views = [.. reports.SelectMany(report => report.Views)],
@@ -136,18 +142,34 @@ internal sealed record HungPrimaryRun
         return new(begins, MachineClock.Now);
     }
 
-    private static async Task SlowDownAsync(WorkerProcess primary, TimeSpan length, CancellationToken cancellation)
+    // Returns the longest stop.
+    private static async Task<TimeSpan> SlowDownAsync(
+        WorkerProcess primary, TimeSpan length, CancellationToken cancellation)
     {
         await primary.OrderAsync(
             string.Create(CultureInfo.InvariantCulture, $"slow {SlowDelay.TotalMilliseconds:0}"), cancellation);
+        // A thread of its own, because a busy thread pool would turn a short stop into a hang.
+        var longestStop = await Task.Factory.StartNew(
+            () => StopRepeatedly(primary, length, cancellation),
+            cancellation, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        await primary.OrderAsync("slow 0", cancellation);
+        return longestStop;
+    }
+
+    private static TimeSpan StopRepeatedly(WorkerProcess primary, TimeSpan length, CancellationToken cancellation)
+    {
+        List<TimeSpan> stops = [];
         for (var ends = MachineClock.Now + length; MachineClock.Now < ends;)
         {
+            var began = MachineClock.Now;
             primary.Hang();
-            await Task.Delay(SlowStop, cancellation);
+            cancellation.WaitHandle.WaitOne(SlowStop);
             primary.Resume();
-            await Task.Delay(SlowRun, cancellation);
+            stops.Add(MachineClock.Now - began);
+            cancellation.WaitHandle.WaitOne(SlowRun);
+            cancellation.ThrowIfCancellationRequested();
         }
-        await primary.OrderAsync("slow 0", cancellation);
+        return stops.DefaultIfEmpty().Max();
     }
 }
 
