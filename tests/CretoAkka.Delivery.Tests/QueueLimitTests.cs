@@ -440,9 +440,10 @@ public sealed class QueueLimitTests : TwoNodes
         Assert.Equal((CircuitState.Open, 2), (State, Stats.Ledger.Delivered));
     }
 
+    // More messages may leave in so many batches that the next one must wait for the probe interval, as in the next test.
     [Theory]
     [InlineData(1)]
-    [InlineData(900)]
+    [InlineData(2)]
     [InlineData(1, "creto.circuit-breaker.fallback.drain-rate = 500")]
     public void Messages_that_are_lost_while_calls_keep_the_circuit_open_are_sent_again(int count, string hocon = "")
     {
@@ -458,6 +459,25 @@ public sealed class QueueLimitTests : TwoNodes
         Pass(18);
 
         Assert.Equal((CircuitState.Open, count), (State, Stats.Ledger.Delivered));
+    }
+
+    [Fact]
+    public void Many_batches_that_are_lost_while_calls_keep_failing_are_sent_again_after_a_probe_interval()
+    {
+        Start();
+        void Call() => _ = A.Circuits.ExecuteAsync("b", static _ => Task.FromException(new IOException())).AsTask();
+        OpenByCallTimeouts();
+        Pass(0.5, Call);
+        Cut();
+        for (var from = 0; from < 900; from += 100)
+            Send(from, 100);
+        Pass(0.1, Call);
+        Cut(false);
+
+        Pass(2, Call);
+
+        Assert.NotEqual(CircuitState.Closed, State);
+        Assert.Equal(900, Stats.Ledger.Delivered);
     }
 
     [Fact]
