@@ -14,7 +14,7 @@ namespace CretoAkka.Core.Streams;
 /// asked. While a sender is waiting, a reservation is revoked if its message has not grown by a MiB within the timeout,
 /// or is older than eight timeouts, which by default is before the waiting message expires. A peer that never completes
 /// its messages can therefore delay the large messages of other peers, but not block them. The sender of a revoked
-/// message starts it again.
+/// message starts it again. A session that another process has displaced loses its reservation sooner if it is silent.
 /// </para>
 /// </remarks>
 /// <param name="maxBytes">The most bytes that all incomplete messages together may reserve.</param>
