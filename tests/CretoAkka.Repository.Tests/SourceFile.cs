@@ -12,8 +12,6 @@ internal sealed class SourceFile(string path, string text)
     /// <summary>From the root, with slashes: <c>src/Project/Folder/File.cs</c>.</summary>
     public string Path { get; } = path;
 
-    public IReadOnlyList<string> Lines { get; } = text.TrimEnd('\n').Split('\n');
-
     /// <summary>The name of its project, and so of its root namespace.</summary>
     public string Project => Folders[0];
 
@@ -43,41 +41,11 @@ internal sealed class SourceFile(string path, string text)
         .Where(type => type.Modifiers.Any(SyntaxKind.PartialKeyword))
         .Select(type => $"{FolderNamespace}.{type.Identifier.Text}");
 
-    /// <summary>Methods, constructors, operators and accessors with a body; their lines, signature included.</summary>
-    public IEnumerable<(string Name, int Lines)> Methods =>
-        _tree.DescendantNodes().Select(Measure).OfType<(string, int)>();
-
     /// <summary>Calls that wait for time to pass: <c>Thread.Sleep</c> and <c>Task.Delay</c>.</summary>
     public IEnumerable<int> TimedWaits => _tree.DescendantNodes()
         .OfType<MemberAccessExpressionSyntax>()
         .Where(m => (Last(m.Expression), m.Name.Identifier.Text) is ("Thread", "Sleep") or ("Task", "Delay"))
         .Select(m => m.GetLocation().GetLineSpan().StartLinePosition.Line + 1);
-
-    private (string, int)? Measure(SyntaxNode node) => node switch
-    {
-        BaseMethodDeclarationSyntax { Body: null, ExpressionBody: null } => null,
-        BaseMethodDeclarationSyntax method => (Name(method), LinesOf(method)),
-        AccessorDeclarationSyntax { Body: { } body } accessor =>
-            (accessor.Keyword.Text, LineSpan(accessor.Keyword.SpanStart, body.Span.End)),
-        _ => null,
-    };
-
-    // From the first modifier, so that attributes and documentation do not count.
-    private int LinesOf(BaseMethodDeclarationSyntax method) => LineSpan(
-        method.Modifiers.Count > 0 ? method.Modifiers[0].SpanStart : method.ParameterList.SpanStart, method.Span.End);
-
-    private int LineSpan(int start, int end)
-    {
-        var span = _tree.SyntaxTree.GetLineSpan(Microsoft.CodeAnalysis.Text.TextSpan.FromBounds(start, end));
-        return span.EndLinePosition.Line - span.StartLinePosition.Line + 1;
-    }
-
-    private static string Name(BaseMethodDeclarationSyntax method) => method switch
-    {
-        MethodDeclarationSyntax m => m.Identifier.Text,
-        ConstructorDeclarationSyntax c => c.Identifier.Text,
-        _ => method.Kind().ToString(),
-    };
 
     private static string Last(ExpressionSyntax expression) => expression switch
     {

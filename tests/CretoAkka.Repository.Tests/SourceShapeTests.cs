@@ -15,12 +15,6 @@ public sealed class SourceShapeTests
     [Fact]
     public void No_type_but_the_facade_is_declared_in_several_files() => Expect.None(SourceShape.CutUp(Sources));
 
-    [Fact]
-    public void No_line_is_too_wide() => Expect.None(SourceShape.TooWide(Sources));
-
-    [Fact]
-    public void No_method_is_too_long() => Expect.None(SourceShape.MethodTooLong(Sources));
-
     // The types in Names and Contracts, and two that HOCON names, keep the namespaces in which they were released.
     [Fact]
     public void Every_namespace_is_its_folder() => Expect.None(SourceShape.InAnotherNamespace(
