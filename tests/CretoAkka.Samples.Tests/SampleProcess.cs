@@ -37,7 +37,8 @@ internal sealed class SampleProcess : IAsyncDisposable
             UseShellExecute = false,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
-            WorkingDirectory = Path.GetTempPath(),
+            // A host watches every folder below this one, which takes seconds in a crowded temporary folder.
+            WorkingDirectory = Directory.CreateDirectory(Path.Combine(AppContext.BaseDirectory, "samples")).FullName,
         };
         start.ArgumentList.Add(BuildOutput.Of($"samples/{sample}"));
         foreach (var argument in arguments)
