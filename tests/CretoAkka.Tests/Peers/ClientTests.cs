@@ -29,12 +29,12 @@ public sealed class ClientTests : RemoteNetworkTest
     public async Task Two_unnamed_nodes_of_one_system_name_are_two_peers(bool isFirstAdded)
     {
         List<RemoteNode> clients = [Client(isNamed: false)];
-        AwaitCondition(() => clients[0].Circuits.GetMessages("server").IsEstablished, Wait);
+        AwaitCondition(() => clients[0].Circuits.GetMessages("server").IsEstablished, Wait, PollInterval);
         clients.Add(Client(isNamed: false));
         if (isFirstAdded)
         {
             _server.Circuits.AddPeer("client", clients[0].AddressOf("target"));
-            AwaitCondition(() => _server.Circuits.GetMessages("client").IsEstablished, Wait);
+            AwaitCondition(() => _server.Circuits.GetMessages("client").IsEstablished, Wait, PollInterval);
         }
 
         for (var i = 0; i < 20; i++)
@@ -124,7 +124,7 @@ public sealed class ClientTests : RemoteNetworkTest
         var target = CreateTestProbe(other, "target");
 
         _server.Circuits.AddPeer("other", other.AddressOf("target"));
-        AwaitCondition(() => _server.Circuits.GetMessages("other").IsEstablished, Wait);
+        AwaitCondition(() => _server.Circuits.GetMessages("other").IsEstablished, Wait, PollInterval);
         sender.Tell("for the client");
         _server.Circuits.Send("other", "for the other");
 
@@ -142,7 +142,7 @@ public sealed class ClientTests : RemoteNetworkTest
         next.Circuits.AddPeer("server", _server.AddressOf("target"));
         Assert.Equal("next", await AskAsync(next, 2));
 
-        AwaitCondition(() => _server.Circuits.GetStats("client").Trips >= 2, Wait);
+        AwaitCondition(() => _server.Circuits.GetStats("client").Trips >= 2, Wait, PollInterval);
 
         Assert.Equal("next", await AskAsync(next, 3));
     }
@@ -175,7 +175,7 @@ public sealed class ClientTests : RemoteNetworkTest
         var first = Client(isNamed: false);
         await AskAsync(first, 1);
         _server.Circuits.RemovePeer("client");
-        AwaitCondition(() => _server.Circuits.FindPeer("client") is not null, Wait);
+        AwaitCondition(() => _server.Circuits.FindPeer("client") is not null, Wait, PollInterval);
         Assert.Equal("client", await AskAsync(first, 2));
 
         var second = Client(isNamed: false);
@@ -204,7 +204,7 @@ public sealed class ClientTests : RemoteNetworkTest
         var client = Client(isNamed: true);
         await AskAsync(client, 1);
         _server.Circuits.RemovePeer("client");
-        AwaitCondition(() => _server.Circuits.FindPeer("client") is not null, Wait);
+        AwaitCondition(() => _server.Circuits.FindPeer("client") is not null, Wait, PollInterval);
         await AskAsync(client, 2);
 
         _server.Circuits.AddPeer("alias", client.AddressOf("target"));
@@ -232,7 +232,7 @@ public sealed class ClientTests : RemoteNetworkTest
         await AskAsync(client, 1);
         _server.Circuits.ForceClose("client");
         _server.Circuits.AddPeer("worker", client.AddressOf("target"));
-        AwaitCondition(() => _server.Circuits.GetMessages("worker").IsEstablished, Wait);
+        AwaitCondition(() => _server.Circuits.GetMessages("worker").IsEstablished, Wait, PollInterval);
 
         if (moves)
             _server.Circuits.UpdatePeer("worker", Node("worker").AddressOf("target"));
@@ -253,7 +253,7 @@ public sealed class ClientTests : RemoteNetworkTest
         {
             _time.Skip(TimeSpan.FromMinutes(1));
             var skipped = _server.Circuits.Find("worker")!.Now;
-            AwaitCondition(() => liveness.LastAckAt > skipped, Wait);
+            AwaitCondition(() => liveness.LastAckAt > skipped, Wait, PollInterval);
         }
         circuit.Resume();
 
@@ -292,7 +292,7 @@ public sealed class ClientTests : RemoteNetworkTest
 
         worker.ExpectMsg("job", Wait / 2);
         Assert.Equal("welcome", dropped.ExpectMsg<Akka.Event.Dropped>(Wait).Message);
-        AwaitCondition(() => !_server.Circuits.GetMessages("client").IsEstablished, Wait);
+        AwaitCondition(() => !_server.Circuits.GetMessages("client").IsEstablished, Wait, PollInterval);
     }
 
     [Fact]
@@ -306,7 +306,7 @@ public sealed class ClientTests : RemoteNetworkTest
         var sender = watcher.Watch(_target.LastSender);
 
         _server.Circuits.AddPeer("worker", client.AddressOf("target"));
-        AwaitCondition(() => _server.Circuits.GetMessages("worker").IsEstablished, Wait);
+        AwaitCondition(() => _server.Circuits.GetMessages("worker").IsEstablished, Wait, PollInterval);
         _server.System.ActorSelection(sender.Path).Tell("by path");
         worker.ExpectMsg("by path", Wait);
         _server.Circuits.RemovePeer("worker");
@@ -407,7 +407,7 @@ public sealed class ClientTests : RemoteNetworkTest
         circuit.Tell(new Processed(first.Peer, first.Number));
         target.LastSender.Tell(new Processed(second.Peer, second.Number));
 
-        AwaitCondition(() => client.Circuits.GetMessages("confirming").Ledger.Delivered == 2, Wait / 2);
+        AwaitCondition(() => client.Circuits.GetMessages("confirming").Ledger.Delivered == 2, Wait / 2, PollInterval);
     }
 
     [Fact]
@@ -446,7 +446,7 @@ public sealed class ClientTests : RemoteNetworkTest
         _target.ExpectMsg("answer", Wait);
     }
 
-    private void AwaitHandOver() => AwaitCondition(() => _server.Circuits.Find("client")!.Peer.HasHandedOver, Wait);
+    private void AwaitHandOver() => AwaitCondition(() => _server.Circuits.Find("client")!.Peer.HasHandedOver, Wait, PollInterval);
 
     // Adds the client as "worker" while the reply "welcome" waits in the mailbox of the client's suspended circuit.
     private (TestProbe Worker, IInternalActorRef Circuit) HandOverWithBlockedReply(RemoteNode client)
@@ -459,7 +459,7 @@ public sealed class ClientTests : RemoteNetworkTest
         circuit.Suspend();
         _target.LastSender.Tell("welcome");
         _server.Circuits.AddPeer("worker", client.AddressOf("target"));
-        AwaitCondition(() => _server.Circuits.Find("client")!.Peer.Successor is not null, Wait);
+        AwaitCondition(() => _server.Circuits.Find("client")!.Peer.Successor is not null, Wait, PollInterval);
         return (worker, circuit);
     }
 

@@ -83,7 +83,7 @@ public sealed class AnsweringNameTests : RemoteNetworkTest
         _one.Circuits.AddPeer("node-2", three.AddressOf("echo"));
         Two.Tell("who");
 
-        AwaitCondition(() => _one.Circuits.GetState("node-2") == CircuitState.Open && WarningsOf("is node-3").Any(), Wait);
+        AwaitCondition(() => _one.Circuits.GetState("node-2") == CircuitState.Open && WarningsOf("is node-3").Any(), Wait, PollInterval);
 
         Assert.Equal((false, 0), (_one.Circuits.GetMessages("node-2").IsEstablished, _one.Circuits.GetMessages("node-2").Ledger.Delivered));
     }
@@ -95,13 +95,13 @@ public sealed class AnsweringNameTests : RemoteNetworkTest
         _one.Circuits.AddPeer("node-3", Node("elsewhere").AddressOf("echo"));
         _one.Circuits.AddPeer("node-2", three.AddressOf("echo"));
         Two.Tell("who");
-        AwaitCondition(() => _one.Circuits.GetState("node-2") == CircuitState.Open && WarningsOf("is node-3").Any(), Wait);
+        AwaitCondition(() => _one.Circuits.GetState("node-2") == CircuitState.Open && WarningsOf("is node-3").Any(), Wait, PollInterval);
 
         _one.Circuits.UpdatePeer("node-3", three.AddressOf("echo"));
         _one.Circuits.Reset("node-3");
         Assert.Equal("node-3", await _one.Circuits.GetActor("node-3").Ask<string>("who", Wait));
         var trips = _one.Circuits.GetStats("node-2").Trips;
-        AwaitCondition(() => _one.Circuits.GetStats("node-2").Trips > trips, Wait);
+        AwaitCondition(() => _one.Circuits.GetStats("node-2").Trips > trips, Wait, PollInterval);
 
         Assert.Equal(0, _one.Circuits.GetMessages("node-2").Ledger.Delivered);
     }
@@ -127,7 +127,7 @@ public sealed class AnsweringNameTests : RemoteNetworkTest
         Assert.Equal("node-2", await Two.Ask<string>("who", Wait));
         await two.System.Terminate();
         var three = Echo("node-3", port);
-        AwaitCondition(() => WarningsOf("is node-3").Any() && _one.Circuits.GetState("node-2") != CircuitState.Closed, Wait);
+        AwaitCondition(() => WarningsOf("is node-3").Any() && _one.Circuits.GetState("node-2") != CircuitState.Closed, Wait, PollInterval);
         return three;
     }
 

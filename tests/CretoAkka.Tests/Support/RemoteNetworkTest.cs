@@ -23,6 +23,9 @@ public abstract class RemoteNetworkTest : TestKit
         }
         """;
 
+    /// <summary>For <c>AwaitCondition</c>, which otherwise sleeps for a tenth of its timeout between checks.</summary>
+    protected static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
+
     private readonly List<ActorSystem> _systems = [];
 
     protected override void AfterAll()
