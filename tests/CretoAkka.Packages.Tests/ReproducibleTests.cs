@@ -1,6 +1,7 @@
 using System.IO.Compression;
 using System.Reflection.Metadata;
 using System.Text;
+using CretoAkka.Simulation.Tests;
 
 namespace CretoAkka.Packages.Tests;
 
@@ -17,7 +18,8 @@ public sealed class ReproducibleTests : IDisposable
 
     public void Dispose() => _folder.Delete(recursive: true);
 
-    [Fact]
+    [LongFact]
+    [Trait("Category", "Long")]
     public async Task Packages_are_the_same_bytes_wherever_they_are_made_and_link_the_sources_of_their_commit()
     {
         var (first, second) = (await PackAsync("here"), await PackAsync("somewhere-else"));

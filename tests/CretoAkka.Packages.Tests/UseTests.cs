@@ -1,6 +1,7 @@
 using System.Globalization;
 using CretoAkka.Documents.Tests;
 using CretoAkka.Samples.Tests;
+using CretoAkka.Simulation.Tests;
 
 namespace CretoAkka.Packages.Tests;
 
@@ -64,7 +65,8 @@ public sealed class UseTests(PackageFeed feed)
         await Command.DotNetAsync(folder, "build", "-v:q", "-p:CretoAkkaUsings=true");
     }
 
-    [Fact]
+    [LongFact]
+    [Trait("Category", "Long")]
     public async Task The_program_of_the_README_runs_with_a_reference_to_the_project_in_a_clone()
     {
         var folder = await NewProgramAsync("with-reference");

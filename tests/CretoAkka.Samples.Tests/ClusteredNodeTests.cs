@@ -37,7 +37,8 @@ public sealed class ClusteredNodeTests : IAsyncLifetime
         }
     }
 
-    [UnixFact]
+    [LongUnixFact]
+    [Trait("Category", "Long")]
     public async Task Nobody_advises_a_restart_of_a_node_that_has_crashed_and_is_back()
     {
         await AllHearEachOtherAsync();

@@ -1,7 +1,7 @@
 namespace CretoAkka.Node.Tests.Process;
 
 /// <summary>
-/// A test of processes that takes a minute or more. It runs where CRETO_LONG_TESTS is 1, and bears the trait
+/// A slow test of processes. It runs where CRETO_LONG_TESTS is 1, and bears the trait
 /// <c>Category=Long</c>, by which it can be run alone.
 /// </summary>
 internal sealed class LongSignalFactAttribute : FactAttribute
@@ -11,6 +11,6 @@ internal sealed class LongSignalFactAttribute : FactAttribute
         if (OperatingSystem.IsWindows())
             Skip = "Windows has no signals for processes.";
         else if (Environment.GetEnvironmentVariable("CRETO_LONG_TESTS") != "1")
-            Skip = "It takes a minute or more: set CRETO_LONG_TESTS=1 to run it.";
+            Skip = "It is slow: set CRETO_LONG_TESTS=1 to run it.";
     }
 }

@@ -108,7 +108,8 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
         await AssertLinearizableAsync();
     }
 
-    [SignalFact]
+    [LongSignalFact]
+    [Trait("Category", "Long")]
     public async Task A_replica_whose_file_is_damaged_says_so_takes_the_state_over_and_keeps_the_file()
     {
         await _group.StartAsync();
@@ -130,7 +131,8 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
             text => text.StartsWith("scrambled", StringComparison.Ordinal));
     }
 
-    [SignalFact]
+    [LongSignalFact]
+    [Trait("Category", "Long")]
     [Trait("Decision", "D23")]
     public async Task A_primary_that_hangs_is_replaced_on_advice_long_before_a_view_timer_ends()
     {

@@ -78,11 +78,3 @@ public sealed class RaftTests(ITestOutputHelper output)
     /// <summary>The median seconds of one fault.</summary>
     private sealed record Row(string Fault, double Without, double With);
 }
-
-/// <summary>A test that sends signals and takes minutes. It runs where CRETO_LONG_TESTS is 1.</summary>
-internal sealed class LongUnixFactAttribute : FactAttribute
-{
-    public LongUnixFactAttribute() => Skip = Environment.GetEnvironmentVariable("CRETO_LONG_TESTS") == "1"
-        ? new UnixFactAttribute().Skip
-        : "It takes minutes: set CRETO_LONG_TESTS=1 to run it.";
-}

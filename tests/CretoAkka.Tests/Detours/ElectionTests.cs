@@ -1,4 +1,5 @@
 using Akka.Actor;
+using CretoAkka.Simulation.Tests;
 using CretoAkka.Tests.References;
 using Xunit.Abstractions;
 
@@ -8,19 +9,26 @@ namespace CretoAkka.Tests.Detours;
 [Trait("Decision", "D26")]
 public sealed class ElectionTests(ITestOutputHelper output)
 {
-    private const int Runs = 50;
-
     private static readonly string[] Names = ["a", "b", "c"];
 
-    [Theory]
-    [InlineData("on", 0, 0)]
-    [InlineData("off", Runs - 2, Runs)]
-    public void A_cut_link_causes_no_election_with_detours_and_nearly_always_one_without(string detours, int min, int max)
-    {
-        var disturbed = Enumerable.Range(1, Runs).Count(seed => HasElection(detours, new(seed)));
+    [Fact]
+    public void A_cut_link_causes_no_election_with_detours_and_nearly_always_one_without() => Check(runs: 6);
 
-        output.WriteLine($"detours = {detours}: an election in {disturbed} of {Runs} runs");
-        Assert.InRange(disturbed, min, max);
+    [LongFact]
+    [Trait("Category", "Long")]
+    public void The_same_holds_for_fifty_seeds() => Check(runs: 50);
+
+    private void Check(int runs)
+    {
+        Assert.Equal(0, CountElections("on", runs));
+        Assert.InRange(CountElections("off", runs), runs - 2, runs);
+    }
+
+    private int CountElections(string detours, int runs)
+    {
+        var elections = Enumerable.Range(1, runs).Count(seed => HasElection(detours, new(seed)));
+        output.WriteLine($"detours = {detours}: an election in {elections} of {runs} runs");
+        return elections;
     }
 
     private static bool HasElection(string detours, Random random)
@@ -44,7 +52,12 @@ public sealed class ElectionTests(ITestOutputHelper output)
         {
             var timeouts = new Random(random.Next());
             var circuits = network.Start(name, replica: _ => Props.Create(() => new Raft(timeouts))).Circuits;
-            circuits.RegisterMessages(typeof(Raft).Assembly);
+            circuits.RegisterMessage<Raft.RequestVote>();
+            circuits.RegisterMessage<Raft.Vote>();
+            circuits.RegisterMessage<Raft.Append>();
+            circuits.RegisterMessage<Raft.Appended>();
+            circuits.RegisterMessage<Raft.Put>();
+            circuits.RegisterMessage<Raft.Delete>();
             circuits.SetMembership(1, Names.Select(member => (PeerId)member));
             foreach (var other in Names)
                 network.Wire(name, other).Latency = TimeSpan.FromMilliseconds(random.Next(1, 30));

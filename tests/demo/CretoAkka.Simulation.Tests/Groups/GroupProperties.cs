@@ -3,12 +3,13 @@ using CretoAkka.Pbft.Messages;
 using CretoAkka.Pbft.Replication;
 using CretoAkka.Simulation.Engine;
 using CretoAkka.Simulation.Nodes;
+using Xunit.Abstractions;
 using static CretoAkka.Simulation.Tests.Groups.SimulatedGroup;
 
 namespace CretoAkka.Simulation.Tests.Groups;
 
 /// <summary>Random faults by a seed in the test's name. Afterwards every request is answered, and all replicas have one state.</summary>
-public sealed class GroupProperties
+public sealed class GroupProperties(ITestOutputHelper output)
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
 
@@ -19,18 +20,7 @@ public sealed class GroupProperties
 
     public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 30)];
 
-    public static TheoryData<int, int> Runs
-    {
-        get
-        {
-            var runs = new TheoryData<int, int>();
-            for (var seed = 1; seed <= 20; seed++)
-                runs.Add(4, seed);
-            for (var seed = 101; seed <= 108; seed++)
-                runs.Add(7, seed);
-            return runs;
-        }
-    }
+    public static TheoryData<int, int> Runs => new() { { 4, 1 }, { 4, 2 }, { 4, 3 }, { 4, 4 }, { 4, 5 }, { 7, 101 } };
 
     [Theory, MemberData(nameof(Runs))]
     public void Loss_delay_reordering_and_duplication_neither_stop_nor_divide_the_replicas(int n, int seed)
@@ -88,6 +78,20 @@ public sealed class GroupProperties
         Assert.DoesNotContain(group.Rejected, r => r.Verdict != Verdict.Ignore);
         Assert.NotEqual(0, group.Ledger.ViewChanges);
         Assert.NotEqual(0, group.Ledger.Transfers);
+    }
+
+    [LongFact]
+    [Trait("Category", "Long")]
+    public void The_replicas_survive_loss_restarts_and_partitions_with_further_seeds()
+    {
+        var (ofFour, ofSeven) = (Enumerable.Range(6, 15), Enumerable.Range(102, 7));
+        foreach (var (n, seed) in ofFour.Select(seed => (4, seed)).Concat(ofSeven.Select(seed => (7, seed))))
+        {
+            output.WriteLine($"{n} replicas, seed {seed}");
+            Loss_delay_reordering_and_duplication_neither_stop_nor_divide_the_replicas(n, seed);
+            Replicas_that_come_and_go_neither_stop_nor_divide_the_rest(n, seed);
+            Crashes_lost_disks_and_partitions_neither_divide_the_replicas_nor_stop_them_for_good(n, seed);
+        }
     }
 
     [Theory, MemberData(nameof(Seeds))]

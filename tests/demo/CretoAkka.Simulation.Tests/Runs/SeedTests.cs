@@ -25,11 +25,16 @@ public sealed class SeedTests(ITestOutputHelper output)
     /// <summary>
     /// Safety holds whatever replicas are told, and when. To go on, they must be told the truth some day.
     /// </summary>
-    [Theory]
-    [InlineData("Safety")]
-    [InlineData("Liveness")]
-    public void Wrong_advice_about_primaries_breaks_no_rule(string mode) =>
-        Run(Enum.Parse<RunMode>(mode), first: 1, ofFour: 15, ofSeven: 2, Misled);
+    [LongFact]
+    [Trait("Category", "Long")]
+    public void Wrong_advice_about_primaries_breaks_no_rule()
+    {
+        foreach (var mode in Enum.GetValues<RunMode>())
+        {
+            Run(mode, first: 1, ofFour: 15, ofSeven: 2, Misled);
+            Run(mode, FirstSeed, ofFour: 55, ofSeven: 10, Misled);
+        }
+    }
 
     [LongFact]
     [Trait("Category", "Long")]
@@ -38,14 +43,6 @@ public sealed class SeedTests(ITestOutputHelper output)
     [LongFact]
     [Trait("Category", "Long")]
     public void No_run_of_other_seeds_breaks_a_rule_of_liveness() => RunOthers(RunMode.Liveness);
-
-    [LongFact]
-    [Trait("Category", "Long")]
-    public void Wrong_advice_about_primaries_breaks_no_rule_in_runs_of_other_seeds()
-    {
-        foreach (var mode in Enum.GetValues<RunMode>())
-            Run(mode, FirstSeed, ofFour: 55, ofSeven: 10, Misled);
-    }
 
     // In this run one replica learns of commits only by fetching them, and the others then need its vote.
     [Fact]
