@@ -12,7 +12,7 @@ jobs:
   test:
     runs-on: ubuntu-latest
     timeout-minutes: 60
-    # Debian and root, so that .ci/run can install promtool and a browser, and runs the long tests.
+    # Debian and root, so that .ci/run can install promtool and a browser for the tests that need them.
     container:
       image: debian:13
       options: --init
