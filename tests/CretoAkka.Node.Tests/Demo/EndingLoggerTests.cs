@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using CretoAkka.Node.Demo;
+using CretoAkka.Replicas.Output;
 using Serilog;
 using Serilog.Core;
 using Serilog.Events;
@@ -38,5 +39,13 @@ public sealed class EndingLoggerTests : ILogEventSink, IDisposable
         Assert.Equal("No connection to {node-2}", line.RenderMessage(CultureInfo.InvariantCulture));
         Assert.Equal("\"remoting\"", line.Properties["LogSource"].ToString());
         Assert.Equal((LogEventLevel.Warning, cause), (line.Level, line.Exception));
+    }
+
+    [Fact]
+    public void A_last_line_names_the_class_that_logged_it_so_that_the_same_filters_apply()
+    {
+        new EndingLogger().Tell(new Warning("/user/creto", typeof(PeerCircuits), "Circuit node-4 fails"));
+
+        Assert.Equal("\"CretoAkka.PeerCircuits\"", Assert.Single(_logged).Properties["SourceContext"].ToString());
     }
 }

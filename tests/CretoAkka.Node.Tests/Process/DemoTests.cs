@@ -19,7 +19,7 @@ public sealed class DemoTests : IDisposable
 
         Assert.True(await node.ExitAsync() == 0, node.Story);
 
-        Assert.Empty(node.Error);
+        Assert.True(node.Error.Count == 0, node.Story);
         Assert.Equal(0, Number(node, "opened"));
         Assert.Equal(0, Number(node, "recovered"));
         Assert.True(Number(node, "committed") > 0, node.Story);

@@ -15,7 +15,7 @@ internal sealed class EndingLogger : MinimalLogger
     protected override void Log(object message)
     {
         if (message is LogEvent logged)
-            Serilog.Log.ForContext("LogSource", logged.LogSource)
+            Serilog.Log.ForContext(logged.LogClass).ForContext("LogSource", logged.LogSource)
                 .Write(LevelOf(logged), logged.Cause, "{Text:l}", logged.Message.ToString());
     }
 
