@@ -1,4 +1,5 @@
 using System.Globalization;
+using CretoAkka.Replicas.Nodes;
 using Serilog;
 using Serilog.Events;
 
@@ -38,7 +39,17 @@ internal sealed class RunLog : IDisposable
         Text(logged, "SourceContext").StartsWith("CretoAkka.Circuits", StringComparison.Ordinal)
         || Text(logged, "LogSource").StartsWith("remoting", StringComparison.Ordinal)
         || Text(logged, "LogSource").Contains("/system/endpointManager/", StringComparison.Ordinal)
-        || Text(logged, "LogSource").Contains("/system/transports/", StringComparison.Ordinal);
+        || Text(logged, "LogSource").Contains("/system/transports/", StringComparison.Ordinal)
+        || IsTransportNoise(logged);
+
+    // Akka's transport may warn about a connection that closes while the node stops. If its port is taken, the node
+    // tries another port or reports the error itself.
+    private static bool IsTransportNoise(LogEvent logged) =>
+        Text(logged, "SourceContext").StartsWith("Akka.Remote.Transport.DotNetty.", StringComparison.Ordinal)
+        && (logged.Exception is { } failure
+            ? FreePorts.WasTaken(failure)
+            : logged.RenderMessage(CultureInfo.InvariantCulture)
+                .StartsWith("Unable to REMOVE channel", StringComparison.Ordinal));
 
     private static string Text(LogEvent logged, string property) =>
         logged.Properties.GetValueOrDefault(property) is ScalarValue { Value: string text } ? text : "";
