@@ -21,7 +21,7 @@ public sealed class ElectionTests(ITestOutputHelper output)
     private void Check(int runs)
     {
         Assert.Equal(0, CountElections("on", runs));
-        Assert.InRange(CountElections("off", runs), runs - 2, runs);
+        Assert.InRange(CountElections("off", runs), runs - (runs / 25), runs);
     }
 
     private int CountElections(string detours, int runs)
