@@ -1,5 +1,9 @@
+using System.Net.Sockets;
 using System.Text.Json;
+using CretoAkka.Node.Tests.Proxies;
 using CretoAkka.Replicas.Http;
+using CretoAkka.Replicas.Nodes;
+using CretoAkka.Replicas.Processes;
 
 namespace CretoAkka.Node.Tests.Process;
 
@@ -50,6 +54,21 @@ public sealed class CommandTests
         Assert.Empty(node.Output);
         Assert.StartsWith(
             $"error: port {first + 1} is taken on 127.0.0.1;", Assert.Single(node.Error), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_replica_says_why_it_cannot_listen()
+    {
+        using var directory = new TemporaryDirectory();
+        using var taken = new Loopback();
+        new ClusterFiles(4, taken.Port, FreePorts.One()).Write(directory.Path);
+        await using var node = NodeProcess.Start("replica", "--config", directory["node-1.conf"]);
+
+        Assert.Equal(2, await node.ExitAsync());
+
+        var reason = new SocketException((int)SocketError.AddressAlreadyInUse).Message;
+        Assert.Equal(
+            $"error: Akka.Remote cannot listen at 127.0.0.1:{taken.Port}: {reason}", Assert.Single(node.Error));
     }
 
     [Theory]

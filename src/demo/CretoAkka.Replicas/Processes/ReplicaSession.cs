@@ -42,10 +42,12 @@ internal sealed class ReplicaSession : IAsyncDisposable
         catch (Exception e) when (e is not DiskException)
         {
             _replica.Dispose();
-            throw new DiskException(
-                $"Akka.Remote cannot listen at {settings.Members[settings.Name]}: {e.GetBaseException().Message}", e);
+            throw new DiskException($"Akka.Remote cannot listen at {settings.Members[settings.Name]}: {Reason(e)}", e);
         }
         _system = Node.System!;
+
+        // GetBaseException would stop at the first exception inside an AggregateException.
+        static string Reason(Exception e) => e.InnerException is { } inner ? Reason(inner) : e.Message;
     }
 
     /// <summary>The node.</summary>
