@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Remote;
+using CretoAkka.Circuits;
 using CretoAkka.Replicas.Output;
 
 namespace CretoAkka.Node.Tests.Demo;
@@ -33,6 +34,13 @@ public sealed class RunLogTests
     [Fact]
     public void A_warning_of_the_node_is_shown() =>
         Assert.True(IsShown(new Warning("/user/creto", typeof(PeerCircuits), "Settings changed")));
+
+    [Fact]
+    public void The_errors_of_a_circuit_are_shown_but_not_its_warnings()
+    {
+        Assert.False(IsShown(new Warning("circuit", typeof(CircuitProtocol), "Circuit node-4 fails")));
+        Assert.True(IsShown(new Error(new IOException(), "circuit", typeof(CircuitProtocol), "A subscriber failed")));
+    }
 
     private static Type TransportClass(string name) =>
         typeof(RemoteTransport).Assembly.GetType($"Akka.Remote.Transport.DotNetty.{name}", throwOnError: true)!;

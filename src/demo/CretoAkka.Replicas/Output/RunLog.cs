@@ -36,7 +36,8 @@ internal sealed class RunLog : IDisposable
     }
 
     private static bool IsExpected(LogEvent logged) =>
-        Text(logged, "SourceContext").StartsWith("CretoAkka.Circuits", StringComparison.Ordinal)
+        (logged.Level == LogEventLevel.Warning
+            && Text(logged, "SourceContext").StartsWith("CretoAkka.Circuits", StringComparison.Ordinal))
         || Text(logged, "LogSource").StartsWith("remoting", StringComparison.Ordinal)
         || Text(logged, "LogSource").Contains("/system/endpointManager/", StringComparison.Ordinal)
         || Text(logged, "LogSource").Contains("/system/transports/", StringComparison.Ordinal)
