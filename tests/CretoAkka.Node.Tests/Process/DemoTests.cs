@@ -48,7 +48,7 @@ public sealed class DemoTests : IDisposable
         var urls = Urls(await node.UrlAsync());
         await node.SaysAsync("all replicas are healthy");
         await WriteAndReadAsync(urls, "healthy");
-        await node.SaysAsync("node-4 hangs");
+        await node.SaysAsync("node-4 hangs:");
         await WriteAndReadAsync(urls.Take(3), "hung");
         await ScrapeAsync(urls);
         await node.SaysAsync("node-4 is killed");
@@ -65,6 +65,8 @@ public sealed class DemoTests : IDisposable
 
         Assert.True(await node.ExitAsync() == 0, node.Story);
 
+        var healthy = node.Output.TakeWhile(line => !line.Contains("node-4 hangs:", StringComparison.Ordinal));
+        Assert.DoesNotContain(healthy, line => line.Contains("opened because of", StringComparison.Ordinal));
         // If the restarted node-4 dials slowly, it is still on a detour when it lies, and its carriers refuse it.
         var warnings = node.Error.Where(line => !line.EndsWith("from node-4 are dropped: that member is proven faulty", StringComparison.Ordinal)).ToList();
         Assert.NotEmpty(warnings);
