@@ -72,6 +72,23 @@ public sealed class CommandTests
     }
 
     [Theory]
+    [InlineData("akka.loggers = [\"No.Such, Logger\"]", "Akka cannot start: Logger specified in config")]
+    [InlineData(
+        "akka.remote.dot-netty.tcp { enable-ssl = on, ssl.certificate.path = no-such.pfx }",
+        "Akka.Remote cannot load its TLS certificate: ")]
+    public async Task A_replica_does_not_blame_its_port_for_another_failure_to_start(string setting, string error)
+    {
+        using var directory = new TemporaryDirectory();
+        new ClusterFiles(4, FreePorts.One(), FreePorts.One()).Write(directory.Path);
+        await File.AppendAllLinesAsync(directory["node-1.conf"], [setting]);
+        await using var node = NodeProcess.Start("replica", "--config", directory["node-1.conf"]);
+
+        Assert.Equal(2, await node.ExitAsync());
+
+        Assert.StartsWith($"error: {error}", Assert.Single(node.Error), StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("--input", "no-such-file.txt")]
     [InlineData("--config", "no-such-file.conf")]
     [InlineData("--duration", "long")]

@@ -1,3 +1,5 @@
+using System.Net.Sockets;
+using System.Security.Cryptography;
 using System.Text.Json;
 using Akka.Actor;
 using CretoAkka.Clustering;
@@ -42,12 +44,18 @@ internal sealed class ReplicaSession : IAsyncDisposable
         catch (Exception e) when (e is not DiskException)
         {
             _replica.Dispose();
-            throw new DiskException($"Akka.Remote cannot listen at {settings.Members[settings.Name]}: {Reason(e)}", e);
+            throw new DiskException(Reason(e), e);
         }
         _system = Node.System!;
 
         // GetBaseException would stop at the first exception inside an AggregateException.
-        static string Reason(Exception e) => e.InnerException is { } inner ? Reason(inner) : e.Message;
+        string Reason(Exception e) => e switch
+        {
+            SocketException => $"Akka.Remote cannot listen at {settings.Members[settings.Name]}: {e.Message}",
+            CryptographicException => $"Akka.Remote cannot load its TLS certificate: {e.Message}",
+            { InnerException: { } inner } => Reason(inner),
+            _ => $"Akka cannot start: {e.Message}",
+        };
     }
 
     /// <summary>The node.</summary>
