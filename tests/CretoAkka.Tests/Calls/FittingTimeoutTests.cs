@@ -94,9 +94,9 @@ public sealed class FittingTimeoutTests() : CallingNodeTest("creto.circuit-break
         var snapshot = Circuits.ExecuteAsync("b", _ => answer.Task, options: new() { Kind = "snapshot" }).AsTask();
         Pass(1.5);
         answer.SetResult(1);
+        Assert.Equal(1, await snapshot); // The call ends on another thread, and no time may pass until then.
 
         Virtual.PassUntil(() => Circuits.GetLatencyStats("b", "snapshot").Timeout == Seconds(3), Seconds(5));
-        Assert.Equal(1, await snapshot);
     }
 
     [Fact]
