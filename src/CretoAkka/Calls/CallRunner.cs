@@ -67,6 +67,11 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         var (now, timeout) = (clock.Now, peers.Settings.Session.MinTimeout);
         if (!gate.TryAdmitCheck(now, timeout, out var admission))
             return false;
+        if (gate.ServesLastResorts(now, timeout))
+        {
+            gate.CompleteCheck(admission, Outcome.Success, default);
+            return true;
+        }
         var (run, circuit, lastSuccess) = (check.Begin(), gate.Circuit, check.Doubt.LastSuccess);
         var outcome = Outcome.Neutral;
         var options = new CallOptions

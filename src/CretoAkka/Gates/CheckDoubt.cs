@@ -3,11 +3,11 @@ using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Gates;
 
-/// <summary>Lets calls overrule health checks that get no response. Thread-safe.</summary>
+/// <summary>Keeps the evidence with which calls can overrule health checks. Thread-safe.</summary>
 /// <remarks>
-/// Such checks may have a problem that calls do not have: a dead connection, a missing certificate, or a timeout that
-/// is too short for the link. So a trial call passes the open circuit from time to time. If a call succeeds between two
-/// unanswered checks, the checks are in doubt. They then pass, and only calls can notice a hang.
+/// Checks that get no response may have a problem that calls do not have: a dead connection, a missing certificate, or
+/// a timeout that is too short for the link. So a trial call passes the open circuit from time to time. If a call
+/// succeeds between two unanswered checks, the checks are in doubt. They then pass, and only calls can notice a hang.
 /// </remarks>
 internal sealed class CheckDoubt
 {
@@ -26,6 +26,7 @@ internal sealed class CheckDoubt
     // Since when unanswered checks are the only evidence against a peer that is cut off or suspected.
     private TimeSpan? _onlyChecksSince;
     private int _responsesNeeded;
+    private int _successRun;
     private long _lastSuccess;
 
     /// <summary>When the latest successful call began. A stopping server still finishes older calls.</summary>
@@ -34,6 +35,9 @@ internal sealed class CheckDoubt
         get => new(Volatile.Read(ref _lastSuccess));
         set => Volatile.Write(ref _lastSuccess, Math.Max(value.Ticks, Volatile.Read(ref _lastSuccess)));
     }
+
+    /// <summary>How many calls in a row have succeeded during this outage, including those that ended stale.</summary>
+    public int SuccessRun => Volatile.Read(ref _successRun);
 
     /// <summary>Whether a call has overruled the checks, and they have not worked for long enough since.</summary>
     public bool IsInDoubt => Volatile.Read(ref _responsesNeeded) > 0;
@@ -71,11 +75,18 @@ internal sealed class CheckDoubt
         }
     }
 
+    /// <summary>Records the success of a probe, or of a call or stream that has no permit.</summary>
+    public void OnCallSucceeded()
+    {
+        lock (_lock)
+            _successRun++;
+    }
+
     /// <summary>Records a failed call. Only a later success can overrule a check.</summary>
     public void OnCallFailed()
     {
         lock (_lock)
-            _onlyChecksSince = null;
+            (_onlyChecksSince, _successRun) = (null, 0);
     }
 
     /// <summary>Records that the peer is newly cut off or suspected. Nothing from an earlier outage counts.</summary>
@@ -83,7 +94,7 @@ internal sealed class CheckDoubt
     {
         lock (_lock)
         {
-            _onlyChecksSince = null;
+            (_onlyChecksSince, _successRun) = (null, 0);
             _trials.Stop();
         }
     }

@@ -414,6 +414,8 @@ internal sealed class CircuitGate
                 _probes?.Remove(deadline);
             if (outcome == Outcome.Failure)
                 return Fail(admission.Generation, cause, OutcomeSource.Calls, now);
+            if (outcome == Outcome.Success)
+                Peer.HealthCheck?.Doubt.OnCallSucceeded();
             var input = outcome == Outcome.Success
                 ? CircuitInput.Succeed(admission.Generation)
                 : CircuitInput.Ignore(admission.Generation);
@@ -490,6 +492,8 @@ internal sealed class CircuitGate
     {
         lock (_lock)
             _probes?.RemoveLong(began);
+        if (outcome == Outcome.Success)
+            Peer.HealthCheck?.Doubt.OnCallSucceeded();
         var reply = outcome switch
         {
             Outcome.Success => ReportSuccess(latency: null, began),
@@ -677,6 +681,19 @@ internal sealed class CircuitGate
         admission = new(circuit.Generation, null, HasPermit: false);
         return isObserver || circuit is { State: CircuitState.Open, Mode: CircuitMode.Automatic };
     }
+
+    /// <summary>Returns whether a peer that checks have cut off serves the calls that the quorum needs.</summary>
+    /// <remarks>
+    /// These last resorts cannot close the circuit as probes, because a check that fails sooner makes them stale.
+    /// Ignoring that check instead would let more calls through to a peer that hangs.
+    /// </remarks>
+    /// <param name="now">The current time.</param>
+    /// <param name="checkTimeout">How long the previous check may have delayed this one.</param>
+    public bool ServesLastResorts(TimeSpan now, TimeSpan checkTimeout) =>
+        Circuit.OpenedBy == OutcomeSource.Session
+        && Peer.HealthCheck?.Doubt.SuccessRun >= Peer.Settings.Circuit.SuccessThreshold
+        && now - Latency.LastAnswer <= _probeInterval + checkTimeout
+        && _lease.IsNeededForQuorum;
 
     /// <summary>Records the outcome of a health check.</summary>
     public CompletionReply CompleteCheck(in Admission admission, Outcome outcome, FailureCause cause)

@@ -10,6 +10,8 @@ namespace CretoAkka.Tests.Calls;
 [Trait("Decision", "D13")]
 public sealed class LastResortTests() : CallingNodeTest(ThreeMembers + "\ncreto.quorum.max-unknown-peers = 1")
 {
+    private volatile Task<bool> _health = Task.FromResult(false);
+
     [Fact]
     public void While_a_quorum_is_reached_an_open_circuit_refuses_calls()
     {
@@ -153,17 +155,95 @@ public sealed class LastResortTests() : CallingNodeTest(ThreeMembers + "\ncreto.
         Assert.False(Call("client", Outcome.Success));
     }
 
-    [Fact]
-    public void A_last_resort_admits_a_call_although_health_checks_opened_the_circuit()
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(1.5, false)]
+    [InlineData(1.5, true)]
+    public void Successful_last_resorts_close_the_circuit_although_checks_fail_sooner(double latency, bool checksHang)
     {
-        Circuits.SetHealthCheck("b", _ => Task.FromResult(false));
+        OpenByChecksAndLoseQuorum();
+        if (checksHang)
+            _health = new TaskCompletionSource<bool>().Task;
+
+        OvertakenCall(Outcome.Success, latency);
+        Pass(1);
+        Assert.Equal(CircuitState.Open, State("b"));
+        OvertakenCall(Outcome.Success, latency);
+        Pass(1.5);
+
+        Assert.Equal(CircuitState.Closed, State("b"));
+    }
+
+    [Fact]
+    public void Last_resorts_without_a_permit_overrule_the_checks_too()
+    {
+        OpenByChecksAndLoseQuorum();
+        var gate = Circuits.Find("b")!;
+
+        for (var i = 0; i < 2; i++, Pass(1.25))
+        {
+            Assert.Null(gate.AdmitWithoutPermit());
+            Virtual.Settle();
+            gate.CompleteWithoutPermit(Outcome.Success, default, gate.Now);
+        }
+
+        Assert.Equal(CircuitState.Closed, State("b"));
+    }
+
+    [Fact]
+    public void Last_resorts_with_failures_between_them_do_not_overrule_the_checks()
+    {
+        OpenByChecksAndLoseQuorum();
+
+        for (var i = 0; i < 6; i++, Pass(1))
+            OvertakenCall(i % 2 == 0 ? Outcome.Success : Outcome.Failure);
+
+        Assert.Equal(CircuitState.Open, State("b"));
+    }
+
+    [Fact]
+    public void Last_resorts_overrule_no_check_once_the_quorum_is_back_nor_when_it_is_lost_again_later()
+    {
+        OpenByChecksAndLoseQuorum();
+        OvertakenCall(Outcome.Success);
+        Pass(1);
+        OvertakenCall(Outcome.Success);
+
+        Calls("c", Outcome.Success, 10);
+        Pass(2);
+        Assert.Equal(CircuitState.Open, State("b"));
+        Trip("c");
+        Pass(2);
+
+        Assert.Equal(CircuitState.Open, State("b"));
+    }
+
+    [Fact]
+    public void Passed_checks_close_the_circuit_while_a_last_resort_hangs()
+    {
+        OpenByChecksAndLoseQuorum();
+        _health = Task.FromResult(true);
+
+        Assert.False(Hang("b").IsCompleted);
+        Pass(0.05);
+
+        Assert.Equal(CircuitState.Closed, State("b"));
+    }
+
+    // A last resort starts a health check on another thread. This call lets the check fail first.
+    private void OvertakenCall(Outcome outcome, double latency = 0)
+    {
+        Assert.True(Circuits.TryAcquire("b", out var permit));
+        Pass(latency);
+        Assert.Equal(CompletionReply.Stale, Circuits.Complete(permit, outcome));
+    }
+
+    private void OpenByChecksAndLoseQuorum()
+    {
+        Circuits.SetHealthCheck("b", _ => _health);
         Pass(5);
         Trip("c");
         Pass(1);
         Assert.Equal(CircuitState.Open, State("b"));
-
-        Calls("b", Outcome.Success, 2);
-
-        Assert.Equal(CircuitState.Closed, State("b"));
     }
 }
