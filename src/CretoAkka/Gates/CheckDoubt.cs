@@ -25,6 +25,7 @@ internal sealed class CheckDoubt
 
     // Since when unanswered checks are the only evidence against a peer that is cut off or suspected.
     private TimeSpan? _onlyChecksSince;
+    private TimeSpan _outageStart;
     private int _responsesNeeded;
     private int _successRun;
     private long _lastSuccess;
@@ -76,10 +77,14 @@ internal sealed class CheckDoubt
     }
 
     /// <summary>Records the success of a probe, or of a call or stream that has no permit.</summary>
-    public void OnCallSucceeded()
+    /// <param name="began">When the work began. Null for a probe, which only an outage admits.</param>
+    public void OnCallSucceeded(TimeSpan? began = null)
     {
         lock (_lock)
-            _successRun++;
+        {
+            if (began is null || began > _outageStart)
+                _successRun++;
+        }
     }
 
     /// <summary>Records a failed call. Only a later success can overrule a check.</summary>
@@ -90,11 +95,11 @@ internal sealed class CheckDoubt
     }
 
     /// <summary>Records that the peer is newly cut off or suspected. Nothing from an earlier outage counts.</summary>
-    public void OnOutage()
+    public void OnOutage(TimeSpan now)
     {
         lock (_lock)
         {
-            (_onlyChecksSince, _successRun) = (null, 0);
+            (_onlyChecksSince, _successRun, _outageStart) = (null, 0, now);
             _trials.Stop();
         }
     }

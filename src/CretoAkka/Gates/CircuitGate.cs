@@ -493,7 +493,7 @@ internal sealed class CircuitGate
         lock (_lock)
             _probes?.RemoveLong(began);
         if (outcome == Outcome.Success)
-            Peer.HealthCheck?.Doubt.OnCallSucceeded();
+            Peer.HealthCheck?.Doubt.OnCallSucceeded(began);
         var reply = outcome switch
         {
             Outcome.Success => ReportSuccess(latency: null, began),
@@ -942,7 +942,7 @@ internal sealed class CircuitGate
             return step.Reply;
 
         if (before.AdmitsFreely && (!after.AdmitsFreely || (after.IsSuspected && !before.IsSuspected)))
-            Peer.HealthCheck?.Doubt.OnOutage();
+            Peer.HealthCheck?.Doubt.OnOutage(now);
         _circuit = after;
         _outage = _outage.After(before, after, step.Observed, now);
         if (before.Generation == after.Generation)

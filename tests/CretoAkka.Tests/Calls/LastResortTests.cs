@@ -219,6 +219,34 @@ public sealed class LastResortTests() : CallingNodeTest(ThreeMembers + "\ncreto.
     }
 
     [Fact]
+    public void Streams_from_before_the_outage_overrule_no_check()
+    {
+        OpenByChecksAndLoseQuorum();
+
+        for (var i = 0; i < 2; i++)
+            Circuits.Find("b")!.CompleteWithoutPermit(Outcome.Success, default, began: TimeSpan.Zero);
+        Pass(2);
+
+        Assert.Equal(CircuitState.Open, State("b"));
+    }
+
+    [Fact]
+    public void Last_resorts_of_an_earlier_outage_overrule_no_check()
+    {
+        OpenByChecksAndLoseQuorum();
+        OvertakenCall(Outcome.Success);
+        Circuits.Reset("b");
+        Circuits.Reset("c");
+        Pass(6);
+        Trip("c");
+
+        OvertakenCall(Outcome.Success);
+        Pass(2);
+
+        Assert.Equal(CircuitState.Open, State("b"));
+    }
+
+    [Fact]
     public void Passed_checks_close_the_circuit_while_a_last_resort_hangs()
     {
         OpenByChecksAndLoseQuorum();
