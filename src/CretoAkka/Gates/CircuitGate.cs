@@ -446,6 +446,7 @@ internal sealed class CircuitGate
                     _windows.ExpectSlowSuccess();
                 return CountSuccess(counter, stripe: null);
             }
+            Peer.HealthCheck?.Doubt.OnCallFailed();
             return Settle(_circuit.Step(failure, now, _policy), Outcome.Failure, FailureCause.Slow, now);
         }
     }

@@ -247,6 +247,23 @@ public sealed class LastResortTests() : CallingNodeTest(ThreeMembers + "\ncreto.
     }
 
     [Fact]
+    public void Last_resorts_with_a_slow_call_between_them_do_not_overrule_the_checks()
+    {
+        OpenByChecksAndLoseQuorum();
+        var gate = Circuits.Find("b")!;
+        OvertakenCall(Outcome.Success);
+        Pass(1);
+
+        Assert.True(gate.TryAdmit(gate.Now, Seconds(10), out var slow));
+        Pass(1);
+        gate.CompleteSlow(slow);
+        OvertakenCall(Outcome.Success);
+        Pass(2);
+
+        Assert.Equal(CircuitState.Open, State("b"));
+    }
+
+    [Fact]
     public void Passed_checks_close_the_circuit_while_a_last_resort_hangs()
     {
         OpenByChecksAndLoseQuorum();
