@@ -69,7 +69,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
             return false;
         if (gate.ServesLastResorts(now, timeout))
         {
-            gate.CompleteCheck(admission, Outcome.Success, default);
+            gate.CompleteCheck(admission, Record(gate, check, CheckResult.Overruled), default);
             return true;
         }
         var (run, circuit, lastSuccess) = (check.Begin(), gate.Circuit, check.Doubt.LastSuccess);

@@ -55,6 +55,9 @@ internal sealed record CheckResult(Outcome Outcome, string? Problem)
 
     public static readonly CheckResult TimedOut = new(Outcome.Failure, "it took longer than creto.session.min-timeout");
 
+    public static readonly CheckResult Overruled =
+        new(Outcome.Success, "its failures are overruled, because the peer answers calls that the quorum needs");
+
     /// <summary>Whether an HTTP check has failed without a response, although its connection was not refused.</summary>
     public bool IsUnanswered { get; init; }
 

@@ -264,6 +264,17 @@ public sealed class LastResortTests() : CallingNodeTest(ThreeMembers + "\ncreto.
     }
 
     [Fact]
+    public void Checks_that_last_resorts_overrule_cause_one_warning()
+    {
+        OpenByChecksAndLoseQuorum();
+        OvertakenCall(Outcome.Success);
+        Pass(1);
+        OvertakenCall(Outcome.Success);
+
+        EventFilter.Warning(contains: "answers calls that the quorum needs").ExpectOne(() => Pass(2));
+    }
+
+    [Fact]
     public void Passed_checks_close_the_circuit_while_a_last_resort_hangs()
     {
         OpenByChecksAndLoseQuorum();
