@@ -1,6 +1,4 @@
-using System.Runtime.CompilerServices;
 using Akka.Actor;
-using Akka.Configuration;
 using Akka.Dispatch;
 using CretoAkka.AkkaInternals;
 
@@ -13,29 +11,28 @@ namespace CretoAkka.Testing;
 /// </summary>
 internal sealed class RunningActors
 {
-    /// <summary>The settings that make Akka's default and internal dispatchers count their running actors.</summary>
-    public const string Hocon = """
-        akka.actor.default-dispatcher.executor = "CretoAkka.Testing.RunningActors+Configurator, CretoAkka.Testing"
-        akka.actor.internal-dispatcher.executor = "CretoAkka.Testing.RunningActors+Configurator, CretoAkka.Testing"
-        """;
-
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(2);
-    private static readonly ConditionalWeakTable<Settings, RunningActors> Systems = [];
 
     private readonly object _changed = new();
     private int _count;
 
-    /// <summary>
-    /// Returns the counter of an actor system. The system must have the settings in <see cref="Hocon"/>.
-    /// </summary>
-    public static RunningActors Of(Settings system) => Systems.GetOrCreateValue(system);
+    /// <summary>Runs a mailbox on the thread pool, and counts it until the run ends.</summary>
+    /// <remarks>
+    /// An actor that sends a message schedules the receiver before its own run ends, so the count never drops to zero
+    /// in between.
+    /// </remarks>
+    public void Execute(IRunnable mailbox)
+    {
+        Add(1);
+        ThreadPool.UnsafeQueueUserWorkItem(Run, mailbox, preferLocal: true);
+    }
 
     /// <summary>Waits until no actor runs.</summary>
     /// <returns>
     /// False if an actor is still running after two seconds. A test's own actor may run that long on purpose.
     /// </returns>
     /// <remarks>
-    /// A thread outside the dispatchers, such as the one that reports the end of an Ask, marks a mailbox as scheduled
+    /// A thread outside the dispatchers, such as one that pipes the result of a task, marks a mailbox as scheduled
     /// before the run is counted. Until that thread goes on, only the waiting messages show that the actor has work.
     /// </remarks>
     public bool WaitForNone(params IActorRef[] actors) =>
@@ -57,40 +54,15 @@ internal sealed class RunningActors
         }
     }
 
-    /// <summary>
-    /// Configures the counting executor. Akka creates this class from the type name in <see cref="Hocon"/>.
-    /// </summary>
-    internal sealed class Configurator(Config config, IDispatcherPrerequisites prerequisites)
-        : ExecutorServiceConfigurator(config, prerequisites)
+    private void Run(IRunnable mailbox)
     {
-        public override ExecutorService Produce(string id) => new Executor(id, Of(Prerequisites.Settings));
-    }
-
-    // Counts each mailbox run from scheduling to completion. An actor that sends a message schedules the receiver
-    // before its own run ends, so the count never drops to zero in between.
-    private sealed class Executor(string id, RunningActors running) : ExecutorService(id)
-    {
-        public override void Execute(IRunnable run)
+        try
         {
-            running.Add(1);
-            ThreadPool.UnsafeQueueUserWorkItem(Run, run, preferLocal: true);
+            mailbox.Run();
         }
-
-        public override void Shutdown()
+        finally
         {
-            // There is nothing to shut down: the threads belong to the .NET thread pool.
-        }
-
-        private void Run(IRunnable mailbox)
-        {
-            try
-            {
-                mailbox.Run();
-            }
-            finally
-            {
-                running.Add(-1);
-            }
+            Add(-1);
         }
     }
 }

@@ -36,24 +36,21 @@ public sealed class VirtualNode : IDisposable
     {
         var time = new VirtualTime();
         Name = name;
+        var circuits = new PeerCircuitsSetup
+        {
+            Settings = settings is null ? null : settings with { Node = name },
+            Time = time,
+            Authenticator = authenticator,
+            WireVersion = network.WireVersion,
+            Connect = (_, address) => new VirtualTransport(network, name, address),
+        };
         // Running actors can be counted only with the default replica and dispatchers. A test's own actor may be
         // waiting for a task, or may run on a dispatcher that does not count.
-        var isCounted = replica is null && !Dispatching.Any(config.HasPath);
-        if (isCounted)
-            config = config.WithFallback(RunningActors.Hocon);
-        System = ActorSystem.Create(name, ActorSystemSetup.Create(
-            BootstrapSetup.Create().WithConfig(config.WithFallback(ConfigurationFactory.ParseString(Quiet))),
-            new PeerCircuitsSetup
-            {
-                Settings = settings is null ? null : settings with { Node = name },
-                Time = time,
-                Authenticator = authenticator,
-                WireVersion = network.WireVersion,
-                Connect = (_, address) => new VirtualTransport(network, name, address),
-            }));
+        if (replica is null && !Dispatching.Any(config.HasPath))
+            _running = new();
+        System = CreateSystem(config.WithFallback(Quiet), ActorSystemSetup.Create(circuits));
         time.Follow(System);
         Time = time;
-        _running = isCounted ? RunningActors.Of(System.Settings) : null;
         Events = Record(typeof(CircuitProtocol.IEvent), e => network.Record(name, e));
         System.EventStream.Subscribe(Events, typeof(QuorumProtocol.IEvent));
         DeadLetters = Record(typeof(DeadLetter));
@@ -151,6 +148,16 @@ public sealed class VirtualNode : IDisposable
             return static () => { };
         _running = null;
         return SettleBarrier.Ask(Circuits, [Replica]);
+    }
+
+    private ActorSystem CreateSystem(Config config, ActorSystemSetup setup)
+    {
+        if (_running is { } running)
+        {
+            config = config.WithFallback(MailboxExecutor.Hocon);
+            setup = setup.And(new MailboxExecutor((_, mailbox) => running.Execute(mailbox)));
+        }
+        return ActorSystem.Create(Name, setup.And(BootstrapSetup.Create().WithConfig(config)));
     }
 
     private RecordingRef Record(Type type, Action<object>? onRecorded = null)

@@ -10,11 +10,11 @@ public sealed class AkkaInternalsTests
 {
     private const string Folder = "src/CretoAkka/AkkaInternals/";
 
-    // The package for tests derives from two of them: a released class, and an executor that counts running actors.
+    // The package for tests derives from two of them: a released class, and the executor of its mailboxes.
     private static readonly (string Path, string Type)[] Derived =
     [
         ("src/CretoAkka.Testing/RecordingRef.cs", "MinimalActorRef"),
-        ("src/CretoAkka.Testing/RunningActors.cs", "ExecutorServiceConfigurator"),
+        ("src/CretoAkka.Testing/MailboxExecutor.cs", "ExecutorServiceConfigurator"),
     ];
 
     [Fact]
