@@ -7,130 +7,128 @@ using Akka.TestKit;
 namespace CretoAkka.Testing;
 
 /// <summary>
-/// Extends Akka's <see cref="TestScheduler"/> to report whether a step fired a timer. A step that fires no timer causes
-/// no messages, so the test need not wait for the actors afterwards. Thread-safe.
+/// Akka's <see cref="TestScheduler"/> with a queue of timers of its own. Akka's queue fires some cancelled timers, and
+/// does not show when the next timer is due. Any thread may set timers, and one thread advances the time.
 /// </summary>
-/// <param name="config">The configuration of the actor system.</param>
-/// <param name="log">The log of the actor system.</param>
-internal sealed class VirtualScheduler(Config config, ILoggingAdapter log)
-    : TestScheduler(config, log), IScheduler, IAdvancedScheduler
+internal class VirtualScheduler : TestScheduler, IScheduler, IAdvancedScheduler
 {
     /// <summary>The value for <c>akka.scheduler.implementation</c>.</summary>
     public const string TypeName = "CretoAkka.Testing.VirtualScheduler, CretoAkka.Testing";
 
     private readonly Lock _lock = new();
-    private readonly PriorityQueue<Entry, DateTimeOffset> _entries = new();
+    private readonly PriorityQueue<Entry, (TimeSpan Due, long Number)> _timers = new();
+    private readonly DateTimeOffset _start;
+    private long _added;
+    private bool _hasFired;
 
-    /// <summary>Advances the time.</summary>
+    /// <summary>Akka creates the scheduler from <see cref="TypeName"/>.</summary>
+    public VirtualScheduler(Config config, ILoggingAdapter log)
+        : base(config, log)
+    {
+        _start = Now;
+        // Tests may call Advance, which cannot be overridden. This timer of the base class fires in each such call.
+        ScheduleRepeatedly(TimeSpan.Zero, TimeSpan.Zero, FireDue);
+    }
+
+    /// <summary>The virtual time since the start.</summary>
+    protected TimeSpan Elapsed => Now - _start;
+
+    /// <summary>Returns the time until the next timer is due, or null if no timer is set.</summary>
+    public TimeSpan? UntilNextTimer()
+    {
+        lock (_lock)
+        {
+            while (_timers.TryPeek(out var timer, out var order))
+            {
+                if (!timer.IsCancelled)
+                    return order.Due - Elapsed;
+                _timers.Dequeue();
+            }
+            return null;
+        }
+    }
+
+    /// <summary>Advances the time. A periodic timer fires at most once, and its next period starts then.</summary>
     /// <returns>Whether a timer fired.</returns>
     public bool Step(TimeSpan step)
     {
-        var fires = RemoveDue(Now + step);
+        _hasFired = false;
         Advance(step);
-        return fires;
+        return _hasFired;
     }
 
-    void ITellScheduler.ScheduleTellOnce(TimeSpan delay, ICanTell receiver, object message, IActorRef sender)
-    {
-        TrackTimer(delay);
-        ScheduleTellOnce(delay, receiver, message, sender);
-    }
+    void ITellScheduler.ScheduleTellOnce(TimeSpan delay, ICanTell receiver, object message, IActorRef sender) =>
+        Add(delay, new(() => receiver.Tell(message, sender)));
 
     void ITellScheduler.ScheduleTellOnce(
-        TimeSpan delay, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable)
-    {
-        TrackTimer(delay, cancelable: cancelable);
-        ScheduleTellOnce(delay, receiver, message, sender, cancelable);
-    }
+        TimeSpan delay, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable) =>
+        Add(delay, new(() => receiver.Tell(message, sender), Cancelable: cancelable));
 
     void ITellScheduler.ScheduleTellRepeatedly(
-        TimeSpan initialDelay, TimeSpan interval, ICanTell receiver, object message, IActorRef sender)
-    {
-        TrackTimer(initialDelay, interval);
-        ScheduleTellRepeatedly(initialDelay, interval, receiver, message, sender);
-    }
+        TimeSpan initialDelay, TimeSpan interval, ICanTell receiver, object message, IActorRef sender) =>
+        Add(initialDelay, new(() => receiver.Tell(message, sender), interval));
 
     void ITellScheduler.ScheduleTellRepeatedly(
         TimeSpan initialDelay, TimeSpan interval, ICanTell receiver, object message, IActorRef sender,
-        ICancelable cancelable)
-    {
-        TrackTimer(initialDelay, interval, cancelable);
-        ScheduleTellRepeatedly(initialDelay, interval, receiver, message, sender, cancelable);
-    }
+        ICancelable cancelable) =>
+        Add(initialDelay, new(() => receiver.Tell(message, sender), interval, cancelable));
 
-    void IActionScheduler.ScheduleOnce(TimeSpan delay, Action action)
-    {
-        TrackTimer(delay);
-        ScheduleOnce(delay, action);
-    }
+    void IActionScheduler.ScheduleOnce(TimeSpan delay, Action action) => Add(delay, new(action));
 
-    void IActionScheduler.ScheduleOnce(TimeSpan delay, Action action, ICancelable cancelable)
-    {
-        TrackTimer(delay, cancelable: cancelable);
-        ScheduleOnce(delay, action, cancelable);
-    }
+    void IActionScheduler.ScheduleOnce(TimeSpan delay, Action action, ICancelable cancelable) =>
+        Add(delay, new(action, Cancelable: cancelable));
 
-    void IActionScheduler.ScheduleRepeatedly(TimeSpan initialDelay, TimeSpan interval, Action action)
-    {
-        TrackTimer(initialDelay, interval);
-        ScheduleRepeatedly(initialDelay, interval, action);
-    }
+    void IActionScheduler.ScheduleRepeatedly(TimeSpan initialDelay, TimeSpan interval, Action action) =>
+        Add(initialDelay, new(action, interval));
 
     void IActionScheduler.ScheduleRepeatedly(
-        TimeSpan initialDelay, TimeSpan interval, Action action, ICancelable cancelable)
-    {
-        TrackTimer(initialDelay, interval, cancelable);
-        ScheduleRepeatedly(initialDelay, interval, action, cancelable);
-    }
+        TimeSpan initialDelay, TimeSpan interval, Action action, ICancelable cancelable) =>
+        Add(initialDelay, new(action, interval, cancelable));
 
-    void IRunnableScheduler.ScheduleOnce(TimeSpan delay, IRunnable action)
-    {
-        TrackTimer(delay);
-        ScheduleOnce(delay, action);
-    }
+    void IRunnableScheduler.ScheduleOnce(TimeSpan delay, IRunnable action) => Add(delay, new(action.Run));
 
-    void IRunnableScheduler.ScheduleOnce(TimeSpan delay, IRunnable action, ICancelable cancelable)
-    {
-        TrackTimer(delay, cancelable: cancelable);
-        ScheduleOnce(delay, action, cancelable);
-    }
+    void IRunnableScheduler.ScheduleOnce(TimeSpan delay, IRunnable action, ICancelable cancelable) =>
+        Add(delay, new(action.Run, Cancelable: cancelable));
 
-    void IRunnableScheduler.ScheduleRepeatedly(TimeSpan initialDelay, TimeSpan interval, IRunnable action)
-    {
-        TrackTimer(initialDelay, interval);
-        ScheduleRepeatedly(initialDelay, interval, action);
-    }
+    void IRunnableScheduler.ScheduleRepeatedly(TimeSpan initialDelay, TimeSpan interval, IRunnable action) =>
+        Add(initialDelay, new(action.Run, interval));
 
     void IRunnableScheduler.ScheduleRepeatedly(
-        TimeSpan initialDelay, TimeSpan interval, IRunnable action, ICancelable cancelable)
-    {
-        TrackTimer(initialDelay, interval, cancelable);
-        ScheduleRepeatedly(initialDelay, interval, action, cancelable);
-    }
+        TimeSpan initialDelay, TimeSpan interval, IRunnable action, ICancelable cancelable) =>
+        Add(initialDelay, new(action.Run, interval, cancelable));
 
-    private void TrackTimer(TimeSpan delay, TimeSpan? interval = null, ICancelable? cancelable = null)
+    private void Add(TimeSpan delay, Entry timer)
     {
         lock (_lock)
-            _entries.Enqueue(new(interval, cancelable), Now + delay);
+            _timers.Enqueue(timer, (Elapsed + (delay > TimeSpan.Zero ? delay : TimeSpan.Zero), ++_added));
     }
 
-    private bool RemoveDue(DateTimeOffset until)
+    // Timers that are set meanwhile wait for the next step, so that a timer without a delay cannot loop for ever.
+    private void FireDue()
     {
-        var fires = false;
+        var last = Interlocked.Read(ref _added);
+        while (RemoveDue(last) is { } timer)
+        {
+            if (timer.IsCancelled)
+                continue;
+            _hasFired = true;
+            if (timer.Interval is { } interval)
+                Add(interval, timer);
+            timer.Fire();
+        }
+    }
+
+    private Entry? RemoveDue(long last)
+    {
         lock (_lock)
         {
-            while (_entries.TryPeek(out var entry, out var due) && due <= until)
-            {
-                _entries.Dequeue();
-                if (entry.Cancelable?.IsCancellationRequested == true)
-                    continue;
-                fires = true;
-                if (entry.Interval is { } interval)
-                    _entries.Enqueue(entry, due + interval);
-            }
+            var isDue = _timers.TryPeek(out _, out var order) && order.Due <= Elapsed && order.Number <= last;
+            return isDue ? _timers.Dequeue() : null;
         }
-        return fires;
     }
 
-    private readonly record struct Entry(TimeSpan? Interval, ICancelable? Cancelable);
+    private readonly record struct Entry(Action Fire, TimeSpan? Interval = null, ICancelable? Cancelable = null)
+    {
+        public bool IsCancelled => Cancelable?.IsCancellationRequested == true;
+    }
 }

@@ -36,5 +36,24 @@ public sealed class VirtualSchedulerTests
         Assert.Single(_fired);
     }
 
+    [Fact]
+    public void A_timer_can_cancel_another_that_is_due_in_the_same_step()
+    {
+        var later = Scheduler.ScheduleOnceCancelable(Step, () => _fired.Add("cancelled"));
+        Scheduler.ScheduleOnce(Step / 2, later.Cancel);
+
+        Assert.Equal([true], Steps(1));
+        Assert.Empty(_fired);
+    }
+
+    [Fact]
+    public void A_timer_without_a_delay_that_another_timer_sets_fires_in_the_next_step()
+    {
+        Scheduler.ScheduleOnce(Step, () => Scheduler.ScheduleOnce(TimeSpan.Zero, () => _fired.Add("second")));
+
+        Assert.Equal([true, true, false], Steps(3));
+        Assert.Equal(["second"], _fired);
+    }
+
     private List<bool> Steps(int count) => [.. Enumerable.Range(0, count).Select(_ => _scheduler.Step(Step))];
 }
