@@ -40,15 +40,14 @@ internal sealed class SenderTable : IReplyTargets
 
     /// <summary>Creates an empty table.</summary>
     /// <param name="peer">
-    /// The peer that the senders send to. Its circuit's actor gets a <see cref="SenderEnded"/> when a watched sender
-    /// ends.
+    /// The peer that the senders send to. Its circuit's actor gets a <see cref="SenderEnded"/> when a watched actor
+    /// stops.
     /// </param>
     /// <param name="nextToken">Returns a number that no peer can guess.</param>
     public SenderTable(Peer peer, Func<ulong> nextToken)
     {
         _nextToken = nextToken;
-        _watcher = new(
-            peer.Actor.Path / "senders", sender => peer.Actor.Tell(new SenderEnded(sender), ActorRefs.NoSender));
+        _watcher = new(peer.Actor.Path / "senders", sender => OnEnded(peer, sender));
     }
 
     /// <summary>The number of senders.</summary>
@@ -106,6 +105,16 @@ internal sealed class SenderTable : IReplyTargets
         }
     }
 
+    // An actor keeps its token until the circuit has handled its last messages. An Ask has no more messages, and ends
+    // on a pool thread: waking the circuit from there would change the history of a test with a seed.
+    private void OnEnded(Peer peer, IActorRef sender)
+    {
+        if (Route.IsAsk(sender))
+            Remove(sender);
+        else
+            peer.Actor.Tell(new SenderEnded(sender), ActorRefs.NoSender);
+    }
+
     private Entry Add(IActorRef sender, bool isAsk)
     {
         if (_byActor.TryGetValue(sender, out var entry))
@@ -157,6 +166,6 @@ internal sealed class SenderTable : IReplyTargets
     }
 }
 
-/// <summary>Tells a circuit that the sender of messages has stopped, or that an <c>Ask</c> has ended.</summary>
+/// <summary>Tells a circuit that the sender of messages has stopped.</summary>
 internal sealed record SenderEnded(IActorRef Sender)
     : ILocalMessage, Akka.Event.IDeadLetterSuppression;

@@ -45,9 +45,8 @@ public sealed class SenderTableTests : TestKit
         _table.ResolveRecipient(TokenOf(LastSender)).Tell("answer");
 
         await ask;
-        _table.Remove(ExpectMsg<SenderEnded>(TimeSpan.FromSeconds(20)).Sender);
 
-        Assert.Equal(0, _table.Count);
+        await AwaitAssertAsync(() => Assert.Equal(0, _table.Count), TimeSpan.FromSeconds(20));
     }
 
     [Fact]
