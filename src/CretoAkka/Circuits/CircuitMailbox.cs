@@ -26,12 +26,12 @@ namespace CretoAkka.Circuits;
 /// </remarks>
 /// <param name="time">Measures the turns.</param>
 /// <param name="reportUnsent">Gets the number of the application's messages that the actor leaves behind.</param>
-internal sealed class CircuitMailbox(TimeProvider time, Action<int>? reportUnsent = null) : IMessageQueue
+internal sealed class CircuitMailbox(ITimeProvider time, Action<int>? reportUnsent = null) : IMessageQueue
 {
     /// <summary>The key of this mailbox in the configuration.</summary>
     public const string Id = "akka.actor.mailbox.creto-circuit";
 
-    private const int TurnsPerSecond = 1000;
+    private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(1);
 
     private readonly ConcurrentQueue<Envelope> _application = [];
 
@@ -42,7 +42,7 @@ internal sealed class CircuitMailbox(TimeProvider time, Action<int>? reportUnsen
 
     // Only the actor's thread uses these. A turn is measured only while both queues have messages.
     private bool _isLinksTurn = true;
-    private long? _turnEnds;
+    private TimeSpan? _turnEnds;
 
     public bool HasMessages => _linkCount > 0 || !_application.IsEmpty;
 
@@ -104,11 +104,11 @@ internal sealed class CircuitMailbox(TimeProvider time, Action<int>? reportUnsen
 
     private void SwitchIfTurnIsOver()
     {
-        var now = time.GetTimestamp();
+        var now = time.HighResMonotonicClock;
         if (now < _turnEnds)
             return;
         _isLinksTurn ^= _turnEnds is not null;
-        _turnEnds = now + (time.TimestampFrequency / TurnsPerSecond);
+        _turnEnds = now + Turn;
     }
 
     private bool TryDequeueLink(out Envelope envelope)
@@ -122,12 +122,12 @@ internal sealed class CircuitMailbox(TimeProvider time, Action<int>? reportUnsen
         }
     }
 
-    /// <summary>Creates the mailboxes. A turn divides processor time, so it uses the real clock.</summary>
+    /// <summary>Creates the mailboxes.</summary>
     [SuppressMessage("Performance", "CA1812", Justification = "Akka creates it from the configuration.")]
     internal sealed class Factory(Settings settings, Config config) : MailboxType(settings, config)
     {
         public override IMessageQueue Create(IActorRef owner, ActorSystem system) => new CircuitMailbox(
-            TimeProvider.System,
+            system.Scheduler,
             count => system.Log.Info(
                 "{Count} messages did not arrive: they were still in the mailbox of {Circuit} when it stopped. Before "
                 + "a shutdown, send bursts with SendAsync, or raise creto.session.flush-timeout",

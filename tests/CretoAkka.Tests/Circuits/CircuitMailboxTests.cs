@@ -99,12 +99,14 @@ public sealed class CircuitMailboxTests
         return handled;
     }
 
-    private sealed class StepTime : TimeProvider
+    private sealed class StepTime : ITimeProvider
     {
         public long Microseconds { get; set; }
 
-        public override long TimestampFrequency => 1_000_000;
+        public DateTimeOffset Now => DateTimeOffset.UnixEpoch + MonotonicClock;
 
-        public override long GetTimestamp() => Microseconds;
+        public TimeSpan MonotonicClock => TimeSpan.FromMicroseconds(Microseconds);
+
+        public TimeSpan HighResMonotonicClock => MonotonicClock;
     }
 }
