@@ -43,6 +43,9 @@ public sealed record CretoSettings
     /// </summary>
     public required ImmutableDictionary<PeerId, PeerSettings> Peers { get; init; }
 
+    /// <summary>The names in <see cref="Peers"/>, whose own order differs from process to process.</summary>
+    internal IEnumerable<PeerId> SortedPeers => Peers.Keys.OrderBy(peer => peer.Value, StringComparer.Ordinal);
+
     /// <summary>Settings of message queues and forwarding. Section <c>creto.circuit-breaker.fallback</c>.</summary>
     public required FallbackSettings Fallback { get; init; }
 

@@ -47,8 +47,10 @@ internal sealed class PeerTable : IPeerLookup
     private long _actors;
     private bool _hasLoggedEviction;
 
-    // ConcurrentDictionary.Count takes all its locks, so the peers are counted here.
-    private volatile int _count;
+    // Used to list and count the peers. The order of _gates differs between processes, and its Count takes all locks.
+    private volatile ImmutableSortedSet<CircuitGate> _sorted = ImmutableSortedSet.Create<CircuitGate>(
+        Comparer<CircuitGate>.Create(static (a, b) => string.CompareOrdinal(a.Peer.Id.Value, b.Peer.Id.Value)));
+
     private volatile CretoSettings _settings;
     private CircuitContext _context = null!; // Set by Open, before the first peer is added.
 
@@ -76,8 +78,15 @@ internal sealed class PeerTable : IPeerLookup
     /// <summary>The clients that the application has added under another name.</summary>
     public Successions Successions { get; }
 
-    /// <summary>The gates of all peers.</summary>
-    public IEnumerable<CircuitGate> Gates => _gates.Select(pair => pair.Value);
+    /// <summary>The gates of all peers, sorted by name. Each enumeration sees the peers of that moment.</summary>
+    public IEnumerable<CircuitGate> Gates
+    {
+        get
+        {
+            foreach (var gate in _sorted)
+                yield return gate;
+        }
+    }
 
     /// <summary>
     /// The names of all peers. Unlike reading statistics, reading the names does not advance any circuit's time.
@@ -166,7 +175,7 @@ internal sealed class PeerTable : IPeerLookup
     }
 
     /// <summary>Creates the exception that says which limit keeps a peer from being added.</summary>
-    public PeerLimitException Full(PeerId peer) => _count >= _settings.MaxPeers
+    public PeerLimitException Full(PeerId peer) => _sorted.Count >= _settings.MaxPeers
         ? new(peer, _settings.MaxPeers)
         : new(peer, _settings.Quorum.MaxUnknownPeers, "creto.quorum.max-unknown-peers")
         {
@@ -261,7 +270,7 @@ internal sealed class PeerTable : IPeerLookup
             if (!_gates.TryRemove(peer, out var gate))
                 return false;
             gate.RemovedFrom = this;
-            _count--;
+            _sorted = _sorted.Remove(gate);
             _unnamed.Remove(peer);
             Successions.End(gate.Peer);
             _ownSettings.Remove(peer);
@@ -487,16 +496,16 @@ internal sealed class PeerTable : IPeerLookup
                 peer => !settings.Peers.TryGetValue(peer, out var own) || own.Address != before.For(peer).Address);
             _namedInCodeFirst.UnionWith(settings.Peers.Keys.Where(
                 peer => !before.Peers.ContainsKey(peer) && _gates.ContainsKey(peer) && !_unnamed.Contains(peer)));
-            foreach (var peer in before.Peers.Keys.Where(peer => !settings.Peers.ContainsKey(peer)))
+            foreach (var peer in before.SortedPeers.Where(peer => !settings.Peers.ContainsKey(peer)))
             {
                 if (!_namedInCodeFirst.Contains(peer))
                     Remove(peer);
             }
             foreach (var gate in Gates)
                 ApplyNodeSettings(gate, before);
-            foreach (var (peer, own) in settings.Peers)
+            foreach (var peer in settings.SortedPeers)
             {
-                if (IsConfigured(peer) && (own.Address is null || !IsSelf(peer)))
+                if (IsConfigured(peer) && (settings.Peers[peer].Address is null || !IsSelf(peer)))
                     GetOrAdd(peer, static same => same);
             }
         }
@@ -563,10 +572,10 @@ internal sealed class PeerTable : IPeerLookup
             var isCharged = _budget.Charges.Contains(peer.Value);
             if (isCharged)
                 RestoreState(gate);
+            _sorted = _sorted.Add(gate);
             _gates[peer] = gate;
             if (gate.Peer.Address is { } address)
                 Addresses.Put(peer, address);
-            _count++;
             if (!isCharged)
                 RestoreState(gate);
             return gate;
@@ -621,7 +630,7 @@ internal sealed class PeerTable : IPeerLookup
     // counts.
     private bool HasRoomFor(PeerId peer, bool isNamed, int leaving = 0)
     {
-        if (_count - leaving >= _settings.MaxPeers)
+        if (_sorted.Count - leaving >= _settings.MaxPeers)
             return false;
         if (isNamed || _budget.Now.Membership is not { } membership || membership.WeightOf(peer.Value) > 0)
             return true;
