@@ -19,9 +19,9 @@ internal sealed class ProblemLog
             system.EventStream.Subscribe(_recorded, type);
     }
 
-    /// <summary>Returns the exception for a condition that stayed false, with the problems of some nodes.</summary>
-    public static CircuitAssertionException GiveUp(TimeSpan waited, IEnumerable<ProblemLog> nodes) =>
-        new(string.Join('\n', [$"The condition is still false after {waited}.", .. nodes.SelectMany(n => n.Lines())]));
+    /// <summary>Describes a condition that stayed false, with the problems of some nodes.</summary>
+    public static string DescribeTimeout(TimeSpan waited, IEnumerable<ProblemLog> nodes) =>
+        string.Join('\n', [$"The condition is still false after {waited}.", .. nodes.SelectMany(n => n.Lines())]);
 
     private IEnumerable<string> Lines()
     {

@@ -29,7 +29,7 @@ namespace CretoAkka.Testing;
 /// </example>
 public sealed class VirtualCircuits
 {
-    internal const string Scheduler = "akka.scheduler.implementation = \"Akka.TestKit.TestScheduler, Akka.TestKit\"";
+    internal const string Scheduler = $"akka.scheduler.implementation = \"{VirtualScheduler.TypeName}\"";
 
     private const string Virtual = $"{Scheduler}\nakka.loglevel = WARNING";
 
@@ -133,7 +133,7 @@ public sealed class VirtualCircuits
         for (var end = _time.Elapsed + atMost; !holds(); Pass(Step))
         {
             if (_time.Elapsed >= end)
-                throw ProblemLog.GiveUp(atMost, [_problems]);
+                throw new CircuitAssertionException(ProblemLog.DescribeTimeout(atMost, [_problems]));
         }
     }
 

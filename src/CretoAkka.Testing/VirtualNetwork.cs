@@ -17,7 +17,7 @@ namespace CretoAkka.Testing;
 /// </summary>
 /// <example>
 /// <code>
-/// using var network = new VirtualNetwork();
+/// using var network = new VirtualNetwork { Seed = 7 };
 /// var (sender, receiver) = (network.Start("node-1"), network.Start("node-2"));
 /// network.Introduce();
 /// sender.Circuits.Send("node-2", "hello");
@@ -28,12 +28,37 @@ public sealed class VirtualNetwork : IDisposable
 {
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(10);
 
+    // As on a real scheduler, a timer without a delay fires only after some time has passed.
+    private static readonly TimeSpan ZeroDelayStep = TimeSpan.FromMilliseconds(1);
+
     private readonly Lock _lock = new();
     private readonly Dictionary<string, VirtualNode> _nodes = [];
     private readonly Dictionary<(string, string), VirtualWire> _wires = [];
 
     /// <summary>The virtual time since the start.</summary>
     public TimeSpan Now { get; private set; }
+
+    /// <summary>
+    /// Makes a test repeat exactly. The actors of all nodes then run on the test's thread, and only inside the calls of
+    /// the network and its nodes. The seed decides which actor runs next, so other seeds try other interleavings.
+    /// If null, actors run on the thread pool.
+    /// </summary>
+    /// <remarks>
+    /// Tasks, the timeout of an <c>Ask</c>, and actors on a dispatcher of their own stay in real time. Call
+    /// <see cref="PassUntil"/> until an <c>Ask</c> has completed before you await it.
+    /// </remarks>
+    public int? Seed
+    {
+        get;
+        init
+        {
+            field = value;
+            Queue = value is { } seed ? new(seed) : null;
+        }
+    }
+
+    /// <summary>Runs the actors if there is a seed.</summary>
+    internal RunQueue? Queue { get; private init; }
 
     /// <summary>HOCON for every node that is started later, such as a serializer for your messages.</summary>
     public string Hocon { get; init; } = "";
@@ -102,33 +127,23 @@ public sealed class VirtualNetwork : IDisposable
     }
 
     /// <summary>
-    /// Advances the time of all nodes in steps of 10 ms. After each step, delivers the messages that are due and waits
-    /// until they are handled. Steps in which nothing happens take almost no real time.
+    /// Advances the time of all nodes, and lets the actors handle the timers and messages that become due. With a
+    /// <see cref="Seed"/>, each is handled at its exact time. Without one, each is handled at the end of a step of 10 ms.
     /// </summary>
     /// <param name="span">How much virtual time passes.</param>
-    /// <param name="each">An optional action that is called before each step.</param>
-    /// <exception cref="CircuitAssertionException">An actor did not answer within 20 s of real time.</exception>
+    /// <param name="each">An optional action that is called before each step of 10 ms.</param>
+    /// <inheritdoc cref="Settle" path="/exception"/>
     public void Pass(TimeSpan span, Action? each = null)
     {
         Settle();
-        // A step is busy if it fires a timer, runs `each` or delivers a message. The following step settles too, even
-        // if it is idle itself, because an actor may have sent a message after the busy step's last Settle returned.
         for (var (end, isBusy) = (Now + span, true); Now < end;)
         {
             each?.Invoke();
             var step = end - Now < Step ? end - Now : Step;
-            Now += step;
-            var fired = each is not null;
-            foreach (var node in _nodes.Values)
-                fired |= node.Advance(step);
-            if (fired || isBusy)
-                Settle();
-            isBusy = fired;
-            while (Deliver())
-            {
-                Settle();
-                isBusy = true;
-            }
+            if (Queue is null)
+                isBusy = StepAtOnce(step, isBusy: each is not null, wasBusy: isBusy);
+            else
+                StepByEvents(Queue, Now + step);
         }
     }
 
@@ -137,8 +152,8 @@ public sealed class VirtualNetwork : IDisposable
     /// <param name="atMost">How much virtual time may pass before the test fails.</param>
     /// <param name="each">An optional action that is called before each step of 10 ms.</param>
     /// <exception cref="CircuitAssertionException">
-    /// The condition was still false after <paramref name="atMost"/>, or an actor did not answer. In the first case,
-    /// the message lists the warnings, the errors and the refused messages.
+    /// The condition was still false after <paramref name="atMost"/>, or <see cref="Settle"/> failed. In the first
+    /// case, the message lists the warnings, the errors and the refused messages.
     /// </exception>
     public void PassUntil(Func<bool> holds, TimeSpan atMost, Action? each = null)
     {
@@ -146,15 +161,25 @@ public sealed class VirtualNetwork : IDisposable
         for (var end = Now + atMost; !holds();)
         {
             if (Now >= end)
-                throw ProblemLog.GiveUp(atMost, _nodes.Values.Select(node => node.Problems));
+                throw Failure(ProblemLog.DescribeTimeout(atMost, _nodes.Values.Select(node => node.Problems)));
             Pass(Step, each);
         }
     }
 
-    /// <summary>Waits until all circuits and replicas have handled their messages.</summary>
-    /// <exception cref="CircuitAssertionException">An actor did not answer within 20 s of real time.</exception>
+    /// <summary>
+    /// Lets all circuits and replicas handle their messages, while no time passes. With a <see cref="Seed"/>, that
+    /// includes their children and all other actors on the default dispatcher.
+    /// </summary>
+    /// <exception cref="CircuitAssertionException">
+    /// With a seed, the actors never came to rest. Without one, an actor did not answer within 20 s of real time.
+    /// </exception>
     public void Settle()
     {
+        if (Queue is not null)
+        {
+            Drain(Queue);
+            return;
+        }
         for (var round = 0; round < 4; round++)
         {
             foreach (var arrived in _nodes.Values.Select(node => node.Ask()).ToList())
@@ -167,6 +192,62 @@ public sealed class VirtualNetwork : IDisposable
     {
         foreach (var node in _nodes.Values)
             node.Dispose();
+    }
+
+    /// <summary>Returns an exception that names the seed, so that the failure can be repeated.</summary>
+    internal CircuitAssertionException Failure(string message) =>
+        new(Seed is { } seed ? FormattableString.Invariant($"Seed {seed}: {message}") : message);
+
+    // Returns whether the step was busy: it ran `each`, fired a timer or delivered a message. The following step settles
+    // too, because an actor may have sent a message after the busy step's last Settle returned.
+    private bool StepAtOnce(TimeSpan step, bool isBusy, bool wasBusy)
+    {
+        isBusy |= AdvanceClocks(step);
+        if (isBusy || wasBusy)
+            Settle();
+        while (Deliver())
+        {
+            Settle();
+            isBusy = true;
+        }
+        return isBusy;
+    }
+
+    private void StepByEvents(RunQueue queue, TimeSpan end)
+    {
+        Jump(TimeSpan.Zero); // The test may have sent messages, resumed a node or released a wire.
+        while (Now < end)
+            Jump(UntilNextEvent() is { } next && next < end - Now ? next : end - Now);
+
+        void Jump(TimeSpan span)
+        {
+            PoolContext.Run(() => AdvanceClocks(span));
+            Drain(queue, Deliver);
+        }
+    }
+
+    private TimeSpan? UntilNextEvent() => _nodes.Values.Select(node => node.UntilNextTimer()).Append(UntilNextArrival())
+        .Min(wait => wait <= TimeSpan.Zero ? ZeroDelayStep : wait);
+
+    // Returns whether a timer fired.
+    private bool AdvanceClocks(TimeSpan span)
+    {
+        Now += span;
+        var fired = false;
+        foreach (var node in _nodes.Values)
+            fired |= node.Advance(span);
+        return fired;
+    }
+
+    private void Drain(RunQueue queue, Func<bool>? refill = null)
+    {
+        if (queue.TryDrain(refill))
+            return;
+        var busy = _nodes.Values.SelectMany(node => node.BusyActors()).Select(actor => actor.Path.ToString());
+        throw Failure(
+            FormattableString.Invariant($"The actors do not come to rest: they handled {RunQueue.MaxRuns:N0} messages")
+            + $" while the time stood at {Now}. Break their loop, or put a timer into it. Still busy: "
+            + string.Join(", ", busy.Order(StringComparer.Ordinal)));
     }
 
     // Messages in transit.
@@ -233,17 +314,26 @@ public sealed class VirtualNetwork : IDisposable
         List<InTransit> due;
         lock (_lock)
         {
+            if (!_inTransit.Exists(IsDue))
+                return false;
             due = [.. _inTransit.Where(IsDue).OrderBy(m => m.At).ThenBy(m => m.Number)];
             _inTransit.RemoveAll(due.ToHashSet(ReferenceEqualityComparer.Instance).Contains);
         }
         foreach (var m in due)
             Deliver(m);
-        return due.Count > 0;
+        return true;
     }
 
-    private bool IsDue(InTransit message) => message.At <= Now
-        && !message.Wire.IsFrozen
-        && !(_nodes.TryGetValue(message.To, out var node) && node.IsPaused);
+    private TimeSpan? UntilNextArrival()
+    {
+        lock (_lock)
+            return _inTransit.Where(m => !IsHeld(m)).Min(m => (TimeSpan?)m.At) - Now;
+    }
+
+    private bool IsDue(InTransit message) => message.At <= Now && !IsHeld(message);
+
+    private bool IsHeld(InTransit message) =>
+        message.Wire.IsFrozen || (_nodes.TryGetValue(message.To, out var node) && node.IsPaused);
 
     private void Deliver(InTransit m)
     {

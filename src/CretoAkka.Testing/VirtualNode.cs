@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Event;
+using CretoAkka.AkkaInternals;
 using CretoAkka.Authentication;
 using CretoAkka.Circuits;
 using CretoAkka.Configuration;
@@ -26,6 +27,7 @@ public sealed class VirtualNode : IDisposable
     private static readonly string[] Dispatching =
         ["akka.actor.default-dispatcher", "akka.actor.internal-dispatcher", "akka.actor.deployment"];
 
+    private readonly VirtualNetwork _network;
     private readonly RecordingRef _logged;
     private RunningActors? _running;
     private TimeSpan _lag;
@@ -35,6 +37,7 @@ public sealed class VirtualNode : IDisposable
         Func<VirtualNode, Props>? replica)
     {
         var time = new VirtualTime();
+        _network = network;
         Name = name;
         var circuits = new PeerCircuitsSetup
         {
@@ -43,10 +46,11 @@ public sealed class VirtualNode : IDisposable
             Authenticator = authenticator,
             WireVersion = network.WireVersion,
             Connect = (_, address) => new VirtualTransport(network, name, address),
+            NextNonce = network.Queue?.CreateNonces(),
         };
         // Running actors can be counted only with the default replica and dispatchers. A test's own actor may be
         // waiting for a task, or may run on a dispatcher that does not count.
-        if (replica is null && !Dispatching.Any(config.HasPath))
+        if (network.Queue is null && replica is null && !Dispatching.Any(config.HasPath))
             _running = new();
         System = CreateSystem(config.WithFallback(Quiet), ActorSystemSetup.Create(circuits));
         time.Follow(System);
@@ -125,15 +129,23 @@ public sealed class VirtualNode : IDisposable
         if (IsDead)
             return;
         IsDead = true;
-        CircuitAssertionException.ThrowUnless(System.Terminate().Wait(StopTimeout), $"{Name} did not terminate.");
+        var hasStopped = _network.Queue?.TryTerminate(System, StopTimeout) ?? System.Terminate().Wait(StopTimeout);
+        if (!hasStopped)
+            throw _network.Failure($"{Name} did not terminate.");
     }
+
+    /// <summary>Returns the time until the node's next timer, or null if no timer will fire.</summary>
+    internal TimeSpan? UntilNextTimer() => IsPaused || IsDead ? null : Scheduler.UntilNextTimer();
+
+    /// <summary>Returns the actors that have messages in their mailboxes.</summary>
+    internal IEnumerable<IActorRef> BusyActors() => LiveActor.WithMessages(((ExtendedActorSystem)System).Guardian);
 
     /// <summary>Advances the time of the node.</summary>
     /// <returns>Whether a timer fired.</returns>
     internal bool Advance(TimeSpan step)
     {
         _lag += step;
-        if (IsPaused || IsDead)
+        if (IsPaused || IsDead || _lag == TimeSpan.Zero)
             return false;
         var fired = Scheduler.Step(_lag);
         _lag = TimeSpan.Zero;
@@ -152,6 +164,8 @@ public sealed class VirtualNode : IDisposable
 
     private ActorSystem CreateSystem(Config config, ActorSystemSetup setup)
     {
+        if (_network.Queue is { } queue)
+            return queue.CreateSystem(Name, config, setup);
         if (_running is { } running)
         {
             config = config.WithFallback(MailboxExecutor.Hocon);

@@ -142,7 +142,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
     {
         _registrations.CheckNow(
             [.. setup.Messages.Types, .. MessageNames.NamedIn(settings.Session, setup.Application)]);
-        foreach (var peer in settings.Peers.Keys.Where(peer => !IsSelf(peer, settings.Peers[peer])))
+        foreach (var peer in settings.SortedPeers.Where(peer => !IsSelf(peer, settings.Peers[peer])))
             _peers.GetOrAdd(peer);
         if (settings.Quorum.Members.Count > 0)
             SetMembership(settings.Quorum.Epoch, settings.Quorum.Members);
@@ -275,9 +275,10 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
             - FrameOverhead;
         var name = settings.Node.Length > 0 ? settings.Node : system.Name;
         var members = new MemberTable(() => _peers!, () => _budget!);
+        var nextNonce = setup.NextNonce ?? RandomNonce;
         var node = new NodeContext(
             name,
-            BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))),
+            (long)nextNonce(),
             settings,
             new PayloadCodec(
                 system,
@@ -291,7 +292,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
             new QueueBudget(settings.Fallback),
             address => setup.Connect?.Invoke(system, address)
                 ?? new RemoteTransport(system, address, SupervisorName.Of(Instance)),
-            () => BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))),
+            nextNonce,
             new NodeAuthentication(
                 setup.Authenticator, _log,
                 (peer, contradiction) => ReportEvidence(peer, EvidenceKind.SessionViolation, contradiction)),
@@ -316,6 +317,8 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
         };
         return setup.RehearsesUpgrade ? AsNextVersion(system, node) : node;
     }
+
+    private static ulong RandomNonce() => BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
 
     private static NodeContext AsNextVersion(ExtendedActorSystem system, NodeContext node)
     {

@@ -114,6 +114,11 @@ public sealed class PeerCircuitsSetup : Setup
     /// </summary>
     internal Func<ActorSystem, string, IPeerTransport>? Connect { get; init; }
 
+    /// <summary>
+    /// Returns nonces and tokens. If null, they are cryptographically random. A virtual network passes seeded ones.
+    /// </summary>
+    internal Func<ulong>? NextNonce { get; init; }
+
     /// <summary>The highest wire version that this node offers. Tests lower it to imitate an older node.</summary>
     internal int WireVersion { get; init; } = SessionProtocol.WireVersion;
 

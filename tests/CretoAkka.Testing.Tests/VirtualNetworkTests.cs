@@ -3,15 +3,17 @@ using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Testing.Tests;
 
-public sealed class VirtualNetworkTests : IDisposable
+/// <summary>The behaviour that a network has both with and without a seed.</summary>
+public abstract class VirtualNetworkTests : IDisposable
 {
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
     private static readonly string[] Names = ["a", "b", "c", "d"];
 
-    private readonly VirtualNetwork _network = new();
+    private readonly VirtualNetwork _network;
 
-    public VirtualNetworkTests()
+    private VirtualNetworkTests(int? seed)
     {
+        _network = new() { Seed = seed };
         foreach (var name in Names)
             _network.Start(name);
         _network.Introduce();
@@ -20,7 +22,23 @@ public sealed class VirtualNetworkTests : IDisposable
 
     private VirtualNode A => _network.Nodes["a"];
 
-    public void Dispose() => _network.Dispose();
+    public void Dispose()
+    {
+        _network.Dispose();
+        GC.SuppressFinalize(this);
+    }
+
+    [Fact]
+    public void A_cancelled_timer_does_not_fire()
+    {
+        var scheduler = A.System.Scheduler.Advanced;
+        scheduler.ScheduleOnceCancelable(100, () => A.Replica.Tell("cancelled")).Cancel();
+        scheduler.ScheduleOnceCancelable(100, () => A.Replica.Tell("kept"));
+
+        _network.Pass(TimeSpan.FromSeconds(1));
+
+        Assert.Equal(["kept"], A.Received.Messages);
+    }
 
     [Fact]
     public void A_broadcast_arrives_everywhere_and_is_acknowledged()
@@ -134,6 +152,27 @@ public sealed class VirtualNetworkTests : IDisposable
 
         _network.PassUntil(() => A.Received.Messages.Contains("echo of vote"), Minute);
         Assert.Empty(A.Errors);
+    }
+
+    public sealed class WithSeed() : VirtualNetworkTests(seed: 1)
+    {
+        [Fact]
+        public void Actors_run_only_inside_the_calls_of_the_kit()
+        {
+            var answer = A.Replica.Ask<ActorIdentity>(new Identify(1), Minute);
+            Assert.False(answer.IsCompleted);
+
+            _network.Settle();
+
+            Assert.True(answer.IsCompletedSuccessfully);
+        }
+    }
+
+    public sealed class WithoutSeed() : VirtualNetworkTests(seed: null)
+    {
+        [Fact]
+        public async Task An_Ask_can_be_awaited_without_settling() =>
+            Assert.Equal(A.Replica, (await A.Replica.Ask<ActorIdentity>(new Identify(1), Minute)).Subject);
     }
 
     private sealed class Echo : ReceiveActor

@@ -25,6 +25,11 @@ internal sealed class LiveActor
     public static bool HasMessages(IActorRef actor) =>
         actor is ActorRefWithCell local && (local.Underlying.HasMessages || local.Children.Any(HasMessages));
 
+    /// <summary>Returns the descendants of a local actor for which a message waits.</summary>
+    public static IEnumerable<IActorRef> WithMessages(IActorRef parent) =>
+        ((ActorRefWithCell)parent).Children.OfType<ActorRefWithCell>().SelectMany(
+            child => child.Underlying.HasMessages ? WithMessages(child).Prepend(child) : WithMessages(child));
+
     /// <summary>
     /// Captures a running actor. Returns null if the actor has stopped, or has no mailbox in this process.
     /// </summary>

@@ -1,0 +1,153 @@
+using System.Runtime.CompilerServices;
+using Akka.Actor;
+using Akka.Actor.Setup;
+using Akka.Configuration;
+using Akka.Dispatch;
+
+namespace CretoAkka.Testing;
+
+/// <summary>
+/// Runs the actors of several systems on the test's thread, one message at a time. A seed picks the next mailbox. Any
+/// thread may send messages to the actors.
+/// </summary>
+internal sealed class RunQueue(int seed)
+{
+    /// <summary>How many messages the actors may handle while the time stands still.</summary>
+    public const int MaxRuns = 2_000_000;
+
+    private const string InternalDispatcher = "akka.actor.internal-dispatcher";
+
+    // With a throughput of 1, Akka still handles two messages in a run. The deadline ends the run after the first.
+    private const string Hocon = $$"""
+        {{MailboxExecutor.Hocon}}
+        akka.actor.default-dispatcher { type = Dispatcher, throughput = 1, throughput-deadline-time = 1ms }
+        akka.actor.internal-dispatcher.type = Dispatcher
+        akka.loggers-dispatcher = {{InternalDispatcher}}
+        akka.scheduler.implementation = "CretoAkka.Testing.SeededScheduler, CretoAkka.Testing"
+        # Otherwise a pool thread would stop this listener while the queue runs.
+        akka.log-dead-letters-during-shutdown = on
+        """;
+
+    private readonly object _changed = new();
+    private readonly Random _random = new(seed);
+
+    // Mailboxes are sorted by age, not by when they got work. Akka tells children and watchers in the order of their
+    // hash codes, which differs from run to run.
+    private readonly SortedList<long, IRunnable> _ready = [];
+    private readonly ConditionalWeakTable<IRunnable, StrongBox<long>> _numbers = [];
+    private long _mailboxes;
+
+    private volatile Thread? _startingThread;
+    private bool _isRestless;
+
+    /// <summary>Creates an actor system whose actors this queue runs.</summary>
+    public ActorSystem CreateSystem(string name, Config config, ActorSystemSetup setup)
+    {
+        config = ConfigurationFactory.ParseString(Hocon).WithFallback(config);
+        setup = setup.And(BootstrapSetup.Create().WithConfig(config)).And(new MailboxExecutor(Execute));
+        _startingThread = Thread.CurrentThread;
+        try
+        {
+            return ActorSystem.Create(name, setup);
+        }
+        finally
+        {
+            _startingThread = null;
+        }
+    }
+
+    /// <summary>Returns a thread-safe source of nonces that depends only on the seed.</summary>
+    public Func<ulong> CreateNonces()
+    {
+        var nonces = new Random(_random.Next());
+        return () =>
+        {
+            lock (nonces)
+                return (ulong)nonces.NextInt64(long.MinValue, long.MaxValue);
+        };
+    }
+
+    /// <summary>Runs the actors until none has work.</summary>
+    /// <param name="refill">Called when no actor has work. Returns whether it has given them more.</param>
+    /// <returns>False if the actors still have work after <see cref="MaxRuns"/> messages.</returns>
+    public bool TryDrain(Func<bool>? refill = null)
+    {
+        var runs = 0;
+        do
+        {
+            while (runs < MaxRuns && TryRunNext())
+                runs++;
+        }
+        while (refill?.Invoke() == true && runs < MaxRuns);
+        _isRestless = runs == MaxRuns;
+        return !_isRestless;
+    }
+
+    /// <summary>Terminates an actor system. Returns false if that takes longer than a timeout in real time.</summary>
+    /// <remarks>
+    /// Akka begins and ends the termination on pool threads. The queue is drained before and after, so that their
+    /// timing does not change the history.
+    /// </remarks>
+    public bool TryTerminate(ActorSystem system, TimeSpan timeout)
+    {
+        if (!_isRestless)
+            TryDrain();
+        var ended = system.Terminate().WaitAsync(timeout);
+        ended.ConfigureAwait(false).GetAwaiter().OnCompleted(Wake);
+        while (WaitForWork(ended))
+            TryRunNext();
+        if (!_isRestless)
+            TryDrain();
+        return ended.IsCompletedSuccessfully;
+    }
+
+    private void Execute(string dispatcher, IRunnable mailbox)
+    {
+        if (dispatcher is InternalDispatcher && _startingThread == Thread.CurrentThread)
+            PoolContext.Run(mailbox.Run); // ActorSystem.Create blocks this thread until the loggers have answered.
+        else if (dispatcher is InternalDispatcher || dispatcher == Dispatchers.DefaultDispatcherId)
+            Enqueue(mailbox);
+        else
+            ThreadPool.UnsafeQueueUserWorkItem(mailbox, preferLocal: false);
+    }
+
+    private void Enqueue(IRunnable mailbox)
+    {
+        lock (_changed)
+        {
+            _ready.Add(_numbers.GetValue(mailbox, _ => new(++_mailboxes)).Value, mailbox);
+            Monitor.Pulse(_changed);
+        }
+    }
+
+    private bool TryRunNext()
+    {
+        IRunnable mailbox;
+        lock (_changed)
+        {
+            if (_ready.Count == 0)
+                return false;
+            var index = _random.Next(_ready.Count);
+            mailbox = _ready.GetValueAtIndex(index);
+            _ready.RemoveAt(index);
+        }
+        PoolContext.Run(mailbox.Run);
+        return true;
+    }
+
+    private bool WaitForWork(Task until)
+    {
+        lock (_changed)
+        {
+            while (_ready.Count == 0 && !until.IsCompleted)
+                Monitor.Wait(_changed);
+            return !until.IsCompleted;
+        }
+    }
+
+    private void Wake()
+    {
+        lock (_changed)
+            Monitor.Pulse(_changed);
+    }
+}
