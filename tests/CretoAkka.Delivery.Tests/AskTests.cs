@@ -8,7 +8,7 @@ namespace CretoAkka.Delivery.Tests;
 
 /// <summary>Messages whose sender is an <c>Ask</c>.</summary>
 [Trait("Decision", "D31")]
-public sealed class AskTests : TwoNodes
+public sealed class AskTests() : TwoNodes(seed: null)
 {
     private static readonly TimeSpan Patience = Seconds(60);
 

@@ -7,7 +7,7 @@ namespace CretoAkka.Delivery.Tests;
 
 /// <summary>
 /// The delivery guarantee from end to end, for an application that never retransmits. A seed decides the scenario, the
-/// traffic and the faults; the threads of the actors still interleave as they like.
+/// traffic, the faults and the order in which the actors run.
 /// </summary>
 [Trait("Decision", "D15")]
 public sealed class DeliveryProperties(ITestOutputHelper output)
@@ -50,14 +50,14 @@ public sealed class DeliveryProperties(ITestOutputHelper output)
 
     private static (Group, Traffic, IFaults) WithAnyFault(Scenario scenario, Random random)
     {
-        var group = new Group(scenario, new(random.Next()));
+        var group = new Group(scenario, random.Next());
         return (group, new(group, new(random.Next())), new Faults(group, new(random.Next()), random));
     }
 
     private static (Group, Traffic, IFaults) CutLink(Random random)
     {
         var scenario = Scenario.Draw(random) with { Nodes = 4, Detours = true, IsGentle = true, Relays = false, QueueBytes = null, TotalBytes = null };
-        var group = new Group(scenario, new(random.Next()));
+        var group = new Group(scenario, random.Next());
         return (group, new(group, new(random.Next())), new CutLinkFaults(group, new(random.Next())));
     }
 

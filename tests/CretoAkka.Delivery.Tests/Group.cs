@@ -14,11 +14,11 @@ internal sealed class Group : IDisposable
     private readonly List<(TimeSpan At, Action Act)> _agenda = [];
     private readonly Random _random;
 
-    public Group(Scenario scenario, Random random)
+    public Group(Scenario scenario, int seed)
     {
-        (Scenario, _random) = (scenario, random);
+        (Scenario, _random) = (scenario, new(seed));
         Names = [.. "abcd"[..scenario.Nodes].Select(name => name.ToString())];
-        Network = new() { Hocon = scenario.Hocon };
+        Network = new() { Seed = seed, Hocon = scenario.Hocon };
         if (scenario.HasKeys)
         {
             var keys = Names.ToDictionary(name => name, _ => Ed25519PeerAuthenticator.CreateKeyPair());

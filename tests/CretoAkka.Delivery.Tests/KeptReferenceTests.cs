@@ -53,7 +53,9 @@ public sealed class KeptReferenceTests : TwoNodes
         if (isUsedByName)
             A.Circuits.RecordFailure("b");
 
-        var refusal = await Assert.ThrowsAsync<MessageRefusedException>(() => kept.Ask<int>(1).WaitAsync(Seconds(60)));
+        var ask = kept.Ask<int>(1);
+        Network.Settle();
+        var refusal = await Assert.ThrowsAsync<MessageRefusedException>(() => ask.WaitAsync(Seconds(60)));
 
         Assert.Contains("'b' has left or was removed", refusal.Message, StringComparison.Ordinal);
         Assert.Equal(isUsedByName, A.Circuits.FindPeer("b") is not null);

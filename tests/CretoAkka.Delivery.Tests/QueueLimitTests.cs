@@ -40,11 +40,8 @@ public sealed class QueueLimitTests : TwoNodes
     {
         Start("creto.circuit-breaker.fallback.max-queue-bytes = 200KiB");
         var sentBeforeTheLast = 0;
-        using var isQueued = new ManualResetEventSlim();
-        A.Circuits.DeclareTraits<string>(text =>
+        A.Circuits.DeclareTraits<string>(_ =>
         {
-            if (text == "first")
-                isQueued.Wait(Seconds(20));
             sentBeforeTheLast = Stats.Outstanding;
             return MessageTraits.Default;
         });
@@ -52,7 +49,6 @@ public sealed class QueueLimitTests : TwoNodes
         for (var i = 0; i < 300; i++)
             A.Circuits.Send("b", new byte[1000]);
         A.Circuits.Send("b", "last");
-        isQueued.Set();
         Drain();
 
         Assert.InRange(sentBeforeTheLast, 100, 300);

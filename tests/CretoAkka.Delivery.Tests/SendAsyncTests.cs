@@ -3,7 +3,7 @@ using CretoAkka.Quorums;
 namespace CretoAkka.Delivery.Tests;
 
 [Trait("Decision", "D15")]
-public sealed class SendAsyncTests : TwoNodes
+public sealed class SendAsyncTests() : TwoNodes(seed: null)
 {
     private const string Limits = "creto.circuit-breaker.fallback { max-queue-size = 10, max-queue-time = 20s }";
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);

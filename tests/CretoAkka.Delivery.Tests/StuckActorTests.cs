@@ -12,7 +12,7 @@ namespace CretoAkka.Delivery.Tests;
 
 /// <summary>Targets that are slow or stuck, while their process answers.</summary>
 [Trait("Decision", "D28")]
-public sealed class StuckActorTests : TwoNodes
+public sealed class StuckActorTests() : TwoNodes(seed: null)
 {
     private const int Window = 2048;
 

@@ -5,12 +5,13 @@ using CretoAkka.Core.Queues;
 namespace CretoAkka.Delivery.Tests;
 
 /// <summary>Tests in which the node a sends to the node b, with default settings unless they say otherwise.</summary>
-public abstract class TwoNodes : IDisposable
+/// <param name="seed">Null for tests that are about threads, or that await actors.</param>
+public abstract class TwoNodes(int? seed = 1) : IDisposable
 {
     protected static readonly MessageTraits Critical = new() { Class = MessageClass.Critical };
     protected static readonly MessageTraits Bulk = new() { Class = MessageClass.Bulk };
 
-    protected VirtualNetwork Network { get; } = new();
+    protected VirtualNetwork Network { get; } = new() { Seed = seed };
 
     protected VirtualNode A => Network.Nodes["a"];
 

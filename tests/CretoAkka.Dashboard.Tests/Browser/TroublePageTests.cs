@@ -54,7 +54,7 @@ public sealed class TroublePageTests(Chromium chromium)
     [ChromiumFact]
     public async Task A_detour_is_shown_with_its_carrier_and_what_to_do()
     {
-        using var network = Hosting.Tests.CutTriangle.Start();
+        using var network = Hosting.Tests.CutTriangle.Start(seed: null);
         await using var host = await Host.StartAsync(system: network.Nodes["node-1"].System);
         await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
 

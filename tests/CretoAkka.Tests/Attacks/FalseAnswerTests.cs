@@ -43,7 +43,7 @@ public sealed class FalseAnswerTests : VirtualNetworkTest
             _ => [m],
         };
         var permits = new Queue<(TimeSpan At, Permit Permit)>();
-        Network.Pass(TimeSpan.FromSeconds(10), () =>
+        Network.Pass(TimeSpan.FromSeconds(20), () =>
         {
             a.Circuits.Send(B, 1);
             if (a.Circuits.TryAcquire(B, out var permit))

@@ -9,7 +9,7 @@ public sealed class CallsBesideSessionTests : IDisposable
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
-    private readonly VirtualNetwork _network = new() { Hocon = "creto.circuit-breaker.timeout = 8s" };
+    private readonly VirtualNetwork _network = new() { Seed = 1, Hocon = "creto.circuit-breaker.timeout = 8s" };
     private readonly PeerCircuits _circuits;
 
     public CallsBesideSessionTests()

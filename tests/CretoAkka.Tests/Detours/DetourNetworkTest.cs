@@ -11,7 +11,7 @@ public abstract class DetourNetworkTest : IDisposable
 
     private int _sent;
 
-    protected VirtualNetwork Network { get; } = new();
+    protected VirtualNetwork Network { get; } = new() { Seed = 1 };
 
     protected VirtualNode A => Network.Nodes["a"];
 

@@ -536,7 +536,7 @@ public sealed class DetourTests : DetourNetworkTest
             A.Circuits.Send("b", new byte[200]);
         Network.Pass(Seconds(0.2));
 
-        Assert.InRange(A.Circuits.GetMessages("b").Queued, 900, 1000);
+        Assert.Equal(5000 - 1000, A.Circuits.GetMessages("b").Ledger.Overflowed);
     }
 
     [Fact]

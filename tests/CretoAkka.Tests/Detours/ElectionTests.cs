@@ -26,14 +26,15 @@ public sealed class ElectionTests(ITestOutputHelper output)
 
     private int CountElections(string detours, int runs)
     {
-        var elections = Enumerable.Range(1, runs).Count(seed => HasElection(detours, new(seed)));
+        var elections = Enumerable.Range(1, runs).Count(seed => HasElection(detours, seed));
         output.WriteLine($"detours = {detours}: an election in {elections} of {runs} runs");
         return elections;
     }
 
-    private static bool HasElection(string detours, Random random)
+    private static bool HasElection(string detours, int seed)
     {
-        using var network = new VirtualNetwork { Hocon = $"creto.session.detours = {detours}\ncreto.quorum.fault-model = crash" };
+        var random = new Random(seed);
+        using var network = new VirtualNetwork { Seed = seed, Hocon = $"creto.session.detours = {detours}\ncreto.quorum.fault-model = crash" };
         var campaigns = Start(network, random);
         network.Nodes["a"].Replica.Tell(new Raft.Campaign());
         network.Pass(TimeSpan.FromMilliseconds(random.Next(1500, 2000)));

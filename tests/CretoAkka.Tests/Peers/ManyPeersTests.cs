@@ -33,7 +33,7 @@ public sealed class ManyPeersTests
     [Fact]
     public void With_many_peers_a_held_message_soon_finds_the_one_that_has_closed()
     {
-        using var network = new VirtualNetwork();
+        using var network = new VirtualNetwork { Seed = 1 };
         var (node, peers, target) = Start(network, Few);
         peers.ForEach(peer => node.Circuits.ForceOpen(peer));
         node.Circuits.Send(peers[0], "request", new() { Substitutable = true });
@@ -47,7 +47,7 @@ public sealed class ManyPeersTests
     [Fact]
     public void With_many_peers_no_message_goes_to_one_that_was_cut_off_or_removed_since_the_last()
     {
-        using var network = new VirtualNetwork();
+        using var network = new VirtualNetwork { Seed = 1 };
         var (node, peers, target) = Start(network, Few);
         node.Circuits.ForceOpen(peers[0]);
         void Forward()
@@ -99,7 +99,7 @@ public sealed class ManyPeersTests
 
     private static Dictionary<string, long> Allocations(int count)
     {
-        using var network = new VirtualNetwork();
+        using var network = new VirtualNetwork { Seed = 1 };
         var (node, peers, target) = Start(network, count);
         var (circuits, allocated) = (node.Circuits, new Dictionary<string, long>());
         void Count(string step, IEnumerable<PeerId> of, Action<PeerId> act)

@@ -4,7 +4,7 @@ namespace CretoAkka.Tests.Peers;
 [Trait("Decision", "D19")]
 public sealed class RemovedPeerTests : IDisposable
 {
-    private readonly VirtualNetwork _network = new();
+    private readonly VirtualNetwork _network = new() { Seed = 1 };
     private readonly PeerCircuits _circuits;
     private readonly VirtualNode _b;
 

@@ -11,7 +11,7 @@ public sealed class ExplanationTests : IDisposable
     private const string Three = "creto.quorum.members { a = 1, b = 1, c = 1 }";
     private const string Remedy = "creto.quorum.fault-model = crash";
 
-    private readonly VirtualNetwork _network = new();
+    private readonly VirtualNetwork _network = new() { Seed = 1 };
 
     public void Dispose() => _network.Dispose();
 

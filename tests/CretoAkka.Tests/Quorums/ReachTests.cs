@@ -79,6 +79,7 @@ public sealed class ReachTests : VirtualNetworkTest
     [Fact]
     public void Of_two_commands_at_once_that_would_take_the_quorum_one_is_refused()
     {
+        UseThreadPool();
         for (var round = 0; round < 200; round++)
         {
             using var both = new Barrier(2);

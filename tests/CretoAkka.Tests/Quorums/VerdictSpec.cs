@@ -63,6 +63,7 @@ public sealed class VerdictSpec : VirtualNetworkTest
     [Fact]
     public void Epochs_that_are_declared_concurrently_are_published_in_order()
     {
+        UseThreadPool();
         var a = Network.Start("a");
         var seen = new List<long>();
         a.System.EventStream.Subscribe(

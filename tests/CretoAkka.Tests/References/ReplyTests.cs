@@ -202,7 +202,7 @@ public sealed class ReplyTests : VirtualNetworkTest
         });
         a.Circuits.ForceOpen(B);
 
-        var refused = await Assert.ThrowsAsync<CircuitOpenException>(() => a.Circuits.GetActor(B).Ask("normal", Wait));
+        var refused = await Assert.ThrowsAsync<CircuitOpenException>(() => Settled(a.Circuits.GetActor(B).Ask("normal", Wait)));
         var (critical, any) = (a.Circuits.GetActor(B).Ask("critical", Wait), a.Circuits.GetActor(B).Ask("any", Wait));
         Pass();
         Assert.Single(b.Received.Senders).Tell("of b", b.Replica);
@@ -218,7 +218,7 @@ public sealed class ReplyTests : VirtualNetworkTest
     {
         var (a, _) = Two();
 
-        var refused = await Assert.ThrowsAsync<MessageRefusedException>(() => a.Circuits.GetActor(B).Ask(new UriBuilder(), Wait));
+        var refused = await Assert.ThrowsAsync<MessageRefusedException>(() => Settled(a.Circuits.GetActor(B).Ask(new UriBuilder(), Wait)));
 
         Assert.Contains("System.UriBuilder cannot be sent", refused.Message, StringComparison.Ordinal);
     }
@@ -230,7 +230,7 @@ public sealed class ReplyTests : VirtualNetworkTest
         Quarantine(a, B);
 
         foreach (var traits in (MessageTraits[])[new(), new() { Substitutable = true }])
-            Assert.IsType<Queued>(await a.Circuits.Supervisor.Ask<IReply>(new Send(B, "vote", traits, Receipt: true), Wait));
+            Assert.IsType<Queued>(await Settled(a.Circuits.Supervisor.Ask<IReply>(new Send(B, "vote", traits, Receipt: true), Wait)));
         Pass();
         a.Circuits.ReleaseQuarantine(B);
 

@@ -8,7 +8,7 @@ public sealed class BulkLatencyTests
     [Fact]
     public void A_transfer_fills_a_long_link_but_delays_a_vote_by_only_about_one_round_trip()
     {
-        using var network = new VirtualNetwork();
+        using var network = new VirtualNetwork { Seed = 1 };
         var (a, b) = (network.Start("a").Circuits, network.Start("b").Received);
         network.Wire("a", "b").Latency = network.Wire("b", "a").Latency = TimeSpan.FromMilliseconds(50);
         network.Limit("a", "b", bytesPerSecond: 4_000_000);

@@ -45,7 +45,8 @@ public sealed class FullWindowTests : VirtualNetworkTest
         Network.Settle();
         var stopped = a.Circuits.Find(B)!.Peer.Actor;
         stopped.Tell(PoisonPill.Instance);
-        Assert.True(SpinWait.SpinUntil(() => !a.Circuits.Find(B)!.Peer.Actor.Equals(stopped), TimeSpan.FromSeconds(20)));
+        Network.Settle();
+        Assert.NotEqual(stopped, a.Circuits.Find(B)!.Peer.Actor);
         Network.PassUntil(() => b.Received.Messages.Count == 200, TimeSpan.FromSeconds(20));
         Assert.Equal(Enumerable.Range(0, 200).Cast<object>(), b.Received.Messages);
     }

@@ -11,7 +11,7 @@ public sealed class LargeReplyTests
     [Fact]
     public void A_large_reply_does_not_keep_starting_again_while_the_target_works_through_a_backlog()
     {
-        using var network = new VirtualNetwork { Hocon = "creto.session.ack = processed" };
+        using var network = new VirtualNetwork { Seed = 1, Hocon = "creto.session.ack = processed" };
         var (a, b) = (network.Start("a"), network.Start("b"));
         network.Wire("a", "b").Latency = network.Wire("b", "a").Latency = TimeSpan.FromMilliseconds(10);
         network.Limit("a", "b", bytesPerSecond: 1_250_000);
@@ -46,7 +46,7 @@ public sealed class LargeReplyTests
     [Fact]
     public void A_lost_reply_is_sent_again_without_waiting_for_the_unconfirmed_messages_before_it()
     {
-        using var network = new VirtualNetwork { Hocon = "creto.session.ack = processed" };
+        using var network = new VirtualNetwork { Seed = 1, Hocon = "creto.session.ack = processed" };
         var (a, answer) = AskBehindUnconfirmed(network, jobs: 90, latency: TimeSpan.Zero);
 
         network.Wire("a", "b").Loses = message => message is Frame { Position.Chunk: { Offset: > 0 } };
@@ -61,7 +61,7 @@ public sealed class LargeReplyTests
     [Fact]
     public void A_large_reply_behind_an_unconfirmed_message_is_sent_once_and_at_the_speed_of_the_link()
     {
-        using var network = new VirtualNetwork { Hocon = "creto.session.ack = processed" };
+        using var network = new VirtualNetwork { Seed = 1, Hocon = "creto.session.ack = processed" };
         var (a, answer) = AskBehindUnconfirmed(network, jobs: 1, latency: TimeSpan.FromMilliseconds(20));
         network.Limit("a", "b", bytesPerSecond: 12_500_000);
         var starts = 0;

@@ -22,7 +22,7 @@ internal sealed class LinkLedger : IDisposable
         Start("b");
     }
 
-    public VirtualNetwork Network { get; } = new();
+    public VirtualNetwork Network { get; } = new() { Seed = 1 };
 
     public VirtualNode this[string node] => _nodes[node];
 

@@ -189,7 +189,7 @@ public sealed class LostMessageTests : VirtualNetworkTest
         var (a, _) = Joined();
         Quarantine(a, B);
         var message = new Send(B, "vote", new MessageTraits { Expiry = Ms(500) }, Receipt: true);
-        Assert.IsType<Queued>(await a.Circuits.Supervisor.Ask<IReply>(message));
+        Assert.IsType<Queued>(await Settled(a.Circuits.Supervisor.Ask<IReply>(message)));
         Network.Pass(Ms(600));
         Assert.Equal(1, a.Circuits.GetMessages(B).Ledger.Expired);
         Assert.Empty(a.DeadLetters.Messages);

@@ -152,16 +152,13 @@ public sealed class ReceiptTests : VirtualNetworkTest
     public async Task A_message_behind_the_removal_of_its_peer_is_refused_and_is_no_dead_letter()
     {
         var (a, _) = Joined();
-        var circuit = await a.System.ActorSelection("/user/creto/circuit-b-1").ResolveOne(TimeSpan.FromSeconds(20));
+        var circuit = await Settled(a.System.ActorSelection("/user/creto/circuit-b-1").ResolveOne(TimeSpan.FromSeconds(20)));
         var receipts = new RecordingRef(a.System);
-        using var holdUp = new ManualResetEventSlim();
-        circuit.Tell(new Send(B, new HeldUp(holdUp)));
         circuit.Tell(CircuitActor.Leave.Instance);
         circuit.Tell(new Send(B, 1, null, Receipt: true), receipts);
         circuit.Tell(new Relay(B, 2, null, Receipt: true), receipts);
         circuit.Tell(new Send(B, 3));
-        holdUp.Set();
-        await circuit.WatchAsync();
+        await Settled(circuit.WatchAsync());
 
         var removed = new Rejected(B, "Peer 'b' was removed.", null);
         Assert.Equal([removed, removed], receipts.Messages);

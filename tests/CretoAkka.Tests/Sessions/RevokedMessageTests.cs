@@ -9,7 +9,7 @@ public sealed class RevokedMessageTests : IDisposable
 {
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
-    private readonly VirtualNetwork _network = new();
+    private readonly VirtualNetwork _network = new() { Seed = 1 };
     private readonly byte[] _block = new byte[2_000_000];
 
     public RevokedMessageTests() => new Random(1).NextBytes(_block);

@@ -6,7 +6,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Sessions;
 
-/// <summary>Node a sends a request, and b owes it an acknowledgement. A message takes one step of 10 ms.</summary>
+/// <summary>Node a sends a request, and b owes it an acknowledgement. A message takes 10 ms.</summary>
 [Trait("Decision", "D27")]
 public sealed class RidingAckTests : AuthenticNetworkTest
 {
@@ -55,6 +55,7 @@ public sealed class RidingAckTests : AuthenticNetworkTest
     [InlineData(true)]
     public void An_acknowledgement_does_not_wait_for_a_reply_that_is_slow_to_serialize(bool isAwaited)
     {
+        UseThreadPool();
         Request();
         using var serializing = new Barrier(2);
         _b.Circuits.RegisterMessage<SlowReply>();
@@ -224,6 +225,7 @@ public sealed class RidingAckTests : AuthenticNetworkTest
 
     private void Request(bool withKeys = false)
     {
+        SetLatency(Ms(10));
         if (!withKeys)
             Network.Authenticators = static _ => null;
         (_a, _b) = Acquainted();

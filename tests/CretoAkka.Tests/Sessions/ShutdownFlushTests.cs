@@ -222,8 +222,11 @@ public sealed class ShutdownFlushTests : VirtualNetworkTest
     }
 
     // No virtual time passes: only actors that nobody else waits for have something to say yet.
-    private static void AssertOver(RecordingRef answer) =>
-        Assert.True(SpinWait.SpinUntil(() => IsOver(answer), TimeSpan.FromSeconds(20)));
+    private void AssertOver(RecordingRef answer)
+    {
+        Network.Settle();
+        Assert.True(IsOver(answer));
+    }
 
     private static bool IsOver(RecordingRef answer) => answer.Messages is [ShutdownFlush.Done];
 

@@ -9,7 +9,7 @@ namespace CretoAkka.Tests.Sessions;
 [Trait("Decision", "D30")]
 public sealed class TargetPaceTests : IDisposable
 {
-    private readonly VirtualNetwork _network = new() { Hocon = "creto.session.ack = processed" };
+    private readonly VirtualNetwork _network = new() { Seed = 1, Hocon = "creto.session.ack = processed" };
     private readonly VirtualNode _a;
     private readonly VirtualNode _b;
     private int _done;

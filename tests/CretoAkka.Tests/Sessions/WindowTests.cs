@@ -79,6 +79,7 @@ public sealed class WindowTests : VirtualNetworkTest
     [Trait("Decision", "D18")]
     public void An_acknowledgement_waits_for_an_announced_frame_but_only_for_50_ms(bool isFollowed, int atOnce)
     {
+        SetLatency(Ms(10));
         var (a, _) = Joined();
         Network.Wire("a", "b").Carries = m => [m is Frame f ? f with { IsFollowed = isFollowed, Marker = 0 } : m];
 
@@ -94,6 +95,7 @@ public sealed class WindowTests : VirtualNetworkTest
     [Trait("Decision", "D18")]
     public void The_announced_frame_releases_the_acknowledgement_of_both()
     {
+        SetLatency(Ms(10));
         var (a, _) = Joined();
         Network.Wire("a", "b").Carries = m =>
             [m is Frame f ? f with { IsFollowed = f.Payloads is [{ Data.Length: 32_768 }], Marker = 0 } : m];

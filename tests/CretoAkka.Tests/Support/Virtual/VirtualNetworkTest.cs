@@ -5,7 +5,7 @@ using CretoAkka.Sessions;
 
 namespace CretoAkka.Tests.Support.Virtual;
 
-/// <summary>Tests over a <see cref="VirtualNetwork"/>, with times that are whole steps of it.</summary>
+/// <summary>Tests over a <see cref="VirtualNetwork"/> with a seed.</summary>
 public abstract class VirtualNetworkTest : IDisposable
 {
     protected static readonly PeerId A = "a";
@@ -21,7 +21,7 @@ public abstract class VirtualNetworkTest : IDisposable
     // A TestKit leaves its actor on the thread. It would be the sender of this test's messages, and make them larger.
     protected VirtualNetworkTest() => Akka.Actor.Internal.InternalCurrentActorCellKeeper.Current = null;
 
-    private protected VirtualNetwork Network { get; } = new() { Hocon = PlainSerializer.Hocon };
+    private protected VirtualNetwork Network { get; private set; } = new() { Seed = 1, Hocon = PlainSerializer.Hocon };
 
     public void Dispose()
     {
@@ -35,6 +35,19 @@ public abstract class VirtualNetworkTest : IDisposable
     {
         var settings = TestSettings.Of(peer ?? Peer);
         return settings with { Session = session(settings.Session) };
+    }
+
+    /// <summary>Drops the seed, for a test that is about threads. Call it before the first node starts.</summary>
+    protected void UseThreadPool() => Network = new() { Hocon = Network.Hocon, Authenticators = Network.Authenticators };
+
+    protected void SetLatency(TimeSpan latency) => Network.Wire("a", "b").Latency = Network.Wire("b", "a").Latency = latency;
+
+    /// <summary>Runs the actors, so that a task that waits for them can be awaited.</summary>
+    protected TTask Settled<TTask>(TTask task)
+        where TTask : Task
+    {
+        Network.Settle();
+        return task;
     }
 
     /// <summary>Two nodes, a and b, whose session from a to b is open.</summary>
