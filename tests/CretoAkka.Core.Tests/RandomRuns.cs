@@ -1,15 +1,34 @@
+using CsCheck;
+
 namespace CretoAkka.Core.Tests;
 
-/// <summary>How many random cases a test tries.</summary>
-/// <remarks>
-/// Stryker runs the tests again for each mutant, and most mutants fail in one of the first cases: a hundredth is tried
-/// there, and never fewer than ten.
-/// </remarks>
+/// <summary>Decides how many random cases a property tries, and which.</summary>
 internal static class RandomRuns
 {
+    private static readonly bool IsLongRun = Environment.GetEnvironmentVariable("CRETO_LONG_TESTS") == "1";
+
     private static readonly bool IsUnderStryker =
         Environment.GetEnvironmentVariable("STRYKER_MUTANT_ID_CONTROL_VAR") is not null;
 
-    /// <summary>As many as asked for, or a share of them under Stryker.</summary>
+    /// <summary>Returns the given number of cases, or a hundredth of it under Stryker, but at least ten.</summary>
+    /// <remarks>Stryker runs the tests again for each mutant, and most mutants fail in one of the first cases.</remarks>
     public static int Of(int runs) => IsUnderStryker ? Math.Max(runs / 100, Math.Min(runs, 10)) : runs;
+
+    /// <summary>Makes a generator give the same cases in each default run. The long run draws new ones.</summary>
+    /// <remarks>CsCheck's own argument <c>seed</c> fixes only the first case.</remarks>
+    public static Gen<T> Seeded<T>(this Gen<T> generator) => IsLongRun ? generator : new FixedCases<T>(generator);
+
+    /// <summary>Gives each case its own seed, so the cases do not depend on which thread draws them.</summary>
+    internal sealed class FixedCases<T>(Gen<T> generator) : Gen<T>
+    {
+        private readonly PCG _seeds = new(stream: 1, seed: 1);
+
+        public override T Generate(PCG pcg, Size? min, out Size size)
+        {
+            ulong seed;
+            lock (_seeds)
+                seed = _seeds.Next64();
+            return generator.Generate(new(stream: 1, seed), min, out size);
+        }
+    }
 }

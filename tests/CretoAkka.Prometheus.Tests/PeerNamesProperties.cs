@@ -25,7 +25,7 @@ public sealed class PeerNamesProperties
     [Trait("Decision", "D22")]
     public async Task Any_two_peers_have_series_of_their_own()
     {
-        await Gen.OneOf(Gen.Select(Names, Names), Neighbours).SampleAsync(async (a, b) =>
+        await Gen.OneOf(Gen.Select(Names, Names), Neighbours).Seeded().SampleAsync(async (a, b) =>
         {
             if (a == b || a == "other" || b == "other")
                 return;
@@ -59,7 +59,7 @@ public sealed class PeerNamesProperties
     [Trait("Decision", "D22")]
     public async Task Any_name_leaves_a_scrape_of_lines_that_can_be_read()
     {
-        await Names.SampleAsync(async name =>
+        await Names.Seeded().SampleAsync(async name =>
         {
             using var world = new World();
             world.Add(name);

@@ -36,7 +36,7 @@ public class BackoffPolicyTests
 
     [Fact]
     public void Jitter_keeps_every_period_within_its_share_and_below_the_maximum() => Gen.Select(
-        Gen.Double[1, 10], Gen.Int[0, 200], Gen.Double[0, 0.999], Gen.ULong, Gen.Int[1, 100_000]).Sample(
+        Gen.Double[1, 10], Gen.Int[0, 200], Gen.Double[0, 0.999], Gen.ULong, Gen.Int[1, 100_000]).Seeded().Sample(
         (factor, exponent, jitter, seed, milliseconds) =>
         {
             var basePeriod = TimeSpan.FromMilliseconds(milliseconds);

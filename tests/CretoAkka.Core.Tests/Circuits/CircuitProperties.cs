@@ -18,7 +18,7 @@ public class CircuitProperties
     private static readonly int Histories = RandomRuns.Of(5_000);
 
     [Fact]
-    public void The_circuit_agrees_with_its_reference_model_after_every_step() => CircuitHistory.Any.Sample(history =>
+    public void The_circuit_agrees_with_its_reference_model_after_every_step() => CircuitHistory.Any.Seeded().Sample(history =>
     {
         var world = new CircuitWorld(history.Policy);
         var circuit = Circuit.Create(history.Policy, now: world.Now);
@@ -37,7 +37,7 @@ public class CircuitProperties
     }, iter: Histories);
 
     [Fact]
-    public void The_result_does_not_depend_on_when_the_circuit_is_read() => CircuitHistory.Any.Sample(history =>
+    public void The_result_does_not_depend_on_when_the_circuit_is_read() => CircuitHistory.Any.Seeded().Sample(history =>
     {
         var world = new CircuitWorld(history.Policy);
         var seldom = Circuit.Create(history.Policy, now: world.Now);
@@ -62,7 +62,7 @@ public class CircuitProperties
     public void The_counters_balance_and_every_permit_is_returned()
     {
         var (trips, closings, probes, stale) = (0, 0, 0, 0);
-        CircuitHistory.Any.Sample(history =>
+        CircuitHistory.Any.Seeded().Sample(history =>
         {
             var ledger = new CircuitLedger();
             Keep(ledger, history);

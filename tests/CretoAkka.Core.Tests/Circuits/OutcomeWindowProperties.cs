@@ -20,7 +20,7 @@ public class OutcomeWindowProperties
 
     [Fact]
     public void The_window_agrees_with_its_reference_model_for_single_and_batched_successes() =>
-        Gen.Select(Rules, Histories).Sample((rule, history) =>
+        Gen.Select(Rules, Histories).Seeded().Sample((rule, history) =>
         {
             var (window, single) = (new OutcomeWindow(rule), new OutcomeWindow(rule));
             var twin = new OutcomeWindowModel(rule);

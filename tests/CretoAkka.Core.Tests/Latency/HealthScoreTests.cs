@@ -38,7 +38,7 @@ public class HealthScoreTests
     [Fact]
     public void A_better_peer_never_scores_lower() =>
         Gen.Select(Gen.Double[0, 1], Gen.Double[0, 1], Gen.Long[1, 1000], Times, Times)
-            .Sample((a, b, outcomes, latency, since) =>
+            .Seeded().Sample((a, b, outcomes, latency, since) =>
             {
                 var other = latency + TimeSpan.FromMilliseconds(5);
                 double Score(double rate, TimeSpan? l, TimeSpan? s) => HealthScore.Of(rate, outcomes, l, Reference, s);
@@ -50,6 +50,6 @@ public class HealthScoreTests
     [Fact]
     public void Every_score_lies_from_0_to_1() =>
         Gen.Select(Gen.Double, Gen.Long, Times.Nullable(), Times, Times.Nullable())
-            .Sample((rate, outcomes, latency, reference, since) =>
+            .Seeded().Sample((rate, outcomes, latency, reference, since) =>
                 Assert.InRange(HealthScore.Of(rate, outcomes, latency, reference, since), 0, 1));
 }

@@ -12,7 +12,7 @@ public class LatencyWindowModel
         Gen.Int[1, 40], Gen.OneOf(Gen.Int[-1, 6], Gen.Int[0, 1_000_000], Gen.Int[-50, 200]).Array[0, 120]);
 
     [Fact]
-    public void The_window_agrees_with_its_reference_model() => Histories.Sample((capacity, samples) =>
+    public void The_window_agrees_with_its_reference_model() => Histories.Seeded().Sample((capacity, samples) =>
     {
         var (window, all) = (new LatencyWindow(capacity), new List<int>());
         foreach (var sample in samples)

@@ -110,7 +110,7 @@ public class HostileAcknowledgementTests
 
     [Fact]
     public void No_acknowledgement_causes_an_exception_or_settles_a_message_twice() =>
-        Gen.Select(Wild, Wild, WildRanges, WildRanges, Gen.Bool).Array[1, 8].Sample(acknowledgements =>
+        Gen.Select(Wild, Wild, WildRanges, WildRanges, Gen.Bool).Array[1, 8].Seeded().Sample(acknowledgements =>
         {
             var sender = Sender();
             var settled = new List<int>();

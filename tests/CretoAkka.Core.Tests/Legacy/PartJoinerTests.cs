@@ -17,7 +17,7 @@ public sealed class PartJoinerTests
 
     [Fact]
     public void Parts_in_order_are_reassembled_into_the_message() =>
-        Gen.Select(Gen.Byte.Array[0, Most], Gen.Int[2, 20]).Sample((message, count) =>
+        Gen.Select(Gen.Byte.Array[0, Most], Gen.Int[2, 20]).Seeded().Sample((message, count) =>
         {
             var joiner = new PartJoiner(Most);
             byte[]? joined = null;
@@ -75,7 +75,7 @@ public sealed class PartJoinerTests
 
     [Fact]
     public void For_any_input_memory_stays_within_the_message_limit_and_only_whole_messages_come_out() =>
-        Gen.Select(Gen.Long[1, 4], WildIndex, WildIndex, Gen.Int[0, 60], Gen.Int[0, 9]).Array[200].Sample(parts =>
+        Gen.Select(Gen.Long[1, 4], WildIndex, WildIndex, Gen.Int[0, 60], Gen.Int[0, 9]).Array[200].Seeded().Sample(parts =>
         {
             var joiner = new PartJoiner(Most);
             var taken = new List<(MessagePart Part, byte[] Data)>();

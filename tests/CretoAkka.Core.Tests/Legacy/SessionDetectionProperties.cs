@@ -14,7 +14,7 @@ public class SessionDetectionProperties
 
     [Fact]
     public void A_busy_session_detects_a_hung_peer_within_twice_the_timeout() =>
-        Sessions.Sample((threshold, timeout, interval, at) =>
+        Sessions.Seeded().Sample((threshold, timeout, interval, at) =>
         {
             var world = World(threshold, timeout);
             world.SendEvery(Ms(Math.Min(interval, timeout / threshold)), until: Ms(60_000));
@@ -26,7 +26,7 @@ public class SessionDetectionProperties
 
     [Fact]
     public void Late_wake_ups_do_not_add_up_even_if_the_last_marker_was_acknowledged_just_before_the_hang() =>
-        Gen.Select(Gen.Int[1, 10], Gen.Int[500, 3000], Gen.Int[0, 50], Gen.Int[0, 60]).Sample(
+        Gen.Select(Gen.Int[1, 10], Gen.Int[500, 3000], Gen.Int[0, 50], Gen.Int[0, 60]).Seeded().Sample(
             (threshold, timeout, lateness, phase) =>
             {
                 var world = World(threshold, timeout);
@@ -47,7 +47,7 @@ public class SessionDetectionProperties
 
     [Fact]
     public void An_idle_session_detects_a_hang_one_second_later() =>
-        Sessions.Sample((threshold, timeout, _, at) =>
+        Sessions.Seeded().Sample((threshold, timeout, _, at) =>
         {
             var world = World(threshold, timeout);
             world.At(Ms(at), world.Hang);
@@ -58,7 +58,7 @@ public class SessionDetectionProperties
 
     [Fact]
     public void A_pause_shorter_than_the_timeout_fails_no_marker() =>
-        Sessions.Sample((threshold, timeout, interval, at) =>
+        Sessions.Seeded().Sample((threshold, timeout, interval, at) =>
         {
             // The round trip of two milliseconds is time that the answer takes, too.
             foreach (var pause in new[] { timeout - 3, timeout / 2 })
@@ -74,7 +74,7 @@ public class SessionDetectionProperties
 
     [Fact]
     public void Messages_sent_while_nothing_is_acknowledged_are_a_failure_within_twice_the_timeout() =>
-        Sessions.Sample((threshold, timeout, interval, at) =>
+        Sessions.Seeded().Sample((threshold, timeout, interval, at) =>
         {
             var world = World(threshold, timeout);
             world.SendEvery(Ms(interval), until: Ms(60_000));
@@ -86,7 +86,7 @@ public class SessionDetectionProperties
 
     [Fact]
     public void A_peer_that_answers_pings_but_drops_messages_still_trips() =>
-        Sessions.Sample((threshold, timeout, interval, at) =>
+        Sessions.Seeded().Sample((threshold, timeout, interval, at) =>
         {
             var world = World(threshold, timeout);
             world.SendEvery(Ms(Math.Min(interval, timeout / threshold / 2)), until: Ms(60_000));
@@ -98,7 +98,7 @@ public class SessionDetectionProperties
 
     [Fact]
     public void A_link_that_drops_every_twentieth_message_never_trips() =>
-        Gen.Int[0, 1_000_000].Sample(seed =>
+        Gen.Int[0, 1_000_000].Seeded().Sample(seed =>
         {
             var world = World(threshold: 5, timeout: 500, seed);
             world.LossOfMessagesAlone = 0.05;

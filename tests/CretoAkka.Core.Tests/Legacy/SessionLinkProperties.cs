@@ -18,7 +18,7 @@ public class SessionLinkProperties
 
     [Fact]
     public void After_any_faults_a_healed_link_has_delivered_every_message_exactly_once() =>
-        Links.Sample((seed, small, loss, duplicates, delay) =>
+        Links.Seeded().Sample((seed, small, loss, duplicates, delay) =>
         {
             var world = Run(seed, small, loss, duplicates, delay, maxRetries: int.MaxValue);
             Assert.Equal(world.Sender.Highest, world.Handed.Count);
@@ -30,7 +30,7 @@ public class SessionLinkProperties
     [Fact]
     [Trait("Decision", "D15")]
     public void When_messages_are_given_up_each_is_delivered_at_most_once_and_ends_once() =>
-        Links.Sample((seed, small, loss, duplicates, delay) =>
+        Links.Seeded().Sample((seed, small, loss, duplicates, delay) =>
         {
             var world = Run(seed, small, loss, duplicates, delay, maxRetries: 1);
             Assert.Equal(world.Handed.Distinct().Count(), world.Handed.Count);
@@ -40,7 +40,7 @@ public class SessionLinkProperties
 
     [Fact]
     public void An_ordered_lossless_link_causes_no_failure_and_no_retransmission() =>
-        Gen.Select(Gen.Int[1, 400], Gen.Int[1, 50]).Sample((interval, delay) =>
+        Gen.Select(Gen.Int[1, 400], Gen.Int[1, 50]).Seeded().Sample((interval, delay) =>
         {
             var world = new SessionWorld(SessionPolicy.Default, T, seed: 0)
             {

@@ -23,7 +23,7 @@ public class SessionReceiverModel
     private long _highest;
 
     [Fact]
-    public void The_receiver_agrees_with_its_reference_model() => Histories.Sample((window, steps) =>
+    public void The_receiver_agrees_with_its_reference_model() => Histories.Seeded().Sample((window, steps) =>
     {
         var policy = SessionPolicy.Default with { WindowMessages = window, MaxMissingRanges = 3 };
         var (twin, receiver) = (new SessionReceiverModel(), new SessionReceiver(policy, 1, 1));

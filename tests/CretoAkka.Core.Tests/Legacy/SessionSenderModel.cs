@@ -27,7 +27,7 @@ public class SessionSenderModel
     private long _sent, _marked;
 
     [Fact]
-    public void The_sender_agrees_with_its_reference_model() => Histories.Sample(history =>
+    public void The_sender_agrees_with_its_reference_model() => Histories.Seeded().Sample(history =>
     {
         var twin = new SessionSenderModel();
         foreach (var (kind, a, b, wait) in history)

@@ -24,7 +24,7 @@ public class TricklePaceProperties
     private int _chunks = 1;
 
     [Fact]
-    public void The_rate_limit_agrees_with_its_reference_model() => Histories.Sample(history =>
+    public void The_rate_limit_agrees_with_its_reference_model() => Histories.Seeded().Sample(history =>
     {
         var model = new TricklePaceProperties();
         foreach (var (wait, kind, size) in history)

@@ -19,7 +19,7 @@ public class IsolationBudgetProperties
 
     [Fact]
     public void Members_with_closed_circuits_form_a_quorum_through_failures_evidence_operators_and_epochs() =>
-        Gen.Select(Weights, Models, Histories, Weights).Sample((weights, model, history, later) =>
+        Gen.Select(Weights, Models, Histories, Weights).Seeded().Sample((weights, model, history, later) =>
         {
             var world = new BudgetWorld(BudgetOf.Weighing(1, model, weights));
             foreach (var step in history)
@@ -28,7 +28,7 @@ public class IsolationBudgetProperties
 
     [Fact]
     public void Failures_of_equal_members_can_use_the_whole_budget() =>
-        Gen.Select(Equal, Models, Histories).Sample((weights, model, history) =>
+        Gen.Select(Equal, Models, Histories).Seeded().Sample((weights, model, history) =>
         {
             var world = new BudgetWorld(BudgetOf.Weighing(1, model, weights));
             foreach (var step in history)
@@ -39,7 +39,7 @@ public class IsolationBudgetProperties
 
     [Fact]
     public void Two_peers_that_fail_in_turn_swap_at_most_once_per_hold_time() =>
-        Gen.Select(Gen.Double[0, 1], Gen.Int[1, 9]).Array[1, 200].Sample(turns =>
+        Gen.Select(Gen.Double[0, 1], Gen.Int[1, 9]).Array[1, 200].Seeded().Sample(turns =>
         {
             var budget = BudgetOf.Size(4);
             var (now, swapped) = (0.0, double.NegativeInfinity);
@@ -60,7 +60,7 @@ public class IsolationBudgetProperties
 
     [Fact]
     public void An_average_gives_the_same_result_for_batched_and_single_successes() =>
-        Gen.Select(Gen.Double[0, 1], Gen.Int[0, 30]).Sample((value, count) =>
+        Gen.Select(Gen.Double[0, 1], Gen.Int[0, 30]).Seeded().Sample((value, count) =>
         {
             var together = new OutcomeAverage(value).Succeed(count);
             var singly = Enumerable.Range(0, count).Aggregate(

@@ -14,7 +14,7 @@ public class PeerReportsProperties
 
     [Fact]
     public void Up_to_f_lying_members_cannot_make_a_peer_count_as_failing_or_recovered() =>
-        Gen.Select(Gen.Int[4, 13], Lies.Array[0, 60]).Sample((size, lies) =>
+        Gen.Select(Gen.Int[4, 13], Lies.Array[0, 60]).Seeded().Sample((size, lies) =>
         {
             var reports = PeerReports.None.Under(BudgetOf.Members(size));
             foreach (var (author, failing) in lies.Where(lie => lie.Author >= size - ((size - 1) / 3)))
@@ -28,7 +28,7 @@ public class PeerReportsProperties
 
     [Fact]
     public void Up_to_f_lying_members_cannot_hide_a_failure_or_a_recovery() =>
-        Gen.Select(Gen.Int[4, 13], Lies.Array[0, 60]).Sample((size, lies) =>
+        Gen.Select(Gen.Int[4, 13], Lies.Array[0, 60]).Seeded().Sample((size, lies) =>
         {
             var reports = PeerReports.None.Under(BudgetOf.Members(size));
             var correct = Enumerable.Range(2, size - 2).Where(i => !IsLiar(i, size)).Select(i => $"n{i}").ToList();

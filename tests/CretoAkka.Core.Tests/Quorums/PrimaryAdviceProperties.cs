@@ -29,7 +29,7 @@ public class PrimaryAdviceProperties
 
     [Fact]
     public void Up_to_f_lying_members_cannot_trigger_the_advice() =>
-        Gen.Select(Weights, Lies.Array[0, 60]).Sample((weights, lies) =>
+        Gen.Select(Weights, Lies.Array[0, 60]).Seeded().Sample((weights, lies) =>
         {
             var advice = Begin(weights);
             var liars = Liars(advice.Membership!, without: 0);
@@ -44,7 +44,7 @@ public class PrimaryAdviceProperties
 
     [Fact]
     public void Up_to_f_lying_members_cannot_suppress_the_advice_when_the_primary_has_failed() =>
-        Gen.Select(Gen.Int[4, 13], Lies.Array[0, 60], Gen.Int[0, 59]).Sample((size, lies, when) =>
+        Gen.Select(Gen.Int[4, 13], Lies.Array[0, 60], Gen.Int[0, 59]).Seeded().Sample((size, lies, when) =>
         {
             var advice = Begin([.. Enumerable.Repeat(1L, size)]);
             var liars = Liars(advice.Membership!, without: 1); // The failed primary is one of the f.

@@ -18,7 +18,7 @@ public sealed class HostileProofsProperties : AuthenticNetworkTest
         var before = Picture(a, B).ToString().Replace(Ignored(a), "", StringComparison.Ordinal);
         ISessionMessage[] messages =
             [Last<Hello>("b"), Last<Welcome>("b"), Last<Frame>("b"), Last<Acknowledged>("b")];
-        Gen.Select(Gen.Int[0, messages.Length - 1], Gen.Int[0, 400], Gen.Byte[1, 255], Gen.Int[0, 2]).Sample(
+        Gen.Select(Gen.Int[0, messages.Length - 1], Gen.Int[0, 400], Gen.Byte[1, 255], Gen.Int[0, 2]).Seeded().Sample(
             (which, at, change, how) =>
             {
                 var bytes = Serializer.ToBinary(messages[which]);

@@ -120,7 +120,7 @@ public class GateConcurrencyTests
     [Fact]
     [Trait("Decision", "D7")]
     public void The_lock_free_gate_equals_its_model_with_the_failure_rate_rule_on() =>
-        Gen.Int[0, 9].Array[1, 120].Sample(history =>
+        Gen.Int[0, 9].Array[1, 120].Seeded().Sample(history =>
         {
             var peer = TestSettings.Peer with { CallFailureRate = Rule };
             var gate = Gate(peer, _ => { });

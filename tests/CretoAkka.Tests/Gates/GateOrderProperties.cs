@@ -34,7 +34,7 @@ public class GateOrderProperties
 
     [Fact]
     public void The_lock_free_gate_equals_its_model_across_modes_windows_and_time() =>
-        Gen.Select(AnyAct, Gen.Frequency((5, Gen.Const(0)), (1, Gen.Int[1, 3]))).Array[1, 80].Sample(history =>
+        Gen.Select(AnyAct, Gen.Frequency((5, Gen.Const(0)), (1, Gen.Int[1, 3]))).Array[1, 80].Seeded().Sample(history =>
         {
             var run = new Side();
             foreach (var (told, seconds) in history)
@@ -49,7 +49,7 @@ public class GateOrderProperties
     public void With_many_threads_the_gate_equals_its_model_in_some_order()
     {
         using var threads = new Rounds(3);
-        Gen.Select(AnyAct.Array[0, 20], AnyAct.Array[1, 3].Array[3]).Sample((before, parallel) =>
+        Gen.Select(AnyAct.Array[0, 20], AnyAct.Array[1, 3].Array[3]).Seeded().Sample((before, parallel) =>
         {
             var run = new Side();
             foreach (var told in before)

@@ -10,8 +10,6 @@ namespace CretoAkka.Tests.Payloads;
 [Trait("Decision", "D18")]
 public sealed class GeneratedShapeProperties : CodecTest
 {
-    private const string Seed = "0000shapes01";
-
     private static readonly Gen<Member> Members = Gen.Select(
         Gen.Bool, Gen.Bool, Gen.Bool, Gen.Int[0, 3], Gen.Int[0, 3], Gen.Int[0, 2],
         (isProperty, isPublic, isReadOnly, included, parameter, value) =>
@@ -26,7 +24,7 @@ public sealed class GeneratedShapeProperties : CodecTest
     public void A_message_of_any_shape_arrives_exactly_if_all_its_state_is_sent_or_zero()
     {
         var (arrived, refused) = (0, 0);
-        Gen.Select(Gen.Bool, Members.Array[1, 4]).Sample((isStruct, members) =>
+        Gen.Select(Gen.Bool, Members.Array[1, 4]).Seeded().Sample((isStruct, members) =>
         {
             var type = Define(isStruct, members);
             var codec = new PayloadCodec(Node, 100_000, MessageTable.Empty.With(type));
@@ -42,7 +40,7 @@ public sealed class GeneratedShapeProperties : CodecTest
             var read = isSent ? codec.Read(Write(codec, message)) : null;
             foreach (var (i, member) in state.Where(_ => isSent))
                 Assert.Equal(member.Value, FieldOf(type, i, member).GetValue(read));
-        }, seed: Seed, iter: 400, threads: 1);
+        }, iter: 400, threads: 1);
 
         Assert.True(arrived > 50 && refused > 50, $"{arrived} arrived, {refused} refused");
     }

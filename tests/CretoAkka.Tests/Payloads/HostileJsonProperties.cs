@@ -39,12 +39,12 @@ public sealed class HostileJsonProperties : IDisposable
 
     [Fact]
     public void Whatever_the_bytes_are_a_known_message_comes_out_or_a_reason() =>
-        Gen.Select(Gen.OneOf(Known), Pieces.Array[0, 30]).Sample((type, pieces) =>
+        Gen.Select(Gen.OneOf(Known), Pieces.Array[0, 30]).Seeded().Sample((type, pieces) =>
             IsReadOrRefused(type, Encoding.UTF8.GetBytes(string.Concat(pieces))), iter: 20_000);
 
     [Fact]
     public void A_message_with_bytes_changed_or_cut_off_is_a_known_message_or_a_reason() =>
-        Gen.Select(Proposals, Gen.Int[0, 500], Gen.Byte, Gen.Bool).Sample((message, at, value, cut) =>
+        Gen.Select(Proposals, Gen.Int[0, 500], Gen.Byte, Gen.Bool).Seeded().Sample((message, at, value, cut) =>
         {
             Assert.True(_codec.TryWrite(message, isPlain: false, out var written, out _));
             var bytes = written!.Data.ToArray();
@@ -57,7 +57,7 @@ public sealed class HostileJsonProperties : IDisposable
         }, iter: 5_000);
 
     [Fact]
-    public void A_message_comes_out_as_it_went_in() => Proposals.Sample(message =>
+    public void A_message_comes_out_as_it_went_in() => Proposals.Seeded().Sample(message =>
     {
         Assert.True(_codec.TryWrite(message, isPlain: false, out var written, out _));
         var read = Assert.IsType<Proposal>(_codec.Read(new(1, written!.Serializer, written.Manifest, written.Data)));

@@ -40,14 +40,14 @@ public sealed class HostileValueProperties() : CodecTest("""
     {
         var types = new MessageTypes(MessageTable.Empty.With(Known));
         Gen.Select(Gen.OneOf(Strangers), Gen.OneOf(Lists).Array[0, 6])
-            .Sample((element, lists) => types.Find(Wrap(element, lists), out _) is null, iter: 5_000);
+            .Seeded().Sample((element, lists) => types.Find(Wrap(element, lists), out _) is null, iter: 5_000);
     }
 
     [Fact]
     public void Whatever_the_bytes_are_the_named_type_comes_out_or_a_reason()
     {
         var codec = Codec;
-        Gen.Select(Gen.OneOf(Elements), Gen.OneOf(Lists).Array[0, 2], Json).Sample((element, lists, json) =>
+        Gen.Select(Gen.OneOf(Elements), Gen.OneOf(Lists).Array[0, 2], Json).Seeded().Sample((element, lists, json) =>
         {
             var name = Wrap($"{element}", lists);
             var read = codec.Read(new(1, PayloadCodec.JsonMessage, name, Encoding.UTF8.GetBytes(json)), out var refusal);
@@ -59,7 +59,7 @@ public sealed class HostileValueProperties() : CodecTest("""
     public void A_value_in_either_form_with_bytes_changed_or_cut_off_is_a_harmless_message_or_a_reason()
     {
         var (codec, trusting) = (Codec, new PayloadCodec(Node, 100_000, MessageTable.Empty.With(Known), trustsPeers: true));
-        Gen.Select(Values, Gen.Bool, Gen.Int[0, 1000], Gen.Byte, Gen.Bool).Sample((message, isDual, at, value, cut) =>
+        Gen.Select(Values, Gen.Bool, Gen.Int[0, 1000], Gen.Byte, Gen.Bool).Seeded().Sample((message, isDual, at, value, cut) =>
         {
             var written = Write(isDual ? trusting : codec, message);
             Assert.IsType(message.GetType(), codec.Read(written));

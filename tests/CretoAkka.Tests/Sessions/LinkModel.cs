@@ -13,7 +13,7 @@ public class LinkModel
 
     [Fact]
     public void Whatever_happens_each_message_ends_once_and_is_handed_over_at_most_once_to_a_process() =>
-        Gen.Select(LinkHistory.Everything, Gen.Int).Sample((history, seed) =>
+        Gen.Select(LinkHistory.Everything, Gen.Int).Seeded().Sample((history, seed) =>
         {
             using var ledger = new LinkLedger(Settings);
             ledger.Play(history, seed);
@@ -22,7 +22,7 @@ public class LinkModel
 
     [Fact]
     public void Where_wires_keep_order_everything_arrives_in_order_through_hangs_pauses_and_trips() =>
-        LinkHistory.InOrder.Sample(history =>
+        LinkHistory.InOrder.Seeded().Sample(history =>
         {
             using var ledger = new LinkLedger(Settings);
             ledger.Play(history, 0);

@@ -46,12 +46,12 @@ public sealed class HostileBytesProperties : VirtualNetworkTest
 
     [Fact]
     public void Random_bytes_are_a_message_or_a_refusal_and_nothing_else() =>
-        Gen.Select(Manifests, Gen.Byte.Array[0, 200]).Sample((manifest, bytes) => ReadOrRefuse(bytes, manifest),
+        Gen.Select(Manifests, Gen.Byte.Array[0, 200]).Seeded().Sample((manifest, bytes) => ReadOrRefuse(bytes, manifest),
             iter: 20_000);
 
     [Fact]
     public void A_message_cut_short_or_with_bytes_changed_is_a_message_or_a_refusal() =>
-        Gen.Select(Messages(0, 0), Gen.Int[0, 400], Gen.Byte, Gen.Bool).Sample((message, at, value, cut) =>
+        Gen.Select(Messages(0, 0), Gen.Int[0, 400], Gen.Byte, Gen.Bool).Seeded().Sample((message, at, value, cut) =>
         {
             var bytes = Serializer.ToBinary(message);
             at %= bytes.Length + 1;
@@ -112,7 +112,7 @@ public sealed class HostileBytesProperties : VirtualNetworkTest
         var sent = 0;
         var nonces = (Own: Network.LogOf<Hello>("a")[^1].What.Nonce, Theirs: Network.LogOf<Hello>("b")[^1].What.Nonce);
         var incarnation = Network.LogOf<Welcome>("a")[^1].What.Incarnation;
-        Messages(nonces.Theirs, incarnation).Array[1, 20].Sample(messages =>
+        Messages(nonces.Theirs, incarnation).Array[1, 20].Seeded().Sample(messages =>
         {
             var own = Network.LogOf<Hello>("a")[^1].What.Nonce;
             a.Circuits.Send(B, sent++);

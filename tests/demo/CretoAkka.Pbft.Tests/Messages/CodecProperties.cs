@@ -7,7 +7,7 @@ namespace CretoAkka.Pbft.Tests.Messages;
 public class CodecProperties
 {
     [Fact]
-    public void Every_message_comes_back_equal_field_by_field_and_byte_by_byte() => MessageGen.Any.Sample(
+    public void Every_message_comes_back_equal_field_by_field_and_byte_by_byte() => MessageGen.Any.Seeded().Sample(
         message =>
         {
             var original = SignedMessage.Sign(message, new FastSigner(message.Sender));
@@ -20,7 +20,7 @@ public class CodecProperties
         iter: 2_000);
 
     [Fact]
-    public void Rubbish_is_refused_with_a_reason_and_never_throws() => Gen.Byte.Array[0, 300].Sample(
+    public void Rubbish_is_refused_with_a_reason_and_never_throws() => Gen.Byte.Array[0, 300].Seeded().Sample(
         bytes =>
         {
             var read = SignedMessage.TryDecode(bytes, out var message, out var error);
@@ -30,7 +30,7 @@ public class CodecProperties
 
     // If damaged bytes are a message still, they must be the one and only form of that message.
     [Fact]
-    public void Damage_is_refused_or_gives_another_message_in_its_only_form() => MessageGen.Damaged.Sample(
+    public void Damage_is_refused_or_gives_another_message_in_its_only_form() => MessageGen.Damaged.Seeded().Sample(
         bytes =>
         {
             if (!SignedMessage.TryDecode(bytes, out var message, out var error))
@@ -48,7 +48,7 @@ public class CodecProperties
 
     [Fact]
     public void A_message_with_any_bit_of_its_body_flipped_has_no_valid_signature() => Gen.Select(
-        MessageGen.Signed, Gen.Int[0, 1_000_000]).Sample(
+        MessageGen.Signed, Gen.Int[0, 1_000_000]).Seeded().Sample(
         (message, at) =>
         {
             var frame = message.Encoded.Span.ToArray();

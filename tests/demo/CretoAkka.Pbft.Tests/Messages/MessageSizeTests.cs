@@ -33,6 +33,6 @@ public class MessageSizeTests
     {
         var largest = Enum.GetValues<MessageKind>().ToDictionary(
             kind => kind, kind => LargestMessages.Of(kind).Max(message => message.Encoded.Length));
-        MessageGen.Signed.Sample(message => message.Encoded.Length <= largest[message.Message.Kind]);
+        MessageGen.Signed.Seeded().Sample(message => message.Encoded.Length <= largest[message.Message.Kind]);
     }
 }

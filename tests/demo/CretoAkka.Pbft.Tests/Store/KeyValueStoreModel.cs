@@ -39,7 +39,7 @@ public class KeyValueStoreModel
         Gen.OneOf(Gen.Const((string?)null), Gen.OneOf("", "1", "22").Select(v => (string?)v))).Array[0, 60];
 
     [Fact]
-    public void The_store_answers_like_a_list_of_all_writes() => History.Sample(
+    public void The_store_answers_like_a_list_of_all_writes() => History.Seeded().Sample(
         history =>
         {
             var (store, twin) = (new KeyValueStore(), new Twin());
@@ -54,7 +54,7 @@ public class KeyValueStoreModel
         iter: 2_000);
 
     [Fact]
-    public void Equal_digests_mean_equal_states_and_reads_change_nothing() => Gen.Select(History, History).Sample(
+    public void Equal_digests_mean_equal_states_and_reads_change_nothing() => Gen.Select(History, History).Seeded().Sample(
         (left, right) =>
         {
             var (a, b) = (Run(left), Run(right));
@@ -85,7 +85,7 @@ public class KeyValueStoreModel
     }
 
     [Fact]
-    public void Any_bytes_are_answered_and_what_decodes_encodes_to_the_same() => Rubbish.Sample(
+    public void Any_bytes_are_answered_and_what_decodes_encodes_to_the_same() => Rubbish.Seeded().Sample(
         bytes =>
         {
             var status = KeyValueResult.TryDecode(new KeyValueStore().Apply(bytes).Span)!.Value.Status;

@@ -12,7 +12,7 @@ public sealed class LinearizabilityProperties
 
     [Fact]
     public void It_finds_an_order_exactly_where_trying_all_orders_does() =>
-        Any.Array[1, 6].Sample(operations => Linearizability.Holds(operations) == TryAll([.. operations], null));
+        Any.Array[1, 6].Seeded().Sample(operations => Linearizability.Holds(operations) == TryAll([.. operations], null));
 
     // The dumb twin: every order that keeps to time, with and without what never ended.
     private static bool TryAll(List<Operation> left, string? value)
