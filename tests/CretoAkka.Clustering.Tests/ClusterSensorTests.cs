@@ -29,7 +29,7 @@ public sealed class ClusterSensorTests : TestKit
         }
         """;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(40);
+    private static readonly TimeSpan Patience = Await.Limit;
 
     private readonly List<ActorSystem> _systems = [];
 
@@ -58,6 +58,7 @@ public sealed class ClusterSensorTests : TestKit
 
     [Fact]
     [Trait("Decision", "D12")]
+    [Trait("Category", "Long")]
     public void A_member_that_was_downed_still_counts_and_one_that_leaves_in_order_does_not()
     {
         var (a, b, c, d) = (Node("a"), Node("b"), Node("c"), Node("d"));
@@ -78,6 +79,7 @@ public sealed class ClusterSensorTests : TestKit
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_restart_is_advised_for_a_downed_node_but_not_if_a_new_process_has_joined_in_its_place()
     {
         var a = Node("a", more: "akka.loglevel = WARNING, akka.cluster.retry-unsuccessful-join-after = 2s");
@@ -101,6 +103,7 @@ public sealed class ClusterSensorTests : TestKit
     [Theory]
     [InlineData("", true)]
     [InlineData("akka.cluster.downing-provider-class = \"\"", false)]
+    [Trait("Category", "Long")]
     public async Task An_active_downing_provider_logs_a_warning_with_the_setting_to_change(string more, bool isWarning)
     {
         const string value = "set akka.cluster.downing-provider-class = \"\"";
@@ -111,21 +114,25 @@ public sealed class ClusterSensorTests : TestKit
     [InlineData("[]", true)]
     [InlineData("[\"creto-id:b\"]", true)]
     [InlineData("[web, \"creto-id:a\"]", false)]
+    [Trait("Category", "Long")]
     public async Task A_name_in_the_cluster_that_differs_from_the_nodes_own_logs_a_warning(string roles, bool isWarning) => Assert.Equal(
         isWarning,
         (await WarningsAtStartAsync($"creto.node = a, akka.cluster.roles = {roles}"))
             .Exists(w => w.Contains("add the role creto-id:a", StringComparison.Ordinal)));
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_role_with_a_name_that_the_node_does_not_have_logs_a_warning() => Assert.Contains(
         await WarningsAtStartAsync("akka.cluster.roles = [\"creto-id:a\"]"),
         w => w.Contains("will call this node a. Set creto.node", StringComparison.Ordinal));
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_node_without_a_name_is_not_told_to_take_that_of_its_actor_system() =>
         Assert.DoesNotContain(await WarningsAtStartAsync(""), w => w.Contains("creto-id:", StringComparison.Ordinal));
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Another_node_with_the_name_of_this_one_logs_a_warning()
     {
         var a = Node("a", more: "akka.loglevel = WARNING");
@@ -140,6 +147,7 @@ public sealed class ClusterSensorTests : TestKit
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Where_the_application_declares_members_peers_come_and_the_membership_stays()
     {
         var (a, b) = (Node("a", declares: false), Node("b", declares: false));
@@ -152,6 +160,7 @@ public sealed class ClusterSensorTests : TestKit
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task With_peers_from_the_settings_joining_and_leaving_nodes_change_nothing()
     {
         // c says nothing to a, or a would know it by that.
@@ -173,6 +182,7 @@ public sealed class ClusterSensorTests : TestKit
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Long")]
     public void A_reachability_event_of_the_cluster_brings_the_next_ping_forward(bool reachable)
     {
         const string patient = """
@@ -199,6 +209,7 @@ public sealed class ClusterSensorTests : TestKit
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void A_named_instance_follows_the_cluster_with_its_own_sensor()
     {
         const string bulk = "creto.instances.bulk { }";
@@ -222,6 +233,7 @@ public sealed class ClusterSensorTests : TestKit
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_node_for_which_the_name_function_throws_gets_one_warning_and_the_others_are_followed()
     {
         var own = ConfigurationFactory.ParseString("creto.node = a, akka.loglevel = WARNING");
@@ -250,6 +262,7 @@ public sealed class ClusterSensorTests : TestKit
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_node_for_which_the_target_function_throws_is_a_member_but_no_peer()
     {
         var a = ActorSystem.Create("net", ConfigurationFactory.ParseString("creto.node = a").WithFallback(Clustered));
@@ -265,6 +278,7 @@ public sealed class ClusterSensorTests : TestKit
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_node_that_has_left_can_send_until_it_has_stopped_and_is_then_no_peer()
     {
         var (a, b) = (Node("a"), Node("b"));
@@ -295,6 +309,7 @@ public sealed class ClusterSensorTests : TestKit
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Category", "Long")]
     public async Task A_node_of_the_cluster_can_be_answered_by_name_before_the_cluster_has_reported_it(bool isJoined)
     {
         var (a, b) = (Node("a", more: "creto.quorum.max-unknown-peers = 1"), Node("b"));
@@ -309,6 +324,7 @@ public sealed class ClusterSensorTests : TestKit
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_sensor_that_starts_late_gives_an_address_to_the_nodes_that_have_already_sent_messages()
     {
         var a = ActorSystem.Create("net", ConfigurationFactory.ParseString("creto.node = a").WithFallback(Clustered));
@@ -325,6 +341,7 @@ public sealed class ClusterSensorTests : TestKit
     [Theory]
     [InlineData(true, true)]
     [InlineData(false, false)]
+    [Trait("Category", "Long")]
     public async Task A_sender_gets_no_address_if_the_sensor_would_not_add_it(bool followsNobody, bool adds)
     {
         var a = Node("a", followsNobody: followsNobody, adds: adds);
@@ -335,6 +352,7 @@ public sealed class ClusterSensorTests : TestKit
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task The_answers_to_a_new_process_do_not_go_to_its_predecessor_that_is_still_stopping()
     {
         var (a, old) = (Node("a", more: "creto.quorum.max-unknown-peers = 1"), Node("b"));
@@ -355,6 +373,7 @@ public sealed class ClusterSensorTests : TestKit
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_new_process_at_the_same_address_stays_a_peer_when_the_cluster_removes_its_predecessor()
     {
         var (a, old) = (Node("a", declares: false), Node("b"));
@@ -370,6 +389,7 @@ public sealed class ClusterSensorTests : TestKit
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_new_process_waits_while_its_predecessor_at_another_address_still_answers()
     {
         var (a, old, next) = (Node("a", declares: false, more: "akka.loglevel = INFO"), Node("b", declares: false), Node("b", declares: false));
@@ -391,6 +411,7 @@ public sealed class ClusterSensorTests : TestKit
     [Theory]
     [InlineData(MemberStatus.Exiting)]
     [InlineData(MemberStatus.Down)]
+    [Trait("Category", "Long")]
     public async Task A_node_gets_its_name_back_when_a_second_one_of_that_name_is_removed(MemberStatus last)
     {
         var a = Node("a", declares: false);
@@ -403,6 +424,7 @@ public sealed class ClusterSensorTests : TestKit
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task The_younger_of_two_nodes_gets_their_name_although_the_older_one_is_reported_last()
     {
         var a = Node("a", declares: false);
@@ -414,6 +436,7 @@ public sealed class ClusterSensorTests : TestKit
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_new_process_does_not_wait_for_a_dead_predecessor_whose_circuit_only_observes()
     {
         var (a, old) = (Node("a", declares: false, more: "creto.circuit-breaker.mode = observe-only"), Node("b", declares: false));
@@ -427,6 +450,7 @@ public sealed class ClusterSensorTests : TestKit
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_peer_that_stops_without_ever_coming_up_is_removed_after_two_minutes()
     {
         var time = new JumpingTime();

@@ -10,6 +10,7 @@ namespace CretoAkka.Clustering.Tests;
 
 /// <summary>A cluster of nodes that let in nothing but sessions and what the cluster itself says.</summary>
 [Trait("Decision", "D18")]
+[Trait("Category", "Long")]
 public sealed class FilteredClusterTests : TestKit
 {
     private const string Local = """

@@ -11,6 +11,7 @@ using Microsoft.Extensions.Hosting;
 namespace CretoAkka.Clustering.Tests;
 
 [Trait("Decision", "D19")]
+[Trait("Category", "Long")]
 public sealed class HostedSensorTests
 {
     [Theory]

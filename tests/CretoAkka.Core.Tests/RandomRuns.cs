@@ -10,9 +10,9 @@ internal static class RandomRuns
     private static readonly bool IsUnderStryker =
         Environment.GetEnvironmentVariable("STRYKER_MUTANT_ID_CONTROL_VAR") is not null;
 
-    /// <summary>Returns the given number of cases, or a hundredth of it under Stryker, but at least ten.</summary>
+    /// <summary>Returns the given number of cases in the long run, and otherwise a share of it, but at least ten.</summary>
     /// <remarks>Stryker runs the tests again for each mutant, and most mutants fail in one of the first cases.</remarks>
-    public static int Of(int runs) => IsUnderStryker ? Math.Max(runs / 100, Math.Min(runs, 10)) : runs;
+    public static int Of(int runs) => IsLongRun ? runs : Math.Max(runs / (IsUnderStryker ? 100 : 10), Math.Min(runs, 10));
 
     /// <summary>Makes a generator give the same cases in each default run. The long run draws new ones.</summary>
     /// <remarks>CsCheck's own argument <c>seed</c> fixes only the first case.</remarks>

@@ -142,6 +142,7 @@ public sealed class AskTests() : TwoNodes(seed: null)
     [InlineData("removed")]
     [InlineData("without an address")]
     [InlineData("refusing the message")]
+    [Trait("Category", "Long")]
     public void The_Asks_of_scatter_gather_and_tail_chopping_never_fail_by_a_refusal(string peer)
     {
         Start();

@@ -13,6 +13,7 @@ public sealed class BacklogMemoryTests : TwoNodes
     [InlineData(false, true)]
     [InlineData(true, false)]
     [InlineData(true, true)]
+    [Trait("Category", "Long")]
     public void A_backlog_keeps_the_bytes_of_its_messages_but_not_their_objects(bool isSubstitutable, bool hasReceipts)
     {
         Start();
@@ -57,6 +58,7 @@ public sealed class BacklogMemoryTests : TwoNodes
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void A_backlog_that_is_redirected_is_read_back_only_as_its_stand_in_has_room()
     {
         Start(nodes: "abc");

@@ -13,6 +13,7 @@ public sealed class ConfirmationTests : TwoNodes
     public ConfirmationTests() => Start("creto.session.ack = processed");
 
     [Fact]
+    [Trait("Category", "Long")]
     public void One_unconfirmed_delivery_among_others_opens_nothing_and_is_reported_on_both_nodes()
     {
         var sent = 0;
@@ -63,6 +64,7 @@ public sealed class ConfirmationTests : TwoNodes
     [Theory]
     [InlineData(1)]
     [InlineData(2500)] // more than a window
+    [Trait("Category", "Long")]
     public void The_circuit_closes_again_after_the_target_has_ignored_all_that_it_got(int ignored)
     {
         Send(0, ignored);

@@ -1,6 +1,5 @@
 using System.Globalization;
 using CretoAkka.Core.Circuits;
-using CretoAkka.Simulation.Tests;
 using Xunit.Abstractions;
 
 namespace CretoAkka.Delivery.Tests;
@@ -20,22 +19,31 @@ public sealed class DeliveryProperties(ITestOutputHelper output)
         : 1000;
 
     [Fact]
-    public void Messages_arrive_unchanged_in_order_and_once_and_every_link_heals() => Check(firstSeed: 1, runs: 12, AnyFault);
+    public void Messages_arrive_unchanged_in_order_and_once_and_every_link_heals() => Check(firstSeed: 1, runs: 2, AnyFault);
 
     [Fact]
     [Trait("Decision", "D26")]
-    public void The_same_holds_with_detours() => Check(firstSeed: 1, runs: 4, AnyFaultWithDetours);
+    public void The_same_holds_with_detours() => Check(firstSeed: 1, runs: 1, AnyFaultWithDetours);
 
     [Fact]
     [Trait("Decision", "D26")]
     public void While_a_carrier_reaches_both_ends_of_a_cut_link_nothing_is_lost_and_no_circuit_stays_open() =>
-        Check(firstSeed: 1, runs: 6, CutLink);
+        Check(firstSeed: 1, runs: 1, CutLink);
 
-    [LongFact]
+    [Fact]
+    [Trait("Category", "Long")]
+    public void The_same_holds_for_more_fixed_seeds()
+    {
+        Check(firstSeed: 3, runs: 10, AnyFault);
+        Check(firstSeed: 2, runs: 3, AnyFaultWithDetours);
+        Check(firstSeed: 2, runs: 5, CutLink);
+    }
+
+    [Fact]
     [Trait("Category", "Long")]
     public void The_same_holds_for_hundreds_of_other_seeds() => Check(FirstLongSeed, runs: 300, AnyFault);
 
-    [LongFact]
+    [Fact]
     [Trait("Category", "Long")]
     public void Detours_keep_their_promises_for_many_other_seeds()
     {

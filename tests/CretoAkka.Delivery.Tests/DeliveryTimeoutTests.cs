@@ -10,6 +10,7 @@ public sealed class DeliveryTimeoutTests : TwoNodes
     [InlineData("creto.circuit-breaker.timeout = 1s", 32, 20)]
     [InlineData("creto.circuit-breaker.timeout = 60s", 58, 0)]
     [InlineData("creto.session.delivery-timeout = 2s", 4, 20)]
+    [Trait("Category", "Long")]
     public void Messages_wait_for_their_target_for_the_delivery_timeout(string hocon, int late, int lost)
     {
         Start(hocon);

@@ -14,6 +14,7 @@ public sealed class GonePeerTests : TwoNodes
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Category", "Long")]
     public void Clients_that_have_gone_make_room_for_new_ones(bool getReplies)
     {
         StartServer("creto.circuit-breaker.max-peers = 2");
@@ -29,6 +30,7 @@ public sealed class GonePeerTests : TwoNodes
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Category", "Long")]
     public void A_client_is_forgotten_when_it_has_been_gone_for_retain_record(bool getsReplies)
     {
         StartServer("creto.quorum.retain-record = 60s");

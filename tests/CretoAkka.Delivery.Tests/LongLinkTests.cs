@@ -12,6 +12,7 @@ public sealed class LongLinkTests : TwoNodes
     [InlineData("", MessageClass.Normal)]
     [InlineData("", MessageClass.Bulk)]
     [InlineData("wan", MessageClass.Normal)]
+    [Trait("Category", "Long")]
     public void The_window_grows_to_16_MiB(string profile, MessageClass of)
     {
         var layers = CretoConfiguration.Reference;
@@ -27,6 +28,7 @@ public sealed class LongLinkTests : TwoNodes
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void The_number_of_messages_in_the_window_grows_with_its_bytes()
     {
         Start(roundTrip: 0.24);

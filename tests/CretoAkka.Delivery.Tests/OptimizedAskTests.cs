@@ -9,6 +9,7 @@ namespace CretoAkka.Delivery.Tests;
 /// <c>Ask</c> from that of a router.
 /// </summary>
 [Trait("Decision", "D31")]
+[Trait("Category", "Long")]
 public sealed class OptimizedAskTests
 {
     internal const string Command = "asks";

@@ -9,6 +9,7 @@ namespace CretoAkka.Delivery.Tests;
 public sealed class QueueLimitTests : TwoNodes
 {
     [Fact]
+    [Trait("Category", "Long")]
     public void A_broadcast_burst_of_100000_messages_arrives_whole_at_three_peers()
     {
         Start(nodes: "abcd");
@@ -122,6 +123,7 @@ public sealed class QueueLimitTests : TwoNodes
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Long")]
     public void A_peer_that_is_cut_off_gives_way_to_closed_peers(bool isBroadcast)
     {
         Start(Total(20), nodes: "abcd");
@@ -217,6 +219,7 @@ public sealed class QueueLimitTests : TwoNodes
     [InlineData(true, 6)]
     [InlineData(false, 150)]
     [InlineData(true, 6, "creto.session.keep-alive = 5s")]
+    [Trait("Category", "Long")]
     public void A_peer_that_is_back_gets_all_that_it_asks_for_before_its_circuit_has_closed(bool restarts, int away, string hocon = "")
     {
         Start(hocon, roundTrip: 0.2);
@@ -241,6 +244,7 @@ public sealed class QueueLimitTests : TwoNodes
     [InlineData(2, 4)]
     [InlineData(2, 6)]
     [InlineData(6, 6)]
+    [Trait("Category", "Long")]
     public void A_peer_that_stays_up_after_a_crash_loop_gets_all_that_it_asks_for(int away, int restarts)
     {
         Start(roundTrip: 0.04);
@@ -265,6 +269,7 @@ public sealed class QueueLimitTests : TwoNodes
     [InlineData(7)]
     [InlineData(10)]
     [InlineData(15)]
+    [Trait("Category", "Long")]
     public void A_restarted_peer_with_keys_gets_all_that_it_asks_for(int away)
     {
         var keys = "ab".ToDictionary(name => $"{name}", _ => Ed25519PeerAuthenticator.CreateKeyPair());
@@ -303,6 +308,7 @@ public sealed class QueueLimitTests : TwoNodes
     [Theory]
     [InlineData("auto", true)]
     [InlineData("0s", false)]
+    [Trait("Category", "Long")]
     public void A_peer_that_calls_have_cut_off_gets_a_burst_that_it_asks_for_unless_there_is_no_grace(string grace, bool isWhole)
     {
         Start($"creto.circuit-breaker.fallback.grace-period = {grace}", roundTrip: 0.04);

@@ -12,6 +12,7 @@ public sealed class RepeatedPauseTests : TwoNodes
     private long Trips => A.Circuits.GetStats("b").Trips;
 
     [Fact]
+    [Trait("Category", "Long")]
     public void The_timeout_adapts_after_two_pauses_of_the_process()
     {
         Start();
@@ -29,6 +30,7 @@ public sealed class RepeatedPauseTests : TwoNodes
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void The_timeout_also_adapts_to_pauses_of_the_process_that_begin_while_the_target_works()
     {
         Start("creto.session.ack = processed");
@@ -48,6 +50,7 @@ public sealed class RepeatedPauseTests : TwoNodes
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Slow_messages_that_are_minutes_apart_open_the_circuit_only_twice()
     {
         Start("creto.session.ack = processed");
@@ -147,6 +150,7 @@ public sealed class RepeatedPauseTests : TwoNodes
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void A_target_that_confirms_nothing_stays_cut_off_although_the_chunks_of_its_messages_arrive()
     {
         Start("creto.session.ack = processed");
@@ -161,6 +165,7 @@ public sealed class RepeatedPauseTests : TwoNodes
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void A_target_that_confirms_nothing_stays_cut_off_although_its_deliveries_time_out()
     {
         Start("creto.session.ack = processed");

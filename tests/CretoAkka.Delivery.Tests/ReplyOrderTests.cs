@@ -34,6 +34,7 @@ public sealed class ReplyOrderTests : TwoNodes
     [InlineData(MessageClass.Bulk, MessageClass.Bulk, 1, 1_000_000)]
     [InlineData(MessageClass.Critical, MessageClass.Normal, 1, 1_000_000)]
     [InlineData(MessageClass.Critical, MessageClass.Critical, 1, 10)]
+    [Trait("Category", "Long")]
     public async Task A_node_gets_the_snapshot_that_it_asks_for_before_it_creates_its_replica(
         MessageClass ofOthers, MessageClass ofSnapshot, int others, int bytes)
     {
@@ -59,6 +60,7 @@ public sealed class ReplyOrderTests : TwoNodes
     [InlineData(0, MessageClass.Normal)]
     [InlineData(0.5, MessageClass.Normal)]
     [InlineData(0.5, MessageClass.Critical)]
+    [Trait("Category", "Long")]
     public async Task A_reply_passes_although_messages_of_all_three_classes_wait_for_the_target(double pause, MessageClass of)
     {
         Start();
@@ -158,6 +160,7 @@ public sealed class ReplyOrderTests : TwoNodes
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Long")]
     public async Task A_large_bulk_reply_that_is_half_sent_arrives_while_the_circuit_is_open(bool closesAgain)
     {
         Start(roundTrip: 0.1);

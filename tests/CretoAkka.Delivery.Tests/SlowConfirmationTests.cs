@@ -52,6 +52,7 @@ public sealed class SlowConfirmationTests : TwoNodes
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void A_share_of_unconfirmed_deliveries_does_not_slow_the_rest_and_each_gets_its_true_outcome()
     {
         var got = 0;
@@ -71,6 +72,7 @@ public sealed class SlowConfirmationTests : TwoNodes
     [Theory]
     [InlineData(2)]
     [InlineData(100)]
+    [Trait("Category", "Long")]
     public void A_slow_worker_beside_a_quick_one_still_slows_the_sender_and_loses_nothing(int quickEvery)
     {
         var (slow, maxBacklog) = (new Queue<(long Number, IActorRef Circuit)>(), 0);
@@ -99,6 +101,7 @@ public sealed class SlowConfirmationTests : TwoNodes
     [InlineData(2, 10_000, 20)]
     [InlineData(5, 4000, 100)]
     [InlineData(2, 10_000, 2000)]
+    [Trait("Category", "Long")]
     public void Failed_jobs_do_not_slow_a_pool_that_confirms_the_others_out_of_order(int perStep, int bytes, int maxMilliseconds)
     {
         var (random, running, got) = (new Random(1), new PriorityQueue<(long Number, IActorRef Circuit), TimeSpan>(), 0);

@@ -44,6 +44,7 @@ public sealed class StuckActorTests() : TwoNodes(seed: null)
     [InlineData(140, 1000, 0)]
     [InlineData(140, 1, 0)]
     [InlineData(30, 1, 20_000)]
+    [Trait("Category", "Long")]
     public void A_target_that_was_stuck_for_long_gets_all_that_it_then_asks_for(int seconds, int statusEvery, int bytes)
     {
         StayStuck(seconds, statusEvery);
@@ -87,6 +88,7 @@ public sealed class StuckActorTests() : TwoNodes(seed: null)
     [InlineData(0.1)]
     [InlineData(0.4)]
     [InlineData(0.7)]
+    [Trait("Category", "Long")]
     public void A_stuck_target_is_back_when_it_goes_on_although_calls_opened_its_circuit(double phase)
     {
         StayStuck(2, statusEvery: 100);
@@ -102,6 +104,7 @@ public sealed class StuckActorTests() : TwoNodes(seed: null)
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Plain_messages_that_follow_a_message_of_its_node_displace_no_vote_for_a_stuck_target()
     {
         StayStuck(140, statusEvery: 1);
@@ -171,6 +174,7 @@ public sealed class StuckActorTests() : TwoNodes(seed: null)
     [InlineData(1.3)]
     [InlineData(4.5)]
     [InlineData(6.7)]
+    [Trait("Category", "Long")]
     public async Task SendAsync_waits_for_the_stand_in_of_a_target_that_is_stuck_again_soon(double goesOnAfter)
     {
         StayStuck(15, statusEvery: 100);
@@ -192,6 +196,7 @@ public sealed class StuckActorTests() : TwoNodes(seed: null)
     [Theory]
     [InlineData(15)]
     [InlineData(1)]
+    [Trait("Category", "Long")]
     public async Task SendAsync_waits_for_the_stand_in_of_a_stuck_target(int stuckFor)
     {
         StayStuck(stuckFor, statusEvery: 100);
@@ -240,6 +245,7 @@ public sealed class StuckActorTests() : TwoNodes(seed: null)
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void A_distant_stand_in_gets_the_jobs_for_which_a_near_one_has_no_room_in_its_mailbox()
     {
         StartWithSlowTarget();
@@ -257,6 +263,7 @@ public sealed class StuckActorTests() : TwoNodes(seed: null)
     [Theory]
     [InlineData(1)]
     [InlineData(15)]
+    [Trait("Category", "Long")]
     public void The_messages_of_its_node_do_not_lift_the_limits_of_a_stuck_target(int statusEvery)
     {
         StayStuck(200, statusEvery, messagesPerSecond: 100);
@@ -278,6 +285,7 @@ public sealed class StuckActorTests() : TwoNodes(seed: null)
     [Theory]
     [InlineData("")]
     [InlineData("newest-first")]
+    [Trait("Category", "Long")]
     public void A_handler_that_takes_2_seconds_behind_a_full_window_opens_nothing(string mailbox)
     {
         StartWithSlowTarget(mailbox: mailbox);

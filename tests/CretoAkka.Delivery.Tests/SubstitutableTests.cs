@@ -84,6 +84,7 @@ public sealed class SubstitutableTests : TwoNodes
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Long")]
     public void Held_messages_return_to_their_peer_although_its_queue_never_empties(bool areRelayed)
     {
         Start(SmallWindow, roundTrip: 0.2);
@@ -118,6 +119,7 @@ public sealed class SubstitutableTests : TwoNodes
     [InlineData(MessageClass.Normal, 10, false)]
     [InlineData(MessageClass.Normal, 10, true)]
     [InlineData(MessageClass.Bulk, 35, false)]
+    [Trait("Category", "Long")]
     public void A_message_waits_for_its_own_peer_rather_than_behind_a_backlog(MessageClass of, int seconds, bool isRelayed)
     {
         StartWithDistantStandIn("creto.session.window.messages = 10");
@@ -181,6 +183,7 @@ public sealed class SubstitutableTests : TwoNodes
     [Theory]
     [InlineData(10, true)]
     [InlineData(5000, false)]
+    [Trait("Category", "Long")]
     public void A_relaying_peer_that_reaches_the_addressee_passes_on_all_votes(int votes, bool isBusy)
     {
         StartWithDistantStandIn();

@@ -9,7 +9,7 @@ namespace CretoAkka.Documents.Tests;
 internal sealed class ShellLine(string line)
 {
     private static readonly string[] RunOptions = ["-c", "Release", "--project"];
-    private static readonly string[] TestOptions = ["-c", "Release", "--filter"];
+    private static readonly string[] TestOptions = ["-c", "Release", "-m:1", "--filter"];
     private static readonly string[] FormatWords = ["--diagnostics", "RS0016", "--no-restore"];
     private static readonly string[] Others = ["printf", "cd", "git"];
 
@@ -22,6 +22,7 @@ internal sealed class ShellLine(string line)
             ["dotnet", "run"] or ["dotnet", "run", "node-2.conf"] => [],
             ["dotnet", "run", .. var rest] => Run(rest),
             ["dotnet", "test", .. var rest] => Test(rest),
+            ["dotnet", "build", ..] when WorkingCopy.Read(".ci/run").Contains(command, StringComparison.Ordinal) => [],
             ["dotnet", "format", "analyzers", var project, .. var rest] => Format(project, rest),
             ["dotnet", "tool", "restore"] => [],
             ["dotnet", "stryker", .. var rest] => Stryker(rest),

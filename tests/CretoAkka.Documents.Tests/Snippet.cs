@@ -70,6 +70,9 @@ internal sealed class Snippet
             && !Allowed.Contains(diagnostic.Id, StringComparer.Ordinal)
         select diagnostic.ToString();
 
+    /// <summary>Writes the compiled example to a file.</summary>
+    public void Save(string path) => Assert.True(_compilation.Emit(path).Success);
+
     /// <summary>The tests in it: each runs on an object of its own.</summary>
     public IEnumerable<(string Name, Action Run)> Tests()
     {

@@ -9,6 +9,7 @@ namespace CretoAkka.Hosting.Tests;
 
 /// <summary>Files that change while a host runs.</summary>
 [Trait("Decision", "D21")]
+[Trait("Category", "Long")]
 public sealed class FollowTests : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);

@@ -121,6 +121,7 @@ public sealed class HealthTests
     [Theory]
     [InlineData("")]
     [InlineData("creto.session.ack = processed")]
+    [Trait("Category", "Long")]
     public void A_node_is_not_ready_while_its_target_actor_is_stuck(string hocon)
     {
         using var network = new Testing.VirtualNetwork { Hocon = hocon };
@@ -141,6 +142,7 @@ public sealed class HealthTests
     [Theory]
     [InlineData("a", "a")]
     [InlineData("ac", "a, c")]
+    [Trait("Category", "Long")]
     public void A_target_that_does_not_exist_degrades_a_node_while_peers_send_to_it(string senders, string names)
     {
         using var network = new Testing.VirtualNetwork { Hocon = "creto.quorum { fault-model = crash, members { a = 1, b = 1, c = 1 } }" };

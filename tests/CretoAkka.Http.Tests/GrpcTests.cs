@@ -104,6 +104,7 @@ public sealed class GrpcTests : HttpTest
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_keep_alive_ping_that_times_out_is_a_failure_of_a_request_without_a_timeout()
     {
         using var frozen = new TcpListener(IPAddress.Loopback, 0);

@@ -350,6 +350,7 @@ public sealed class HealthCheckTests : HttpTest
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_healthy_peer_passes_its_checks_although_each_must_first_renew_a_token_that_takes_longer_than_a_check()
     {
         var renewal = new SlowRenewal(Virtual.Time) { InnerHandler = new SocketsHttpHandler { UseProxy = false } };

@@ -8,6 +8,7 @@ using Microsoft.Extensions.Http.Resilience;
 namespace CretoAkka.Http.Tests;
 
 /// <summary>Sends each kind of request to a healthy peer with and without the handler, and compares the results.</summary>
+[Trait("Category", "Long")]
 public sealed class HealthyPeerTests : HttpTest, IDisposable
 {
     // Each kind of request, with how it ends without the handler.

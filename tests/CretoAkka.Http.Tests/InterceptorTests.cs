@@ -70,6 +70,7 @@ public sealed class InterceptorTests : HttpTest, IDisposable
 
     [Theory]
     [MemberData(nameof(Kinds))]
+    [Trait("Category", "Long")]
     public async Task A_peer_that_dies_is_cut_off_and_calls_close_its_circuit_after_it_has_restarted(Kind kind)
     {
         Echo.EchoClient echo;
@@ -169,6 +170,7 @@ public sealed class InterceptorTests : HttpTest, IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_probe_with_a_deadline_does_not_keep_a_circuit_half_open_for_ever()
     {
         Circuits.UpdateSettings(Circuits.Settings.Default with

@@ -23,6 +23,7 @@ public sealed class ListedGrpcPeerTests : HttpTest
     [InlineData(true, "/health", 0)]
     [InlineData(false, "/status/503", 2)]
     [InlineData(true, "/status/503", 2)]
+    [Trait("Category", "Long")]
     public async Task A_check_reaches_its_path_although_the_client_prefers_HTTP_1(bool hasTls, string path, int failures)
     {
         using var certificate = CreateCertificate();

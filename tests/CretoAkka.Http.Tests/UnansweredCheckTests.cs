@@ -7,6 +7,7 @@ using CretoAkka.Peers;
 namespace CretoAkka.Http.Tests;
 
 /// <summary>Health checks get no response, although the same real server answers the requests.</summary>
+[Trait("Category", "Long")]
 public sealed class UnansweredCheckTests : HttpTest
 {
     private Func<Task<HttpResponseMessage>> _check = Passes;

@@ -5,7 +5,8 @@ namespace CretoAkka.Node.Tests;
 /// <summary>Waits for a condition that other threads or processes bring about, never for a length of time.</summary>
 internal static class Await
 {
-    public static readonly TimeSpan Limit = TimeSpan.FromSeconds(20);
+    /// <summary>The watchdog of real tests. It only ends a test that hangs, so it allows for a very busy machine.</summary>
+    public static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(2);
     private static readonly TimeSpan LongPause = TimeSpan.FromMilliseconds(50);

@@ -1,6 +1,7 @@
 namespace CretoAkka.Packages.Tests;
 
 /// <summary>A small library under the build files of src: its public names are compared with its files.</summary>
+[Trait("Category", "Long")]
 public sealed class FrozenApiTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("creto-api-");

@@ -7,6 +7,7 @@ namespace CretoAkka.Packages.Tests;
 
 /// <summary>What is in each package.</summary>
 [Collection("packages")]
+[Trait("Category", "Long")]
 public sealed class PackageContentTests(PackageFeed feed)
 {
     private const string Templates = "CretoAkka.Templates";

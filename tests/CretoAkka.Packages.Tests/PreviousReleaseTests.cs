@@ -1,21 +1,19 @@
 using System.Formats.Tar;
-using CretoAkka.Simulation.Tests;
 
 namespace CretoAkka.Packages.Tests;
 
 /// <summary>A program that was built against an earlier release, which is taken from the repository's history.</summary>
 [Collection("packages")]
+[Trait("Category", "Long")]
 public sealed class PreviousReleaseTests(PackageFeed feed)
 {
     private static readonly string[] Libraries =
         ["CretoAkka.Authentication", "CretoAkka.Hosting", "CretoAkka.Prometheus", "CretoAkka.Testing"];
 
-    [LongFact]
-    [Trait("Category", "Long")]
+    [Fact]
     public Task A_binary_of_0_1_0_behaves_the_same_on_the_assemblies_of_today() => CompareAsync("97f9eeb");
 
-    [LongFact]
-    [Trait("Category", "Long")]
+    [Fact]
     public Task A_binary_of_1_0_0_behaves_the_same_on_the_assemblies_of_today() => CompareAsync("5db55b18");
 
     private async Task CompareAsync(string commit)

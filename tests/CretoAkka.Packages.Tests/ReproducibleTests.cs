@@ -1,11 +1,11 @@
 using System.IO.Compression;
 using System.Reflection.Metadata;
 using System.Text;
-using CretoAkka.Simulation.Tests;
 
 namespace CretoAkka.Packages.Tests;
 
 /// <summary>A small library under the build files of src, in a repository of its own that has a remote.</summary>
+[Trait("Category", "Long")]
 public sealed class ReproducibleTests : IDisposable
 {
     private const string Commit = "0123456789abcdef0123456789abcdef01234567";
@@ -18,8 +18,7 @@ public sealed class ReproducibleTests : IDisposable
 
     public void Dispose() => _folder.Delete(recursive: true);
 
-    [LongFact]
-    [Trait("Category", "Long")]
+    [Fact]
     public async Task Packages_are_the_same_bytes_wherever_they_are_made_and_link_the_sources_of_their_commit()
     {
         var (first, second) = (await PackAsync("here"), await PackAsync("somewhere-else"));

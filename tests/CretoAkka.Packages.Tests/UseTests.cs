@@ -1,12 +1,12 @@
 using System.Globalization;
 using CretoAkka.Documents.Tests;
 using CretoAkka.Samples.Tests;
-using CretoAkka.Simulation.Tests;
 
 namespace CretoAkka.Packages.Tests;
 
 /// <summary>What a reader does first: the commands of the README, in folders beside a clone.</summary>
 [Collection("packages")]
+[Trait("Category", "Long")]
 public sealed class UseTests(PackageFeed feed)
 {
     private const string Arrived = "node-2 sent Accepted { Number = 7 }";
@@ -65,8 +65,7 @@ public sealed class UseTests(PackageFeed feed)
         await Command.DotNetAsync(folder, "build", "-v:q", "-p:CretoAkkaUsings=true");
     }
 
-    [LongFact]
-    [Trait("Category", "Long")]
+    [Fact]
     public async Task The_program_of_the_README_runs_with_a_reference_to_the_project_in_a_clone()
     {
         var folder = await NewProgramAsync("with-reference");

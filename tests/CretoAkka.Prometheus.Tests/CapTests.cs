@@ -135,6 +135,7 @@ public sealed class CapTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_hundred_thousand_peers_make_no_more_series_than_the_cap_allows()
     {
         using var world = new World(maxPeers: 3);

@@ -9,6 +9,7 @@ public sealed class ConcurrencyTests
     [Theory]
     [InlineData("circuit_breaker_trips_total{peer_id=\"other\"}")]
     [InlineData("circuit_breaker_neutral_total{peer_id=\"other\"}")] // A detail, which other peers share as well.
+    [Trait("Category", "Long")]
     public async Task Peers_come_go_and_observe_while_scrapes_run_and_no_counter_goes_down(string shared)
     {
         using var world = new World(maxPeers: 4, detailedPeers: 2);

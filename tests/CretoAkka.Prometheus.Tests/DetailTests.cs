@@ -81,6 +81,7 @@ public sealed class DetailTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Ten_thousand_peers_take_less_than_ten_megabytes_of_a_scrape()
     {
         const int Peers = 10_000;

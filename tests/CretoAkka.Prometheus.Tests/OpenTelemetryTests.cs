@@ -25,6 +25,7 @@ public sealed class OpenTelemetryTests
             .Select(name => name + Ratio);
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Every_metric_arrives_under_its_name_or_one_that_the_rules_translate()
     {
         using var system = ActorSystem.Create("told", "akka.loglevel = ERROR");

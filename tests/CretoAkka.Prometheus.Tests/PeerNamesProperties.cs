@@ -23,6 +23,7 @@ public sealed class PeerNamesProperties
 
     [Fact]
     [Trait("Decision", "D22")]
+    [Trait("Category", "Long")]
     public async Task Any_two_peers_have_series_of_their_own()
     {
         await Gen.OneOf(Gen.Select(Names, Names), Neighbours).Seeded().SampleAsync(async (a, b) =>
@@ -38,7 +39,7 @@ public sealed class PeerNamesProperties
                 .Select(Label);
 
             Assert.Equal(2, labels.Distinct(StringComparer.Ordinal).Count());
-        }, iter: 3_000);
+        }, iter: RandomRuns.Of(3_000));
     }
 
     [Theory]
@@ -70,7 +71,7 @@ public sealed class PeerNamesProperties
             Assert.DoesNotContain(samples, s => s.Any(char.IsControl));
             if (!name.AsSpan().Contains(Replacement))
                 Assert.DoesNotContain(samples, s => s.AsSpan().Contains(Replacement));
-        }, iter: 1_000);
+        }, iter: RandomRuns.Of(1_000));
     }
 
     [Theory]

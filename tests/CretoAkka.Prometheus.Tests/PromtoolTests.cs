@@ -6,6 +6,7 @@ namespace CretoAkka.Prometheus.Tests;
 public sealed class PromtoolTests
 {
     [PromtoolFact]
+    [Trait("Category", "Long")]
     public async Task Promtool_accepts_a_scrape_with_hostile_names_and_shared_series()
     {
         using var world = new World(maxPeers: 4);
@@ -23,6 +24,7 @@ public sealed class PromtoolTests
     }
 
     [PromtoolFact]
+    [Trait("Category", "Long")]
     public async Task Promtool_refuses_an_invalid_scrape()
     {
         var (status, _) = await Promtool.CheckMetrics("circuit_breaker_state{peer_id=\"a} 0\n");

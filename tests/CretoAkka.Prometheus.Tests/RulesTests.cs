@@ -15,6 +15,7 @@ public sealed partial class RulesTests
     public static TheoryData<string> Alerts => [.. AlertNames];
 
     [PromtoolFact]
+    [Trait("Category", "Long")]
     public async Task Promtool_accepts_the_rules_and_the_scrape_configuration()
     {
         Assert.Equal(0, (await Promtool.Run("", "check", "rules", PathOf("rules.yml"))).Status);
@@ -22,6 +23,7 @@ public sealed partial class RulesTests
     }
 
     [PromtoolFact]
+    [Trait("Category", "Long")]
     public async Task Each_alert_fires_and_does_not_fire_as_its_cases_say()
     {
         var (status, output) = await Promtool.Run("", "test", "rules", PathOf("rules_test.yml"));

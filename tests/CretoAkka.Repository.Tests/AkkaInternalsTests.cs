@@ -6,6 +6,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace CretoAkka.Repository.Tests;
 
 /// <summary>How far the packages depend on one version of Akka.</summary>
+[Trait("Category", "Long")]
 public sealed class AkkaInternalsTests
 {
     private const string Folder = "src/CretoAkka/AkkaInternals/";

@@ -6,6 +6,7 @@ using ArchUnitNET.xUnit;
 namespace CretoAkka.Repository.Tests;
 
 /// <summary>The direction of the folders inside a project.</summary>
+[Trait("Category", "Long")]
 public sealed class FoldersTests
 {
     [Theory]

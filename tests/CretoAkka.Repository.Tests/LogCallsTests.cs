@@ -1,5 +1,6 @@
 namespace CretoAkka.Repository.Tests;
 
+[Trait("Category", "Long")]
 public sealed class LogCallsTests
 {
     private static IEnumerable<string> Sources => Repository.FilesIn("src", ".cs");

@@ -1,5 +1,6 @@
 namespace CretoAkka.Repository.Tests;
 
+[Trait("Category", "Long")]
 public sealed class SourceShapeTests
 {
     private static readonly IReadOnlyList<SourceFile> Sources = [.. Repository.Sources()];

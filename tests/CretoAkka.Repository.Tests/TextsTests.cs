@@ -34,6 +34,6 @@ public sealed class TextsTests
             .Where(line => line.Contains("dotnet test", StringComparison.Ordinal))
             .Select(line => line.Split('|')[0].Replace("2>&1", "", StringComparison.Ordinal).Trim());
 
-        Assert.Equal([TestCommand, $"{TestCommand} --no-build -m:1 --filter Category=Long"], commands);
+        Assert.Equal([TestCommand, $"{TestCommand} --no-build -m:1"], commands);
     }
 }

@@ -2,6 +2,7 @@ namespace CretoAkka.Samples.Tests;
 
 /// <summary>Three processes of the sample that takes its peers from an Akka.Cluster.</summary>
 [Trait("Decision", "D19")]
+[Trait("Category", "Long")]
 public sealed class ClusteredNodeTests : IAsyncLifetime
 {
     private readonly int[] _ports = [NodeFiles.FreePort(), NodeFiles.FreePort(), NodeFiles.FreePort()];
@@ -37,8 +38,7 @@ public sealed class ClusteredNodeTests : IAsyncLifetime
         }
     }
 
-    [LongUnixFact]
-    [Trait("Category", "Long")]
+    [UnixFact]
     public async Task Nobody_advises_a_restart_of_a_node_that_has_crashed_and_is_back()
     {
         await AllHearEachOtherAsync();

@@ -2,6 +2,7 @@ using CretoAkka.Configuration;
 
 namespace CretoAkka.Samples.Tests;
 
+[Trait("Category", "Long")]
 public sealed class SamplesTests
 {
     [UnixFact]

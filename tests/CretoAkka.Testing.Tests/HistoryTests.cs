@@ -23,7 +23,7 @@ public sealed class HistoryTests
     [Trait("Category", "Long")]
     public async Task One_seed_gives_the_same_history_in_another_process()
     {
-        var start = new ProcessStartInfo("dotnet", [typeof(History).Assembly.Location, "7"]) { RedirectStandardOutput = true };
+        var start = new ProcessStartInfo("dotnet", [typeof(History).Assembly.Location, "7"]) { UseShellExecute = false, RedirectStandardOutput = true };
         using var child = Process.Start(start)!;
         try
         {

@@ -132,6 +132,7 @@ public sealed class SeededNetworkTests : IDisposable
         StringComparison.Ordinal);
 
     [Fact]
+    [Trait("Category", "Long")]
     public void An_actor_that_never_comes_to_rest_is_named_and_its_node_still_stops()
     {
         var node = _network.Start("a", replica: _ => On<string>((text, context) => context.Self.Tell(text)));

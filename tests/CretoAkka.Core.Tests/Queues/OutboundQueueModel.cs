@@ -34,7 +34,7 @@ public class OutboundQueueModel
 
     [Fact]
     [Trait("Decision", "D14")]
-    public void The_queue_agrees_with_its_reference_model_after_each_of_a_million_operations() => Histories.Seeded().Sample(history =>
+    public void The_queue_agrees_with_its_reference_model_after_each_operation() => Histories.Seeded().Sample(history =>
     {
         var model = new OutboundQueueModel();
         foreach (var (kind, a, b, c) in history)

@@ -6,6 +6,7 @@ namespace CretoAkka.Dashboard.Tests.Browser;
 
 /// <summary>The page of the running demo, in a browser.</summary>
 [Collection("browser")]
+[Trait("Category", "Long")]
 public sealed class DemoPageTests(Chromium chromium)
 {
     private const float SeenWithin = 2;

@@ -6,6 +6,7 @@ namespace CretoAkka.Dashboard.Tests.Browser;
 
 /// <summary>The page of a host that a test says what to show to, in a browser.</summary>
 [Collection("browser")]
+[Trait("Category", "Long")]
 public sealed class HostPageTests(Chromium chromium)
 {
     private static readonly string[] Hostile =

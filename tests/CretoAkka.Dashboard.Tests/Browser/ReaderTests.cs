@@ -4,6 +4,7 @@ namespace CretoAkka.Dashboard.Tests.Browser;
 
 /// <summary>The page as whoever does not see it hears it: the tree that Chromium hands a screen reader.</summary>
 [Collection("browser")]
+[Trait("Category", "Long")]
 public sealed class ReaderTests(Chromium chromium)
 {
     private static readonly string[] Places = ["navigation", "region", "article", "table", "list"];

@@ -93,6 +93,7 @@ public sealed class InstanceTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task The_client_limit_applies_to_all_instances_together()
     {
         await using var host = await Host.StartAsync(Section);

@@ -66,6 +66,7 @@ public sealed class StreamTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_host_that_temporarily_fails_to_return_its_circuits_is_asked_again()
     {
         PeerCircuits? circuits = null;

@@ -1,5 +1,4 @@
 using System.Globalization;
-using CretoAkka.Simulation.Tests;
 using Xunit.Abstractions;
 
 namespace CretoAkka.Delivery.Tests.Twins;
@@ -13,8 +12,8 @@ public sealed class TwinProperties(ITestOutputHelper output)
 {
     private const string Heading = "### Differences from Akka.Remote";
 
-    // A seed that hangs takes most of a minute to fail.
-    private const int MaxFailures = 6;
+    // A seed that hangs takes minutes to fail.
+    private const int MaxFailures = 3;
 
     // Chosen for what their programs contain. A change to the generator needs a new choice.
     private static readonly long[] Seeds =
@@ -28,9 +27,13 @@ public sealed class TwinProperties(ITestOutputHelper output)
     ];
 
     [Fact]
-    public Task A_program_does_the_same_over_circuits_as_over_remote_references() => CheckAsync(Seeds);
+    public Task A_program_does_the_same_over_circuits_as_over_remote_references() => CheckAsync(Seeds[..1]);
 
-    [LongFact]
+    [Fact]
+    [Trait("Category", "Long")]
+    public Task The_same_holds_with_routers_full_mailboxes_and_dead_nodes() => CheckAsync(Seeds[1..]);
+
+    [Fact]
     [Trait("Category", "Long")]
     public Task The_same_holds_for_a_hundred_other_seeds()
     {

@@ -7,6 +7,7 @@ using CretoAkka.Replicas.Nodes;
 namespace CretoAkka.Node.Tests.Actors;
 
 /// <summary>Calls over Akka.Remote, through a circuit.</summary>
+[Trait("Category", "Long")]
 public sealed class CircuitLinksTests : IAsyncLifetime
 {
     private static readonly ProtocolFrame Request = new([1, 2, 3]);

@@ -10,6 +10,7 @@ using CretoAkka.Replicas.Signing;
 namespace CretoAkka.Node.Tests.Actors;
 
 /// <summary>A node whose clock was ahead when its group last served it.</summary>
+[Trait("Category", "Long")]
 public sealed class GatewayClockTests
 {
     private static readonly byte[] Value = Encoding.UTF8.GetBytes("value");

@@ -6,6 +6,7 @@ using CretoAkka.Replicas.Actors;
 namespace CretoAkka.Node.Tests.Actors;
 
 /// <summary>What the circuits tell a replica, and the replica its circuits.</summary>
+[Trait("Category", "Long")]
 public sealed class ReplicaShellTests : IAsyncDisposable
 {
     private readonly LocalReplicas _replicas = new(new GatewaySettings());

@@ -5,6 +5,7 @@ namespace CretoAkka.Node.Tests.Demo;
 
 /// <summary>Runs in this process with a file of settings.</summary>
 [Collection("process")]
+[Trait("Category", "Long")]
 public sealed class ConfiguredRunTests : IDisposable
 {
     private readonly string _file = Path.Combine(Path.GetTempPath(), $"{Guid.NewGuid():N}.conf");

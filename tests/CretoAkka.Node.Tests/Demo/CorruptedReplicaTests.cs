@@ -6,6 +6,7 @@ namespace CretoAkka.Node.Tests.Demo;
 
 /// <summary>A run in this process, so that a store can be given.</summary>
 [Collection("process")]
+[Trait("Category", "Long")]
 public sealed class CorruptedReplicaTests
 {
     [Theory]

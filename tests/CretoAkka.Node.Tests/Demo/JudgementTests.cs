@@ -5,6 +5,7 @@ namespace CretoAkka.Node.Tests.Demo;
 
 /// <summary>Four real nodes, judged.</summary>
 [Collection("process")]
+[Trait("Category", "Long")]
 public sealed class JudgementTests : IAsyncLifetime
 {
     private static readonly string[] Silent = ["node-2", "node-3"];

@@ -5,6 +5,7 @@ namespace CretoAkka.Node.Tests.Demo;
 
 /// <summary>A run in this process whose output is a terminal.</summary>
 [Collection("process")]
+[Trait("Category", "Long")]
 public sealed class LiveRunTests
 {
     private static readonly string[] Nodes = ["node-1", "node-2", "node-3", "node-4"];

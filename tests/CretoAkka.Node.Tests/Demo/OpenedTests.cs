@@ -9,6 +9,7 @@ namespace CretoAkka.Node.Tests.Demo;
 
 /// <summary>Four real nodes in this process.</summary>
 [Collection("process")]
+[Trait("Category", "Long")]
 public sealed class OpenedTests
 {
     [Fact]

@@ -9,6 +9,7 @@ namespace CretoAkka.Node.Tests.Demo;
 
 // The process has one Serilog logger and one standard error: no other test may use them meanwhile.
 [Collection("process")]
+[Trait("Category", "Long")]
 public sealed class RunLogTests
 {
     [Theory]

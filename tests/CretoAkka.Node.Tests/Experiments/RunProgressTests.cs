@@ -4,6 +4,7 @@ using Spectre.Console.Testing;
 
 namespace CretoAkka.Node.Tests.Experiments;
 
+[Trait("Category", "Long")]
 public sealed class RunProgressTests
 {
     private static readonly TimeSpan Often = TimeSpan.FromMilliseconds(1);

@@ -8,6 +8,7 @@ namespace CretoAkka.Node.Tests.Http;
 
 /// <summary>What four real nodes say of their health over HTTP.</summary>
 [Collection("process")]
+[Trait("Category", "Long")]
 public sealed class HealthTests(RunningNodes nodes) : IClassFixture<RunningNodes>, IAsyncLifetime
 {
     /// <summary>Waits until the nodes have recovered from the previous test, or have found each other.</summary>

@@ -35,6 +35,7 @@ public sealed class MetricsTests(RunningNodes nodes) : IClassFixture<RunningNode
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task What_one_node_trips_shows_in_no_others_metrics()
     {
         nodes["node-1"].System!.Circuits.ForceOpen("node-4", overrideBudget: true);
@@ -47,6 +48,7 @@ public sealed class MetricsTests(RunningNodes nodes) : IClassFixture<RunningNode
     }
 
     [PromtoolFact]
+    [Trait("Category", "Long")]
     public async Task Promtool_accepts_what_every_node_exports()
     {
         foreach (var node in nodes.Cluster.Nodes)

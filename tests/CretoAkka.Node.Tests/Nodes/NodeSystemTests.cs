@@ -12,6 +12,7 @@ using CretoAkka.Replicas.Signing;
 
 namespace CretoAkka.Node.Tests.Nodes;
 
+[Trait("Category", "Long")]
 public sealed class NodeSystemTests : IDisposable
 {
     private readonly Keyring _keys;

@@ -6,6 +6,7 @@ using Spectre.Console;
 namespace CretoAkka.Node.Tests.Operators;
 
 /// <summary>The command <c>watch</c> against a host that serves a node's circuits.</summary>
+[Trait("Category", "Long")]
 public sealed class WatchRunTests
 {
     private static readonly string[] Forced = ["Open (ForcedOpen)"];

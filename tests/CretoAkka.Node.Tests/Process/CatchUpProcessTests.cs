@@ -33,12 +33,13 @@ public sealed class CatchUpProcessTests(ITestOutputHelper output) : IAsyncLifeti
         await _group.DisposeAsync();
     }
 
-    [LongSignalFact]
+    [SignalFact]
     [Trait("Category", "Long")]
     public Task With_40_KB_in_the_store_each_replica_that_restarts_catches_up() => RestartEachAsync(40_000);
 
-    // Without the category, because it alone takes as long as all others of it: it runs with CRETO_LONG_TESTS=1 only.
-    [LongSignalFact]
+    // This test alone takes about as long as all long tests, so it runs only if a filter names it.
+    [SignalFact]
+    [Trait("Category", "Manual")]
     public Task With_30_MB_in_the_store_each_replica_that_restarts_catches_up() => RestartEachAsync(30_000_000);
 
     private async Task RestartEachAsync(int bytes)

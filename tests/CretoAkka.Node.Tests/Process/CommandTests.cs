@@ -11,6 +11,7 @@ namespace CretoAkka.Node.Tests.Process;
 /// The executable by its command line. One process at a time: four replicas are enough for two cores.
 /// </summary>
 [Collection("process")]
+[Trait("Category", "Long")]
 public sealed class CommandTests
 {
     [Fact]

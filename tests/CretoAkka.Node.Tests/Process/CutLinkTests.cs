@@ -4,11 +4,11 @@ namespace CretoAkka.Node.Tests.Process;
 
 [Collection("process")]
 [Trait("Decision", "D26")]
+[Trait("Category", "Long")]
 public sealed class CutLinkTests
 {
     // The experiment judges the gaps too, but a test cannot rely on real time.
-    [LongSignalFact]
-    [Trait("Category", "Long")]
+    [SignalFact]
     public async Task Between_real_processes_only_a_detour_delivers_across_a_cut_link()
     {
         using var folder = new TemporaryDirectory();

@@ -5,6 +5,7 @@ namespace CretoAkka.Node.Tests.Process;
 /// <summary>What an operator sees: a Prometheus server that scrapes the demo, and the queries of the dashboard.</summary>
 [Collection("process")]
 [Trait("Decision", "D22")]
+[Trait("Category", "Long")]
 public sealed class DashboardTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);

@@ -20,6 +20,22 @@ public sealed class DemoTests : IDisposable
     public void Dispose() => _http.Dispose();
 
     [Fact]
+    public async Task A_value_that_is_written_through_one_replica_is_read_through_each()
+    {
+        using var directory = new TemporaryDirectory();
+        var file = directory["slow-start.conf"];
+        await File.WriteAllTextAsync(file, SlowStart);
+        await using var node = NodeProcess.Start("--tour", "none", "--duration", "infinite", "--config", file);
+        var urls = Urls(await node.UrlAsync());
+
+        await RetryAsync(() => _http.PutAsync(new Uri(urls[0], "/kv/a"), new StringContent("1")));
+
+        foreach (var url in urls)
+            Assert.Equal("1", await RetryAsync(() => _http.GetAsync(new Uri(url, "/kv/a"))));
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
     public async Task Without_faults_no_circuit_opens_and_nothing_is_logged()
     {
         using var directory = new TemporaryDirectory();
@@ -40,7 +56,7 @@ public sealed class DemoTests : IDisposable
         Assert.Equal("ok", node.Summary.GetProperty("result").GetString());
     }
 
-    [LongSignalFact]
+    [SignalFact]
     [Trait("Category", "Long")]
     public async Task The_tour_opens_and_closes_every_observers_circuits_and_quarantines_a_liar_while_users_go_on()
     {
@@ -81,6 +97,7 @@ public sealed class DemoTests : IDisposable
     }
 
     [SignalFact]
+    [Trait("Category", "Long")]
     public async Task Ctrl_C_ends_with_the_summary()
     {
         await using var node = NodeProcess.Start("--plain", "--tour", "none", "--duration", "infinite");
@@ -94,6 +111,7 @@ public sealed class DemoTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Http_says_what_it_cannot_do()
     {
         await using var node = NodeProcess.Start("--plain", "--tour", "none", "--duration", "infinite");
@@ -116,6 +134,22 @@ public sealed class DemoTests : IDisposable
 
     private static Uri[] Urls(Uri first) =>
         [.. Enumerable.Range(0, 4).Select(index => new Uri($"http://127.0.0.1:{first.Port + index}"))];
+
+    // On a busy machine, a replica may give up on a request before the group has answered.
+    private static async Task<string> RetryAsync(Func<Task<HttpResponseMessage>> request)
+    {
+        var body = "";
+        await Await.ThatAsync(
+            async () =>
+            {
+                using var response = await request();
+                body = await response.Content.ReadAsStringAsync();
+                return response.StatusCode < HttpStatusCode.InternalServerError;
+            },
+            "the replica answers",
+            Await.Limit);
+        return body;
+    }
 
     private async Task WriteAndReadAsync(IEnumerable<Uri> urls, string value)
     {

@@ -8,14 +8,14 @@ namespace CretoAkka.Node.Tests.Process;
 
 /// <summary>Experiments with processes of their own. Times are short, and no claim of time is made.</summary>
 [Collection("process")]
+[Trait("Category", "Long")]
 public sealed class ExperimentTests
 {
     private static readonly FaultPlan Short = new(
         TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(4),
         TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1), 2);
 
-    [LongSignalFact]
-    [Trait("Category", "Long")]
+    [SignalFact]
     public async Task A_hung_peer_shows_what_each_way_does()
     {
         var experiment = new FaultExperiment(
@@ -32,8 +32,7 @@ public sealed class ExperimentTests
         Assert.All(outcome.Plots, plot => Assert.All(plot.Lines, line => Assert.NotEmpty(line.Points)));
     }
 
-    [LongSignalFact]
-    [Trait("Category", "Long")]
+    [SignalFact]
     [Trait("Decision", "D14")]
     public async Task A_replica_that_is_forced_open_goes_on_by_the_trickle_and_not_where_a_circuit_refuses()
     {
@@ -46,8 +45,7 @@ public sealed class ExperimentTests
         Assert.True(cutOff.Creto.Number > 0, cutOff.ToString());
     }
 
-    [LongSignalFact]
-    [Trait("Category", "Long")]
+    [SignalFact]
     [Trait("Decision", "D23")]
     public async Task On_advice_replicas_replace_a_primary_that_hangs_and_keep_one_that_is_slow()
     {

@@ -4,6 +4,7 @@ namespace CretoAkka.Node.Tests.Process;
 
 /// <summary>What a run over a file of operations, with a file of settings, says and leaves behind.</summary>
 [Collection("process")]
+[Trait("Category", "Long")]
 public sealed class InputFileTests(InputFileRun run) : IClassFixture<InputFileRun>
 {
     [Fact]

@@ -4,6 +4,7 @@ namespace CretoAkka.Node.Tests.Process;
 
 /// <summary>Operators' commands against the demo, each a process, as in two terminals.</summary>
 [Collection("process")]
+[Trait("Category", "Long")]
 public sealed class OperatorTests
 {
     [SignalFact]
@@ -18,8 +19,7 @@ public sealed class OperatorTests
         Assert.Equal(["error: interrupted."], simulation.Error);
     }
 
-    [LongSignalFact]
-    [Trait("Category", "Long")]
+    [SignalFact]
     public async Task Ctrl_C_ends_an_experiment_with_a_sentence()
     {
         await using var experiment = NodeProcess.Start("experiment", "hung-peer", "--quick");

@@ -6,6 +6,7 @@ using System.Text.Json;
 namespace CretoAkka.Node.Tests.Process;
 
 /// <summary>Four replicas in processes of their own under load, and what may happen to processes and disks.</summary>
+[Trait("Category", "Long")]
 public sealed class ReplicaProcessTests : IAsyncLifetime
 {
     private const int Enough = 40;
@@ -31,8 +32,7 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
         await _group.DisposeAsync();
     }
 
-    [LongSignalFact]
-    [Trait("Category", "Long")]
+    [SignalFact]
     public async Task Nothing_acknowledged_is_lost_while_each_is_killed_one_hangs_and_one_loses_its_disk()
     {
         await _group.StartAsync();
@@ -69,8 +69,7 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
         await AssertLinearizableAsync();
     }
 
-    [LongSignalFact]
-    [Trait("Category", "Long")]
+    [SignalFact]
     public async Task A_rolling_restart_to_which_one_comes_back_newer_loses_nothing_and_each_ends_within_five_seconds()
     {
         const string newer = "node-2";
@@ -108,8 +107,7 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
         await AssertLinearizableAsync();
     }
 
-    [LongSignalFact]
-    [Trait("Category", "Long")]
+    [SignalFact]
     public async Task A_replica_whose_file_is_damaged_says_so_takes_the_state_over_and_keeps_the_file()
     {
         await _group.StartAsync();
@@ -131,8 +129,7 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
             text => text.StartsWith("scrambled", StringComparison.Ordinal));
     }
 
-    [LongSignalFact]
-    [Trait("Category", "Long")]
+    [SignalFact]
     [Trait("Decision", "D23")]
     public async Task A_primary_that_hangs_is_replaced_on_advice_long_before_a_view_timer_ends()
     {
@@ -147,8 +144,7 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
         Assert.Equal("node-2", JsonDocument.Parse(replica).RootElement.GetProperty("primary").GetString());
     }
 
-    [LongSignalFact]
-    [Trait("Category", "Long")]
+    [SignalFact]
     public async Task With_the_cluster_as_a_sensor_a_replica_that_dies_comes_back_and_all_end_as_told()
     {
         _group.UseCluster();

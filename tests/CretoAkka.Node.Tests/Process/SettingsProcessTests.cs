@@ -6,6 +6,7 @@ namespace CretoAkka.Node.Tests.Process;
 /// <summary>The file of a replica's process changes while it runs.</summary>
 [Collection("process")]
 [Trait("Decision", "D21")]
+[Trait("Category", "Long")]
 public sealed class SettingsProcessTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

@@ -8,6 +8,7 @@ namespace CretoAkka.Node.Tests.Processes;
 
 /// <summary>The file of a replica changes while it runs.</summary>
 [Trait("Decision", "D21")]
+[Trait("Category", "Long")]
 public sealed class FollowedFileTests : IAsyncLifetime
 {
     private const string Refused = "The changed settings are refused, and the settings in force stay: ";

@@ -5,6 +5,7 @@ using CretoAkka.Replicas.Signing;
 
 namespace CretoAkka.Node.Tests.Processes;
 
+[Trait("Category", "Long")]
 public sealed class ReplicaSessionTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

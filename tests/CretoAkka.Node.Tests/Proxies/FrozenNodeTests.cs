@@ -6,6 +6,7 @@ using CretoAkka.Experiments.Proxies;
 namespace CretoAkka.Node.Tests.Proxies;
 
 /// <summary>Three real Akka.Remote systems, each behind its proxy.</summary>
+[Trait("Category", "Long")]
 public sealed class FrozenNodeTests : IAsyncLifetime
 {
     private const int Attempts = 5;

@@ -5,6 +5,7 @@ using CretoAkka.Experiments.Proxies;
 
 namespace CretoAkka.Node.Tests.Proxies;
 
+[Trait("Category", "Long")]
 public sealed class LinkNetworkTests : IAsyncLifetime
 {
     private const int LargeFrameBytes = 16 * 1024;

@@ -4,6 +4,7 @@ namespace CretoAkka.Node.Tests.Simulations;
 
 /// <summary>The circuits as a failure detector, on the modelled traces of <c>creto simulate detection</c>.</summary>
 [Trait("Decision", "D18")]
+[Trait("Category", "Long")]
 public sealed class DetectionTests
 {
     [Fact]

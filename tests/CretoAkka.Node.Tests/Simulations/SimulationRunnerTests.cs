@@ -4,6 +4,7 @@ using CretoAkka.Simulation.Runs;
 
 namespace CretoAkka.Node.Tests.Simulations;
 
+[Trait("Category", "Long")]
 public sealed class SimulationRunnerTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

@@ -3,6 +3,7 @@ using CretoAkka.Replicas.Storage;
 namespace CretoAkka.Node.Tests.Storage;
 
 /// <summary>The rows of a checkpoint are its bytes in order, and few of them change with few of its bytes.</summary>
+[Trait("Category", "Long")]
 public sealed class CheckpointPartsTests
 {
     private readonly Dictionary<long, (long Next, byte[] Content)> _rows = [];

@@ -9,6 +9,7 @@ namespace CretoAkka.Node.Tests.Storage;
 /// <summary>
 /// A checkpoint costs what has changed, is there as a whole or not at all, and the first release reads it and is read.
 /// </summary>
+[Trait("Category", "Long")]
 public sealed class CheckpointsOnDiskTests : IDisposable
 {
     private static readonly DiskOwner Owner = new("node-1", new byte[32]);

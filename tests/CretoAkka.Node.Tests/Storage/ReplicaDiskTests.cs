@@ -208,6 +208,7 @@ public sealed class ReplicaDiskTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void A_store_in_use_is_refused_and_stays()
     {
         using var disk = Open(out _);

@@ -5,6 +5,7 @@ using CretoAkka.Replicas.Storage;
 namespace CretoAkka.Node.Tests.Storage;
 
 /// <summary>What a replica's store says after its process was killed, its power failed, or its disk lied.</summary>
+[Trait("Category", "Long")]
 public sealed class WriteAheadLogTests : IDisposable
 {
     private const int Header = 32;

@@ -6,6 +6,8 @@ namespace CretoAkka.Samples.Tests.Raft;
 /// <summary>
 /// DotNext's Raft with and without the library. Both groups run side by side, so a busy machine slows both.
 /// </summary>
+[Collection("raft")]
+[Trait("Category", "Long")]
 public sealed class RaftTests(ITestOutputHelper output)
 {
     [UnixFact]
@@ -19,8 +21,7 @@ public sealed class RaftTests(ITestOutputHelper output)
         Assert.Contains(group.Members, member => member.Process.HasSaid("Closed -> Open"));
     }
 
-    [LongUnixFact]
-    [Trait("Category", "Long")]
+    [UnixFact]
     public async Task Raft_is_never_worse_off_with_circuits_and_replaces_a_hung_leader_sooner()
     {
         await using var without = new RaftGroup(hasCircuits: false);
@@ -44,8 +45,7 @@ public sealed class RaftTests(ITestOutputHelper output)
     }
 
     // With its usual timeout, DotNext gives up the snapshot on a busy machine, whether there are circuits or not.
-    [LongUnixFact]
-    [Trait("Category", "Long")]
+    [UnixFact]
     public async Task A_follower_that_needs_a_large_snapshot_catches_up_as_fast_with_circuits()
     {
         await using var without = new RaftGroup(hasCircuits: false, "--timeout", "00:00:10");
@@ -78,3 +78,7 @@ public sealed class RaftTests(ITestOutputHelper output)
     /// <summary>The median seconds of one fault.</summary>
     private sealed record Row(string Fault, double Without, double With);
 }
+
+/// <summary>These tests compare durations, so no other test runs beside them.</summary>
+[CollectionDefinition("raft", DisableParallelization = true)]
+public sealed class RaftCollection;

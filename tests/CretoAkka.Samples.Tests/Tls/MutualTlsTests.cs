@@ -5,6 +5,7 @@ using System.Net.Sockets;
 namespace CretoAkka.Samples.Tests.Tls;
 
 /// <summary>Nodes as processes with <c>hocon/tls.conf</c> over their files.</summary>
+[Trait("Category", "Long")]
 public sealed class MutualTlsTests : IDisposable
 {
     private const string Here = "127.0.0.1";

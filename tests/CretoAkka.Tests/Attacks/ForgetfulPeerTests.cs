@@ -20,6 +20,7 @@ public sealed class ForgetfulPeerTests : VirtualNetworkTest
     [InlineData(5)]
     [InlineData(100)]
     [InlineData(1000)]
+    [Trait("Category", "Long")]
     public void A_peer_that_acknowledges_unsent_messages_is_cut_off_however_late_it_answers(int delay) =>
         AssertCutOff(delay, static m => m is Acknowledged k
             ? [k with { Acknowledgement = k.Acknowledgement with { Highest = 1_000_000 } }]
@@ -29,6 +30,7 @@ public sealed class ForgetfulPeerTests : VirtualNetworkTest
     [InlineData(5)]
     [InlineData(100)]
     [InlineData(1000)]
+    [Trait("Category", "Long")]
     public void A_peer_that_forgets_every_session_it_has_just_opened_is_cut_off(int delay)
     {
         var incarnation = 0L;

@@ -39,6 +39,7 @@ public sealed class NearMissTests : VirtualNetworkTest
     [Theory]
     [InlineData(10)] // the base timeout
     [InlineData(30)] // the longest
+    [Trait("Category", "Long")]
     public void A_long_timeout_leaves_enough_outcomes_for_the_failure_rate(int seconds)
     {
         var rule = new FailureRateRule(0.5, 20, 0, TimeSpan.FromSeconds(30));

@@ -66,6 +66,7 @@ public sealed class StretchedTimeoutTests : VirtualNetworkTest
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void A_peer_that_becomes_ten_times_slower_trips_at_most_once_and_its_timeout_adapts()
     {
         var (a, _) = Joined(Peer with { AdaptiveTimeout = Adaptive });

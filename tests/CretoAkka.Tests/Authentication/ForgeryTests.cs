@@ -23,6 +23,7 @@ public sealed class ForgeryTests : AuthenticNetworkTest
 
     [Theory]
     [MemberData(nameof(Forgeries))]
+    [Trait("Category", "Long")]
     public void A_forged_message_is_dropped_and_does_not_affect_the_peer_it_names(string forgery)
     {
         var (a, b) = Acquainted();

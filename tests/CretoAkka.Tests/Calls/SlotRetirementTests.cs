@@ -7,6 +7,7 @@ namespace CretoAkka.Tests.Calls;
 
 /// <summary>Calls start without a fence. Concurrent sweeps, closes and cancellations must not miss them.</summary>
 [SuppressMessage("Reliability", "CA2012", Justification = "Whether a call has ended is looked at without awaiting it.")]
+[Trait("Category", "Long")]
 public class SlotRetirementTests
 {
     private const int Rounds = 300;

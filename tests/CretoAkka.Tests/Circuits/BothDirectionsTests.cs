@@ -4,6 +4,7 @@ namespace CretoAkka.Tests.Circuits;
 
 /// <summary>A burst that is slow to handle, over real Akka.Remote on loopback.</summary>
 [Trait("Decision", "D15")]
+[Trait("Category", "Long")]
 public sealed class BothDirectionsTests : RemoteNetworkTest
 {
     private const int Burst = 2000;

@@ -6,6 +6,7 @@ namespace CretoAkka.Tests.Configuration;
 
 /// <summary>Texts that hang, fool or exhaust a parser that trusts them.</summary>
 [Trait("Decision", "D21")]
+[Trait("Category", "Long")]
 public sealed class HostileTextTests
 {
     // Reading takes milliseconds. The bound only has to tell them from never, on the slowest machine.

@@ -5,6 +5,7 @@ using CretoAkka.Tests.Support;
 namespace CretoAkka.Tests.Configuration;
 
 /// <summary>What <c>reference.conf</c> says of ports, over real Akka.Remote.</summary>
+[Trait("Category", "Long")]
 public sealed class RemoteReferenceTests : RemoteNetworkTest
 {
     private const string Key = "akka.remote.dot-netty.tcp.tcp-reuse-addr";

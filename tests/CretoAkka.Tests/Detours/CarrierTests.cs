@@ -23,6 +23,7 @@ public sealed class CarrierTests : DetourNetworkTest
 
     [Theory]
     [MemberData(nameof(Faults))]
+    [Trait("Category", "Long")]
     public void Another_carrier_takes_over_and_neither_end_is_blamed(string fault)
     {
         Start("abcd", withKeys: true);
@@ -141,6 +142,7 @@ public sealed class CarrierTests : DetourNetworkTest
     [Theory]
     [InlineData(3)]
     [InlineData(3.6)]
+    [Trait("Category", "Long")]
     public void A_carrier_is_not_blamed_for_a_probe_that_its_predecessor_has_lost(double pause)
     {
         Start("abcd", withKeys: true, hocon: """
@@ -192,6 +194,7 @@ public sealed class CarrierTests : DetourNetworkTest
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Members_that_do_not_reach_the_addressee_do_not_slow_down_later_changes_of_carrier()
     {
         Start("abcde");
@@ -230,6 +233,7 @@ public sealed class CarrierTests : DetourNetworkTest
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void A_distant_carrier_is_found_although_the_open_periods_have_grown_long()
     {
         Start("abcd", withKeys: true, beforeMeeting: () =>
@@ -266,6 +270,7 @@ public sealed class CarrierTests : DetourNetworkTest
     [InlineData("abcd", 0.07)]
     [InlineData("abcd", 0.13)]
     [InlineData("abcdef", 0.1)]
+    [Trait("Category", "Long")]
     public void A_distant_carrier_replaces_a_near_one_that_drops_frames(string members, double latency)
     {
         Start(members, withKeys: true, hocon: "creto.session.min-timeout = 200ms", beforeMeeting: () =>
@@ -494,6 +499,7 @@ public sealed class CarrierTests : DetourNetworkTest
     [InlineData("a", "c", "exactly one carrier")]
     [InlineData("d", "c", "damaged")]
     [InlineData("a", "b", "damaged", "a manifest that holds data")]
+    [Trait("Category", "Long")]
     public void A_message_that_is_no_hop_of_a_detour_between_members_is_dropped_with_one_warning(string source, string addressee, string reason, string manifest = "H")
     {
         Start("abcd");
@@ -538,6 +544,7 @@ public sealed class CarrierTests : DetourNetworkTest
     [InlineData(true, 0, 62)]
     [InlineData(false, 100_000, 10)]
     [InlineData(false, 1, 3640)]
+    [Trait("Category", "Long")]
     public void A_carrier_can_leave_only_1_MiB_or_a_few_dozen_signatures_in_the_mailbox_of_a_source(bool isHello, int bytes, int passed)
     {
         Start();

@@ -20,6 +20,7 @@ public sealed class DetourTests : DetourNetworkTest
     [InlineData(true, false, true)]
     [InlineData(false, true, false)]
     [InlineData(false, true, true)]
+    [Trait("Category", "Long")]
     public void A_cut_link_delays_messages_for_less_than_a_second_and_opens_no_circuit(bool there, bool back, bool withKeys)
     {
         Start(withKeys: withKeys);
@@ -56,6 +57,7 @@ public sealed class DetourTests : DetourNetworkTest
     [InlineData(0.55)]
     [InlineData(0.7)]
     [InlineData(4)]
+    [Trait("Category", "Long")]
     public void A_pause_of_either_end_causes_no_detour(double seconds)
     {
         Start();
@@ -132,6 +134,7 @@ public sealed class DetourTests : DetourNetworkTest
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Long")]
     public async Task Replies_senders_and_large_messages_work_as_on_the_direct_link(bool withKeys)
     {
         Start(withKeys: withKeys);
@@ -284,6 +287,7 @@ public sealed class DetourTests : DetourNetworkTest
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Frames_return_after_five_good_seconds_and_each_relapse_doubles_that_up_to_a_minute()
     {
         Start();
@@ -322,6 +326,7 @@ public sealed class DetourTests : DetourNetworkTest
     [Theory]
     [InlineData(5_000)]
     [InlineData(20_000)]
+    [Trait("Category", "Long")]
     public void A_busy_link_that_stalls_again_and_again_builds_no_backlog(int bytesPerStep)
     {
         Start(beforeMeeting: () =>
@@ -370,6 +375,7 @@ public sealed class DetourTests : DetourNetworkTest
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Category", "Long")]
     public void Large_messages_overload_a_detour_only_if_they_keep_it_busy(bool isBusy)
     {
         Start();
@@ -605,6 +611,7 @@ public sealed class DetourTests : DetourNetworkTest
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void A_trip_by_calls_on_a_detour_does_not_bring_back_flapping_that_is_long_over()
     {
         Start();
@@ -632,6 +639,7 @@ public sealed class DetourTests : DetourNetworkTest
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void A_probe_call_that_began_during_the_cut_does_not_keep_the_circuit_open_after_it()
     {
         Start();
@@ -712,6 +720,7 @@ public sealed class DetourTests : DetourNetworkTest
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void A_link_that_fails_every_few_seconds_is_not_used_again()
     {
         Start();

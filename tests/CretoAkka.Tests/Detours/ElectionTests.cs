@@ -1,5 +1,4 @@
 using Akka.Actor;
-using CretoAkka.Simulation.Tests;
 using CretoAkka.Tests.References;
 using Xunit.Abstractions;
 
@@ -14,7 +13,7 @@ public sealed class ElectionTests(ITestOutputHelper output)
     [Fact]
     public void A_cut_link_causes_no_election_with_detours_and_nearly_always_one_without() => Check(runs: 6);
 
-    [LongFact]
+    [Fact]
     [Trait("Category", "Long")]
     public void The_same_holds_for_fifty_seeds() => Check(runs: 50);
 

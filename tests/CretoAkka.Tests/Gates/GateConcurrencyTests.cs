@@ -143,7 +143,7 @@ public class GateConcurrencyTests
             Assert.Equal(
                 (circuit.State, circuit.Generation, circuit.Cause, circuit.FailureRuns),
                 (gate.Circuit.State, gate.Circuit.Generation, gate.Circuit.Cause, gate.Circuit.FailureRuns));
-        }, iter: 5_000);
+        }, iter: RandomRuns.Of(5_000));
 
     [Fact]
     public void Concurrent_permits_end_once_each_by_completion_or_by_deadline()

@@ -43,9 +43,10 @@ public class GateOrderProperties
                 run.Do(told);
             }
             run.AssertSame();
-        }, iter: 20_000);
+        }, iter: RandomRuns.Of(20_000));
 
     [Fact]
+    [Trait("Category", "Long")]
     public void With_many_threads_the_gate_equals_its_model_in_some_order()
     {
         using var threads = new Rounds(3);
@@ -61,10 +62,11 @@ public class GateOrderProperties
                     replies[thread][i] = run.Ask(parallel[thread][i] with { Permit = Own(thread, parallel[thread][i]) });
             });
             return run.HasOrder(parallel, replies);
-        }, iter: 5_000, threads: 1);
+        }, iter: RandomRuns.Of(5_000), threads: 1);
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void A_success_that_races_a_trip_reset_or_renewal_is_counted_once_as_earlier_or_as_stale()
     {
         // Many rounds: what is looked for happens within a few dozen nanoseconds, between the look and the seal.

@@ -4,6 +4,7 @@ using CretoAkka.Tests.Support;
 namespace CretoAkka.Tests.Instances;
 
 /// <summary>Instances of two nodes, over real Akka.Remote.</summary>
+[Trait("Category", "Long")]
 public sealed class RemoteInstancesTests : RemoteNetworkTest
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);

@@ -5,6 +5,7 @@ using CretoAkka.Gates;
 namespace CretoAkka.Tests.Latency;
 
 /// <summary>Samples that many threads record, while one reads them once a tick.</summary>
+[Trait("Category", "Long")]
 public sealed class BusyRecorderSpec
 {
     private const int Threads = 8;

@@ -17,6 +17,7 @@ public class CallLedgerTests : CircuitTestKit
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait("Category", "Long")]
     public async Task A_counter_equals_the_ledger_at_the_end_of_a_run(int seed)
     {
         Circuits.AddPeer(Peer);

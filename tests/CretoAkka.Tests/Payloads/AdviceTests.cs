@@ -105,6 +105,7 @@ public sealed class AdviceTests() : CodecTest("""
 
     [Theory]
     [MemberData(nameof(Names))]
+    [Trait("Category", "Long")]
     public void A_refusal_gives_all_the_advice_at_once_and_each_piece_works(string name)
     {
         var expected = Cases[name];

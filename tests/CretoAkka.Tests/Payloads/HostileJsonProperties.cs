@@ -40,7 +40,7 @@ public sealed class HostileJsonProperties : IDisposable
     [Fact]
     public void Whatever_the_bytes_are_a_known_message_comes_out_or_a_reason() =>
         Gen.Select(Gen.OneOf(Known), Pieces.Array[0, 30]).Seeded().Sample((type, pieces) =>
-            IsReadOrRefused(type, Encoding.UTF8.GetBytes(string.Concat(pieces))), iter: 20_000);
+            IsReadOrRefused(type, Encoding.UTF8.GetBytes(string.Concat(pieces))), iter: RandomRuns.Of(20_000));
 
     [Fact]
     public void A_message_with_bytes_changed_or_cut_off_is_a_known_message_or_a_reason() =>
@@ -54,7 +54,7 @@ public sealed class HostileJsonProperties : IDisposable
             else if (at < bytes.Length)
                 bytes[at] = value;
             IsReadOrRefused(typeof(Proposal), bytes);
-        }, iter: 5_000);
+        }, iter: RandomRuns.Of(5_000));
 
     [Fact]
     public void A_message_comes_out_as_it_went_in() => Proposals.Seeded().Sample(message =>
@@ -65,7 +65,7 @@ public sealed class HostileJsonProperties : IDisposable
         Assert.Equal(message.Votes.AsEnumerable(), read.Votes);
         Assert.Equal(message.Weights.OrderBy(w => w.Key, StringComparer.Ordinal), read.Weights.OrderBy(w => w.Key, StringComparer.Ordinal));
         Assert.Equal(message.Body, read.Body);
-    }, iter: 2_000);
+    }, iter: RandomRuns.Of(2_000));
 
     public static TheoryData<string, string> Amplifying => new()
     {

@@ -40,7 +40,7 @@ public sealed class HostileValueProperties() : CodecTest("""
     {
         var types = new MessageTypes(MessageTable.Empty.With(Known));
         Gen.Select(Gen.OneOf(Strangers), Gen.OneOf(Lists).Array[0, 6])
-            .Seeded().Sample((element, lists) => types.Find(Wrap(element, lists), out _) is null, iter: 5_000);
+            .Seeded().Sample((element, lists) => types.Find(Wrap(element, lists), out _) is null, iter: RandomRuns.Of(5_000));
     }
 
     [Fact]
@@ -52,7 +52,7 @@ public sealed class HostileValueProperties() : CodecTest("""
             var name = Wrap($"{element}", lists);
             var read = codec.Read(new(1, PayloadCodec.JsonMessage, name, Encoding.UTF8.GetBytes(json)), out var refusal);
             return read is null ? refusal!.Length > 0 : read.GetType().ToString() == name;
-        }, iter: 10_000);
+        }, iter: RandomRuns.Of(10_000));
     }
 
     [Fact]
@@ -67,7 +67,7 @@ public sealed class HostileValueProperties() : CodecTest("""
             bytes[at %= bytes.Length] = value;
             var read = codec.Read(written with { Data = cut ? bytes[..at] : bytes }, out var refusal);
             return read is null ? refusal!.Length > 0 : read.GetType() == message.GetType();
-        }, iter: 5_000);
+        }, iter: RandomRuns.Of(5_000));
     }
 
     [Fact]

@@ -27,16 +27,19 @@ public sealed class MixedGroupTests() : CodecTest("""
 
     [Theory]
     [MemberData(nameof(Values))]
+    [Trait("Category", "Long")]
     public void A_trusting_older_node_reads_a_value_as_it_did_before(object value) =>
         AssertSame(ReadByAkka(WriteByAkka(value)), ReadByAkka(Write(Trusting, value)));
 
     [Theory]
     [MemberData(nameof(Values))]
+    [Trait("Category", "Long")]
     public void A_value_of_a_trusting_older_node_is_read_as_before(object value) =>
         AssertSame(ReadByAkka(WriteByAkka(value)), Trusting.Read(WriteByAkka(value)));
 
     [Theory]
     [MemberData(nameof(Values))]
+    [Trait("Category", "Long")]
     public void A_value_of_a_trusting_node_keeps_its_type_whether_or_not_the_receiver_trusts(object value)
     {
         AssertSame(value, Trusting.Read(Write(Trusting, value)));

@@ -9,6 +9,7 @@ namespace CretoAkka.Tests.Peers;
 
 /// <summary>Nodes that a server has not added, over real Akka.Remote on loopback.</summary>
 [Trait("Decision", "D19")]
+[Trait("Category", "Long")]
 public sealed class ClientTests : RemoteNetworkTest
 {
     private static readonly TimeSpan Wait = TimeSpan.FromSeconds(30);

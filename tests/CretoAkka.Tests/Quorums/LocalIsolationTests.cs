@@ -71,6 +71,7 @@ public sealed class LocalIsolationTests : VirtualNetworkTest
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void One_hung_peer_is_cut_off_and_nobody_suspects_themselves()
     {
         Network.Freeze("b");
@@ -81,6 +82,7 @@ public sealed class LocalIsolationTests : VirtualNetworkTest
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void A_pause_of_the_process_itself_opens_nothing_and_is_no_isolation()
     {
         _nodes["a"].IsPaused = true;

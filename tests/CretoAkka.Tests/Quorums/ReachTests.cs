@@ -77,6 +77,7 @@ public sealed class ReachTests : VirtualNetworkTest
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Of_two_commands_at_once_that_would_take_the_quorum_one_is_refused()
     {
         UseThreadPool();

@@ -10,6 +10,7 @@ namespace CretoAkka.Tests.Quorums;
 /// <summary>Names that nobody declared cost a bounded amount, whoever makes them up.</summary>
 [Trait("Decision", "D19")]
 [Collection("alone")] // Measures the memory of the process.
+[Trait("Category", "Long")]
 public class UnknownNamesSpec : CircuitTestKit
 {
     private const int Names = 100_000;

@@ -53,6 +53,7 @@ public class UnknownPeerSpec : CircuitTestKit
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void At_most_a_thousand_unknown_names_are_logged()
     {
         for (var i = 0; i < 1000; i++)

@@ -10,6 +10,7 @@ namespace CretoAkka.Tests.References;
 
 /// <summary>Messages to the path of a peer's reference, over real Akka.Remote on loopback.</summary>
 [Trait("Decision", "D18")]
+[Trait("Category", "Long")]
 public sealed class PathTests : RemoteNetworkTest
 {
     private const string Warnings = "akka.loglevel = WARNING\n";

@@ -10,6 +10,7 @@ namespace CretoAkka.Tests.References;
 
 /// <summary>A protocol that was written for Akka.Remote, over real Akka.Remote on loopback.</summary>
 [Trait("Decision", "D18")]
+[Trait("Category", "Long")]
 public sealed class PlainProtocolTests : RemoteNetworkTest
 {
     private const string Filter = """

@@ -8,6 +8,7 @@ namespace CretoAkka.Tests.Sessions;
 
 /// <summary>Nodes that answer under another name than their peer's, over real Akka.Remote on loopback.</summary>
 [Trait("Decision", "D19")]
+[Trait("Category", "Long")]
 public sealed class AnsweringNameTests : RemoteNetworkTest
 {
     private static readonly TimeSpan Wait = TimeSpan.FromSeconds(30);

@@ -6,6 +6,7 @@ namespace CretoAkka.Tests.Sessions;
 public sealed class BulkLatencyTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public void A_transfer_fills_a_long_link_but_delays_a_vote_by_only_about_one_round_trip()
     {
         using var network = new VirtualNetwork { Seed = 1 };

@@ -9,6 +9,7 @@ namespace CretoAkka.Tests.Sessions;
 
 /// <summary>A peer moves between two running nodes, over real Akka.Remote on loopback.</summary>
 [Trait("Decision", "D19")]
+[Trait("Category", "Long")]
 public sealed class DisplacedSessionTests : RemoteNetworkTest
 {
     private static readonly TimeSpan Wait = TimeSpan.FromSeconds(30);

@@ -7,6 +7,7 @@ namespace CretoAkka.Tests.Sessions;
 
 /// <summary>Two nodes with one name, over real Akka.Remote on loopback.</summary>
 [Trait("Decision", "D19")]
+[Trait("Category", "Long")]
 public sealed class DuplicateNodeNameTests : RemoteNetworkTest
 {
     [Theory]

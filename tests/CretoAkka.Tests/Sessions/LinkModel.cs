@@ -21,6 +21,7 @@ public class LinkModel
         }, iter: 25, threads: 1, print: t => LinkHistory.Print(t.Item1));
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Where_wires_keep_order_everything_arrives_in_order_through_hangs_pauses_and_trips() =>
         LinkHistory.InOrder.Seeded().Sample(history =>
         {

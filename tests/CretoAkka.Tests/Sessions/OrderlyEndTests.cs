@@ -4,6 +4,7 @@ using CretoAkka.Tests.Support;
 namespace CretoAkka.Tests.Sessions;
 
 /// <summary>What was told before a node stops arrives, over real Akka.Remote on loopback.</summary>
+[Trait("Category", "Long")]
 public sealed class OrderlyEndTests : RemoteNetworkTest
 {
     private const int Times = 200;

@@ -8,6 +8,7 @@ namespace CretoAkka.Tests.Sessions;
 
 /// <summary>Two nodes of which one has quarantined the other, over real Akka.Remote.</summary>
 [Trait("Decision", "D18")]
+[Trait("Category", "Long")]
 public sealed class QuarantineTests : RemoteNetworkTest
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(40);

@@ -22,6 +22,7 @@ public sealed class RecoveredPeerTests : VirtualNetworkTest
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(4)]
+    [Trait("Category", "Long")]
     public void After_half_a_minute_of_normal_answers_a_hang_is_noticed_as_if_they_had_never_been_slow(int seconds)
     {
         Network.Wire("b", "a").Delay = _ => TimeSpan.FromSeconds(seconds);
@@ -36,6 +37,7 @@ public sealed class RecoveredPeerTests : VirtualNetworkTest
     [InlineData(1)]
     [InlineData(9)]
     [InlineData(100)]
+    [Trait("Category", "Long")]
     public void The_latencies_of_a_hang_do_not_outlive_the_recovery(int seconds)
     {
         Talk(TimeSpan.FromSeconds(5));
@@ -48,6 +50,7 @@ public sealed class RecoveredPeerTests : VirtualNetworkTest
 
     [Fact]
     [Trait("Decision", "D4")]
+    [Trait("Category", "Long")]
     public void A_long_outage_does_not_lengthen_a_short_one_a_few_minutes_later()
     {
         Cut(true);

@@ -9,6 +9,7 @@ namespace CretoAkka.Tests.Sessions;
 
 /// <summary>What other nodes may tell whom, where <see cref="RemoteFilter"/> is in force, over real Akka.Remote.</summary>
 [Trait("Decision", "D18")]
+[Trait("Category", "Long")]
 public sealed class RemoteFilterTests : RemoteNetworkTest
 {
     private const string Filter = """

@@ -8,6 +8,7 @@ namespace CretoAkka.Tests.Sessions;
 
 /// <summary>What other nodes may tell, and what Akka.Remote says of them, over real Akka.Remote.</summary>
 [Trait("Decision", "D18")]
+[Trait("Category", "Long")]
 public sealed class RemoteNodesTests : RemoteNetworkTest
 {
     [Theory]

@@ -10,6 +10,7 @@ namespace CretoAkka.Tests.Sessions;
 
 /// <summary>Sessions between actor systems over real Akka.Remote on loopback.</summary>
 [Trait("Decision", "D18")]
+[Trait("Category", "Long")]
 public sealed class RemoteSessionTests : RemoteNetworkTest
 {
     [Fact]

@@ -8,6 +8,7 @@ namespace CretoAkka.Tests.Sessions;
 
 /// <summary>The largest message that is accepted passes real Akka.Remote on loopback, in every class.</summary>
 [Trait("Decision", "D15")]
+[Trait("Category", "Long")]
 public sealed class RemoteSizeTests : RemoteNetworkTest
 {
     private const int Largest = 16 * 1024 * 1024;

@@ -24,6 +24,7 @@ public sealed class RevokedMessageTests : IDisposable
     [InlineData(MessageClass.Bulk, 200_000, "")]
     [InlineData(MessageClass.Bulk, 1_800_000, "")]
     [InlineData(MessageClass.Normal, 200_000, "creto.session.keep-alive = 20s")]
+    [Trait("Category", "Long")]
     public void A_message_that_loses_its_memory_starts_again_and_keeps_its_order(MessageClass of, int cutAtByte, string hocon)
     {
         var (first, second) = Start(hocon);

@@ -72,6 +72,7 @@ public sealed class StreamTests : VirtualNetworkTest
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Long")]
     public void No_position_or_report_causes_an_exception_or_unbalances_the_ledger(bool confirms)
     {
         var random = new Random(confirms ? 1 : 2);

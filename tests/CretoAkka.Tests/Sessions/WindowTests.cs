@@ -166,6 +166,7 @@ public sealed class WindowTests : VirtualNetworkTest
 
     [Fact]
     [Trait("Decision", "D18")]
+    [Trait("Category", "Long")]
     public void Acknowledgements_and_answers_pass_an_open_circuit_and_a_full_window()
     {
         var (a, b) = Joined(settings: Roomy());

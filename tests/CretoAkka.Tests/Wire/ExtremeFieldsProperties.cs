@@ -46,6 +46,7 @@ public sealed class ExtremeFieldsProperties : AuthenticNetworkTest
     [InlineData(2, false)]
     [InlineData(3, true)]
     [InlineData(4, true)]
+    [Trait("Category", "Long")]
     public void No_missing_or_extreme_field_causes_an_exception_or_floods_the_log(int seed, bool withKeys)
     {
         var (a, b, c) = Mesh(withKeys);

@@ -47,7 +47,7 @@ public sealed class HostileBytesProperties : VirtualNetworkTest
     [Fact]
     public void Random_bytes_are_a_message_or_a_refusal_and_nothing_else() =>
         Gen.Select(Manifests, Gen.Byte.Array[0, 200]).Seeded().Sample((manifest, bytes) => ReadOrRefuse(bytes, manifest),
-            iter: 20_000);
+            iter: RandomRuns.Of(20_000));
 
     [Fact]
     public void A_message_cut_short_or_with_bytes_changed_is_a_message_or_a_refusal() =>
@@ -60,7 +60,7 @@ public sealed class HostileBytesProperties : VirtualNetworkTest
             else if (at < bytes.Length)
                 bytes[at] = value;
             ReadOrRefuse(bytes, Serializer.Manifest(message));
-        }, iter: 5_000);
+        }, iter: RandomRuns.Of(5_000));
 
     [Theory]
     [InlineData("H", "12FFFFFFFF07")] // a text of two gigabytes
@@ -104,6 +104,7 @@ public sealed class HostileBytesProperties : VirtualNetworkTest
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void No_message_throws_in_an_actor_and_every_accepted_message_still_ends_once()
     {
         var (a, b) = Joined();
@@ -122,7 +123,7 @@ public sealed class HostileBytesProperties : VirtualNetworkTest
                     : message);
             Network.Pass(Ms(20));
             Assert.True(a.Circuits.GetMessages(B).Ledger.Balances);
-        }, iter: 200, threads: 1);
+        }, iter: RandomRuns.Of(200), threads: 1);
 
         Assert.Empty(a.Errors);
         Network.Pass(TimeSpan.FromSeconds(20));

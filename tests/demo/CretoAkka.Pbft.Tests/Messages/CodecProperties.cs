@@ -17,7 +17,7 @@ public class CodecProperties
             Assert.Equal(original.ComputeDigest(), read.ComputeDigest());
             Assert.True(read.IsValid(FastVerifier.Instance));
         },
-        iter: 2_000);
+        iter: RandomRuns.Of(2_000));
 
     [Fact]
     public void Rubbish_is_refused_with_a_reason_and_never_throws() => Gen.Byte.Array[0, 300].Seeded().Sample(
@@ -26,10 +26,11 @@ public class CodecProperties
             var read = SignedMessage.TryDecode(bytes, out var message, out var error);
             Assert.Equal((read, read), (message is not null, error == DecodeError.None));
         },
-        iter: 20_000);
+        iter: RandomRuns.Of(20_000));
 
     // If damaged bytes are a message still, they must be the one and only form of that message.
     [Fact]
+    [Trait("Category", "Long")]
     public void Damage_is_refused_or_gives_another_message_in_its_only_form() => MessageGen.Damaged.Seeded().Sample(
         bytes =>
         {
@@ -44,7 +45,7 @@ public class CodecProperties
             var again = SignedMessage.Sign(message.Message, new FixedSigner(message.Signer, signature));
             Assert.Equal(bytes, again.Encoded.Span.ToArray());
         },
-        iter: 20_000);
+        iter: RandomRuns.Of(20_000));
 
     [Fact]
     public void A_message_with_any_bit_of_its_body_flipped_has_no_valid_signature() => Gen.Select(
@@ -57,7 +58,7 @@ public class CodecProperties
             if (SignedMessage.TryDecode(frame, out var read, out _))
                 Assert.False(read.IsValid(FastVerifier.Instance));
         },
-        iter: 2_000);
+        iter: RandomRuns.Of(2_000));
 
     private sealed class FixedSigner(string id, byte[] signature) : Signing.ISigner
     {

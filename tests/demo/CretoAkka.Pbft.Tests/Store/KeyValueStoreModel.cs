@@ -51,7 +51,7 @@ public class KeyValueStoreModel
                 Assert.Equal(twin.Count, store.Count);
             }
         },
-        iter: 2_000);
+        iter: RandomRuns.Of(2_000));
 
     [Fact]
     public void Equal_digests_mean_equal_states_and_reads_change_nothing() => Gen.Select(History, History).Seeded().Sample(
@@ -61,7 +61,7 @@ public class KeyValueStoreModel
             Assert.Equal(Same(left, right), a.Digest() == b.Digest());
             Assert.Equal(a.Digest(), Run([.. left.Where(o => o.Value is not null)]).Digest());
         },
-        iter: 2_000);
+        iter: RandomRuns.Of(2_000));
 
     private static bool Same((string Key, string? Value)[] left, (string Key, string? Value)[] right) =>
         Final(left).OrderBy(p => p.Key, StringComparer.Ordinal)
@@ -94,5 +94,5 @@ public class KeyValueStoreModel
             if (operation is not null)
                 Assert.Equal(bytes, operation.Encode().Span.ToArray());
         },
-        iter: 20_000);
+        iter: RandomRuns.Of(20_000));
 }

@@ -22,6 +22,7 @@ public class StateTreeTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void An_earlier_state_changes_nothing_in_the_digest_or_the_parts()
     {
         var random = new Random(1);
@@ -51,6 +52,7 @@ public class StateTreeTests
     [InlineData(16_383)]
     [InlineData(16_384)]
     [InlineData(9_000_000)]
+    [Trait("Category", "Long")]
     public void A_state_is_put_together_from_parts_that_prove_themselves(int size)
     {
         var tree = StateTree.Of(Bytes.Of(Random(size)));

@@ -43,6 +43,7 @@ public sealed class FaultyGroupTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void A_replica_restarted_empty_catches_up_within_a_second_while_nothing_else_happens()
     {
         var group = new SimulatedGroup(Settings());

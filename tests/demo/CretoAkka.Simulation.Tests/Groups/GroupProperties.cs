@@ -9,6 +9,7 @@ using static CretoAkka.Simulation.Tests.Groups.SimulatedGroup;
 namespace CretoAkka.Simulation.Tests.Groups;
 
 /// <summary>Random faults by a seed in the test's name. Afterwards every request is answered, and all replicas have one state.</summary>
+[Trait("Category", "Long")]
 public sealed class GroupProperties(ITestOutputHelper output)
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
@@ -80,8 +81,7 @@ public sealed class GroupProperties(ITestOutputHelper output)
         Assert.NotEqual(0, group.Ledger.Transfers);
     }
 
-    [LongFact]
-    [Trait("Category", "Long")]
+    [Fact]
     public void The_replicas_survive_loss_restarts_and_partitions_with_further_seeds()
     {
         var (ofFour, ofSeven) = (Enumerable.Range(6, 15), Enumerable.Range(102, 7));

@@ -7,6 +7,7 @@ using static CretoAkka.Simulation.Tests.Groups.SimulatedGroup;
 namespace CretoAkka.Simulation.Tests.Groups;
 
 /// <summary>Replicas that are far behind, of a state in several parts: three values and three results of 8 KB.</summary>
+[Trait("Category", "Long")]
 public sealed class LargeStateTests
 {
     private const int HeaderAndSignature = 128;

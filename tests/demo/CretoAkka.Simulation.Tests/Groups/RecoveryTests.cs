@@ -108,6 +108,7 @@ public sealed class RecoveryTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait("Category", "Long")]
     public void All_replicas_may_crash_at_once_and_nothing_acknowledged_is_lost(int seed)
     {
         var group = new SimulatedGroup(Settings(seed: seed, replica: Small), Reordering);

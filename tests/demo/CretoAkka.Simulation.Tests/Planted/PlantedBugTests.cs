@@ -58,7 +58,7 @@ public sealed class PlantedBugTests(ITestOutputHelper output)
     [Fact]
     public void Each_bug_replaces_a_text_that_occurs_once() => Assert.All(Bugs, bug => PatchedSources.Patch(bug));
 
-    [LongFact]
+    [Fact]
     [Trait("Category", "Long")]
     public void Each_planted_bug_is_found() => Assert.All(Bugs, bug =>
     {

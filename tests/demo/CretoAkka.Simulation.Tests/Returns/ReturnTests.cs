@@ -14,10 +14,11 @@ public sealed class ReturnTests
     [InlineData(4, true)]
     [InlineData(16, false)]
     [InlineData(16, true)]
+    [Trait("Category", "Long")]
     public void A_member_that_is_back_is_asked_less_in_its_first_second_and_all_take_it_back_within_two(
         int members, bool restarts) => AssertTurnsHelp(members, restarts);
 
-    [LongFact]
+    [Fact]
     [Trait("Category", "Long")]
     public void Turns_also_help_among_64_members()
     {

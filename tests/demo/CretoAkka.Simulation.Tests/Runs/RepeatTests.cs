@@ -5,13 +5,14 @@ namespace CretoAkka.Simulation.Tests.Runs;
 public sealed class RepeatTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public void The_same_number_gives_the_same_run() => Assert.All(Enumerable.Range(1, 4), RunTwice);
 
     [Fact]
     public void Another_number_gives_another_run() =>
         Assert.NotEqual(Scenario.Parse("seconds 5\nseed 7").Run().Hash, Scenario.Parse("seconds 5\nseed 8").Run().Hash);
 
-    [LongFact]
+    [Fact]
     [Trait("Category", "Long")]
     public void Other_numbers_give_the_same_run_too() => Assert.All(Enumerable.Range(5, 16), RunTwice);
 

@@ -7,6 +7,7 @@ using Xunit.Abstractions;
 namespace CretoAkka.Simulation.Tests.Runs;
 
 /// <summary>Many runs on all processors. The first that breaks a rule is reported with its shortest schedule.</summary>
+[Trait("Category", "Long")]
 public sealed class SeedTests(ITestOutputHelper output)
 {
     private static readonly ParallelOptions Processors = new() { MaxDegreeOfParallelism = Environment.ProcessorCount };
@@ -25,8 +26,7 @@ public sealed class SeedTests(ITestOutputHelper output)
     /// <summary>
     /// Safety holds whatever replicas are told, and when. To go on, they must be told the truth some day.
     /// </summary>
-    [LongFact]
-    [Trait("Category", "Long")]
+    [Fact]
     public void Wrong_advice_about_primaries_breaks_no_rule()
     {
         foreach (var mode in Enum.GetValues<RunMode>())
@@ -36,12 +36,10 @@ public sealed class SeedTests(ITestOutputHelper output)
         }
     }
 
-    [LongFact]
-    [Trait("Category", "Long")]
+    [Fact]
     public void No_run_of_other_seeds_breaks_a_rule_of_safety() => RunOthers(RunMode.Safety);
 
-    [LongFact]
-    [Trait("Category", "Long")]
+    [Fact]
     public void No_run_of_other_seeds_breaks_a_rule_of_liveness() => RunOthers(RunMode.Liveness);
 
     // In this run one replica learns of commits only by fetching them, and the others then need its vote.

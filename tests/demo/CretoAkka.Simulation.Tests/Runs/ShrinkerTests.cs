@@ -4,6 +4,7 @@ using CretoAkka.Simulation.Runs;
 
 namespace CretoAkka.Simulation.Tests.Runs;
 
+[Trait("Category", "Long")]
 public sealed class ShrinkerTests
 {
     // Nobody is answered where everybody is cut off for ever: that is what is left of a schedule of many events.

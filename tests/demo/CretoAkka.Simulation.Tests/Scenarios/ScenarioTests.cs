@@ -6,6 +6,7 @@ namespace CretoAkka.Simulation.Tests.Scenarios;
 /// Known traps, each in a file, with what happened beside it. Where what happens has changed for a reason, delete the
 /// golden file and run again: it is written anew, and the test fails once so that somebody reads it.
 /// </summary>
+[Trait("Category", "Long")]
 public sealed class ScenarioTests
 {
     private static readonly string Folder = FindFolder();

@@ -47,7 +47,7 @@ public sealed class TrapTests(ITestOutputHelper output)
         },
     };
 
-    [LongFact]
+    [Fact]
     [Trait("Category", "Long")]
     public void Who_makes_the_mistake_is_caught() => Assert.All(Traps, trap =>
     {
