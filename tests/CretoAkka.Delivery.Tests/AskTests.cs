@@ -8,7 +8,7 @@ namespace CretoAkka.Delivery.Tests;
 
 /// <summary>Messages whose sender is an <c>Ask</c>.</summary>
 [Trait("Decision", "D31")]
-public sealed class AskTests() : TwoNodes(seed: null)
+public sealed class AskTests : TwoNodes
 {
     private static readonly TimeSpan Patience = Seconds(60);
 
@@ -19,6 +19,7 @@ public sealed class AskTests() : TwoNodes(seed: null)
     [InlineData(true)]
     public async Task A_message_arrives_although_its_Ask_ended_while_it_waited(bool isSubstitutable)
     {
+        UseThreadPool();
         Start();
         A.Circuits.DeclareTraits<int>(_ => Critical with { Substitutable = isSubstitutable });
         CutUntilOpen();
@@ -37,6 +38,7 @@ public sealed class AskTests() : TwoNodes(seed: null)
     [Fact]
     public async Task Writes_that_a_leader_forwards_and_answers_itself_all_reach_the_follower()
     {
+        UseThreadPool();
         Start();
         var leader = A.System.ActorOf(ForwardAndAnswer(Peer));
 
@@ -64,6 +66,7 @@ public sealed class AskTests() : TwoNodes(seed: null)
     [Fact]
     public async Task An_open_circuit_refuses_only_the_Asks_that_were_called_on_its_reference()
     {
+        UseThreadPool();
         Start();
         CutUntilOpen();
         var forwarder = A.System.ActorOf(Forwarder.To(Peer));
@@ -111,6 +114,7 @@ public sealed class AskTests() : TwoNodes(seed: null)
     [Fact]
     public async Task A_direct_Ask_that_is_larger_than_the_queue_fails_at_once()
     {
+        UseThreadPool();
         Start("creto.circuit-breaker.fallback.max-queue-bytes = 1MiB");
 
         await Assert.ThrowsAsync<MessageRefusedException>(() => Peer.Ask(Block(2_000_000), Patience));
@@ -167,6 +171,7 @@ public sealed class AskTests() : TwoNodes(seed: null)
     [InlineData("without traits", "The function for the traits")]
     public async Task An_Ask_fails_at_once_with_the_reason_if_its_reply_is_refused(string kind, string reason)
     {
+        UseThreadPool();
         Network.Start("a", hocon: "creto.session.max-message-size = 200KiB");
         Network.Start("b").Circuits.RegisterMessage<Answer>();
         B.Circuits.DeclareTraits<int>(_ => throw new InvalidOperationException());
@@ -193,6 +198,7 @@ public sealed class AskTests() : TwoNodes(seed: null)
     [Fact]
     public async Task The_refusal_of_a_reply_returns_by_way_of_the_node_that_forwarded_the_Ask()
     {
+        UseThreadPool();
         Network.Start("a");
         Network.Start("b", replica: node => Forwarder.To(node.Circuits.GetActor("c")));
         Network.Start("c", replica: _ => Act.On((_, context) => context.Sender.Tell(new UriBuilder())));
@@ -209,6 +215,7 @@ public sealed class AskTests() : TwoNodes(seed: null)
     [InlineData(true)]
     public async Task A_timeout_or_a_refusal_that_a_peer_pipes_back_is_a_timeout_of_the_Ask(bool isRefusal)
     {
+        UseThreadPool();
         Start();
         var ask = Peer.Ask("question", Patience);
         Network.PassUntil(() => B.Received.Senders.Count == 1, Patience);

@@ -4,11 +4,12 @@ namespace CretoAkka.Delivery.Tests;
 
 /// <summary>A node sends to its own name, as a loop over all members does.</summary>
 [Trait("Decision", "D19")]
-public sealed class OwnNameTests() : TwoNodes(seed: null)
+public sealed class OwnNameTests : TwoNodes
 {
     [Fact]
     public async Task Messages_to_the_name_of_this_node_are_refused_and_add_no_peer()
     {
+        UseThreadPool();
         Start();
 
         A.Circuits.Send("a", 1);

@@ -3,10 +3,12 @@ using CretoAkka.Quorums;
 namespace CretoAkka.Delivery.Tests;
 
 [Trait("Decision", "D15")]
-public sealed class SendAsyncTests() : TwoNodes(seed: null)
+public sealed class SendAsyncTests : TwoNodes
 {
     private const string Limits = "creto.circuit-breaker.fallback { max-queue-size = 10, max-queue-time = 20s }";
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+
+    public SendAsyncTests() => UseThreadPool();
 
     [Fact]
     public async Task A_call_ends_if_the_transport_throws()

@@ -12,7 +12,7 @@ namespace CretoAkka.Delivery.Tests;
 
 /// <summary>Targets that are slow or stuck, while their process answers.</summary>
 [Trait("Decision", "D28")]
-public sealed class StuckActorTests() : TwoNodes(seed: null)
+public sealed class StuckActorTests : TwoNodes
 {
     private const int Window = 2048;
 
@@ -65,6 +65,7 @@ public sealed class StuckActorTests() : TwoNodes(seed: null)
     [InlineData(true)]
     public async Task SendAsync_waits_for_a_target_that_asks_as_it_goes_on(bool wasJustRefused)
     {
+        UseThreadPool();
         StayStuck(15, statusEvery: 1);
         Send(0, 1000);
         if (wasJustRefused)
@@ -141,6 +142,7 @@ public sealed class StuckActorTests() : TwoNodes(seed: null)
     [InlineData(100)]
     public async Task Once_SendAsync_is_refused_for_a_stuck_target_further_calls_take_no_time(int calls)
     {
+        UseThreadPool();
         StayStuck(15, statusEvery: 100);
         AddStandIn();
         Send(0, 1000);
@@ -153,6 +155,7 @@ public sealed class StuckActorTests() : TwoNodes(seed: null)
     [Fact]
     public async Task Substitutable_calls_are_refused_if_the_budget_keeps_a_stuck_target_closed()
     {
+        UseThreadPool();
         StayStuck(1, statusEvery: 100);
         A.Circuits.SetMembership(1, ["a", "b"]);
         void Succeed()
@@ -177,6 +180,7 @@ public sealed class StuckActorTests() : TwoNodes(seed: null)
     [Trait("Category", "Long")]
     public async Task SendAsync_waits_for_the_stand_in_of_a_target_that_is_stuck_again_soon(double goesOnAfter)
     {
+        UseThreadPool();
         StayStuck(15, statusEvery: 100);
         SetRoundTrip(0.04);
         AddStandIn();
@@ -199,6 +203,7 @@ public sealed class StuckActorTests() : TwoNodes(seed: null)
     [Trait("Category", "Long")]
     public async Task SendAsync_waits_for_the_stand_in_of_a_stuck_target(int stuckFor)
     {
+        UseThreadPool();
         StayStuck(stuckFor, statusEvery: 100);
         SetRoundTrip(0.04);
         AddStandIn();
@@ -558,6 +563,7 @@ public sealed class StuckActorTests() : TwoNodes(seed: null)
     [Fact]
     public async Task Two_actors_that_wait_for_room_towards_each_other_are_released_by_an_exception()
     {
+        UseThreadPool();
         const string Small = "creto.circuit-breaker.fallback.max-queue-size = 10";
         var refusal = new TaskCompletionSource<Exception>(TaskCreationOptions.RunContinuationsAsynchronously);
         foreach (var (name, other) in new[] { ("a", "b"), ("b", "a") })

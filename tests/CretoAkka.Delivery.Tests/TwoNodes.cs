@@ -5,13 +5,12 @@ using CretoAkka.Core.Queues;
 namespace CretoAkka.Delivery.Tests;
 
 /// <summary>Tests in which the node a sends to the node b, with default settings unless they say otherwise.</summary>
-/// <param name="seed">Null for tests that are about threads, or that await actors.</param>
-public abstract class TwoNodes(int? seed = 1) : IDisposable
+public abstract class TwoNodes : IDisposable
 {
     protected static readonly MessageTraits Critical = new() { Class = MessageClass.Critical };
     protected static readonly MessageTraits Bulk = new() { Class = MessageClass.Bulk };
 
-    protected VirtualNetwork Network { get; } = new() { Seed = seed };
+    protected VirtualNetwork Network { get; private set; } = new() { Seed = 1 };
 
     protected VirtualNode A => Network.Nodes["a"];
 
@@ -37,6 +36,9 @@ public abstract class TwoNodes(int? seed = 1) : IDisposable
         new Random(seed).NextBytes(block);
         return block;
     }
+
+    /// <summary>Drops the seed, for a test that awaits actors. Call it before the first node starts.</summary>
+    protected void UseThreadPool() => Network = new();
 
     /// <summary>Starts nodes that know each other, and waits until their timeouts have adapted.</summary>
     protected void Start(string hocon = "", string nodes = "ab", double roundTrip = 0.01, CretoSettings? settings = null)
