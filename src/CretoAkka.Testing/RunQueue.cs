@@ -29,7 +29,10 @@ internal sealed class RunQueue(int seed)
         """;
 
     private readonly object _changed = new();
-    private readonly Random _random = new(seed);
+    private Random _random = new(seed);
+
+    // Akka's guardians and the loggers run first and draw no number, so that logging does not change the history.
+    private readonly Queue<IRunnable> _internal = [];
 
     // Mailboxes are sorted by age, not by when they got work. Akka tells children and watchers in the order of their
     // hash codes, which differs from run to run.
@@ -85,19 +88,21 @@ internal sealed class RunQueue(int seed)
 
     /// <summary>Terminates an actor system. Returns false if that takes longer than a timeout in real time.</summary>
     /// <remarks>
-    /// Akka begins and ends the termination on pool threads. The queue is drained before and after, so that their
-    /// timing does not change the history.
+    /// Akka begins and ends the termination on pool threads. The queue is drained before and after, and then gets a
+    /// new seed, so that the timing of those threads does not change the history.
     /// </remarks>
     public bool TryTerminate(ActorSystem system, TimeSpan timeout)
     {
         if (!_isRestless)
             TryDrain();
+        var nextSeed = _random.Next();
         var ended = system.Terminate().WaitAsync(timeout);
         ended.ConfigureAwait(false).GetAwaiter().OnCompleted(Wake);
         while (WaitForWork(ended))
             TryRunNext();
         if (!_isRestless)
             TryDrain();
+        _random = new(nextSeed);
         return ended.IsCompletedSuccessfully;
     }
 
@@ -106,40 +111,49 @@ internal sealed class RunQueue(int seed)
         if (dispatcher is InternalDispatcher && _startingThread == Thread.CurrentThread)
             PoolContext.Run(mailbox.Run); // ActorSystem.Create blocks this thread until the loggers have answered.
         else if (dispatcher is InternalDispatcher || dispatcher == Dispatchers.DefaultDispatcherId)
-            Enqueue(mailbox);
+            Enqueue(mailbox, isInternal: dispatcher is InternalDispatcher);
         else
             ThreadPool.UnsafeQueueUserWorkItem(mailbox, preferLocal: false);
     }
 
-    private void Enqueue(IRunnable mailbox)
+    private void Enqueue(IRunnable mailbox, bool isInternal)
     {
         lock (_changed)
         {
-            _ready.Add(_numbers.GetValue(mailbox, _ => new(++_mailboxes)).Value, mailbox);
+            if (isInternal)
+                _internal.Enqueue(mailbox);
+            else
+                _ready.Add(_numbers.GetValue(mailbox, _ => new(++_mailboxes)).Value, mailbox);
             Monitor.Pulse(_changed);
         }
     }
 
     private bool TryRunNext()
     {
-        IRunnable mailbox;
+        if (RemoveNext() is not { } mailbox)
+            return false;
+        PoolContext.Run(mailbox.Run);
+        return true;
+    }
+
+    private IRunnable? RemoveNext()
+    {
         lock (_changed)
         {
-            if (_ready.Count == 0)
-                return false;
+            if (_internal.TryDequeue(out var mailbox) || _ready.Count == 0)
+                return mailbox;
             var index = _random.Next(_ready.Count);
             mailbox = _ready.GetValueAtIndex(index);
             _ready.RemoveAt(index);
+            return mailbox;
         }
-        PoolContext.Run(mailbox.Run);
-        return true;
     }
 
     private bool WaitForWork(Task until)
     {
         lock (_changed)
         {
-            while (_ready.Count == 0 && !until.IsCompleted)
+            while (_internal.Count + _ready.Count == 0 && !until.IsCompleted)
                 Monitor.Wait(_changed);
             return !until.IsCompleted;
         }

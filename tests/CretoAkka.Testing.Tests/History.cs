@@ -18,7 +18,7 @@ internal static class History
     /// <summary>The entry point of a child process, which prints the history of a seed.</summary>
     public static void Main(string[] arguments) => Console.Write(Of(int.Parse(arguments[0], CultureInfo.InvariantCulture)));
 
-    public static string Of(int seed)
+    public static string Of(int seed, string hocon = "")
     {
         using var network = new VirtualNetwork { Seed = seed, Hocon = Hocon };
         Array.ForEach(Names, Start);
@@ -31,7 +31,7 @@ internal static class History
         network.Pass(Phase);
         return string.Join('\n', network.Log.Select(entry => $"{entry.At} {entry.Node} {entry.To} {entry.What}"));
 
-        void Start(string name) => network.Start(name, replica: node => Props.Create(() => new Member(node, network)));
+        void Start(string name) => network.Start(name, hocon: hocon, replica: node => Props.Create(() => new Member(node, network)));
     }
 
     private sealed class Member : ReceiveActor, IWithTimers

@@ -1,22 +1,29 @@
 using System.Diagnostics;
+using Akka.Actor;
+using Akka.Event;
 
 namespace CretoAkka.Testing.Tests;
 
 public sealed class HistoryTests
 {
+    private static readonly Lazy<string> OfSeven = new(() => History.Of(7));
+
     [Fact]
     public void One_seed_gives_one_history()
     {
-        var history = History.Of(7);
-
         Assert.All(
             ["got vote of e", "got answer of d: RanToCompletion", "CircuitOpened", "Nonce = "],
-            part => Assert.Contains(part, history, StringComparison.Ordinal));
-        Assert.Equal(history, History.Of(7));
+            part => Assert.Contains(part, OfSeven.Value, StringComparison.Ordinal));
+        Assert.Equal(OfSeven.Value, History.Of(7));
     }
 
     [Fact]
-    public void Another_seed_delivers_the_votes_in_another_order() => Assert.NotEqual(Votes(7), Votes(8));
+    public void Another_seed_delivers_the_votes_in_another_order() => Assert.NotEqual(Votes(OfSeven.Value), Votes(History.Of(8)));
+
+    [Fact]
+    public void Logging_does_not_change_the_history() => Assert.Equal(
+        OfSeven.Value,
+        History.Of(7, $"akka.loglevel = DEBUG\nakka.loggers = [\"{typeof(SilentLogger).AssemblyQualifiedName}\"]"));
 
     // Each process has its own hash codes for strings.
     [Fact]
@@ -27,7 +34,7 @@ public sealed class HistoryTests
         using var child = Process.Start(start)!;
         try
         {
-            Assert.Equal(History.Of(7), await child.StandardOutput.ReadToEndAsync().WaitAsync(TimeSpan.FromMinutes(3)));
+            Assert.Equal(OfSeven.Value, await child.StandardOutput.ReadToEndAsync().WaitAsync(TimeSpan.FromMinutes(3)));
         }
         finally
         {
@@ -35,6 +42,15 @@ public sealed class HistoryTests
         }
     }
 
-    private static IEnumerable<string> Votes(int seed) =>
-        History.Of(seed).Split('\n').Where(line => line.Contains("got vote", StringComparison.Ordinal));
+    private static IEnumerable<string> Votes(string history) =>
+        history.Split('\n').Where(line => line.Contains("got vote", StringComparison.Ordinal));
+
+    public sealed class SilentLogger : ReceiveActor
+    {
+        public SilentLogger()
+        {
+            Receive<InitializeLogger>(_ => Sender.Tell(new LoggerInitialized()));
+            Receive<LogEvent>(_ => { });
+        }
+    }
 }
