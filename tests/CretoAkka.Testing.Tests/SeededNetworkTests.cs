@@ -110,6 +110,25 @@ public sealed class SeededNetworkTests : IDisposable
     }
 
     [Fact]
+    public void An_actor_that_awaits_SendAsync_goes_on_before_time_moves()
+    {
+        var a = _network.Start("a");
+        _network.Start("b");
+        _network.Introduce();
+        var sender = a.System.ActorOf(actor => actor.ReceiveAsync<int>(async (number, _) =>
+        {
+            await a.Circuits.SendAsync("b", number, new MessageTraits { Substitutable = true }); // Each call asks the circuit for room.
+            a.Replica.Tell(number);
+        }));
+
+        for (var i = 0; i < 50; i++)
+            sender.Tell(i);
+        _network.Settle();
+
+        Assert.Equal(50, a.Received.Messages.Count);
+    }
+
+    [Fact]
     public void Every_interleaving_of_two_actors_occurs()
     {
         var order = new List<char>();

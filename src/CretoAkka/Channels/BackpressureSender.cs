@@ -71,33 +71,34 @@ internal sealed class BackpressureSender(NodeContext node, NodeClock clock)
             written!.Bytes + RouteEnvelope.SizeFor(message.Route) + FallbackSettings.MessageOverhead,
             gate.Circuit.Generation);
 
-    private async Task AskForRoomAsync(Send message, CircuitGate? gate, IActorRef circuit, CancellationToken token)
+    // Returns the request's own task. That of an async method would end later, on a pool thread, for which a virtual
+    // clock does not wait.
+    private Task AskForRoomAsync(Send message, CircuitGate? gate, IActorRef circuit, CancellationToken token)
     {
         var (peer, traits, credit) = (message.Peer, message.Traits!, gate?.Peer.Credit);
         credit?.BeginRequest(traits.Class);
         var request = new SendRequest(peer, () => credit?.EndRequest(traits.Class));
         var maxWait = node.Settings.Fallback.MaxQueueTime;
         _open[request] = true;
-        try
+        var cancellation = token.Register(() => request.Cancel(token));
+        var timer = clock.Provider.CreateTimer(
+            _ => request.Fail(new TimeoutException(DropReporter.NoRoom(peer))),
+            null,
+            traits.Expiry > TimeSpan.Zero ? traits.MaxWait(maxWait) : maxWait,
+            Timeout.InfiniteTimeSpan);
+        request.Task.ConfigureAwait(false).GetAwaiter().OnCompleted(() =>
         {
-            using var cancellation = token.Register(() => request.Cancel(token));
-            using var timer = clock.Provider.CreateTimer(
-                _ => request.Fail(new TimeoutException(DropReporter.NoRoom(peer))),
-                null,
-                traits.Expiry > TimeSpan.Zero ? traits.MaxWait(maxWait) : maxWait,
-                Timeout.InfiniteTimeSpan);
-            if (_isClosed)
-                request.Refuse(DropReporter.Stopped);
-            else if (gate is not { IsRetired: true })
-                circuit.Tell(message with { Request = request }, ActorRefs.NoSender);
-            // Checked after the Tell: a request that is ahead of the removal in the mailbox is answered by the actor.
-            if (gate is { IsRetired: true })
-                request.Refuse(DropReporter.WasRemoved(peer));
-            await request.Task.ConfigureAwait(false);
-        }
-        finally
-        {
+            timer.Dispose();
+            cancellation.Dispose();
             _open.TryRemove(request, out _);
-        }
+        });
+        if (_isClosed)
+            request.Refuse(DropReporter.Stopped);
+        else if (gate is not { IsRetired: true })
+            circuit.Tell(message with { Request = request }, ActorRefs.NoSender);
+        // Checked after the Tell: a request that is ahead of the removal in the mailbox is answered by the actor.
+        if (gate is { IsRetired: true })
+            request.Refuse(DropReporter.WasRemoved(peer));
+        return request.Task;
     }
 }
