@@ -128,7 +128,7 @@ public sealed class VirtualNetwork : IDisposable
 
     /// <summary>
     /// Advances the time of all nodes, and lets the actors handle the timers and messages that become due. With a
-    /// <see cref="Seed"/>, each is handled at its exact time. Without one, each is handled at the end of a step of 10 ms.
+    /// <see cref="Seed"/>, each is handled at its exact time. Without one, it waits for the end of a step of 10 ms.
     /// </summary>
     /// <param name="span">How much virtual time passes.</param>
     /// <param name="each">An optional action that is called before each step of 10 ms.</param>
@@ -161,7 +161,7 @@ public sealed class VirtualNetwork : IDisposable
         for (var end = Now + atMost; !holds();)
         {
             if (Now >= end)
-                throw Failure(ProblemLog.DescribeTimeout(atMost, _nodes.Values.Select(node => node.Problems)));
+                throw GiveUp(atMost);
             Pass(Step, each);
         }
     }
@@ -198,8 +198,16 @@ public sealed class VirtualNetwork : IDisposable
     internal CircuitAssertionException Failure(string message) =>
         new(Seed is { } seed ? FormattableString.Invariant($"Seed {seed}: {message}") : message);
 
-    // Returns whether the step was busy: it ran `each`, fired a timer or delivered a message. The following step settles
-    // too, because an actor may have sent a message after the busy step's last Settle returned.
+    private CircuitAssertionException GiveUp(TimeSpan waited)
+    {
+        const string Advice = "With a seed, time does not wait for tasks that continue on other threads. If the "
+            + "condition depends on one, wait for each Ask with PassUntil, or leave the seed out.";
+        var problems = ProblemLog.DescribeTimeout(waited, _nodes.Values.Select(node => node.Problems));
+        return Failure(Seed is null ? problems : $"{problems}\n{Advice}");
+    }
+
+    // Returns whether the step was busy: it ran `each`, fired a timer or delivered a message. The following step
+    // settles too, because an actor may have sent a message after the busy step's last Settle returned.
     private bool StepAtOnce(TimeSpan step, bool isBusy, bool wasBusy)
     {
         isBusy |= AdvanceClocks(step);
