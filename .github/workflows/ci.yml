@@ -11,7 +11,7 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 90
     # Debian and root, so that .ci/run can install promtool and a browser for the tests that need them.
     container:
       image: debian:13
