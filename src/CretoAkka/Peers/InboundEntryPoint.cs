@@ -8,7 +8,10 @@ namespace CretoAkka.Peers;
 /// Receives the session messages of other nodes and passes each message to the circuit actor of the sending peer, on
 /// the delivering thread. This bypasses the supervisor's mailbox, which all peers would otherwise share. Thread-safe.
 /// </summary>
-/// <remarks>Messages from unknown peers go to the supervisor. Messages of other types become dead letters.</remarks>
+/// <remarks>
+/// Messages from unknown peers go to the supervisor. Messages of other types become dead letters, unless the one Ask
+/// that has the same path is waiting for its reply.
+/// </remarks>
 [System.Diagnostics.CodeAnalysis.SuppressMessage(
     "Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
 internal sealed class InboundEntryPoint : DirectActorRef
@@ -22,11 +25,8 @@ internal sealed class InboundEntryPoint : DirectActorRef
         (_peers, _names, _supervisor) = (peers, new(peers, node), supervisor);
 
     /// <summary>Opens the entry point. It stays open until the actor system terminates.</summary>
-    public static void Open(ExtendedActorSystem system, PeerTable peers, NodeContext node, IActorRef supervisor)
-    {
-        var entryPoint = new InboundEntryPoint(system, peers, node, supervisor);
-        system.Provider.RegisterTempActor(entryPoint, entryPoint.Path);
-    }
+    public static void Open(ExtendedActorSystem system, PeerTable peers, NodeContext node, IActorRef supervisor) =>
+        PermanentTempName.Add(system, new InboundEntryPoint(system, peers, node, supervisor));
 
     /// <inheritdoc/>
     protected override void TellInternal(object message, IActorRef sender)
@@ -35,6 +35,8 @@ internal sealed class InboundEntryPoint : DirectActorRef
             _supervisor.Tell(message, sender); // A cluster sensor may have to see it first.
         else if (message is SessionProtocol.IInbound inbound && _names.Of(inbound, sender) is { } peer)
             (_peers.Find(peer)?.Peer.Actor ?? _supervisor).Tell(message, sender);
+        else if (message is not SessionProtocol.IInbound && PermanentTempName.HiddenAsk(Provider, Path.Name) is { } ask)
+            ask.Tell(message, sender);
         else
             Provider.DeadLetters.Tell(message, sender);
     }

@@ -45,6 +45,27 @@ public sealed class InboundEntryPointTests : CircuitTestKit
     }
 
     [Fact]
+    public async Task The_ask_with_the_name_of_the_entry_point_gets_its_reply_and_leaves_the_entry_point_open()
+    {
+        Circuits.AddPeer(Node2);
+        var provider = ((ExtendedActorSystem)Sys).Provider;
+        PrivateField.Get<Akka.Util.Internal.AtomicCounterLong>(provider, "_tempNumber").GetAndSet(239_879_234);
+
+        var ask = TestActor.Ask<string>("question", Timeout.InfiniteTimeSpan);
+        ExpectMsg("question");
+        Assert.Equal(Door.Path, LastSender.Path);
+        Door.Tell(FrameFrom("node-2"), TestActor);
+        ExpectMsg<SessionProtocol.UnknownSession>();
+        Door.Tell("answer", TestActor);
+
+        Assert.True(ask.IsCompleted);
+        Assert.Equal("answer", await ask);
+        provider.UnregisterTempActor(Door.Path); // Akka does the same, a little later and on another thread.
+        Door.Tell(FrameFrom("node-2"), TestActor);
+        ExpectMsg<SessionProtocol.UnknownSession>();
+    }
+
+    [Fact]
     public void A_command_is_a_dead_letter_here()
     {
         Circuits.AddPeer(Node2);
