@@ -145,17 +145,20 @@ public static class CircuitBreakerHostingExtensions
 
     private static void Start(AkkaConfigurationBuilder builder)
     {
-        builder.AddHocon(AkkaSection(), HoconAddMode.Append);
+        builder.AddHocon(AkkaSection(builder.Configuration.GetOrElse(Config.Empty)), HoconAddMode.Append);
         builder.WithActors(static (system, registry) =>
             registry.Register<PeerSupervisor>(PeerCircuits.Get(system).Supervisor));
     }
 
     // Returns only the akka section of reference.conf. The circuits add the creto section themselves, as the lowest
     // layer. If the creto section were added here, its defaults would override HOCON files that are appended later.
-    private static Config AkkaSection()
+    private static Config AkkaSection(Config earlier)
     {
+        var reference = TlsDefaults.IsOn(earlier)
+            ? CretoConfiguration.Reference.WithValue(TlsDefaults.Switch, "on")
+            : CretoConfiguration.Reference;
         var akka = new HoconObject();
-        akka.Items["akka"] = CretoConfiguration.Reference.ToConfig().GetValue("akka");
+        akka.Items["akka"] = reference.ToConfig().GetValue("akka");
         var root = new HoconValue();
         root.AppendValue(akka);
         return new Config(new HoconRoot(root));

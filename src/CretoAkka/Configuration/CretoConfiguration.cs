@@ -98,7 +98,7 @@ public sealed class CretoConfiguration
     /// Returns the whole configuration, including the section akka, as a <c>Config</c> for an actor system.
     /// </summary>
     /// <exception cref="CretoConfigurationException">A substitution cannot be resolved.</exception>
-    public Config ToConfig() => AkkaHocon.Export((ObjectNode)Resolver().Resolve()!);
+    public Config ToConfig() => AkkaHocon.Export(TlsDefaults.Apply((ObjectNode)Resolver().Resolve()!));
 
     /// <summary>
     /// Returns the configuration without the values of <c>reference.conf</c>, to be combined with other HOCON.

@@ -1,0 +1,57 @@
+using Akka.Configuration;
+using Akka.Event;
+using CretoAkka.Configuration.Hocon;
+
+namespace CretoAkka.Configuration;
+
+/// <summary>Keeps two defaults of <c>reference.conf</c> away from nodes that use DotNetty's TLS.</summary>
+/// <remarks>
+/// With these defaults a node soon dials a hung peer again. If that peer is then killed, the handshake fails, and Akka
+/// stops the healthy node.
+/// </remarks>
+internal static class TlsDefaults
+{
+    /// <summary>The key that turns DotNetty's TLS on.</summary>
+    public const string Switch = "akka.remote.dot-netty.tcp.enable-ssl";
+
+    private static readonly (string Key, string AkkaDefault)[] Unsafe =
+    [
+        ("akka.remote.transport-failure-detector.acceptable-heartbeat-pause", "120s"),
+        ("akka.remote.dot-netty.tcp.connection-timeout", "15s"),
+    ];
+
+    /// <summary>Returns whether a configuration turns TLS on.</summary>
+    public static bool IsOn(Config config) => IsOn(config.GetString(Switch, null));
+
+    /// <summary>Removes the two defaults if TLS is on, so that Akka's own apply. Written values stay.</summary>
+    public static ObjectNode Apply(ObjectNode root) => IsOn((root.Find(Switch.Split('.')) as TextNode)?.Text)
+        ? Unsafe.Aggregate(root, static (rest, setting) => WithoutDefault(rest, setting.Key.Split('.')))
+        : root;
+
+    /// <summary>Warns if TLS was turned on where <see cref="Apply"/> could not see it.</summary>
+    public static void Check(Config config, ILoggingAdapter log)
+    {
+        if (!IsOn(config))
+            return;
+        var reference = CretoConfiguration.Reference.ToConfig();
+        var remedies = Unsafe.Where(setting => config.GetString(setting.Key, null) == reference.GetString(setting.Key))
+            .Select(setting => $"{setting.Key} = {setting.AkkaDefault}").ToList();
+        if (remedies.Count > 0)
+            log.Warning(
+                "Akka's TLS is on, with timeouts that are meant for plain TCP. A peer that is killed while it hangs "
+                + "can then stop this node. Set {Settings}",
+                string.Join(" and ", remedies));
+    }
+
+    private static bool IsOn(string? value) => value is "on" or "true" or "yes";
+
+    private static ObjectNode WithoutDefault(ObjectNode section, string[] path) => section with
+    {
+        Fields = section.Fields.GetValueOrDefault(path[0]) switch
+        {
+            ObjectNode inner when path.Length > 1 => section.Fields.SetItem(path[0], WithoutDefault(inner, path[1..])),
+            TextNode value when CretoConfiguration.IsReference(value.Origin) => section.Fields.Remove(path[0]),
+            _ => section.Fields,
+        },
+    };
+}
