@@ -38,8 +38,8 @@ public sealed class FallbackOptions
     public TimeSpan? GracePeriod { get; set; }
 
     /// <summary>
-    /// The maximum size of queued messages of one class for a peer that is cut off, in bytes: default 64 MiB. Any other
-    /// value applies to every peer. Key <c>max-queue-bytes</c>.
+    /// The maximum size of queued messages of one class for one peer, in bytes. The default of 64 MiB applies only to a
+    /// peer that is cut off. Key <c>max-queue-bytes</c>.
     /// </summary>
     public long? MaxQueueBytes { get; set; }
 

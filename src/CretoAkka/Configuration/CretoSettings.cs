@@ -296,7 +296,8 @@ public sealed record FallbackSettings
     /// <summary>The bytes that the queue's own objects take for each message, roughly.</summary>
     internal const int MessageOverhead = 128;
 
-    private const long DefaultBytes = 64 * 1024 * 1024;
+    /// <summary>The usual size of the automatic limits.</summary>
+    internal const long DefaultBytes = 64 * 1024 * 1024;
 
     // As long as Akka.Remote keeps the messages for a silent peer by default.
     private static readonly TimeSpan DefaultGrace = TimeSpan.FromMinutes(2);
@@ -317,10 +318,10 @@ public sealed record FallbackSettings
     public TimeSpan GracePeriod { get => GivenGrace ?? DefaultGrace; init => GivenGrace = value; }
 
     /// <summary>
-    /// The maximum size in bytes of the queued messages of one class for a peer that is cut off. A value other than the
-    /// default of 64 MiB applies to every peer. Key <c>max-queue-bytes</c>.
+    /// The maximum size in bytes of the queued messages of one class for one peer. The default of 64 MiB applies only
+    /// to a peer that is cut off; a value that you set applies to every peer. Key <c>max-queue-bytes</c>.
     /// </summary>
-    public required long MaxQueueBytes { get; init; }
+    public required long MaxQueueBytes { get => GivenQueueBytes ?? DefaultBytes; init => GivenQueueBytes = value; }
 
     /// <summary>
     /// The maximum size in bytes of queued messages for all peers together. By default, it is a quarter of the memory
@@ -343,6 +344,9 @@ public sealed record FallbackSettings
     /// <summary>The value of <see cref="GracePeriod"/> that the user has set. Null for <c>auto</c>.</summary>
     internal TimeSpan? GivenGrace { get; init; }
 
+    /// <summary>The value of <see cref="MaxQueueBytes"/> that the user has set. Null for <c>auto</c>.</summary>
+    internal long? GivenQueueBytes { get; init; }
+
     /// <summary>The value of <see cref="MaxTotalBytes"/> that the user has set. Null for <c>auto</c>.</summary>
     internal long? GivenTotalBytes { get; init; }
 
@@ -353,7 +357,7 @@ public sealed record FallbackSettings
     internal long AssuredBytes => GivenTotalBytes ?? DefaultBytes;
 
     /// <summary>Whether <see cref="MaxQueueBytes"/> also applies to a peer that is not cut off.</summary>
-    internal bool BoundsClosedPeers => MaxQueueBytes != DefaultBytes;
+    internal bool BoundsClosedPeers => GivenQueueBytes is not null;
 
     /// <summary>The byte limit of each class for a peer that is cut off, and for <c>SendAsync</c>.</summary>
     internal long QueueBytes => Math.Min(MaxQueueBytes, MaxTotalBytes);

@@ -78,7 +78,7 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
     public string TooLarge(object payload, int bytes)
     {
         var limits = node.Settings.Fallback;
-        var key = limits.BoundsClosedPeers ? "max-queue-bytes" : "max-total-bytes";
+        var key = limits.GivenQueueBytes == limits.ClosedBytes ? "max-queue-bytes" : "max-total-bytes";
         return Invariant($"A {NameOf(payload)} of {bytes} bytes is larger than the peer's queue, which has")
             + Invariant($" {limits.ClosedBytes}: raise creto.circuit-breaker.fallback.{key}.");
     }

@@ -30,6 +30,20 @@ public sealed class QueueBudgetTests
     public void A_peer_in_a_short_pause_has_the_room_of_a_closed_peer() =>
         AssertFits(Math.Max(Quarter / 768, (64 << 20) / 128), Automatic, isCutOff: true, seconds: 4.9);
 
+    [Theory]
+    [InlineData("auto", "1GiB", 64, 1024)]
+    [InlineData("63MiB", "1GiB", 63, 63)]
+    [InlineData("64MiB", "1GiB", 64, 64)]
+    [InlineData("64MiB", "8MiB", 64, 8)]
+    public void A_written_queue_limit_bounds_closed_peers_whatever_its_value(string queue, string total, long reads, long closed)
+    {
+        var limits = CretoConfiguration.Reference
+            .WithText($"creto.circuit-breaker.fallback {{ max-queue-bytes = {queue}, max-total-bytes = {total} }}", "test")
+            .ToSettings().Fallback;
+
+        Assert.Equal((reads, closed), (limits.MaxQueueBytes >> 20, limits.ClosedBytes >> 20));
+    }
+
     [Fact]
     public void Many_small_messages_for_closed_peers_leave_room_for_a_peer_that_is_cut_off()
     {

@@ -26,8 +26,8 @@ internal static class CretoKeys
         d => d.MaxPeers, (d, v) => d with { MaxPeers = v });
 
     public static readonly SettingKey<CretoDraft> MaxQueueBytes =
-        Key("circuit-breaker.fallback.max-queue-bytes", QueueBytes,
-            d => d.Fallback.MaxQueueBytes, (d, v) => d.With(d.Fallback with { MaxQueueBytes = v }));
+        Key("circuit-breaker.fallback.max-queue-bytes", new Optional<long>("auto", QueueBytes),
+            d => d.Fallback.GivenQueueBytes, (d, v) => d.With(d.Fallback with { GivenQueueBytes = v }));
 
     public static readonly SettingKey<CretoDraft> MaxTotalBytes =
         Key("circuit-breaker.fallback.max-total-bytes", new Optional<long>("auto", QueueBytes),

@@ -166,8 +166,9 @@ internal sealed record SettingOrder(SettingKey Low, SettingKey High, Func<CretoD
         new(CretoKeys.ProbeInterval, PeerKeys.Timeout, (_, peer) => peer.Settings.Session),
         // The acknowledgement timeout lies between these two values.
         new(CretoKeys.SessionMinTimeout, PeerKeys.MaxTimeout, (_, peer) => peer.Settings.Session && peer.AdaptiveOn),
+        // A file may state the usual 64 MiB beside a smaller total. The total then applies.
         new(CretoKeys.MaxQueueBytes, CretoKeys.MaxTotalBytes,
-            (all, _) => all.Fallback is { BoundsClosedPeers: true, GivenTotalBytes: not null }),
+            (all, _) => all.Fallback is { MaxQueueBytes: not FallbackSettings.DefaultBytes, GivenTotalBytes: { } }),
         // A profile may state the usual maximum. A larger window of the user's then stays as it is.
         new(CretoKeys.WindowBytes, CretoKeys.WindowMaxBytes,
             (all, _) => all.Session.WindowMaxBytes is not (0 or SessionSettings.UsualMaxWindow)),
