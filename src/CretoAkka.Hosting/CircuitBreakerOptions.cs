@@ -45,7 +45,7 @@ public sealed class FallbackOptions
 
     /// <summary>
     /// The maximum size of queued messages for all peers together, in bytes: by default a quarter of the memory that
-    /// the process may use, and at least 64 MiB. Key <c>max-total-bytes</c>.
+    /// the process may use. Key <c>max-total-bytes</c>.
     /// </summary>
     public long? MaxTotalBytes { get; set; }
 

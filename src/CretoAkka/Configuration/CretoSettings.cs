@@ -302,8 +302,7 @@ public sealed record FallbackSettings
     // As long as Akka.Remote keeps the messages for a silent peer by default.
     private static readonly TimeSpan DefaultGrace = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan GraceOfGoneProcess = TimeSpan.FromSeconds(5);
-    private static readonly long AutomaticTotal =
-        Math.Max(DefaultBytes, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4);
+    private static readonly long ProcessMemory = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
     /// <summary>
     /// The maximum number of queued messages of one class for a peer that has been cut off for
@@ -325,7 +324,7 @@ public sealed record FallbackSettings
 
     /// <summary>
     /// The maximum size in bytes of queued messages for all peers together. By default, it is a quarter of the memory
-    /// that the process may use, and at least 64 MiB. Key <c>max-total-bytes</c>.
+    /// that the process may use. Key <c>max-total-bytes</c>.
     /// </summary>
     public required long MaxTotalBytes { get => GivenTotalBytes ?? AutomaticTotal; init => GivenTotalBytes = value; }
 
@@ -350,26 +349,33 @@ public sealed record FallbackSettings
     /// <summary>The value of <see cref="MaxTotalBytes"/> that the user has set. Null for <c>auto</c>.</summary>
     internal long? GivenTotalBytes { get; init; }
 
+    /// <summary>The memory that the process may use.</summary>
+    internal long MemoryBytes { get; init; } = ProcessMemory;
+
+    private long AutomaticTotal => MemoryBytes / 4;
+
+    private long AutomaticBytes => Math.Min(DefaultBytes, AutomaticTotal);
+
     /// <summary>The memory that the queues may take, with the largest overhead for each message.</summary>
     internal long HeapBytes => Math.Max(MaxTotalBytes, AutomaticTotal);
 
     /// <summary>The bytes that closed or briefly paused peers may queue, whatever their messages take.</summary>
-    internal long AssuredBytes => GivenTotalBytes ?? DefaultBytes;
+    internal long AssuredBytes => GivenTotalBytes ?? AutomaticBytes;
 
     /// <summary>Whether <see cref="MaxQueueBytes"/> also applies to a peer that is not cut off.</summary>
     internal bool BoundsClosedPeers => GivenQueueBytes is not null;
 
     /// <summary>The byte limit of each class for a peer that is cut off, and for <c>SendAsync</c>.</summary>
-    internal long QueueBytes => Math.Min(MaxQueueBytes, MaxTotalBytes);
+    internal long QueueBytes => Math.Min(GivenQueueBytes ?? AutomaticBytes, MaxTotalBytes);
 
     /// <summary>The byte limit of each class for a peer that is not cut off.</summary>
     internal long ClosedBytes => BoundsClosedPeers ? QueueBytes : MaxTotalBytes;
 
     /// <summary>The size of the messages for all peers at which <c>SendAsync</c> waits.</summary>
-    internal long SendAsyncBytes => GivenTotalBytes ?? Math.Max(DefaultBytes, QueueBytes);
+    internal long SendAsyncBytes => GivenTotalBytes ?? Math.Max(AutomaticBytes, QueueBytes);
 
     /// <summary>The limit of the large messages that are still arriving. Peers decide how much of it is used.</summary>
-    internal long ArrivingBytes => GivenTotalBytes ?? DefaultBytes;
+    internal long ArrivingBytes => GivenTotalBytes ?? AutomaticBytes;
 
     /// <summary>The limits of one peer's queue, the same for each message class.</summary>
     internal OutboundPolicy Bounds

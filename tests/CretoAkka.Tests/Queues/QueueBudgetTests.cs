@@ -45,6 +45,16 @@ public sealed class QueueBudgetTests
     }
 
     [Fact]
+    public void No_automatic_limit_exceeds_a_quarter_of_a_small_memory()
+    {
+        var small = Automatic with { MemoryBytes = 96 << 20 };
+        long[] limits = [small.MaxTotalBytes, small.HeapBytes, small.AssuredBytes, small.QueueBytes, small.SendAsyncBytes, small.ArrivingBytes];
+
+        Assert.All(limits, limit => Assert.Equal(24 << 20, limit));
+        AssertFits((24 << 20) / 128, small, isCutOff: false);
+    }
+
+    [Fact]
     public void Many_small_messages_for_closed_peers_leave_room_for_a_peer_that_is_cut_off()
     {
         var budget = new QueueBudget(Automatic);
