@@ -17,8 +17,17 @@ internal abstract class StandInRef(ActorPath path, IActorRef first)
     /// <summary>The current actor.</summary>
     protected abstract IActorRef Actor { get; }
 
+    /// <summary>Gets each request to stop the actor, which then keeps running. Null if it may be stopped.</summary>
+    protected virtual Action<object>? RefuseStop => null;
+
     /// <inheritdoc/>
-    public sealed override void Stop() => ((IInternalActorRef)Actor).Stop();
+    public sealed override void Stop()
+    {
+        if (RefuseStop is { } refuse)
+            refuse(new Terminate());
+        else
+            ((IInternalActorRef)Actor).Stop();
+    }
 
     /// <inheritdoc/>
     public override void SendSystemMessage(ISystemMessage message)
@@ -40,6 +49,8 @@ internal abstract class StandInRef(ActorPath path, IActorRef first)
     {
         if (message is Identify identify)
             sender?.Tell(new ActorIdentity(identify.MessageId, LiveActor.HasStopped(Actor) ? null : this), this);
+        else if (message is PoisonPill or Kill && RefuseStop is { } refuse)
+            refuse(message);
         else
             Actor.Tell(message, sender);
     }

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using CretoAkka.Gates;
+using CretoAkka.Logs;
 using CretoAkka.Payloads;
 
 namespace CretoAkka.References;
@@ -9,11 +10,12 @@ namespace CretoAkka.References;
 /// </summary>
 /// <param name="gate">The gate of the peer that the messages come from.</param>
 /// <param name="codec">Serializes the replies.</param>
+/// <param name="log">Reports attempts to stop a sender.</param>
 /// <param name="isProven">Whether the peer's session is authenticated with keys.</param>
-internal sealed class InboundSenders(CircuitGate gate, PayloadCodec codec, bool isProven)
+internal sealed class InboundSenders(CircuitGate gate, PayloadCodec codec, MessageLog log, bool isProven)
 {
     private readonly IActorRef _target =
-        isProven ? PeerRef.SenderOf(gate, codec, 0, isAsk: false, isProven) : PeerRef.Of(gate, codec);
+        isProven ? PeerRef.SenderOf(gate, codec, log, 0, isAsk: false, isProven) : PeerRef.Of(gate, codec);
 
     private (string? Address, ulong Hash) _targetPath;
 
@@ -37,7 +39,7 @@ internal sealed class InboundSenders(CircuitGate gate, PayloadCodec codec, bool 
         var envelope = _last.Envelope;
         var sender = envelope.From == 0 || envelope.FromPath == TargetHash()
             ? _target
-            : _last.Sender ??= PeerRef.SenderOf(gate, codec, envelope.From, envelope.IsAsk, isProven);
+            : _last.Sender ??= PeerRef.SenderOf(gate, codec, log, envelope.From, envelope.IsAsk, isProven);
         return (payload with { Serializer = envelope.Serializer, Manifest = _last.Manifest }, sender, envelope.To);
     }
 

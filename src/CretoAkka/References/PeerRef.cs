@@ -4,6 +4,7 @@ using Akka.Routing;
 using CretoAkka.AkkaInternals;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
+using CretoAkka.Logs;
 using CretoAkka.Payloads;
 using static CretoAkka.Circuits.CircuitProtocol;
 
@@ -22,6 +23,9 @@ internal sealed class PeerRef : AskAwareRef
     // a look at the stack.
     private const int LargeBytes = 16 * 1024;
 
+    private const string CannotStop =
+        "An actor of a peer cannot be stopped from this node. Send it a message of your own that makes it stop.";
+
     private readonly CircuitGate _gate;
     private readonly PayloadCodec _codec;
     private readonly ulong _token;
@@ -37,6 +41,12 @@ internal sealed class PeerRef : AskAwareRef
 
     private bool IsAsk { get; init; }
 
+    private MessageLog? Log { get; init; }
+
+    // All references of a peer share the circuit's actor, so stopping it would report every watched one as terminated.
+    protected override Action<object>? RefuseStop =>
+        _token == 0 ? null : request => Log!.Refuse(Peer, request, CannotStop, this);
+
     /// <inheritdoc/>
     protected override IActorRef Actor => (Gate ?? _gate).Peer.Actor;
 
@@ -50,16 +60,18 @@ internal sealed class PeerRef : AskAwareRef
     /// <summary>Returns the reference that appears as the sender of a message received from a peer.</summary>
     /// <param name="gate">The gate of the peer that the message came from.</param>
     /// <param name="codec">Serializes the messages of this node.</param>
+    /// <param name="log">Reports attempts to stop the sender.</param>
     /// <param name="token">
     /// The token that identifies the sender on the peer's node. 0 means the peer's target actor.
     /// </param>
     /// <param name="isAsk">Whether the sender is an <c>Ask</c>.</param>
     /// <param name="isProven">Whether the message arrived in an authenticated session.</param>
-    public static PeerRef SenderOf(CircuitGate gate, PayloadCodec codec, ulong token, bool isAsk, bool isProven)
+    public static PeerRef SenderOf(
+        CircuitGate gate, PayloadCodec codec, MessageLog log, ulong token, bool isAsk, bool isProven)
     {
         var target = Of(gate, codec).Path;
         var path = token == 0 ? target : PeerPaths.OfSender(target, token, isAsk);
-        return new(gate, codec, path, token) { IsProven = isProven, IsAsk = isAsk && token != 0 };
+        return new(gate, codec, path, token) { IsProven = isProven, IsAsk = isAsk && token != 0, Log = log };
     }
 
     /// <summary>
@@ -130,6 +142,9 @@ internal sealed class RefusingRef(Peer peer, ActorPath path, Action<object> refu
 {
     /// <inheritdoc/>
     protected override IActorRef Actor => peer.Actor;
+
+    /// <inheritdoc/>
+    protected override Action<object> RefuseStop => refuse;
 
     /// <inheritdoc/>
     protected override void TellInternal(object message, IActorRef sender)

@@ -19,7 +19,7 @@ internal sealed class TargetDispatcher(
 
     private readonly RelayLog _relayLog = new();
     private readonly InboundSenders _inbound =
-        new(gate, node.Codec, isProven: node.Authentication.Authenticator is not null);
+        new(gate, node.Codec, node.MessageLog, isProven: node.Authentication.Authenticator is not null);
     private RefusingRef? _relayed;
 
     /// <inheritdoc cref="TargetFinder.Find"/>

@@ -326,6 +326,27 @@ public sealed class ReplyTests : VirtualNetworkTest
         Assert.Equal([false, false, true], Payloads("a").Select(payload => payload.Serializer == RouteEnvelope.Number));
     }
 
+    [Theory]
+    [InlineData("PoisonPill")]
+    [InlineData("Kill")]
+    [InlineData("Terminate")]
+    public void Stopping_one_sender_is_refused_with_a_warning_and_ends_no_other(string how)
+    {
+        var (a, b) = Two();
+        a.Circuits.GetActor(B).Tell("done", a.System.ActorOf(Props.Empty));
+        Pass();
+        var (sender, circuit) = (b.Received.Senders[0], b.Circuits.Find(A)!.Peer.Actor);
+
+        if (how == "Terminate")
+            b.System.Stop(sender);
+        else
+            sender.Tell(how == "Kill" ? Kill.Instance : PoisonPill.Instance, ActorRefs.NoSender);
+        Pass();
+
+        Assert.False(AkkaInternals.LiveActor.HasStopped(circuit));
+        Assert.Contains($"A {how} does not reach a: An actor of a peer cannot be stopped", Assert.Single(b.Warnings), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task An_ask_is_answered_over_connections_of_the_application()
     {
@@ -345,7 +366,8 @@ public sealed class ReplyTests : VirtualNetworkTest
     private IEnumerable<Payload> Payloads(string node) => Network.LogOf<SessionProtocol.Frame>(node).SelectMany(frame => frame.What.Payloads);
 
     private static PeerRef SenderAt(VirtualNode node, ulong token) => PeerRef.SenderOf(
-        node.Circuits.Find(A)!, new((ExtendedActorSystem)node.System, maxBytes: 1000), token, isAsk: false, isProven: false);
+        node.Circuits.Find(A)!, new((ExtendedActorSystem)node.System, maxBytes: 1000), new(node.System, new(node.Time), _ => { }),
+        token, isAsk: false, isProven: false);
 
     private void Pass() => Network.Pass(Ms(500));
 

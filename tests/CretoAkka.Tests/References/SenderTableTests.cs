@@ -81,7 +81,7 @@ public sealed class SenderTableTests : TestKit
             manifest => RouteEnvelope.Read(manifest) is not { } read || read.Manifest == manifest[40..], iter: RandomRuns.Of(2_000));
 
     private PeerRef Forwarded(ulong token, bool isAsk) =>
-        PeerRef.SenderOf(_gate, _codec, token, isAsk, isProven: false);
+        PeerRef.SenderOf(_gate, _codec, new(Sys, new(TimeProvider.System), _ => { }), token, isAsk, isProven: false);
 
     private ulong TokenOf(IActorRef sender)
     {
