@@ -29,6 +29,7 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
     private readonly HashSet<(Address Address, bool IsInbound)> _connections = [];
     private readonly AddressBook _book;
     private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly DialBackCheck _dialBack = new(Context.GetLogger());
     private readonly Func<PeerId, CircuitGate?> _find;
     private readonly Action<object> _publish;
 
@@ -85,6 +86,10 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
     private void Disassociate(Address address, bool isInbound)
     {
         Hint(address, PeerHint.MayBeGone);
+        if (isInbound)
+            _dialBack.SetUnanswered(address, false);
+        else
+            _dialBack.OnDialFailed(address);
         if (!_usesPassiveConnections && isInbound)
             return;
         _connections.Remove((address, isInbound));
@@ -105,6 +110,7 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
             _connections.Add((address, isInbound));
             Announce(address, isConnected: true);
         }
+        _dialBack.SetUnanswered(address, !_usesPassiveConnections && !_connections.Contains((address, false)));
         Hint(address, PeerHint.MayBeBack);
         foreach (var peer in _book.At(address).Where(peer => _find(peer) is { Peer.NeedsRestart: true }))
             Timers.StartSingleTimer(peer, new ConnectionAccepted(peer), AcceptedAfter);

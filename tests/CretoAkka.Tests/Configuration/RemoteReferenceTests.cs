@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Akka.Actor;
 using CretoAkka.Configuration;
 using CretoAkka.Tests.Support;
@@ -18,6 +20,30 @@ public sealed class RemoteReferenceTests : RemoteNetworkTest
         var a = Node("a", more: Reference);
 
         Assert.ThrowsAny<Exception>(() => Node("b", a.Port, more: Reference));
+    }
+
+    [Fact]
+    public void A_node_that_cannot_dial_back_to_a_client_says_so_once()
+    {
+        using var closed = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        var server = Node("server", more: "akka { loglevel = WARNING, remote.use-passive-connections = off }");
+        var hidden = Node("hidden", more: $"akka.remote.dot-netty.tcp.public-port = {((IPEndPoint)closed.LocalEndPoint!).Port}");
+        var (open, target, events) = (Node("open"), CreateTestProbe(server, "target"), new RecordingRef(Sys));
+        server.System.EventStream.Subscribe(events, typeof(Akka.Event.Warning));
+        server.System.EventStream.Subscribe(events, typeof(Akka.Remote.AssociationErrorEvent));
+
+        open.Circuits.AddPeer("server", server.AddressOf("target"));
+        open.Circuits.Send("server", "hello");
+        target.ExpectMsg("hello", TimeSpan.FromMinutes(1));
+        Shutdown(open.System);
+        hidden.Circuits.AddPeer("server", server.AddressOf("target"));
+        AwaitCondition(
+            () => events.Messages.OfType<Akka.Remote.AssociationErrorEvent>().Count(e => e.RemoteAddress == hidden.Address) >= 3,
+            TimeSpan.FromMinutes(1), PollInterval);
+
+        var warning = Assert.Single(events.Messages, line => $"{line}".Contains("use-passive-connections = on", StringComparison.Ordinal));
+        Assert.Contains($"{hidden.Address} has reached this node", $"{warning}", StringComparison.Ordinal);
     }
 
     [Fact]
