@@ -220,7 +220,7 @@ internal sealed class PeerTable : IPeerLookup
                 && RemoteTransport.Parse(before).Address != RemoteTransport.Parse(address).Address)
                 Successions.OnMoved(gate.Peer);
             gate.Peer.Address = address;
-            Addresses.Put(gate.Peer.Id, address);
+            PutAddress(gate.Peer, address);
             _context.Sensor.Tell(new RemoteSensor.Moved(gate.Peer.Id));
             gate.Peer.Actor.Tell(new ChannelProtocol.AddressChanged(address, gate.Peer.HasSession));
         }
@@ -575,11 +575,22 @@ internal sealed class PeerTable : IPeerLookup
             _sorted = _sorted.Add(gate);
             _gates[peer] = gate;
             if (gate.Peer.Address is { } address)
-                Addresses.Put(peer, address);
+                PutAddress(gate.Peer, address);
             if (!isCharged)
                 RestoreState(gate);
             return gate;
         }
+    }
+
+    private void PutAddress(Peer peer, string address)
+    {
+        Addresses.Put(peer.Id, address);
+        var target = "/" + string.Join('/', RemoteTransport.Parse(address).Elements);
+        if (peer.HasSession && (!TargetFinder.IsValid(target) || address.AsSpan().ContainsAny('*', '?')))
+            _log.Warning(
+                "The address of {Peer}, {Address}, is not one actor below /user, so its messages will not arrive. "
+                + "Name one of your actors without wildcards, such as /user/replica, and let it forward them",
+                peer.Id, Printable.Line(address));
     }
 
     // Returns the configured settings of a peer, but without the address in two cases:

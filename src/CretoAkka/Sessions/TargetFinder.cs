@@ -31,14 +31,19 @@ internal sealed class TargetFinder(ExtendedActorSystem system)
         return _found;
     }
 
+    /// <summary>Returns whether a path can name an actor of the application.</summary>
     // The path comes from the network, so each element is checked here. Akka's own resolution would go up at "..", skip
     // empty elements and interpret a number after "#".
+    public static bool IsValid(string path) => path.Length <= MaxPathLength
+        && path.Split('/') is ["", Users, var first, ..] elements
+        && !SupervisorName.Is(first)
+        && elements.Skip(1).All(IsName);
+
     private IActorRef? Resolve(string path)
     {
-        if (path.Length > MaxPathLength || path.Split('/') is not ["", Users, var first, ..] elements
-            || SupervisorName.Is(first) || !elements.Skip(1).All(IsName))
+        if (!IsValid(path))
             return null;
-        var full = elements.Skip(1).Aggregate<string, ActorPath>(
+        var full = path.Split('/').Skip(1).Aggregate<string, ActorPath>(
             new RootActorPath(system.Provider.DefaultAddress), static (parent, name) => parent / name);
         var found = system.Provider.ResolveActorRef(full);
         return found is EmptyLocalActorRef || found.IsNobody() || !IsUsers(found) ? null : found;
