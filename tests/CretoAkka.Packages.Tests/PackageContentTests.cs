@@ -76,6 +76,15 @@ public sealed class PackageContentTests(PackageFeed feed)
     }
 
     [Fact]
+    public void No_build_file_makes_a_library_look_compatible_with_older_frameworks() => Assert.All(Libraries, library =>
+    {
+        using var zip = ZipFile.OpenRead(feed.Packages[library]);
+        Assert.All(
+            zip.Entries.Where(entry => entry.FullName.StartsWith("build", StringComparison.Ordinal)),
+            entry => Assert.Equal("net10.0", entry.FullName.Split('/')[1]));
+    });
+
+    [Fact]
     public void Symbols_bring_the_sources_and_belong_to_the_assembly()
     {
         foreach (var library in Libraries)
