@@ -29,12 +29,14 @@ internal static class MemberTypes
     private static readonly FrozenSet<Type> Sets = ((Type[])
     [
         typeof(HashSet<>), typeof(ISet<>), typeof(IReadOnlySet<>), typeof(ImmutableHashSet<>), typeof(IImmutableSet<>),
+        typeof(SortedSet<>), typeof(ImmutableSortedSet<>),
     ]).ToFrozenSet();
 
     private static readonly FrozenSet<Type> Dictionaries = ((Type[])
     [
         typeof(Dictionary<,>), typeof(IDictionary<,>), typeof(IReadOnlyDictionary<,>), typeof(ImmutableDictionary<,>),
-        typeof(IImmutableDictionary<,>),
+        typeof(IImmutableDictionary<,>), typeof(SortedDictionary<,>), typeof(SortedList<,>),
+        typeof(ImmutableSortedDictionary<,>),
     ]).ToFrozenSet();
 
     // Nodes of 1.0.0 cannot read a record with such a member as JSON, so these types are not simple.
@@ -46,6 +48,9 @@ internal static class MemberTypes
 
     /// <summary>The generic definitions of the list types, and of their interfaces.</summary>
     public static IEnumerable<Type> ListDefinitions => Lists;
+
+    /// <summary>The generic definitions of all lists, sets and dictionaries.</summary>
+    public static IEnumerable<Type> CollectionDefinitions => Lists.Concat(Sets).Concat(Dictionaries);
 
     /// <summary>Returns whether a type may be a message or an element of one, but no member.</summary>
     public static bool IsStandalone(Type type) => Standalone.Contains(type);
@@ -87,8 +92,18 @@ internal static class MemberTypes
     public static bool IsOfFramework(Type type) =>
         IsOfRuntime(type) || type.Assembly.GetName().Name?.Split('.') is ["Akka", ..];
 
-    /// <summary>Returns whether a type is a set, which finds its elements by hash code.</summary>
+    /// <summary>Returns whether a type is a set.</summary>
     public static bool IsSet(Type type) => Is(type, Sets);
+
+    /// <summary>Returns whether a set or a dictionary keeps its keys in order.</summary>
+    public static bool IsSorted(Type collection) => collection.Name.Contains("Sorted", StringComparison.Ordinal);
+
+    /// <summary>Returns the element type of a set or the key type of a dictionary, and null for other types.</summary>
+    public static Type? KeyOf(Type type) => IsSet(type) || Is(type, Dictionaries) ? type.GenericTypeArguments[0] : null;
+
+    /// <summary>Returns whether a type may be a key. Bytes may not, because they are compared by reference.</summary>
+    public static bool IsKey(Type type) => IsSimple(type)
+        && type != typeof(byte[]) && type != typeof(Memory<byte>) && type != typeof(ReadOnlyMemory<byte>);
 
     /// <summary>Returns the key and value types of a dictionary, or null if the type is not a dictionary.</summary>
     public static (Type Key, Type Value)? EntryOf(Type type) => Is(type, Dictionaries)

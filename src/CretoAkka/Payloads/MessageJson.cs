@@ -17,15 +17,6 @@ internal sealed class MessageJson(MessageTable table, MessageTypes? previous = n
     /// <summary>The maximum nesting depth of a message.</summary>
     public const int MaxDepth = 32;
 
-    /// <summary>
-    /// The maximum number of entries in a dictionary. A peer could choose keys whose hash codes collide, which makes
-    /// large dictionaries slow.
-    /// </summary>
-    public const int MaxEntries = 1024;
-
-    // The shortest entry has six characters: "1":1 and a comma.
-    private const int MinEntryLength = 6;
-
     private readonly ConcurrentDictionary<Type, MessageShape> _shapes = [];
 
     /// <summary>The types that may be serialized, as messages or as members of messages.</summary>
@@ -56,7 +47,6 @@ internal sealed class MessageJson(MessageTable table, MessageTypes? previous = n
     {
         shape.Check?.Invoke(message);
         var written = JsonSerializer.SerializeToUtf8Bytes(message, shape.Json!);
-        CheckEntries(written);
         // The JSON writer replaces an unpaired surrogate with this escape, so the text may have been changed.
         var mayHaveBrokenText = written.AsSpan().IndexOf("\\uFFFD"u8) >= 0;
         if (shape.NeedsReadBack || mayHaveBrokenText)
@@ -83,11 +73,8 @@ internal sealed class MessageJson(MessageTable table, MessageTypes? previous = n
 
     /// <summary>Reads a message. Exceptions from the constructor of the message are passed on.</summary>
     /// <exception cref="JsonException">The text is not a message of this type.</exception>
-    public static object? Read(ReadOnlySpan<byte> bytes, MessageShape shape)
-    {
-        CheckEntries(bytes);
-        return JsonSerializer.Deserialize(bytes, shape.Json!);
-    }
+    public static object? Read(ReadOnlySpan<byte> bytes, MessageShape shape) =>
+        JsonSerializer.Deserialize(bytes, shape.Json!);
 
     private JsonSerializerOptions MakeOptions()
     {
@@ -102,6 +89,7 @@ internal sealed class MessageJson(MessageTable table, MessageTypes? previous = n
                 new NativeIntegerConverter<nuint>(),
                 new SingletonConverter<Akka.Done>(Akka.Done.Instance),
                 new SingletonConverter<Akka.NotUsed>(Akka.NotUsed.Instance),
+                new CollectionConverters(),
                 new SubtypeConverters(this),
             },
             Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, // This JSON is never embedded in HTML.
@@ -114,21 +102,6 @@ internal sealed class MessageJson(MessageTable table, MessageTypes? previous = n
         };
         options.MakeReadOnly();
         return options;
-    }
-
-    private static void CheckEntries(ReadOnlySpan<byte> json)
-    {
-        if (json.Length < MaxEntries * MinEntryLength)
-            return;
-        Span<int> entries = stackalloc int[MaxDepth + 2];
-        var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = MaxDepth });
-        while (reader.Read())
-        {
-            if (reader.TokenType == JsonTokenType.StartObject)
-                entries[reader.CurrentDepth + 1] = 0;
-            else if (reader.TokenType == JsonTokenType.PropertyName && ++entries[reader.CurrentDepth] > MaxEntries)
-                throw new ObstacleException(new Flaw($"it has a dictionary of more than {MaxEntries} entries"));
-        }
     }
 }
 
@@ -143,4 +116,10 @@ internal sealed record MessageShape(string Name, JsonTypeInfo? Json, Obstacles O
 {
     /// <summary>Checks the elements of a collection before it is written. Null if there is nothing to check.</summary>
     public Action<object>? Check { get; init; }
+
+    /// <summary>Whether the type is an <see cref="ExtendedShapes">extended shape</see>.</summary>
+    public bool IsExtended { get; init; }
+
+    /// <summary>Whether the type is extended, or has an abstract member that may hold an extended type.</summary>
+    public bool MayBeExtended { get; init; }
 }

@@ -16,6 +16,7 @@ internal sealed class MessageRules
     private HashSet<Type> _seen = [];
     private Obstacles _found = Obstacles.None;
     private bool _needsReadBack;
+    private bool _isExtended;
 
     private MessageRules(Type message, MessageJson json) => (_message, _json) = (message, json);
 
@@ -26,13 +27,15 @@ internal sealed class MessageRules
         rules.InspectMessage();
         if (rules._found is { IsEmpty: false } obstacles)
             return new(MessageTable.NameOf(type), null, obstacles, NeedsReadBack: false);
-        // Subtypes are inspected only to set _needsReadBack. A flaw in a subtype is ignored here, because it affects
-        // only the messages that contain that subtype.
+        var isExtended = rules._isExtended;
+        // A flaw in a subtype is ignored here, because it affects only the messages that contain that subtype.
         while (rules._subtypes.TryDequeue(out var subtype))
             rules.InspectObject(subtype);
         return new(MessageTable.NameOf(type), json.TypeOf(type), Obstacles.None, rules._needsReadBack)
         {
             Check = MemberTypes.IsValue(type) ? MemberCheck.OfValue(type) : null,
+            IsExtended = isExtended,
+            MayBeExtended = rules._isExtended,
         };
     }
 
@@ -110,15 +113,16 @@ internal sealed class MessageRules
         type = Nullable.GetUnderlyingType(type) ?? type;
         if (MemberTypes.IsSimple(type))
             return;
+        _isExtended |= ExtendedShapes.ContainsCollection(type);
         if (MemberTypes.ElementOf(type) is { } element)
         {
-            if (MemberTypes.IsSet(type) && !HasSafeHash(element))
+            if (MemberTypes.IsSet(type) && !MemberTypes.IsKey(element))
                 Refuse(type, $"{member} is a set of {TypeNames.Of(element)}, whose hash codes a peer can make collide");
             InspectMember(element, member);
         }
         else if (MemberTypes.EntryOf(type) is var (key, value))
         {
-            if (!MemberTypes.IsSimple(key))
+            if (!MemberTypes.IsKey(key))
                 Add($"{member} is a dictionary whose keys are of type {TypeNames.Of(key)}");
             InspectMember(value, member);
         }
@@ -188,7 +192,4 @@ internal sealed class MessageRules
 
     private void Refuse(Type collection, string clause) =>
         _found = _found.With(new Flaw(clause, "use an array or a List<T> instead") { Collection = collection });
-
-    // String hash codes are randomized for each process, so a peer cannot make them collide.
-    private static bool HasSafeHash(Type type) => type == typeof(string) || type == typeof(PeerId);
 }

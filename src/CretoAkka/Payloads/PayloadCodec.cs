@@ -128,17 +128,18 @@ internal sealed class PayloadCodec(
                 : $"{NameOf(payload)} is nested more than {NestedMessage.MaxDepth} levels deep.";
             return null;
         }
-        var written = WriteChecked(payload);
+        var isExtended = false;
+        var written = WriteChecked(payload, ref isExtended);
         if (trustsPeers && written is null)
             written = WriteForTrusted(payload);
-        else if (trustsPeers && payload is not Status.Failure && _formats.Of(payload.GetType()).IsValue)
-            written = AddAkkasForm(written!, payload);
+        else if (trustsPeers && payload is not Status.Failure && (isExtended || IsValue(payload)))
+            written = AddAkkasForm(written!, payload, isExtended);
         refusal = written is null ? Advice.Explain(payload) : null;
         return written;
     }
 
     // Writes a message in a form that a node reads without trusting its peers. Returns null if there is none.
-    private Outgoing? WriteChecked(object payload)
+    private Outgoing? WriteChecked(object payload, ref bool isExtended)
     {
         if (payload is Status.Failure { Cause: var cause })
             return new(JsonMessage, FailureName, TextJson.Write(TextOf(cause)), payload);
@@ -146,29 +147,34 @@ internal sealed class PayloadCodec(
         if (format.Writer is var (serializer, number))
             return WriteBy(serializer, number, payload);
         if (format.Shape is not { } shape)
-            return format.IsWrapper ? WriteContent(payload) : null;
+            return format.IsWrapper ? WriteContent(payload, ref isExtended) : null;
         try
         {
-            return new(JsonMessage, shape.Name, MessageJson.Write(payload, shape), payload);
+            var json = MessageJson.Write(payload, shape);
+            isExtended = trustsPeers && ExtendedShapes.Contains(json, shape, _formats.Json);
+            return new(JsonMessage, shape.Name, json, payload);
         }
-        catch (Exception e) when (e is JsonException || (format.IsValue && e is not OutOfMemoryException))
+        catch (Exception e) when (
+            e is JsonException || ((format.IsValue || shape.MayBeExtended) && e is not OutOfMemoryException))
         {
             return null; // Akka's serializer may still write it. If not, the advice finds the reason.
         }
     }
 
     // Writes the value in a Status.Success, or the elements of a list that the compiler has generated.
-    private Outgoing? WriteContent(object payload) => payload switch
+    private Outgoing? WriteContent(object payload, ref bool isExtended) => payload switch
     {
         Status.Success { Status: null } => new(JsonMessage, SuccessName, default, payload),
-        Status.Success success => WriteChecked(success.Status) is { } content
+        Status.Success success => WriteChecked(success.Status, ref isExtended) is { } content
             ? new(JsonMessage, SuccessName, NestedMessage.Write(content), payload)
             : null,
-        _ => WriteChecked(CompilerLists.Replace(payload)) is { } array ? array with { Message = payload } : null,
+        _ => WriteChecked(CompilerLists.Replace(payload), ref isExtended) is { } array
+            ? array with { Message = payload }
+            : null,
     };
 
     // If both forms together are too large, Akka's is preferred, because every trusting node reads it.
-    private Outgoing AddAkkasForm(Outgoing written, object payload)
+    private Outgoing AddAkkasForm(Outgoing written, object payload, bool isExtended)
     {
         Outgoing? byAkka;
         try
@@ -181,7 +187,8 @@ internal sealed class PayloadCodec(
         }
         if (byAkka is null || byAkka.Bytes > MaxMessageBytes)
             return written;
-        return DualPayload.Join(byAkka, written) is { } both && both.Bytes <= MaxMessageBytes ? both : byAkka;
+        var both = DualPayload.Join(byAkka, written, isFallback: isExtended);
+        return both?.Bytes <= MaxMessageBytes ? both : byAkka;
     }
 
     // Shortens the reason so that it fits, even if JSON escapes every character.

@@ -12,14 +12,13 @@ internal sealed class PayloadReader(ExtendedActorSystem system, MessageFormats f
     /// </summary>
     public object? Read(in Payload payload, out string? refusal)
     {
-        // A trusting node can still read Akka's form if it does not know the type of the checked form.
-        if (DualPayload.CheckedFormOf(payload) is { } checkedForm)
-        {
-            var value = ReadForm(checkedForm, depth: 0, isNested: true, out refusal);
-            if (value is not null || !trustsPeers)
-                return value;
-        }
-        return ReadForm(payload, depth: 0, isNested: false, out refusal);
+        if (DualPayload.CheckedFormOf(payload, out var isFallback) is not { } checkedForm)
+            return ReadForm(payload, depth: 0, isNested: false, out refusal);
+        if (!trustsPeers)
+            return ReadForm(checkedForm, depth: 0, isNested: true, out refusal);
+        var (first, second) = isFallback ? (payload, checkedForm) : (checkedForm, payload);
+        return ReadForm(first, depth: 0, isNested: !isFallback, out refusal)
+            ?? ReadForm(second, depth: 0, isNested: isFallback, out refusal);
     }
 
     private object? ReadForm(in Payload payload, int depth, bool isNested, out string? refusal)

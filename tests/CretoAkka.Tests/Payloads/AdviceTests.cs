@@ -43,7 +43,7 @@ public sealed class AdviceTests() : CodecTest("""
         ["an object member"] = new(_ => new Box<object>("a"), [], Trust: true, Serializer: true),
         ["a subtype with an object member"] = new(_ => new IVote[] { new Loose(1) }, [], Trust: true, Serializer: true),
         ["a member of .NET"] = new(_ => new Box<Uri>(new("urn:a")), [], Trust: true, Serializer: true),
-        ["a large dictionary"] = new(_ => Enumerable.Range(0, 2000).ToDictionary(i => i), [], Trust: true, Serializer: true),
+        ["a large dictionary"] = new(_ => Enumerable.Range(0, 2000).ToDictionary(i => i), [typeof(Dictionary<int, int>)], Trust: true),
         ["a type of .NET"] = new(_ => new Uri("urn:a"), [], Serializer: true),
         ["a delegate"] = new(_ => new Box<Action>(() => { }), [], Serializer: true),
         ["a task"] = new(_ => new Box<Task<int>>(new TaskCompletionSource<int>().Task), [], Serializer: true),
@@ -56,7 +56,7 @@ public sealed class AdviceTests() : CodecTest("""
         ["a singleton"] = new(_ => Tick.Instance, [typeof(Tick)], Trust: true) { Fix = ("[JsonConstructor]", MarkedTick.Instance) },
         ["lost state"] = new(_ => new Stamped(), [typeof(Stamped)]) { Fix = ("[JsonInclude]", new Included()) },
         ["a broken text"] = new(_ => new List<string> { "\ud800" }, []) { Fix = ("use bytes", new List<byte[]> { new byte[2] }) },
-        ["a set of numbers"] = new(_ => new HashSet<int>(), [], Trust: true) { Fix = ("use an array", new int[1]) },
+        ["a set of numbers"] = new(_ => new HashSet<int>(), [typeof(HashSet<int>)], Trust: true),
         ["a queue"] = new(_ => new Queue<int>(), [], Trust: true) { Fix = ("use an array", new List<int>()) },
         ["a segment"] = new(_ => new ArraySegment<byte>([1]), []) { Fix = ("use an array", new byte[1]) },
         ["a query of numbers"] = new(_ => Enumerable.Range(0, 2), []) { Fix = ("use an array", new int[1]) },
@@ -64,7 +64,7 @@ public sealed class AdviceTests() : CodecTest("""
         {
             Fix = ("use an array", new List<int[]>()),
         },
-        ["a sorted dictionary"] = new(_ => new SortedList<int, int>(), [typeof(KeyValuePair<int, int>)], Trust: true)
+        ["a concurrent dictionary"] = new(_ => new ConcurrentDictionary<int, int>(), [typeof(KeyValuePair<int, int>)], Trust: true)
         {
             Fix = ("use an array", new KeyValuePair<int, int>[1]),
         },

@@ -12,7 +12,9 @@ public abstract class CodecTest(string hocon = "") : IDisposable
     protected ExtendedActorSystem Node { get; } = (ExtendedActorSystem)ActorSystem.Create(
         "codec", ConfigurationFactory.ParseString("akka.loglevel = OFF\nakka.stdout-loglevel = OFF\n" + hocon));
 
-    private protected PayloadCodec Codec => field ??= new(Node, 100_000, MessageTable.Empty.With(Known));
+    private protected PayloadCodec Codec => field ??= new(Node, 100_000, Table);
+
+    private protected virtual MessageTable Table => MessageTable.Empty.With(Known);
 
     protected virtual IEnumerable<Type> Known => GetType().GetNestedTypes(BindingFlags.NonPublic);
 
@@ -30,6 +32,17 @@ public abstract class CodecTest(string hocon = "") : IDisposable
 
     protected T Pass<T>(T message)
         where T : notnull => Assert.IsAssignableFrom<T>(Codec.Read(Write(Codec, message), out var refusal) ?? refusal);
+
+    /// <summary>Returns whether a trusting node writes Akka's form, and checks that nodes read it with and without trust.</summary>
+    protected bool KeepsAkkasForm(object message)
+    {
+        var trusting = new PayloadCodec(Node, 1_000_000, Table, trustsPeers: true);
+        var written = Write(trusting, message);
+        Assert.True(StateComparer.AreEqual(message, trusting.Read(written)!, out _));
+        Assert.True(StateComparer.AreEqual(message, Codec.Read(written)!, out _));
+        return written.Serializer != PayloadCodec.JsonMessage
+            && StateComparer.AreEqual(message, Node.Serialization.Deserialize(written.Data.ToArray(), written.Serializer, written.Manifest), out _);
+    }
 
     protected string Refusal(object message)
     {

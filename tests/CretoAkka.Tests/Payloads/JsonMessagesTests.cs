@@ -167,7 +167,7 @@ public sealed class JsonMessagesTests : IDisposable
         { new Addressed(ActorRefs.Nobody), $"the member 'From' of {Here}Addressed is of type Akka.Actor.IActorRef, of which no subtype is a known message" },
         { new Holder(new Unregistered(1)), "a registration is missing" },
         { new Outer(new Anything(1)), $"the member 'Body' of {Here}Anything is of type object, which allows anything" },
-        { new Numbered([1]), $"the member 'All' of {Here}Numbered is a set of int, whose hash codes a peer can make collide" },
+        { new Numbered([[1]]), $"the member 'All' of {Here}Numbered is a set of byte[], whose hash codes a peer can make collide" },
         { new Twofold(1), $"{Here}Twofold does not have exactly one public constructor" },
         { new Converted(1), $"{Here}Converted is a collection, or has a JSON converter of its own" },
     };
@@ -192,20 +192,12 @@ public sealed class JsonMessagesTests : IDisposable
     }
 
     [Fact]
-    public void Depth_and_the_entries_of_a_dictionary_are_bounded_on_both_sides()
+    public void The_depth_is_bounded_on_both_sides()
     {
         var codec = Codec();
         var deep = Enumerable.Range(0, MessageJson.MaxDepth).Aggregate(new Tree(null, 0), (below, i) => new Tree(below, i));
         Assert.Contains("larger than the maximum allowed depth", Refusal(codec, deep), StringComparison.Ordinal);
         Assert.Null(Read(codec, typeof(Tree), string.Concat(Enumerable.Repeat("""{"Number":1,"Below":""", 40)), out _));
-
-        var many = Enumerable.Range(0, MessageJson.MaxEntries + 1).ToDictionary(i => i, _ => 1);
-        Assert.Contains("because it has a dictionary of more than 1024 entries.", Refusal(codec, new Entries(many)), StringComparison.Ordinal);
-        var json = $"{{\"All\":{{{string.Join(',', many.Keys.Select(key => $"\"{key}\":1"))}}}}}";
-        Assert.Null(Read(codec, typeof(Entries), json, out var refusal));
-        Assert.Equal("it has a dictionary of more than 1024 entries", refusal);
-        many.Remove(0);
-        Assert.Equal(MessageJson.MaxEntries, ((Entries)Pass(codec, new Entries(many))!).All.Count);
     }
 
     [Fact]
@@ -243,7 +235,7 @@ public sealed class JsonMessagesTests : IDisposable
         typeof(Vote), typeof(DerivedVote), typeof(SealedVote), typeof(StructVote), typeof(Ballot), typeof(Numbers),
         typeof(Times), typeof(Others), typeof(Tree), typeof(Collections), typeof(Bound), typeof(Grown), typeof(GrownStruct),
         typeof(Texts), typeof(Anything), typeof(Addressed), typeof(Holder), typeof(Outer), typeof(Numbered), typeof(Twofold),
-        typeof(Converted), typeof(Entries),
+        typeof(Converted),
     ];
 
     private static object? Pass(PayloadCodec codec, object message)
@@ -295,8 +287,6 @@ public sealed class JsonMessagesTests : IDisposable
 
     private sealed record Texts(IReadOnlyList<string> All);
 
-    private sealed record Entries(Dictionary<int, int> All);
-
     private sealed record Unregistered(int Value);
 
     private sealed record Anything(object Body);
@@ -307,7 +297,7 @@ public sealed class JsonMessagesTests : IDisposable
 
     private sealed record Outer(Anything Inner);
 
-    private sealed record Numbered(HashSet<int> All);
+    private sealed record Numbered(HashSet<byte[]> All);
 
     private sealed record Twofold(int A, int B)
     {
