@@ -28,9 +28,11 @@ internal static class MemberContract
             return;
         foreach (var member in type.Properties.Where(member => IsComputed(member) && Has<JsonIncludeAttribute>(member)))
             member.Set = StateFields.Behind(member.AttributeProvider) is { } field ? field.SetValue : null;
+        AkkaJsonAttributes.AddMembers(type);
         var construct = type.Type.IsValueType ? StructConstructor.Apply(type) : null;
         foreach (var member in type.Properties.Where(IsComputed).ToList())
             type.Properties.Remove(member);
+        AkkaJsonAttributes.SkipIgnored(type);
         foreach (var member in type.Properties.Where(member => MayOmitDefaultArray(type, member)))
             member.ShouldSerialize ??= static (_, value) => !MemberTypes.IsDefaultArray(value!);
         type.OnSerializing = MemberCheck.Of(type);
@@ -52,7 +54,7 @@ internal static class MemberContract
                 || copies?.GetValueOrDefault(field, -1) == parameter.Position
             select field;
         // The constructor of a struct may change a member that has no setter of its own.
-        return StateFields.Of(type.Type).Except(carried).FirstOrDefault() is null
+        return StateFields.SentOf(type.Type).Except(carried).FirstOrDefault() is null
             && !(type.Type.IsValueType && type.Properties.Any(IsSetByConstructorOnly));
     }
 
@@ -71,6 +73,7 @@ internal static class MemberContract
     // whether that is safe: the receiver must leave the missing member at its default, and not initialize it.
     private static bool MayOmitDefaultArray(JsonTypeInfo type, JsonPropertyInfo member) =>
         MemberTypes.IsImmutableArray(member.PropertyType)
+        && member.Get is not null
         && !member.IsRequired
         && (member.AssociatedParameter is not null
             || type.Type.GetConstructors().All(constructor => ConstructorCopies.Of(constructor) is not null));

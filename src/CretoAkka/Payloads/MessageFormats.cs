@@ -1,13 +1,15 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using Akka.Event;
 using Akka.Serialization;
 
 namespace CretoAkka.Payloads;
 
 /// <summary>Determines once for each type how its messages are written and read. Thread-safe.</summary>
-internal sealed class MessageFormats(AdmittedSerializers serializers, MessageTable table)
+internal sealed class MessageFormats(AdmittedSerializers serializers, MessageTable table, ILoggingAdapter log)
 {
     private readonly Lock _registering = new();
+    private readonly ConcurrentDictionary<string, bool> _warned = new(StringComparer.Ordinal);
     private volatile KnownTypes _known = new(new(table), []);
 
     /// <summary>The serializers that may read data from a peer.</summary>
@@ -38,9 +40,14 @@ internal sealed class MessageFormats(AdmittedSerializers serializers, MessageTab
             return new() { Writer = writer };
         if (type == typeof(Status.Success) || CompilerLists.Contains(type))
             return new() { IsValue = true, IsWrapper = true };
-        return json.ShapeOf(type) is { Obstacles.IsEmpty: true } shape
-            ? new() { Shape = shape, IsValue = MemberTypes.IsValue(type) }
-            : new();
+        if (json.ShapeOf(type) is not { Obstacles.IsEmpty: true } shape)
+            return new();
+        foreach (var member in shape.SentDespiteIgnore.Where(member => _warned.TryAdd(member, true)))
+            log.Warning(
+                "[JsonIgnore] has no effect on {Member}, because receivers require that member. To keep it off the "
+                + "wire, make it optional: give its parameter a default value, or remove 'required'",
+                member);
+        return new() { Shape = shape, IsValue = MemberTypes.IsValue(type) };
     }
 
     private sealed record KnownTypes(MessageJson Json, ConcurrentDictionary<Type, Format> Formats);

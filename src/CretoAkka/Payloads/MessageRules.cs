@@ -13,6 +13,7 @@ internal sealed class MessageRules
     private readonly Type _message;
     private readonly MessageJson _json;
     private readonly Queue<Type> _subtypes = [];
+    private readonly List<string> _sentDespiteIgnore = [];
     private HashSet<Type> _seen = [];
     private Obstacles _found = Obstacles.None;
     private bool _needsReadBack;
@@ -36,6 +37,7 @@ internal sealed class MessageRules
             Check = MemberTypes.IsValue(type) ? MemberCheck.OfValue(type) : null,
             IsExtended = isExtended,
             MayBeExtended = rules._isExtended,
+            SentDespiteIgnore = rules._sentDespiteIgnore,
         };
     }
 
@@ -86,12 +88,29 @@ internal sealed class MessageRules
         _needsReadBack |= !MemberContract.CarriesAllFields(json);
         InspectConstructor(name, json);
         foreach (var member in json.Properties)
-        {
-            if (member.CustomConverter is not null)
-                Add($"the member '{member.Name}' of {name} has a JSON converter of its own");
-            else
-                InspectMember(member.PropertyType, $"the member '{member.Name}' of {name}");
-        }
+            InspectProperty(member, $"the member '{member.Name}' of {name}");
+    }
+
+    private void InspectProperty(JsonPropertyInfo member, string name)
+    {
+        var isIgnored = AkkaJsonAttributes.IsIgnored(member.AttributeProvider);
+        if (isIgnored && member.IsRequired)
+            _sentDespiteIgnore.Add(name);
+        _isExtended |= AkkaJsonAttributes.IsAdded(member.AttributeProvider) && member.AssociatedParameter is null;
+        if (isIgnored && !member.IsRequired)
+            InspectIgnored(member.PropertyType, name);
+        else if (member.CustomConverter is not null)
+            Add($"{name} has a JSON converter of its own");
+        else
+            InspectMember(member.PropertyType, name);
+    }
+
+    // An ignored member may have any type, but an older node would refuse the whole message for it.
+    private void InspectIgnored(Type type, string member)
+    {
+        var older = new MessageRules(_message, _json) { _seen = [.. _seen] };
+        older.InspectMember(type, member);
+        _isExtended |= older._isExtended || !older._found.IsEmpty;
     }
 
     private void InspectConstructor(string name, JsonTypeInfo json)

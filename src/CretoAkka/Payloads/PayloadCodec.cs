@@ -43,7 +43,7 @@ internal sealed class PayloadCodec(
     /// <summary>The name of a <see cref="Status.Success"/> on the wire.</summary>
     public const string SuccessName = "Akka.Actor.Status+Success";
 
-    private readonly MessageFormats _formats = new(new(system), messages ?? MessageTable.Empty);
+    private readonly MessageFormats _formats = new(new(system), messages ?? MessageTable.Empty, system.Log);
 
     /// <summary>The maximum size in bytes of a message with its manifest that fits into one frame.</summary>
     public int MaxFrameBytes { get; } = maxBytes;
@@ -152,7 +152,8 @@ internal sealed class PayloadCodec(
         {
             var json = MessageJson.Write(payload, shape);
             isExtended = trustsPeers && ExtendedShapes.Contains(json, shape, _formats.Json);
-            return new(JsonMessage, shape.Name, json, payload);
+            // Akka's form keeps an ignored member secret, and a second form must not give it away.
+            return isExtended && shape.SentDespiteIgnore.Count > 0 ? null : new(JsonMessage, shape.Name, json, payload);
         }
         catch (Exception e) when (
             e is JsonException || ((format.IsValue || shape.MayBeExtended) && e is not OutOfMemoryException))

@@ -68,7 +68,7 @@ internal sealed class StateComparer
             return true;
         // Private fields of a runtime type, such as StringBuilder, hold state and must not be skipped as caches.
         var type = sent.GetType();
-        var different = (MemberTypes.IsOfRuntime(type) ? StateFields.AllOf(type) : StateFields.Of(type))
+        var different = (MemberTypes.IsOfRuntime(type) ? StateFields.AllOf(type) : StateFields.SentOf(type))
             .FirstOrDefault(field => !AreEqual(field.GetValue(sent), field.GetValue(read)));
         _visiting.Remove(sent);
         if (!MemberTypes.IsOfRuntime(type) || _visiting.Count == 0)

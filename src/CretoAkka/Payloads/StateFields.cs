@@ -15,10 +15,19 @@ internal static class StateFields
     private const string Backing = ">k__BackingField";
 
     private static readonly ConditionalWeakTable<Type, FieldInfo[]> Known = [];
+    private static readonly ConditionalWeakTable<Type, FieldInfo[]> Sent = [];
 
     /// <summary>Returns the fields of a type and of its base classes, without caches.</summary>
     public static FieldInfo[] Of(Type type) =>
         Known.GetValue(type, static one => [.. AllOf(one).Where(field => !IsCache(field))]);
+
+    /// <summary>Like <see cref="Of"/>, but without the fields that have Newtonsoft's <c>[JsonIgnore]</c>.</summary>
+    public static FieldInfo[] SentOf(Type type) =>
+        Sent.GetValue(type, static one => [.. Of(one).Where(field => !IsMarkedIgnored(field))]);
+
+    /// <summary>Returns whether a field or its property has the <c>[JsonIgnore]</c> of either serializer.</summary>
+    public static bool IsMarkedIgnored(FieldInfo field) =>
+        IsIgnored(field) || IsIgnored(MemberOf(field)) || AkkaJsonAttributes.IsIgnored(MemberOf(field));
 
     /// <summary>Returns the fields of a type and of its base classes.</summary>
     public static IEnumerable<FieldInfo> AllOf(Type? type) =>
@@ -38,17 +47,22 @@ internal static class StateFields
     public static string NameOf(FieldInfo field) =>
         field.Name.Split('<', '>') is ["", var name, _] ? name : field.Name;
 
+    // Returns the property that a backing field belongs to, or else the field.
+    private static MemberInfo MemberOf(FieldInfo field) => field.Name.EndsWith(Backing, StringComparison.Ordinal)
+        && Array.Find(field.DeclaringType!.GetProperties(Declared), one => one.Name == NameOf(field)) is { } property
+            ? property
+            : field;
+
     private static bool IsCache(FieldInfo field)
     {
-        var property = field.Name.EndsWith(Backing, StringComparison.Ordinal)
-            ? Array.Find(field.DeclaringType!.GetProperties(Declared), one => one.Name == NameOf(field))
-            : null;
+        var property = MemberOf(field) as PropertyInfo;
         return IsIgnored(field)
             || (property is not null && IsIgnored(property))
             || field.FieldType == typeof(Lock)
             || (field.FieldType.IsGenericType && field.FieldType.GetGenericTypeDefinition() == typeof(Lazy<>))
             || (field is { IsPrivate: true, IsInitOnly: false, DeclaringType.IsValueType: false }
                 && !field.IsDefined(typeof(JsonIncludeAttribute))
+                && !AkkaJsonAttributes.IsAdded(MemberOf(field))
                 && (property is null || IsPrivateOrLazy(property)));
     }
 
