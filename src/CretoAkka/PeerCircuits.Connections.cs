@@ -1,4 +1,5 @@
 using Akka.Actor;
+using CretoAkka.Payloads;
 using CretoAkka.Peers;
 using CretoAkka.Sessions;
 using CretoAkka.Transports;
@@ -57,10 +58,17 @@ public sealed partial class PeerCircuits
         {
             null when !gate.Peer.Settings.Session => throw new ArgumentException(
                 $"Peer '{peer}' has no session, but a connection needs one: set session = on for it.", nameof(peer)),
-            null => new ConnectionTransport(_system, _node.MessageLog, peer, target, connection),
+            null => CreateTransport(peer, target, connection),
             ConnectionTransport known => connection is null ? known : known.Use(target, connection),
             _ => throw new ArgumentException($"Peer '{peer}' is an actor of this node: remove it first.", nameof(peer)),
         });
+    }
+
+    // A node with connections of its own may have no port of Akka.Remote, so its table of types is its protection.
+    private ConnectionTransport CreateTransport(PeerId peer, string target, IPeerConnection? connection)
+    {
+        ClassSwitch.Of(_system).TurnOff();
+        return new(_system, _node.MessageLog, peer, target, connection);
     }
 
     /// <summary>

@@ -172,7 +172,8 @@ public sealed partial class PeerCircuits
 
     /// <summary>
     /// Allows the records of an assembly to be sent and received without a serializer of their own. Register them on
-    /// every node.
+    /// every node. Its classes that only hold data are included, unless the node has keys, untrusted mode, the filter
+    /// or connections of its own.
     /// </summary>
     /// <remarks>
     /// Takes effect from this call on, so a message that arrives earlier cannot be read. To register types before any

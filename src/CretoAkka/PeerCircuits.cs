@@ -75,6 +75,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
         (Time, Cluster) = (setup.Time, new(ExpectedSensors.Has(system, instance)));
         var clock = new NodeClock(setup.Time);
         _node = CreateNode(system, settings, setup, clock);
+        ClassSwitch.Of(system).Add(_node.Codec, IsProtected);
         _registrations = new RegistrationCheck(_node.Codec, system.Scheduler, _log);
         _slots = new SlotTable(clock, settings.Peers.Values.Append(settings.Default).Min(LatencyActor.TickOf));
 
@@ -114,6 +115,10 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
     /// <summary>The clock of these circuits.</summary>
     internal TimeProvider Time { get; }
 
+    private bool IsProtected => _node.Authentication.Authenticator is not null
+        || _system.Settings.Config.GetBoolean("akka.remote.untrusted-mode")
+        || RemoteFilter.Protects(_system);
+
     private LocalIsolation CreateIsolation(QuorumSettings quorum) => new(
         () => _peers.Gates,
         quorum.LocalIsolationWindow,
@@ -132,7 +137,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
     private void OpenEntryPoints()
     {
         InboundEntryPoint.Open(_system, _peers, _node, Supervisor);
-        PathEntryPoint.Open(_system, _peers, _node, Supervisor.Path.Name);
+        PathEntryPoint.Open(_system, _peers, _node, Supervisor.Path.Name, IsProtected);
     }
 
     private CircuitMeter? CreateMeter(MetricsSettings metrics) =>
@@ -142,7 +147,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
     {
         TlsDefaults.Check(_system.Settings.Config, _log);
         _registrations.CheckNow(
-            [.. setup.Messages.Types, .. MessageNames.NamedIn(settings.Session, setup.Application)]);
+            [.. setup.Messages.Types, .. MessageNames.NamedIn(settings.Session, setup.Application).Types]);
         foreach (var peer in settings.SortedPeers.Where(peer => !IsSelf(peer, settings.Peers[peer])))
             _peers.GetOrAdd(peer);
         if (settings.Quorum.Members.Count > 0)

@@ -85,7 +85,8 @@ public sealed class PeerCircuitsSetup : Setup
 
     /// <summary>
     /// Allows the records of an assembly to be sent and received without a serializer of their own. Register them on
-    /// every node.
+    /// every node. Its classes that only hold data are included, unless the node has keys, untrusted mode, the filter
+    /// or connections of its own.
     /// </summary>
     /// <param name="assembly">The assembly that declares the records.</param>
     /// <returns>This object.</returns>

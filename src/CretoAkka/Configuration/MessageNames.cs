@@ -22,7 +22,7 @@ internal static class MessageNames
 
     /// <summary>Returns the types that the settings name.</summary>
     /// <exception cref="CretoConfigurationException">A name matches no assembly or type.</exception>
-    public static IEnumerable<Type> NamedIn(SessionSettings settings, Assembly? application)
+    public static MessageTable NamedIn(SessionSettings settings, Assembly? application)
     {
         var table = MessageTable.Empty;
         foreach (var name in settings.Messages)
@@ -37,7 +37,7 @@ internal static class MessageNames
                     "the name of an assembly of this program, or the full name of a type whose assembly has the"
                     + " first part of that name"));
         }
-        return table.Types;
+        return table;
     }
 
     // A type's namespace usually equals the name of its assembly, or begins with that name.

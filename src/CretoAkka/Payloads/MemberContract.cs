@@ -26,6 +26,8 @@ internal static class MemberContract
         type.PolymorphismOptions = null;
         if (type.Kind != JsonTypeInfoKind.Object)
             return;
+        if (Singletons.InstanceOf(type.Type) is { } instance)
+            type.CreateObject = instance;
         foreach (var member in type.Properties.Where(member => IsComputed(member) && Has<JsonIncludeAttribute>(member)))
             member.Set = StateFields.Behind(member.AttributeProvider) is { } field ? field.SetValue : null;
         AkkaJsonAttributes.AddMembers(type);
@@ -76,10 +78,10 @@ internal static class MemberContract
         && member.Get is not null
         && !member.IsRequired
         && (member.AssociatedParameter is not null
-            || type.Type.GetConstructors().All(constructor => ConstructorCopies.Of(constructor) is not null));
+            || type.Type.GetConstructors().All(FieldStores.OnlyCopies));
 
     private static IReadOnlyDictionary<FieldInfo, int>? CopiesOf(JsonTypeInfo type) =>
-        type.ConstructorAttributeProvider is ConstructorInfo constructor ? ConstructorCopies.Of(constructor) : null;
+        type.ConstructorAttributeProvider is ConstructorInfo constructor ? FieldStores.Of(constructor) : null;
 
     private static bool Has<TAttribute>(JsonPropertyInfo member) =>
         member.AttributeProvider?.IsDefined(typeof(TAttribute), inherit: false) == true;

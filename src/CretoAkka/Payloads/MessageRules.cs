@@ -86,6 +86,7 @@ internal sealed class MessageRules
             return;
         }
         _needsReadBack |= !MemberContract.CarriesAllFields(json);
+        _isExtended |= _json.Table.IsUnregisteredClass(json.Type) || Singletons.HasPrivateConstructor(json.Type);
         InspectConstructor(name, json);
         foreach (var member in json.Properties)
             InspectProperty(member, $"the member '{member.Name}' of {name}");
@@ -177,7 +178,8 @@ internal sealed class MessageRules
     {
         if (!_seen.Add(type))
             return;
-        var known = _json.Table.Types.Where(type.IsAssignableFrom).Where(MessageTable.IsSubtype).ToList();
+        var known = _json.Table.SubtypesOf(type).ToList();
+        _isExtended |= known.TrueForAll(_json.Table.IsUnregisteredClass);
         known.ForEach(_subtypes.Enqueue);
         if (known.Count == 0 && DeclaredSubtypesOf(type).Where(TryAssumeRegistered).ToList() is [])
             Add($"{member} is of type {TypeNames.Of(type)}, of which no subtype is a known message");

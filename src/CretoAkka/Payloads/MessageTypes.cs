@@ -100,8 +100,7 @@ internal sealed class MessageTypes(MessageTable table, MessageTypes? previous = 
             return _nested.Contains(name) || (_nested.Count < MaxNestedLists && _nested.Add(name));
     }
 
-    private Dictionary<string, Type> FindSupertypes() => table.Types
-        .Where(MessageTable.IsSubtype)
+    private Dictionary<string, Type> FindSupertypes() => table.SubtypesOf(typeof(object))
         .SelectMany(type => BasesOf(type).Concat(type.GetInterfaces()))
         .Where(MemberTypes.HasSubtypes)
         .DistinctBy(MessageTable.NameOf, StringComparer.Ordinal)

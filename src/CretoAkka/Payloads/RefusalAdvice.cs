@@ -38,13 +38,18 @@ internal sealed class RefusalAdvice(MessageFormats formats, bool trustsPeers)
         if (obstacles.IsEmpty)
             return null;
         obstacles = WithoutUnnamedTypes(AfterReplacingCollections(type, obstacles));
-        var reason = obstacles.Flaws.IsEmpty ? "a registration is missing" : obstacles.Reasons;
+        var reason = obstacles.Flaws.IsEmpty ? WhyUnknown(obstacles) : obstacles.Reasons;
         var remedy = obstacles.Flaws.Exists(flaw => flaw.Fix is null) ? SerializerFor(type) : StepsFor(obstacles);
         var text = $"{TypeNames.Of(type)} cannot be sent, because {reason}. To send it, {remedy}.";
         return !trustsPeers && !obstacles.Flaws.Exists(flaw => flaw.DefeatsAkka) && CanAkkaCarry(type)
             ? $"{text} Or, if no peer lies, set {PayloadCodec.TrustKey} = on, on all nodes."
             : text;
     }
+
+    private string WhyUnknown(Obstacles obstacles) =>
+        obstacles.Unregistered.Exists(formats.Json.Table.IsUnregisteredClass)
+            ? "a node with keys, untrusted mode, the filter or connections of its own admits only registered classes"
+            : "a registration is missing";
 
     // An array in place of a collection changes every type that has the collection in its name, and the new types are
     // the ones to register.

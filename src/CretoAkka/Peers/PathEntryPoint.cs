@@ -16,13 +16,9 @@ namespace CretoAkka.Peers;
 internal sealed class PathEntryPoint(PeerTable peers, NodeContext node, bool isProtected)
 {
     /// <summary>Opens the entry point under the name of a supervisor, until the actor system terminates.</summary>
-    public static void Open(ExtendedActorSystem system, PeerTable peers, NodeContext node, string name)
-    {
-        var isProtected = node.Authentication.Authenticator is not null
-            || system.Settings.Config.GetBoolean("akka.remote.untrusted-mode")
-            || RemoteFilter.Protects(system);
+    public static void Open(
+        ExtendedActorSystem system, PeerTable peers, NodeContext node, string name, bool isProtected) =>
         PathResolver.Open(system, name, new PathEntryPoint(peers, node, isProtected).Find);
-    }
 
     private IActorRef? Find(string[] elements)
     {

@@ -53,7 +53,7 @@ public sealed class AdviceTests() : CodecTest("""
         ["a query"] = new(_ => Enumerable.Range(0, 2).Select(i => new Entry(i)), [typeof(Entry)]) { Fix = ("use an array", new Entry[] { new(0) }) },
         ["a set"] = new(_ => new HashSet<Entry>(), [typeof(Entry)], Trust: true) { Fix = ("use an array", Array.Empty<Entry>()) },
         ["two constructors"] = new(_ => new Twofold(1), [typeof(Twofold)]) { Fix = ("[JsonConstructor]", new Marked(1)) },
-        ["a singleton"] = new(_ => Tick.Instance, [typeof(Tick)], Trust: true) { Fix = ("[JsonConstructor]", MarkedTick.Instance) },
+        ["a singleton"] = new(_ => Tick.Instance, [typeof(Tick)], Trust: true),
         ["lost state"] = new(_ => new Stamped(), [typeof(Stamped)]) { Fix = ("[JsonInclude]", new Included()) },
         ["a broken text"] = new(_ => new List<string> { "\ud800" }, []) { Fix = ("use bytes", new List<byte[]> { new byte[2] }) },
         ["a set of numbers"] = new(_ => new HashSet<int>(), [typeof(HashSet<int>)], Trust: true),
@@ -73,9 +73,9 @@ public sealed class AdviceTests() : CodecTest("""
             Fix = ("use an array", new Box<int[]>([])),
         },
         ["a collection of itself"] = new(_ => new Tree(), [], Trust: true, Serializer: true),
-        ["a tuple with a flawed item"] = new(_ => (1, Tick.Instance), [typeof(Tick), typeof((int, Tick))], Trust: true)
+        ["a tuple with a flawed item"] = new(_ => (1, new Twofold(1)), [typeof(Twofold), typeof((int, Twofold))])
         {
-            Fix = ("[JsonConstructor]", MarkedTick.Instance),
+            Fix = ("[JsonConstructor]", new Marked(1)),
         },
         ["an anonymous type"] = new(_ => new { A = new Entry(1) }, [typeof(Entry)], Trust: true)
         {
@@ -100,8 +100,8 @@ public sealed class AdviceTests() : CodecTest("""
 
     public static TheoryData<string> Names => [.. Cases.Keys];
 
-    // The last three stand for types that the user has changed as advised.
-    protected override IEnumerable<Type> Known => [typeof(KnownHolder), typeof(Yes), typeof(Marked), typeof(MarkedTick), typeof(Included)];
+    // The last two stand for types that the user has changed as advised.
+    protected override IEnumerable<Type> Known => [typeof(KnownHolder), typeof(Yes), typeof(Marked), typeof(Included)];
 
     [Theory]
     [MemberData(nameof(Names))]
@@ -335,16 +335,6 @@ public sealed class AdviceTests() : CodecTest("""
         public static readonly Tick Instance = new();
 
         private Tick()
-        {
-        }
-    }
-
-    private sealed class MarkedTick
-    {
-        public static readonly MarkedTick Instance = new();
-
-        [JsonConstructor]
-        private MarkedTick()
         {
         }
     }

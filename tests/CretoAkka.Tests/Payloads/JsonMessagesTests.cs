@@ -207,7 +207,7 @@ public sealed class JsonMessagesTests : IDisposable
 
         Assert.All((Type[])[typeof(Vote), typeof(StructVote), typeof(Anything)], type => Assert.True(table.Contains(type), type.Name));
         Assert.All(
-            (Type[])[typeof(Local), typeof(Harmful), typeof(NoRecord), typeof(Open), typeof(Generic<>), typeof(JsonMessagesTests)],
+            (Type[])[typeof(Local), typeof(Harmful), typeof(Open), typeof(Generic<>), typeof(JsonMessagesTests)],
             type => Assert.False(table.Contains(type), type.Name));
         Assert.True(table.With(typeof(Generic<int>)).Contains(typeof(Generic<int>)));
     }
@@ -321,8 +321,6 @@ public sealed class JsonMessagesTests : IDisposable
     private sealed record Local(int View) : INoSerializationVerificationNeeded;
 
     private sealed record Harmful(int View) : IPossiblyHarmful;
-
-    private sealed class NoRecord;
 
     private abstract record Open(int View);
 

@@ -1,0 +1,209 @@
+using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
+using Akka.Actor;
+using CretoAkka.Payloads;
+
+namespace CretoAkka.Tests.Payloads;
+
+/// <summary>Classes of the application that nobody has registered.</summary>
+[Trait("Decision", "D18")]
+public sealed class DataClassTests : CodecTest
+{
+    public static TheoryData<object> Data =>
+    [
+        new Heartbeat(7), new Put(1, "k", "v"), new Wrapped("a") { Size = 3 }, new Ping(), Tick.Instance, Tock.Instance,
+        new Settable { Name = "n", Items = [1], Weight = 2 }, new Log([new Put(1, "k", "v")]), new List<Heartbeat> { new(1) },
+    ];
+
+    private protected override MessageTable Table => MessageTable.Empty.With(typeof(DataClassTests).Assembly);
+
+    [Theory]
+    [MemberData(nameof(Data))]
+    public void A_class_that_only_holds_data_arrives_like_a_record_and_keeps_akkas_form_under_trust(object message)
+    {
+        Assert.Equivalent(message, Pass(message), strict: true);
+        Assert.True(KeepsAkkasForm(message));
+    }
+
+    [Fact]
+    public void A_singleton_arrives_as_the_instance_of_the_receiver()
+    {
+        Assert.Same(Tick.Instance, Pass(Tick.Instance));
+        Assert.Same(Tock.Instance, Pass(new[] { Tock.Instance })[0]);
+    }
+
+    [Fact]
+    public void A_class_that_does_more_than_hold_data_is_no_message() => Assert.All(
+        (Type[])
+        [
+            typeof(Acting), typeof(ActingBase), typeof(ActingSetter), typeof(Allocating), typeof(Finalized), typeof(Counter),
+            typeof(Secret), typeof(Cache), typeof(Replica), typeof(Local),
+        ],
+        type =>
+        {
+            Assert.Null(Codec.Read(new(1, PayloadCodec.JsonMessage, $"{type}", "{}"u8.ToArray()), out var refusal));
+            Assert.StartsWith("this node does not know the type", refusal, StringComparison.Ordinal);
+        });
+
+    [Fact]
+    public void A_protected_node_neither_sends_nor_reads_a_class_until_it_is_registered()
+    {
+        object[] messages = [new Heartbeat(7), Tick.Instance, Tock.Instance, new Log([new Put(1, "k", "v")])];
+        var written = messages.Select(message => Write(Codec, message)).ToList();
+
+        Codec.Register(table => table.WithoutDataClasses().With(typeof(Log).Assembly));
+        Assert.All(written, payload => Assert.Null(Codec.Read(payload)));
+        Assert.All(messages, message => Assert.Contains(
+            "admits only registered classes. To send it, call RegisterMessage<", Refusal(message), StringComparison.Ordinal));
+
+        Codec.Register(table => table.With(typeof(Heartbeat), typeof(Tick), typeof(Tock), typeof(Put)));
+        Assert.All(written, payload => Assert.NotNull(Codec.Read(payload)));
+    }
+
+    [Theory]
+    [InlineData("nothing", 1)]
+    [InlineData("keys", 0)]
+    [InlineData("untrusted mode", 0)]
+    [InlineData("a connection", 0)]
+    [InlineData("a connection of another instance", 0)]
+    public void Any_protection_keeps_unregistered_classes_from_the_whole_node(string protection, int arrived)
+    {
+        using var network = new VirtualNetwork
+        {
+            Seed = 1,
+            Authenticators = name => protection == "keys" ? Support.Virtual.AuthenticNetworkTest.Of(name) : null,
+            Hocon = $"creto.instances.bulk {{}}\nakka.remote.untrusted-mode = {(protection == "untrusted mode" ? "on" : "off")}",
+        };
+        var (a, b) = (network.Start("a"), network.Start("b"));
+        a.Circuits.RegisterMessage<Heartbeat>();
+        b.Circuits.RegisterMessages(typeof(Heartbeat).Assembly);
+        if (protection.StartsWith("a connection", StringComparison.Ordinal))
+            (protection == "a connection" ? b.Circuits : PeerCircuits.Get(b.System, "bulk")).ExpectConnection("c", "/user/replica");
+        network.Introduce();
+
+        a.Circuits.Send("b", new Heartbeat(7));
+        a.Circuits.Send("b", "last");
+        network.PassUntil(() => b.Received.Messages.Contains("last"), TimeSpan.FromSeconds(5));
+
+        Assert.Equal(arrived, b.Received.Messages.OfType<Heartbeat>().Count());
+    }
+
+    private sealed class Heartbeat(long term)
+    {
+        public long Term { get; } = term;
+    }
+
+    private abstract class Command(int id)
+    {
+        public int Id { get; } = id;
+    }
+
+    private sealed class Put : Command
+    {
+        public Put(int id, string key, string value)
+            : base(id) => (Key, Value) = (key, value);
+
+        public string Key { get; private set; }
+
+        public string Value { get; private set; }
+    }
+
+    private sealed class Wrapped(string text)
+    {
+        private int _size;
+
+        public string Text => text;
+
+        public int Size { get => _size; set => _size = value; }
+    }
+
+    private sealed class Settable
+    {
+        public string Name { get; set; } = string.Empty;
+
+        public List<int> Items { get; set; } = [];
+
+        public byte[] Bytes { get; init; } = [];
+
+        public ImmutableList<string> Tags { get; init; } = [];
+
+        public long? Weight { get; set; } = 1000;
+
+        public decimal Price { get; set; } = 1.5m;
+    }
+
+    private sealed class Ping;
+
+    private sealed class Tick
+    {
+        public static readonly Tick Instance = new();
+
+        private Tick()
+        {
+        }
+    }
+
+    private sealed record Tock
+    {
+        private Tock()
+        {
+        }
+
+        public static Tock Instance { get; } = new();
+    }
+
+    private sealed record Log(Command[] Commands);
+
+    private class Acting
+    {
+        public Acting() => Console.WriteLine();
+    }
+
+    private sealed class ActingBase : Acting;
+
+    private sealed class ActingSetter(string path)
+    {
+        public string Path { get; private set => field = value.Trim(); } = path;
+    }
+
+    private sealed class Allocating(int size)
+    {
+        public int Size { get; } = size;
+
+        public List<int> Items { get; set; } = new(size);
+    }
+
+    [SuppressMessage("Design", "MA0055", Justification = "The finalizer is what is tested.")]
+    private sealed class Finalized
+    {
+        ~Finalized() => Console.WriteLine();
+    }
+
+    private sealed class Counter
+    {
+        private int _count;
+
+        public int Next() => ++_count;
+    }
+
+    private sealed class Secret(string password)
+    {
+        [Newtonsoft.Json.JsonIgnore]
+        public string Password { get; } = password;
+    }
+
+    private sealed class Cache
+    {
+        public static readonly Cache Instance = new();
+
+        private Cache()
+        {
+        }
+
+        public int Size { get; set; }
+    }
+
+    private sealed class Replica : ReceiveActor;
+
+    private sealed class Local : INoSerializationVerificationNeeded;
+}
