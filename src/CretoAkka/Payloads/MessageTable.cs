@@ -64,6 +64,10 @@ internal sealed class MessageTable
         && _classes.GetValueOrDefault(NameOf(type)) == type
         && DataClasses.Contains(type);
 
+    /// <summary>Returns whether adding the assembly of a type would put the type into this table.</summary>
+    public bool WouldAdmitWithAssembly(Type type) =>
+        new MessageTable([], [], _admitsClasses).With(type.Assembly).Contains(type);
+
     /// <summary>Returns whether a type is in the table.</summary>
     public bool Contains(Type type) => Find(NameOf(type)) == type;
 

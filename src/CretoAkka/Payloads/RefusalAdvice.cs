@@ -109,12 +109,24 @@ internal sealed class RefusalAdvice(MessageFormats formats, bool trustsPeers)
         return IsUnnamed(type) ? $"use a type of your own instead, and {Bind}" : Bind;
     }
 
-    private static string StepsFor(Obstacles obstacles)
+    private string StepsFor(Obstacles obstacles)
     {
         var steps = obstacles.Flaws.Select(flaw => flaw.Fix!).Distinct(StringComparer.Ordinal);
         if (!obstacles.Unregistered.IsEmpty)
-            steps = steps.Append($"call {obstacles.Registrations} on all nodes");
+            steps = steps.Append($"{SettingFor(obstacles.Unregistered)}call {obstacles.Registrations} on all nodes");
         return string.Join(", and ", steps);
+    }
+
+    // Returns the setting as an alternative, if it admits all the missing types.
+    private string SettingFor(ImmutableList<Type> missing)
+    {
+        if (missing.Exists(MemberTypes.IsOfFramework))
+            return "";
+        var table = formats.Json.Table;
+        var names = missing.Select(type => $"\"{type.Assembly.GetName().Name}\"").Distinct(StringComparer.Ordinal);
+        return missing.TrueForAll(table.WouldAdmitWithAssembly)
+            ? $"add {string.Join(" and ", names)} to the list creto.session.messages, or "
+            : "";
     }
 
     private bool CanAkkaCarry(Type type) =>

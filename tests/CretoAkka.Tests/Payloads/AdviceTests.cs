@@ -120,6 +120,8 @@ public sealed class AdviceTests() : CodecTest("""
         Assert.True(Has(refusal, expected.Fix?.Advice ?? ""), refusal);
         if (expected.Register.Length > 0 || expected.Fix is not null)
             AssertArrives(new(Node, 100_000, MessageTable.Empty.With([.. Known, .. expected.Register])), expected.Fix?.Message ?? message);
+        if (Has(refusal, "add \"CretoAkka.Tests\" to the list creto.session.messages"))
+            AssertArrives(new(Node, 100_000, MessageTable.Empty.With(GetType().Assembly)), expected.Fix?.Message ?? message);
         if (expected.Trust)
             AssertArrives(new(Node, 100_000, MessageTable.Empty.With(Known), trustsPeers: true), message);
         if (expected.Serializer)

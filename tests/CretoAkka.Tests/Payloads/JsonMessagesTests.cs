@@ -182,7 +182,8 @@ public sealed class JsonMessagesTests : IDisposable
     {
         var codec = new PayloadCodec(_system, 100_000);
         Assert.Equal(
-            $"{Here}Unregistered cannot be sent, because a registration is missing. To send it, call RegisterMessage<{Here}Unregistered>()"
+            $"{Here}Unregistered cannot be sent, because a registration is missing. To send it, add \"CretoAkka.Tests\" to the list"
+            + $" creto.session.messages, or call RegisterMessage<{Here}Unregistered>()"
             + " on all nodes. Or, if no peer lies, set creto.session.trusted-peers = on, on all nodes.",
             Refusal(codec, new Unregistered(1)));
 
