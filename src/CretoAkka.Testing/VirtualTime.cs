@@ -63,7 +63,7 @@ public sealed class VirtualTime : TimeProvider
 internal sealed class VirtualTimer(IAdvancedScheduler scheduler, Action elapsed) : ITimer
 {
     private readonly Lock _lock = new();
-    private int _arming; // Grows with each Change, so that callbacks of earlier schedules can be ignored.
+    private long _arming; // Grows with each Change, so that callbacks of earlier schedules can be ignored.
     private bool _isDisposed;
 
     public bool Change(TimeSpan dueTime, TimeSpan period)
@@ -92,10 +92,10 @@ internal sealed class VirtualTimer(IAdvancedScheduler scheduler, Action elapsed)
         return ValueTask.CompletedTask;
     }
 
-    private void Arm(int arming, TimeSpan dueTime, TimeSpan period) =>
+    private void Arm(long arming, TimeSpan dueTime, TimeSpan period) =>
         scheduler.ScheduleOnce(dueTime, () => Elapse(arming, period));
 
-    private void Elapse(int arming, TimeSpan period)
+    private void Elapse(long arming, TimeSpan period)
     {
         lock (_lock)
         {

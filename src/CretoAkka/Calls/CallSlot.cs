@@ -27,7 +27,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     private CancellationTokenRegistration _registration;
     private CancellationToken _caller;
     private CallOptions? _options;
-    private int _version;
+    private long _version;
     private bool _abandoned;
 
     // True while a call uses this slot, but the slot is still stored in _cached. Rent sets this flag instead of

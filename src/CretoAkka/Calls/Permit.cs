@@ -8,7 +8,7 @@ namespace CretoAkka.Calls;
 /// </remarks>
 public readonly struct Permit : IEquatable<Permit>
 {
-    internal Permit(PermitSlot slot, int version)
+    internal Permit(PermitSlot slot, long version)
     {
         Slot = slot;
         Version = version;
@@ -16,7 +16,7 @@ public readonly struct Permit : IEquatable<Permit>
 
     internal PermitSlot? Slot { get; }
 
-    internal int Version { get; }
+    internal long Version { get; }
 
     /// <inheritdoc/>
     public bool Equals(Permit other) => ReferenceEquals(Slot, other.Slot) && Version == other.Version;

@@ -115,7 +115,7 @@ internal abstract class PermitSlot(SlotTable table)
     /// <param name="isTimed">
     /// Whether to measure the call's duration even if the call is not chosen as a latency sample.
     /// </param>
-    public int Start(
+    public long Start(
         CircuitGate gate,
         in Admission admission,
         LatencyRecorder? samples,
@@ -153,7 +153,7 @@ internal abstract class PermitSlot(SlotTable table)
     }
 
     /// <summary>Ends the permit with this version. If several threads try, exactly one gets true.</summary>
-    public bool TryEnd(int version)
+    public bool TryEnd(long version)
     {
         var running = Word(version);
         var spin = default(SpinWait);
@@ -302,9 +302,9 @@ internal abstract class PermitSlot(SlotTable table)
         return now >= NodeClock.SaturatingAdd(_seenSince, _timeout);
     }
 
-    private static long Word(int version) => ((long)version << VersionShift) | Running;
+    private static long Word(long version) => (version << VersionShift) | Running;
 
-    private static int Version(long word) => (int)(word >> VersionShift);
+    private static long Version(long word) => word >> VersionShift;
 
     private static LatencyStatus Status(Outcome outcome, FailureCause cause) => (outcome, cause) switch
     {

@@ -27,7 +27,7 @@ internal sealed class CheckDoubt
     private TimeSpan? _onlyChecksSince;
     private TimeSpan _outageStart;
     private int _responsesNeeded;
-    private int _successRun;
+    private long _successRun;
     private long _lastSuccess;
 
     /// <summary>When the latest successful call began. A stopping server still finishes older calls.</summary>
@@ -38,7 +38,7 @@ internal sealed class CheckDoubt
     }
 
     /// <summary>How many calls in a row have succeeded during this outage, including those that ended stale.</summary>
-    public int SuccessRun => Volatile.Read(ref _successRun);
+    public long SuccessRun => Volatile.Read(ref _successRun);
 
     /// <summary>Whether a call has overruled the checks, and they have not worked for long enough since.</summary>
     public bool IsInDoubt => Volatile.Read(ref _responsesNeeded) > 0;

@@ -17,7 +17,7 @@ internal sealed class FrameWriter(
     CircuitGate gate, NodeContext node, IPeerTransport transport, DropReporter drops, Func<InboundSession?> inbound)
     : IPeerWay<Outgoing>
 {
-    private int _connection = transport.Connection;
+    private long _connection = transport.Connection;
     private long _reports;
     private long _hops;
     private ulong? _nonce;

@@ -27,7 +27,7 @@ internal sealed class ConnectionTransport : IPeerTransport
     private readonly IActorRef _answers;
     private volatile IPeerConnection? _connection;
     private volatile string _target;
-    private int _number;
+    private long _number;
 
     public ConnectionTransport(
         ExtendedActorSystem system, MessageLog log, PeerId peer, string target, IPeerConnection? connection)
@@ -44,7 +44,7 @@ internal sealed class ConnectionTransport : IPeerTransport
     public bool IsUp => _connection is not null;
 
     /// <inheritdoc/>
-    public int Connection => Volatile.Read(ref _number);
+    public long Connection => Volatile.Read(ref _number);
 
     /// <summary>Uses another connection from now on.</summary>
     /// <returns>This transport.</returns>

@@ -24,7 +24,7 @@ internal interface IPeerTransport
     bool PrefersFragments => false;
 
     /// <summary>The number of the current connection. It increases with each new connection.</summary>
-    int Connection => 0;
+    long Connection => 0;
 
     /// <summary>Returns whether a message on this transport goes the same way as an answer to a sender.</summary>
     /// <param name="sender">The sender of a frame that has arrived.</param>

@@ -51,7 +51,7 @@ internal sealed class NextVersionTransport(IPeerTransport transport, string node
     public bool PrefersFragments => transport.PrefersFragments;
 
     /// <inheritdoc/>
-    public int Connection => transport.Connection;
+    public long Connection => transport.Connection;
 
     /// <inheritdoc/>
     public bool LeadsTo(IActorRef sender) => transport.LeadsTo(sender);

@@ -24,7 +24,7 @@ internal sealed class DetourTransport(IPeerTransport direct) : IPeerTransport
 
     public bool PrefersFragments => direct.PrefersFragments;
 
-    public int Connection => direct.Connection;
+    public long Connection => direct.Connection;
 
     public bool LeadsTo(IActorRef sender) =>
         sender is DetourRef came ? came.Carrier == Detour?.Carrier : Detour is null && direct.LeadsTo(sender);

@@ -32,10 +32,10 @@ internal sealed class SessionPaths : IDetourPaths
     private readonly CarriedBytes _carried;
     private TimeSpan _nextSessionCheck;
     private long _judgedGeneration;
-    private int _tripsOnPath;
+    private long _tripsOnPath;
 
     // The direct pings since the last direct answer. A detour begins as if one had been lost.
-    private int _directPings;
+    private long _directPings;
 
     public SessionPaths(
         CircuitGate gate,
