@@ -129,7 +129,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            if (_unnamed.Add(node.Address))
+            if (IsFirstTime(_unnamed, node.Address))
                 _log.Warning(
                     e,
                     "The node at {Address} is no peer or member, because ClusterSensorOptions.Name threw. Let it "
@@ -137,6 +137,15 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
                     JavaScriptEncoder.Default.Encode(node.Address.ToString()));
             return null;
         }
+    }
+
+    // No event removes a node that never comes up, so a full set starts again.
+    private static bool IsFirstTime<T>(HashSet<T> logged, T node)
+    {
+        const int MaxLogged = 1000;
+        if (logged.Count == MaxLogged)
+            logged.Clear();
+        return logged.Add(node);
     }
 
     private void BeginAddingPeers()
@@ -166,7 +175,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
             || _circuits.Find(peer) is not { Reach: PeerReach.Reached } gate
             || gate.Peer.IsSilent(_circuits.Settings.Session.KeepAlive, gate.Now)) // Not every mode opens a circuit.
             return false;
-        if (_withWaitingSuccessor.Add(peer))
+        if (IsFirstTime(_withWaitingSuccessor, peer))
             _log.Info("Messages from a new process of {Peer} wait until it is up, or the old one has gone", peer);
         return true;
     }

@@ -14,6 +14,9 @@ internal sealed class CarriedBytes(TimeSpan timeout)
     public const int PingAt = 256 * 1024;
     public const int Max = 1024 * 1024;
 
+    // Members come and go, and no transport holds a frame for this long.
+    private static readonly TimeSpan ForgetAfter = TimeSpan.FromDays(1);
+
     private readonly Dictionary<string, Count> _bySource = new(StringComparer.Ordinal);
 
     /// <summary>Counts a frame, unless it must be dropped.</summary>
@@ -24,7 +27,12 @@ internal sealed class CarriedBytes(TimeSpan timeout)
     public (bool MayPass, bool MustPing) Add(string source, int bytes, TimeSpan now)
     {
         if (!_bySource.TryGetValue(source, out var count))
+        {
+            foreach (var (gone, _) in _bySource.Where(other => now - other.Value.UsedAt > ForgetAfter))
+                _bySource.Remove(gone);
             _bySource[source] = count = new();
+        }
+        count.UsedAt = now;
         var mayPass = count.Bytes + bytes <= Max;
         count.Bytes += mayPass ? bytes : 0;
         var mustPing = count.Bytes >= PingAt && !(now - count.LastPingAt < timeout);
@@ -46,6 +54,8 @@ internal sealed class CarriedBytes(TimeSpan timeout)
     private sealed class Count
     {
         public long Bytes { get; set; }
+
+        public TimeSpan UsedAt { get; set; }
 
         // The first unanswered ping, and the bytes before it.
         public (TimeSpan At, long Bytes)? Pinged { get; set; }

@@ -65,6 +65,11 @@ internal sealed class Timeline(TimeProvider time)
     {
         Recent.Sample(peers);
         Outages.Retain(peers.Select(peer => peer.Peer));
+        if (_evidence.Count > peers.Count + Capacity) // Until then, a removed peer that returns still has its evidence.
+        {
+            foreach (var gone in _evidence.Keys.Except(peers.Select(peer => peer.Peer)))
+                _evidence.TryRemove(gone, out _);
+        }
         foreach (var peer in peers)
         {
             if (peer.Stats.Outage is null && Outages.EndSuspicion(peer.Peer) is { } over)

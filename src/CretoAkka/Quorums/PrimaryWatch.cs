@@ -173,6 +173,8 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
         // unsuspected primary, which has no effect on the receiver.
         var report = new SendReport(
             _advice.Primary ?? members.Self, _advice.View, IsWithdrawn: !_advice.IsSuspectedHere, _failing);
+        foreach (var (member, _) in _informedUntil.Where(informed => informed.Value <= now))
+            _informedUntil.Remove(member);
         foreach (var member in members.Weights.Keys)
         {
             if (member == members.Self)
@@ -180,7 +182,7 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
             var own = _failing.Contains(member) ? report.Without(member) : report;
             if (own.Failing.Length > 0)
                 _informedUntil[member] = NodeClock.SaturatingAdd(now, ReportLifetime);
-            if (_informedUntil.TryGetValue(member, out var until) && now < until)
+            if (_informedUntil.ContainsKey(member))
                 _find(member)?.Peer.Actor.Tell(own);
         }
     }
