@@ -27,7 +27,7 @@ internal static class Difference
     /// <summary>It may pass them, but only in a round in which the link was blocked.</summary>
     public const string BlockedReply = "A reply behind blocked messages";
 
-    /// <summary>Programs send only <see cref="Note"/>, a record of the application.</summary>
+    /// <summary>Programs send only <see cref="Note"/>, with the shapes of <see cref="IEnclosure"/>.</summary>
     public const string MessageTypes = "Message types";
 
     public static IReadOnlyList<string> All { get; } =

@@ -3,7 +3,8 @@ namespace CretoAkka.Delivery.Tests.Twins;
 /// <summary>The only message that crosses the network.</summary>
 /// <param name="Number">Identifies its <see cref="Letter"/>. A later message has a higher number.</param>
 /// <param name="Text">Gives the message its size.</param>
-internal sealed record Note(long Number, string Text);
+/// <param name="Enclosure">Gives the message one of the usual shapes.</param>
+internal sealed record Note(long Number, string Text, IEnclosure? Enclosure);
 
 /// <summary>What the test knows about a message. All nodes share one process, so a letter need not travel.</summary>
 /// <param name="Id">Names the message by the steps that led to it. It is the same in both runs.</param>

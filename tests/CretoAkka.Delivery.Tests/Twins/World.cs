@@ -14,7 +14,8 @@ internal sealed class World(Network network)
     public RunLog Log { get; } = new();
 
     public static string Describe(Note note) =>
-        $"{note.Text.Length} characters{(note.Text == TextOf(note.Number, note.Text.Length) ? "" : ", changed")}";
+        $"{note.Text.Length} characters{(note.Text == TextOf(note.Number, note.Text.Length) ? "" : ", changed")}"
+        + $", {note.Enclosure?.Describe() ?? "no enclosure"}";
 
     /// <summary>Runs a program to its end, or until a round hangs.</summary>
     public async Task<RunLog> RunAsync(ActorProgram program)
@@ -38,7 +39,7 @@ internal sealed class World(Network network)
     {
         var number = Interlocked.Increment(ref _lastNumber);
         _letters[number] = letter;
-        return new(number, TextOf(number, letter.Size));
+        return new(number, TextOf(number, letter.Size), IEnclosure.For(letter.Id));
     }
 
     public Letter Open(Note note) => _letters[note.Number];
