@@ -30,6 +30,21 @@ internal static class Difference
     /// <summary>Programs send only <see cref="Note"/>, with the shapes of <see cref="IEnclosure"/>.</summary>
     public const string MessageTypes = "Message types";
 
+    /// <summary>No program compares which routee a key leads to.</summary>
+    public const string Hashing = "Consistent-hashing routers";
+
+    /// <summary>No program has keys.</summary>
+    public const string ThirdNode = "With keys, a reply from a third node";
+
+    /// <summary>No program blocks a thread.</summary>
+    public const string Dispatcher = "Actors that block the default dispatcher";
+
+    /// <summary>No program forms a cluster.</summary>
+    public const string ClusterWatch = "In a cluster, a remote `Watch` that begins during a cut";
+
     public static IReadOnlyList<string> All { get; } =
-        [DirectAsk, Restart, Watch, SenderPath, ForwardedReply, BlockedReply, MessageTypes];
+    [
+        DirectAsk, Restart, Watch, SenderPath, ForwardedReply, BlockedReply, MessageTypes, Hashing, ThirdNode, Dispatcher,
+        ClusterWatch,
+    ];
 }
