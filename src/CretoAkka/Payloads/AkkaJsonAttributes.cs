@@ -21,8 +21,9 @@ internal static class AkkaJsonAttributes
 
     /// <summary>Returns whether a member is set only because it has <c>[JsonProperty]</c>.</summary>
     public static bool IsAdded(ICustomAttributeProvider? member) =>
-        member is FieldInfo { IsPublic: false, IsInitOnly: false } or PropertyInfo { SetMethod.IsPublic: false }
-        && member.IsDefined(typeof(Newtonsoft.Json.JsonPropertyAttribute), inherit: false)
+        member is FieldInfo { IsPublic: false, IsInitOnly: false }
+            or PropertyInfo { SetMethod.IsPublic: false, CanRead: true }
+        && HasJsonProperty(member)
         && !member.IsDefined(typeof(JsonIncludeAttribute), inherit: false)
         && !member.IsDefined(typeof(JsonIgnoreAttribute), inherit: false)
         && !IsIgnored(member);
@@ -37,23 +38,53 @@ internal static class AkkaJsonAttributes
                 foreach (var member in type.Properties.Where(one => info.Equals(one.AttributeProvider)))
                     member.Set ??= property.SetValue;
             }
-            else
+            else if (!type.Properties.Any(one => IsParameterNamed(one, info.Name)))
                 type.Properties.Add(Create(type, info));
         }
     }
 
-    /// <summary>Keeps ignored members off the wire, except those without which older nodes refuse a message.</summary>
+    /// <summary>Keeps ignored members off the wire, except those that nodes of 1.1.0 need.</summary>
     /// <remarks>The members stay in the contract, because the constructor may take them.</remarks>
     public static void SkipIgnored(JsonTypeInfo type)
     {
-        foreach (var member in type.Properties.Where(one => !one.IsRequired && IsIgnored(one.AttributeProvider)))
+        foreach (var member in type.Properties.Where(one => IsIgnored(one.AttributeProvider)))
         {
+            if (member.IsRequired || CarriesPrivateState(member, type.Type))
+                continue;
             (member.Get, member.Set) = (null, null);
             member.IsSetNullable |= !member.PropertyType.IsValueType;
             member.CustomConverter = (JsonConverter)Activator.CreateInstance(
                 typeof(Skipped<>).MakeGenericType(member.PropertyType), [member.AssociatedParameter?.DefaultValue])!;
         }
     }
+
+    /// <summary>Returns whether a sender of 1.1.0 noticed that JSON lost this member, and used Akka's form.</summary>
+    public static bool WasMissed(JsonPropertyInfo member) => IsAdded(member.AttributeProvider)
+        && member is { AssociatedParameter: null }
+            and ({ DeclaringType.IsValueType: true }
+            or { AttributeProvider: FieldInfo { IsPrivate: false } or PropertyInfo { GetMethod.IsPrivate: false } });
+
+    // A public member is often ignored because a private one holds the same value. Nodes of 1.1.0 know only the public
+    // one, so leaving it out would lose the value during an upgrade.
+    private static bool CarriesPrivateState(JsonPropertyInfo ignored, Type owner)
+    {
+        var type = Nullable.GetUnderlyingType(ignored.PropertyType) ?? ignored.PropertyType;
+        if (MemberTypes.IsOfFramework(type) && !MemberTypes.IsValue(type))
+            return false;
+        var stores = StateFields.Behind(ignored.AttributeProvider) is { } own ? [own]
+            : ignored.AttributeProvider is PropertyInfo { SetMethod: { } set } ? FieldStores.Of(set)?.Keys
+            : null;
+        return MembersOf(owner)
+            .Where(one => one is FieldInfo { IsPublic: false } or PropertyInfo { SetMethod.IsPublic: false })
+            .Where(HasJsonProperty)
+            .Any(one => stores is null || StateFields.Behind(one) is not { } field || stores.Contains(field));
+    }
+
+    private static bool HasJsonProperty(ICustomAttributeProvider member) =>
+        member.IsDefined(typeof(Newtonsoft.Json.JsonPropertyAttribute), inherit: false);
+
+    private static bool IsParameterNamed(JsonPropertyInfo member, string name) =>
+        string.Equals(member.AssociatedParameter?.Name, name, StringComparison.OrdinalIgnoreCase);
 
     private static IEnumerable<MemberInfo> MembersOf(Type? type) =>
         type is null ? [] : type.GetMembers(Declared).Concat(MembersOf(type.BaseType));
@@ -66,8 +97,11 @@ internal static class AkkaJsonAttributes
         member.AttributeProvider = info;
         member.Get = field is null ? property!.GetValue : field.GetValue;
         member.Set = field is null ? property!.SetValue : field.SetValue;
-        if (declared.ReadState == NullabilityState.NotNull)
-            member.IsGetNullable = member.IsSetNullable = false;
+        if (declared.ReadState == NullabilityState.NotNull && !member.PropertyType.IsValueType)
+        {
+            member.IsSetNullable = false;
+            member.ShouldSerialize = static (_, value) => value is not null; // The field may not be set yet.
+        }
         return member;
     }
 

@@ -52,6 +52,7 @@ internal static class MemberContract
             from member in type.Properties
             let field = StateFields.Behind(member.AttributeProvider)
             where field is not null && IsAutomatic(member) && !Has<JsonIgnoreAttribute>(member)
+            where !AkkaJsonAttributes.IsAdded(member.AttributeProvider) || member.ShouldSerialize is null
             where member.AssociatedParameter is not { IsMemberInitializer: false } parameter
                 || copies?.GetValueOrDefault(field, -1) == parameter.Position
             select field;

@@ -123,6 +123,6 @@ internal sealed record MessageShape(string Name, JsonTypeInfo? Json, Obstacles O
     /// <summary>Whether the type is extended, or has an abstract member that may hold an extended type.</summary>
     public bool MayBeExtended { get; init; }
 
-    /// <summary>Names the members that are required, and so travel although Newtonsoft would ignore them.</summary>
+    /// <summary>Names the members that older nodes need, and that travel although Newtonsoft would ignore them.</summary>
     public IReadOnlyList<string> SentDespiteIgnore { get; init; } = [];
 }

@@ -95,10 +95,10 @@ internal sealed class MessageRules
     private void InspectProperty(JsonPropertyInfo member, string name)
     {
         var isIgnored = AkkaJsonAttributes.IsIgnored(member.AttributeProvider);
-        if (isIgnored && member.IsRequired)
+        if (isIgnored && member.Get is not null)
             _sentDespiteIgnore.Add(name);
-        _isExtended |= AkkaJsonAttributes.IsAdded(member.AttributeProvider) && member.AssociatedParameter is null;
-        if (isIgnored && !member.IsRequired)
+        _isExtended |= AkkaJsonAttributes.WasMissed(member);
+        if (isIgnored && member.Get is null)
             InspectIgnored(member.PropertyType, name);
         else if (member.CustomConverter is not null)
             Add($"{name} has a JSON converter of its own");

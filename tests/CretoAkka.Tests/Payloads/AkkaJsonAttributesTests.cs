@@ -58,6 +58,22 @@ public sealed class AkkaJsonAttributesTests() : CodecTest("akka.loglevel = WARNI
     }
 
     [Fact]
+    public void An_ignored_member_that_stands_for_private_state_still_travels_to_and_from_older_nodes()
+    {
+        Assert.Equal("""{"Count":4,"_count":4}""", Json(new Fronted { Count = 4, Password = "secret" }));
+        Assert.Equal(4, Assert.IsType<Fronted>(Read<Fronted>("""{"Count":4}""", out _)).Count);
+        Assert.Equal(4, Assert.IsType<Exposing>(Read<Exposing>("""{"Count":4}""", out _)).Count);
+        Assert.False(KeepsAkkasForm(new Fronted()));
+    }
+
+    [Fact]
+    public void Private_members_that_add_nothing_leave_a_message_as_it_was()
+    {
+        Assert.Equal("""{"Items":[1]}""", Json(new Redundant([1])));
+        Assert.Equal([1], Pass(new Redundant([1])).Items);
+    }
+
+    [Fact]
     public void A_member_that_akkas_form_leaves_out_is_not_sent_in_a_second_form()
     {
         var written = Write(new(Node, 1000, Table, trustsPeers: true), new Group([1], new("secret")));
@@ -108,6 +124,44 @@ public sealed class AkkaJsonAttributesTests() : CodecTest("akka.loglevel = WARNI
         public string Joined => string.Join(',', _entries);
 
         public void Add(string entry) => (_entries, Count) = ([.. _entries, entry], Count + 1);
+    }
+
+    private sealed record Fronted
+    {
+        [JsonProperty]
+        private int _count;
+
+        [JsonIgnore]
+        public int Count { get => _count; set => _count = value; }
+
+        [JsonIgnore]
+        public string? Password { get; init; }
+    }
+
+    private record Hiding
+    {
+        [JsonIgnore]
+        public int Count { get; set; }
+    }
+
+    private sealed record Exposing : Hiding
+    {
+        [JsonProperty]
+        internal int Stored { get => Count; set => Count = value; }
+    }
+
+    private sealed class Redundant(List<int> items)
+    {
+        [JsonProperty]
+        internal List<int> items = items;
+
+        public List<int> Items => items;
+
+        [JsonProperty]
+        internal string Note { get; set; } = null!;
+
+        [JsonProperty]
+        internal int Item { set => items = [value]; }
     }
 
     private sealed record LastBatch : Batch;
