@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Akka.Util;
+using Newtonsoft.Json.Serialization;
 
 namespace CretoAkka.Payloads;
 
@@ -17,6 +18,7 @@ internal static class DataClasses
 
     private static readonly ConditionalWeakTable<Type, StrongBox<bool>> Known = [];
     private static readonly DefaultJsonTypeInfoResolver Contracts = new() { Modifiers = { MemberContract.Apply } };
+    private static readonly DefaultContractResolver AkkaContracts = new();
 
     private static readonly JsonSerializerOptions Options =
         new() { IncludeFields = true, RespectRequiredConstructorParameters = true };
@@ -57,8 +59,17 @@ internal static class DataClasses
         var sent = json.Properties.Where(member => member.Get is not null).ToList();
         var carried = sent.SelectMany(member => FieldsSetBy(member, stores));
         return StateFields.AllOf(json.Type).Except(carried).All(StateFields.IsMarkedIgnored)
-            && !sent.Exists(member => AkkaJsonAttributes.IsIgnored(member.AttributeProvider));
+            && WouldAkkaSend(json.Type, sent);
     }
+
+    // Akka's default serializer has more ways to hold a member back, such as [IgnoreDataMember], and runs callbacks.
+    private static bool WouldAkkaSend(Type type, List<JsonPropertyInfo> members) =>
+        AkkaContracts.ResolveContract(type) is JsonObjectContract
+        {
+            Converter: null, OnSerializingCallbacks: [], OnDeserializedCallbacks: [],
+        } akka
+        && !akka.Properties.Where(one => one is not { Ignored: false, ShouldSerialize: null, GetIsSpecified: null })
+            .Any(held => members.Exists(member => ((MemberInfo)member.AttributeProvider!).Name == held.UnderlyingName));
 
     private static IEnumerable<FieldInfo> FieldsSetBy(
         JsonPropertyInfo member, IReadOnlyDictionary<FieldInfo, int> byConstructor) => member switch

@@ -37,7 +37,7 @@ public sealed class DataClassTests : CodecTest
         (Type[])
         [
             typeof(Acting), typeof(ActingBase), typeof(ActingSetter), typeof(Allocating), typeof(Finalized), typeof(Counter),
-            typeof(Secret), typeof(Cache), typeof(Replica), typeof(Local),
+            typeof(Secret), typeof(OptIn), typeof(HeldBack), typeof(Cache), typeof(Replica), typeof(Local),
         ],
         type =>
         {
@@ -190,6 +190,18 @@ public sealed class DataClassTests : CodecTest
     {
         [Newtonsoft.Json.JsonIgnore]
         public string Password { get; } = password;
+    }
+
+    [Newtonsoft.Json.JsonObject(Newtonsoft.Json.MemberSerialization.OptIn)]
+    private sealed class OptIn
+    {
+        public string? Password { get; set; }
+    }
+
+    private sealed class HeldBack
+    {
+        [System.Runtime.Serialization.IgnoreDataMember]
+        public string? Password { get; set; }
     }
 
     private sealed class Cache
