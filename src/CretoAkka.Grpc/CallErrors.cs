@@ -24,6 +24,14 @@ internal static class CallErrors
         Status: { StatusCode: StatusCode.Cancelled, DebugException: null, Detail: not "gRPC call disposed." },
     };
 
+    /// <summary>Returns the status of a call that has ended with an error.</summary>
+    public static Status StatusOf(Exception error) =>
+        (error as RpcException)?.Status ?? new(StatusCode.Unknown, "", error);
+
+    /// <summary>Returns whether a status comes from the client, because no response has come.</summary>
+    public static bool LacksResponse(Status status) =>
+        status is { DebugException: not null } or { StatusCode: StatusCode.DeadlineExceeded or StatusCode.Cancelled };
+
     /// <summary>Returns how an error counts for the peer, regardless of when it came.</summary>
     public static Outcome OutcomeOf(Exception error) =>
         error is RpcException rpc ? OutcomeOf(rpc.Status) : Outcome.Neutral;

@@ -46,6 +46,7 @@ public sealed class PeerCircuitInterceptor : Interceptor
         _withoutDeadline = new()
         {
             HasTimeoutFloor = true,
+            LacksResponse = static error => CallErrors.LacksResponse(CallErrors.StatusOf(error)),
             CancellationFailsAfter = failsAfter,
             ClassifyTimedException = (error, duration) =>
                 IsUnanswered(error) && duration >= failsAfter ? Outcome.Failure : CallErrors.OutcomeOf(error),

@@ -39,7 +39,7 @@ internal sealed class StreamWatch
         }
         catch (Exception e)
         {
-            _stream?.Report(CallErrors.OutcomeOf(e));
+            Report(CallErrors.StatusOf(e));
             throw;
         }
     }
@@ -56,7 +56,7 @@ internal sealed class StreamWatch
         try
         {
             if (_stream is { HasOutcome: false })
-                _stream.Report(CallErrors.OutcomeOf(_status()));
+                Report(_status());
         }
         catch (InvalidOperationException)
         {
@@ -68,6 +68,9 @@ internal sealed class StreamWatch
         }
     }
 
+    private void Report(Status status) =>
+        _stream?.Report(CallErrors.OutcomeOf(status), CallErrors.LacksResponse(status));
+
     private async Task WatchHeadersAsync(Task<Metadata> headers)
     {
         try
@@ -76,7 +79,7 @@ internal sealed class StreamWatch
         }
         catch (Exception e)
         {
-            _stream?.Report(CallErrors.OutcomeOf(e));
+            Report(CallErrors.StatusOf(e));
         }
     }
 
@@ -90,7 +93,7 @@ internal sealed class StreamWatch
         }
         catch (RpcException e)
         {
-            _stream!.Report(CallErrors.OutcomeOf(e));
+            Report(CallErrors.StatusOf(e));
             throw;
         }
     }

@@ -38,6 +38,11 @@ public abstract class CircuitOptions
     public TimeSpan? RequestTimeout { get; set; }
 
     /// <summary>
+    /// Whether calls soon probe a circuit that unanswered calls opened: default true. Key <c>early-probes</c>.
+    /// </summary>
+    public bool? EarlyProbes { get; set; }
+
+    /// <summary>
     /// The mode in which a circuit starts: Automatic (default), ObserveOnly or Off. Other modes are refused. Key
     /// <c>mode</c>.
     /// </summary>

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Runtime.ExceptionServices;
 using CretoAkka.Calls;
 using CretoAkka.Gates;
@@ -9,15 +10,15 @@ namespace CretoAkka.Http;
 /// One health check of a peer: a GET request that passes all handlers of a client. The result is taken where the
 /// request passes the <see cref="PeerCircuitHandler"/>. Thread-safe.
 /// </summary>
-internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtime) : ICheckRun
+internal sealed class HttpCheckRun(CheckEndpoint endpoint) : ICheckRun
 {
     private static readonly HttpRequestOptionsKey<HttpCheckRun> Key = new("CretoAkka.HealthCheck");
 
     private static readonly CheckResult NotSent =
-        new(Outcome.Neutral, $"another handler kept it from reaching {nameof(PeerCircuitHandler)}");
+        new(CheckVerdict.Unknown, $"another handler kept it from reaching {nameof(PeerCircuitHandler)}");
 
     private static readonly CheckResult NotRepeated =
-        new(Outcome.Neutral, "it got status 401, and an outer handler then failed or took too long");
+        new(CheckVerdict.Unknown, "it got status 401, and an outer handler then failed or took too long");
 
     private volatile Attempt? _attempt;
 
@@ -31,16 +32,12 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
     public CheckResult Result => Volatile.Read(ref _ending)?.Result
         ?? (_challenged is null ? _attempt?.Unfinished ?? NotSent : NotRepeated);
 
-    private CheckedServer Server => endpoint.Server;
-
     /// <summary>Returns the check to which a request belongs, or null if it is a request of the application.</summary>
     public static HttpCheckRun? Of(HttpRequestMessage request) =>
         request.Options.TryGetValue(Key, out var run) ? run : null;
 
     /// <inheritdoc/>
-    public Task RunAsync(CancellationToken token) => overtime.RunAsync(RequestAsync, token);
-
-    private async Task RequestAsync(CancellationToken token)
+    public async Task RunAsync(CancellationToken token)
     {
         try
         {
@@ -53,7 +50,7 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
         }
         catch (Exception e)
         {
-            End(_attempt is null ? CheckResult.Of(Outcome.Neutral, e) : Result, e);
+            End(_attempt is null ? CheckResult.Of(CheckVerdict.Unknown, e) : Result, e);
         }
         if (Volatile.Read(ref _ending)?.Error is { } error)
             ExceptionDispatchInfo.Throw(error);
@@ -74,17 +71,14 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
             (request.RequestUri, request.Headers.Host) = (endpoint.At(request.RequestUri!.PathAndQuery), call.Host);
         var sentTo = request.RequestUri!;
         using var http2 = endpoint.Call is null && request.Version.Major == 1 ? CopyForHttp2(request) : null;
-        var reply = await AttemptAsync(new(request, sentTo, Server.TimedOut), send, timeout).ConfigureAwait(false);
+        var reply = await AttemptAsync(new(request, sentTo, CheckResult.TimedOut), send, timeout).ConfigureAwait(false);
         if (reply.MayBeOfVersion && http2 is not null && !RequestJudge.IsRedirected(request, sentTo))
         {
             var second = await AttemptAsync(new(http2, sentTo, reply.Result), send, timeout).ConfigureAwait(false);
-            Server.NeedsHttp2 = second.IsFromServer;
-            reply = second.IsFromServer ? second : reply;
+            endpoint.NeedsHttp2 = second.Error is null;
+            reply = second.Error is null ? second : reply;
         }
-        if (reply.Error is not null)
-            Server.OnError(reply.Error, reply.Result);
-        else if (!reply.MayBeOfVersion)
-            Server.OnAnswer();
+        endpoint.NeedsHttp2 &= reply.Error is not HttpRequestException; // The next connection may find another server.
         if (reply.Challenge is null)
             End(reply.Result, reply.Error);
         else
@@ -119,18 +113,30 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
             var result = (attempt with { Request = response.RequestMessage ?? attempt.Request }).Blame(Judge(response));
             if (response.StatusCode == HttpStatusCode.Unauthorized)
                 return new(result, Challenge: response);
-            reply = new(result, CheckedServer.MayBeOfVersion(response));
+            reply = new(result, MayBeOfVersion(response));
         }
         catch (Exception e)
         {
             var result = e is OperationCanceledException && timeout.IsCancellationRequested
                 ? attempt.AtTimeout
-                : Server.Judge(e, attempt.SentTo);
-            reply = new(attempt.Blame(result), CheckedServer.MayBeOfVersion(e), e);
+                : CheckResult.Of(Judge(e, attempt.SentTo), e);
+            reply = new(attempt.Blame(result), e is HttpRequestException && result.Verdict != CheckVerdict.No, e);
         }
         response?.Dispose();
         return reply;
     }
+
+    // The HTTP/2 server of Node.js turns HTTP/1.1 away with status 403, in HTTP/1.0.
+    private static bool MayBeOfVersion(HttpResponseMessage response) => (int)response.StatusCode is 400 or 426 or 505
+        || (response.StatusCode == HttpStatusCode.Forbidden && response.Version == HttpVersion.Version10);
+
+    private static CheckVerdict Judge(Exception error, Uri peer) => error.GetBaseException() switch
+    {
+        _ when RequestWitness.IsOfOtherHost(error, peer) => CheckVerdict.Unknown,
+        _ when !RequestErrors.IsOfConnection(error) && !HttpRejections.IsOverLimit(error) => CheckVerdict.Unknown,
+        SocketException { SocketErrorCode: SocketError.ConnectionRefused } => CheckVerdict.No,
+        _ => CheckVerdict.NoAnswer,
+    };
 
     private CheckResult Judge(HttpResponseMessage response)
     {
@@ -138,8 +144,8 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
         // The path may be the peer's readiness check, which fails until that peer has a quorum, and so until this node
         // lets it in again.
         if (endpoint.Owner.Options.IsFailure(response))
-            return endpoint.Owner.Circuits.MissesTooManyMembers ? CheckResult.Passed : new(Outcome.Failure, problem);
-        return (int)response.StatusCode is >= 400 and < 500 ? new(Outcome.Success, problem) : CheckResult.Passed;
+            return endpoint.Owner.Circuits.MissesTooManyMembers ? CheckResult.Passed : new(CheckVerdict.No, problem);
+        return (int)response.StatusCode is >= 400 and < 500 ? new(CheckVerdict.Passed, problem) : CheckResult.Passed;
     }
 
     private HttpRequestMessage CreateRequest(HttpClient? client)
@@ -147,7 +153,7 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
         var request = new HttpRequestMessage(HttpMethod.Get, endpoint.At(endpoint.Owner.Options.HealthCheckPath));
         if (endpoint.Call is { } call)
             (request.Headers.Host, request.Version, request.VersionPolicy, _) = call;
-        else if (Server.NeedsHttp2)
+        else if (endpoint.NeedsHttp2)
             UseHttp2(request);
         else if (client is not null)
             (request.Version, request.VersionPolicy) = (client.DefaultRequestVersion, client.DefaultVersionPolicy);
@@ -162,10 +168,8 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
 
     // How one attempt has ended. The challenge is a response with status 401.
     private sealed record Reply(
-        CheckResult Result, bool MayBeOfVersion = false, Exception? Error = null, HttpResponseMessage? Challenge = null)
-    {
-        public bool IsFromServer => Error is null || HttpRejections.IsReset(Error);
-    }
+        CheckResult Result, bool MayBeOfVersion = false, Exception? Error = null,
+        HttpResponseMessage? Challenge = null);
 
     private sealed record Attempt(HttpRequestMessage Request, Uri SentTo, CheckResult AtTimeout)
     {
@@ -173,8 +177,8 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint, CheckOvertime overtim
 
         // The failure of a host to which the peer has redirected the check is not the peer's.
         public CheckResult Blame(CheckResult result) =>
-            result.Outcome == Outcome.Failure && RequestJudge.IsRedirected(Request, SentTo)
-                ? new(Outcome.Neutral, $"it went on to {Request.RequestUri?.Authority}, where {result.Problem}")
+            result.Verdict is CheckVerdict.No or CheckVerdict.NoAnswer && RequestJudge.IsRedirected(Request, SentTo)
+                ? new(CheckVerdict.Unknown, $"it went on to {Request.RequestUri?.Authority}, where {result.Problem}")
                 : result;
     }
 }

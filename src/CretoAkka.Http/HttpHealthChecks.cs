@@ -59,7 +59,7 @@ internal sealed class HttpHealthChecks(
         if (EndpointsOf(gate) is { } known)
             known.Add(endpoint);
         else if (gate.Peer.HealthCheck is null)
-            circuits.SetHealthCheck(gate, new Endpoints(endpoint, new(circuits.Time)).Begin);
+            circuits.SetHealthCheck(gate, new Endpoints(endpoint).Begin);
     }
 
     /// <summary>Warns once if a peer that is called through the gRPC interceptor has no checks.</summary>
@@ -76,13 +76,6 @@ internal sealed class HttpHealthChecks(
                 peer);
     }
 
-    /// <summary>Records that a request to a peer was admitted, so that no late check is in its way.</summary>
-    public void OnRequest(PeerId peer)
-    {
-        if (circuits.Find(peer) is { } gate)
-            EndpointsOf(gate)?.Overtime.OnRequest();
-    }
-
     /// <summary>Stops checking through this client. A peer that another client lists or calls stays checked.</summary>
     public void Stop()
     {
@@ -97,7 +90,7 @@ internal sealed class HttpHealthChecks(
     private static Endpoints? EndpointsOf(CircuitGate gate) => gate.Peer.HealthCheck?.Begin.Target as Endpoints;
 
     // The endpoints of one peer. That of the latest request is preferred, because requests are known to go there.
-    private sealed class Endpoints(CheckEndpoint first, CheckOvertime overtime)
+    private sealed class Endpoints(CheckEndpoint first)
     {
         private volatile CheckEndpoint? _listed = first.Call is null ? first : null;
         private volatile CheckEndpoint _latest = first;
@@ -105,9 +98,7 @@ internal sealed class HttpHealthChecks(
         public CheckEndpoint Current =>
             _latest is { Call: not null, Owner._isStopped: false } called ? called : _listed ?? _latest;
 
-        public CheckOvertime Overtime => overtime;
-
-        public HttpCheckRun Begin() => new(Current, overtime);
+        public HttpCheckRun Begin() => new(Current);
 
         public void Add(CheckEndpoint endpoint)
         {
@@ -125,8 +116,8 @@ internal sealed class HttpHealthChecks(
 /// <param name="Call">How the client called the peer. Null if the peer is only listed.</param>
 internal sealed record CheckEndpoint(HttpHealthChecks Owner, Uri Uri, CallStyle? Call)
 {
-    /// <summary>What the checks have learned here.</summary>
-    public CheckedServer Server { get; } = new(getsRequests: Call is { IsGrpc: false });
+    /// <summary>Whether a listed peer has answered HTTP/2, and not the client's default version.</summary>
+    public bool NeedsHttp2 { get; set; }
 
     /// <summary>Returns the address of a path at this endpoint.</summary>
     public Uri At(string? path) => new(Uri.GetLeftPart(UriPartial.Authority) + path);

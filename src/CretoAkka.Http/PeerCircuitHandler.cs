@@ -90,7 +90,7 @@ public sealed class PeerCircuitHandler : DelegatingHandler
         if (IsIntercepted(request))
         {
             _checks?.WarnIfUnchecked(peer);
-            return await SendAdmitted(caller).ConfigureAwait(false);
+            return await send(request, caller).ConfigureAwait(false);
         }
         try
         {
@@ -98,7 +98,7 @@ public sealed class PeerCircuitHandler : DelegatingHandler
                 return await send(request, caller).ConfigureAwait(false);
             var call = _circuits.Clients.RunAsync(
                 peer, SendAdmitted, _judge.OptionsOf(request, uri), Translate, caller);
-            endpoint?.Owner.Watch(peer, endpoint); // The call has added the peer.
+            endpoint?.Owner.Watch(peer, endpoint); // A refused request may show a new address too.
             return await call.ConfigureAwait(false);
         }
         finally
@@ -109,7 +109,7 @@ public sealed class PeerCircuitHandler : DelegatingHandler
 
         Task<HttpResponseMessage> SendAdmitted(CancellationToken token)
         {
-            _checks?.OnRequest(peer);
+            endpoint?.Owner.Watch(peer, endpoint); // The call has added the peer, and the check must see its success.
             return send(request, token);
         }
     }

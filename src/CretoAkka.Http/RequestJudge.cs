@@ -29,6 +29,7 @@ internal sealed class RequestJudge(PeerCircuitHandlerOptions options, ILoggingAd
             Timeout = isEndless ? TimeSpan.MaxValue : timeout,
             MaxWait = isEndless ? TimeSpan.MaxValue : timeout,
             HasTimeoutFloor = true,
+            LacksResponse = static _ => true,
             CancellationFailsAfter = failsAfter,
             ClassifyResult = result => result is HttpResponseMessage response && options.IsFailure(response)
                 ? Blame(response.RequestMessage ?? request, uri) // A later handler may have sent a copy.

@@ -218,9 +218,9 @@ public sealed partial class PeerCircuits
     /// </summary>
     /// <remarks>
     /// The check runs once per <c>session.keep-alive</c> if the peer answered no call in that time, and once per
-    /// <c>session.probe-interval</c> while the circuit is not closed. A check fails if it returns false, throws, or
-    /// takes longer than <c>session.min-timeout</c>. If failed checks opened the circuit, only checks are admitted as
-    /// probes. Checking stops when the peer is removed.
+    /// <c>session.probe-interval</c> while the circuit is not closed. A peer whose check returns false stays cut off.
+    /// A check that throws or takes longer than <c>session.min-timeout</c> fails too, but a successful call silences
+    /// it. Checking stops when the peer is removed.
     /// </remarks>
     /// <param name="peer">The peer to check. It is added if it is unknown.</param>
     /// <param name="check">Checks whether the peer is alive. It must not block. Pass null to stop checking.</param>

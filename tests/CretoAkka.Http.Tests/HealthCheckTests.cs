@@ -170,7 +170,7 @@ public sealed class HealthCheckTests : HttpTest
         await CheckAsync(times: 2);
 
         Volatile.Write(ref isBroken, true);
-        Pass(5);
+        Pass(31);
 
         Assert.Equal(CircuitState.HalfOpen, Stats.State);
         for (var i = 0; i < 3; i++)
@@ -349,15 +349,36 @@ public sealed class HealthCheckTests : HttpTest
         Assert.Equal((0, 1), (Stats.Failures, Stats.Successes));
     }
 
-    [Fact]
-    [Trait("Category", "Long")]
-    public async Task A_healthy_peer_passes_its_checks_although_each_must_first_renew_a_token_that_takes_longer_than_a_check()
+    [Theory]
+    [InlineData("/abort", CircuitState.Closed)]
+    [InlineData("/status/503", CircuitState.Open)]
+    [InlineData("/refused", CircuitState.Open)]
+    public async Task A_first_request_silences_checks_without_an_answer_but_not_a_503_or_a_refused_connection(string path, CircuitState state)
     {
-        var renewal = new SlowRenewal(Virtual.Time) { InnerHandler = new SocketsHttpHandler { UseProxy = false } };
-        var options = new PeerCircuitHandlerOptions { HealthCheckPath = "/health", Peers = { Server.Address } };
-        using var handler = new PeerCircuitHandler(Circuits, options) { InnerHandler = renewal };
+        await using var peer = await StartServerAsync();
+        using var client = Client(new() { HealthCheckPath = path, PeerOf = _ => Server.Peer });
+        using var response = client.Send(new(HttpMethod.Get, peer.At("/health")) { Headers = { ConnectionClose = true } });
+        if (path == "/refused")
+            await peer.DisposeAsync();
 
-        await Await.ThatAsync(() => PassAndSee(CircuitState.Closed) && Stats.Successes > 0, "a check passes");
+        await CheckAsync(times: 2);
+
+        Assert.Equal(state, Stats.State);
+    }
+
+    [Theory]
+    [InlineData("/abort", 1)]
+    [InlineData("/status/503", 0)]
+    public async Task Without_checks_only_requests_that_got_no_response_earn_an_early_probe(string path, int probes)
+    {
+        using var client = Client();
+        for (var i = 0; i < 2; i++)
+            await Task.WhenAny(client.GetAsync(path));
+
+        Pass(0.25);
+        await Task.WhenAny(client.GetAsync("/health"));
+
+        Assert.Equal((1, probes), (Stats.Trips, Server.Count("/health")));
     }
 
     [Fact]
@@ -405,22 +426,5 @@ public sealed class HealthCheckTests : HttpTest
     {
         Pass(0.05);
         return Stats.State == state;
-    }
-
-    private sealed class SlowRenewal(TimeProvider time) : DelegatingHandler
-    {
-        private volatile bool _hasToken;
-
-        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
-        {
-            if (!_hasToken)
-            {
-                var renewed = new TaskCompletionSource();
-                await using var timer = time.CreateTimer(_ => renewed.SetResult(), null, TimeSpan.FromSeconds(3), Timeout.InfiniteTimeSpan);
-                await renewed.Task.WaitAsync(cancellationToken);
-                _hasToken = true;
-            }
-            return await base.SendAsync(request, cancellationToken);
-        }
     }
 }

@@ -492,6 +492,23 @@ public sealed class InterceptorTests : HttpTest, IDisposable
 
     [Theory]
     [MemberData(nameof(Kinds))]
+    public async Task A_dead_connection_earns_an_early_probe_and_the_peers_own_Unavailable_does_not(Kind kind)
+    {
+        using var dead = new DeadPort();
+        for (var i = 0; i < 2; i++)
+            await CallAsync(Intercepted(dead.Address), kind);
+        await Await.ThatAsync(() => Stats.State == CircuitState.Open, "the circuit opens");
+        Pass(0.25);
+
+        Assert.Equal("Unavailable", await CallAsync(Intercepted(), kind, "Unavailable"));
+        await Await.ThatAsync(() => Stats.State == CircuitState.Open, "the circuit opens again");
+        Pass(5);
+
+        Assert.Equal("Unavailable CircuitOpenException", await CallAsync(Intercepted(), kind));
+    }
+
+    [Theory]
+    [MemberData(nameof(Kinds))]
     public async Task Calls_pass_after_the_actor_system_has_stopped(Kind kind)
     {
         var echo = Intercepted();

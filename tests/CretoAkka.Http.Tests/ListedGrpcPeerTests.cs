@@ -7,10 +7,7 @@ using CretoAkka.Grpc;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
-using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace CretoAkka.Http.Tests;
@@ -36,53 +33,16 @@ public sealed class ListedGrpcPeerTests : HttpTest
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Checks_that_lack_a_certificate_pass_with_a_warning(bool trustsPeer)
-    {
-        using var certificate = CreateCertificate();
-        await using var peer = await Server.StartAsync(
-            protocols: HttpProtocols.Http2, listen: port => port.UseHttps(certificate, tls => tls.ClientCertificateMode = ClientCertificateMode.RequireCertificate));
-        using var handler = List(peer, "/health", trustsPeer ? certificate : null);
-
-        await CheckAsync(times: 3);
-
-        Assert.Equal(3, Stats.Successes);
-        Assert.Contains("may miss a fault", Assert.Single(Warnings), StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [InlineData(0, 0)]
-    [InlineData(1, 2)]
-    public async Task A_reset_stream_fails_a_check_only_if_the_peer_has_answered_one_before(int answers, int failures)
-    {
-        const int InternalError = 0x2;
-        var checks = 0;
-        await using var peer = await Server.StartAsync(
-            app => app.MapGet("/reset", (HttpContext context) =>
-            {
-                if (Interlocked.Increment(ref checks) > answers)
-                    context.Features.GetRequiredFeature<IHttpResetFeature>().Reset(InternalError);
-            }),
-            protocols: HttpProtocols.Http2);
-        using var handler = List(peer, "/reset");
-
-        await CheckAsync(times: answers + 2);
-
-        Assert.Equal((failures, 0), (Stats.Failures, Stats.Neutral));
-    }
-
-    [Theory]
-    [InlineData("http", CircuitState.Open)]
-    [InlineData("https", CircuitState.Closed)]
-    public async Task A_port_that_closes_every_connection_fails_its_checks_unless_it_may_want_a_certificate(string scheme, CircuitState state)
+    [InlineData("http")]
+    [InlineData("https")]
+    public async Task A_port_that_closes_every_connection_fails_its_checks(string scheme)
     {
         await using var forwarder = await Server.StartAsync(listen: port => port.Run(_ => Task.CompletedTask));
         using var handler = Handler(new() { HealthCheckPath = "/health", PeerOf = _ => Server.Peer, Peers = { new($"{scheme}://{forwarder.Peer}") } });
 
         await CheckAsync(times: 2);
 
-        Assert.Equal(state, Stats.State);
+        Assert.Equal(CircuitState.Open, Stats.State);
     }
 
     [Theory]
@@ -126,40 +86,6 @@ public sealed class ListedGrpcPeerTests : HttpTest
     }
 
     [Fact]
-    public async Task A_timeout_is_no_failure_while_the_peer_turns_the_checks_away()
-    {
-        var isSlow = false;
-        await using var peer = await Server.StartAsync(listen: port => port.Run(connection =>
-            Volatile.Read(ref isSlow) ? new TaskCompletionSource().Task.WaitAsync(connection.ConnectionClosed) : Task.CompletedTask));
-        using var handler = Handler(new() { HealthCheckPath = "/health", PeerOf = _ => Server.Peer, Peers = { new($"https://{peer.Peer}") } });
-        await CheckAsync();
-
-        Volatile.Write(ref isSlow, true);
-        Pass(1);
-
-        Assert.Equal(0, Stats.Failures);
-        Assert.InRange(Stats.Successes, 3, 5);
-    }
-
-    [Theory]
-    [InlineData(HttpRequestError.ConnectionError)]
-    [InlineData(HttpRequestError.ResponseEnded)]
-    public async Task A_server_that_resets_every_check_is_not_judged_by_the_answers_of_the_server_before_it(HttpRequestError outage)
-    {
-        Exception? error = null;
-        var peer = new FuncHandler((_, _) => error is null ? Task.FromResult(new HttpResponseMessage()) : throw error);
-        using var handler = new PeerCircuitHandler(Circuits, new() { HealthCheckPath = "/health", Peers = { Server.Address } }) { InnerHandler = peer };
-        await CheckAsync();
-        error = new HttpRequestException(outage);
-        await CheckAsync();
-
-        error = new HttpRequestException(HttpRequestError.HttpProtocolError, "reset", new HttpProtocolException(0x2, "The HTTP/2 server reset the stream.", null));
-        await CheckAsync();
-
-        Assert.Equal((2, 1), (Stats.Successes, Stats.Failures));
-    }
-
-    [Fact]
     public async Task A_server_that_answers_HTTP_2_in_HTTP_1_keeps_getting_its_checks_in_HTTP_1()
     {
         var status = 400;
@@ -189,38 +115,6 @@ public sealed class ListedGrpcPeerTests : HttpTest
         await CheckAsync();
 
         Assert.Equal(1, Server.Count("/health"));
-    }
-
-    [Fact]
-    public async Task A_timeout_is_no_failure_while_the_peer_resets_the_checks()
-    {
-        await using var peer = await Server.StartAsync(
-            app => app.MapGet("/reset", (HttpContext context) => context.Abort()), protocols: HttpProtocols.Http2);
-        using var handler = List(peer, "/reset");
-        await CheckAsync();
-
-        peer.Hangs = true;
-        Pass(1);
-
-        Assert.Equal(0, Stats.Failures);
-        Assert.InRange(Stats.Successes, 3, 5);
-    }
-
-    [Theory]
-    [InlineData(HttpRequestError.ResponseEnded, CircuitState.Closed)]
-    [InlineData(HttpRequestError.SecureConnectionError, CircuitState.Open)]
-    public async Task A_peer_that_has_answered_and_then_closes_its_connections_lives_if_it_completes_their_handshakes(
-        HttpRequestError error, CircuitState state)
-    {
-        var checks = 0;
-        var peer = new FuncHandler((_, _) => checks++ == 0
-            ? Task.FromResult(new HttpResponseMessage())
-            : throw new HttpRequestException(error, "closed", new IOException("closed")));
-        using var handler = new PeerCircuitHandler(Circuits, new() { HealthCheckPath = "/health", Peers = { new($"https://{Server.Peer}") } }) { InnerHandler = peer };
-
-        await CheckAsync(times: 3);
-
-        Assert.Equal(state, Stats.State);
     }
 
     private protected override Task<Server> StartServerAsync() =>

@@ -122,8 +122,11 @@ public sealed record Circuit
     // The exponent of the last open period. The trip that began it has already raised BackoffExponent for the next.
     private int LastExponent => Math.Max(0, BackoffExponent - 1);
 
-    // Whether the open period was shortened because the peer answered a ping.
-    private bool IsAnswered { get; init; }
+    /// <summary>Whether the open period was shortened because the peer answered a ping, or by a hint.</summary>
+    internal bool IsAnswered { get; private init; }
+
+    // Whether a call without an answer opened the circuit, and no probe has got an error since.
+    private bool AllowsEarlyProbes { get; set; }
 
     // Used only while the circuit is half-open, and only if failed calls opened it. Until this time, successful calls
     // count toward closing the circuit, but answered pings do not. See WaitsForCalls.
@@ -163,6 +166,13 @@ public sealed record Circuit
         Mode == CircuitMode.Automatic && State != CircuitState.Closed && Deadline is { } at
             ? (at > now ? at - now : TimeSpan.Zero)
             : null;
+
+    /// <summary>Returns when a call may probe the open circuit before its deadline, or null if none may.</summary>
+    internal TimeSpan? EarlyProbeAt(TimeSpan interval, CircuitPolicy policy) =>
+        AllowsEarlyProbes && State == CircuitState.Open ? AfterWait(interval, FailedProbes, policy) : null;
+
+    /// <summary>Returns the open circuit with a later deadline.</summary>
+    internal Circuit OpenUntil(TimeSpan deadline) => this with { Deadline = deadline, IsAnswered = false };
 
     /// <summary>
     /// Applies the transition that is due if <see cref="Deadline"/> has passed. <see cref="Step"/> calls this method
@@ -263,6 +273,8 @@ public sealed record Circuit
         CircuitInput.What.Ignore => new(ReturnProbe(), CircuitReply.Recorded),
         CircuitInput.What.ReportSuccess or CircuitInput.What.ReportFailure when input.Time < GenerationBegan =>
             new(this, CircuitReply.Stale),
+        CircuitInput.What.ReportSuccess when input.Source == OutcomeSource.Session && WaitsForCalls(now) =>
+            new(this, CircuitReply.Recorded),
         CircuitInput.What.ReportSuccess when input.Time is not null && (input.IsAdmitted || !IsSessionSilent) =>
             new(Succeeded(now, policy), CircuitReply.Recorded),
         CircuitInput.What.Fail or CircuitInput.What.ReportFailure =>
@@ -335,13 +347,14 @@ public sealed record Circuit
     // stay open for the full period.
     private Circuit Answered(TimeSpan wait, TimeSpan now, CircuitPolicy policy)
     {
-        var doublings = OpenedBy == OutcomeSource.Calls ? FailedProbes : 0;
-        var ticks = Math.Min(Math.ScaleB(wait.Ticks, doublings), policy.OpenTimeout.Ticks);
-        var earliest = SaturatingAdd(EnteredAt, TimeSpan.FromTicks((long)ticks));
+        var earliest = AfterWait(wait, OpenedBy == OutcomeSource.Calls ? FailedProbes : 0, policy);
         if (earliest <= now)
             return Enter(CircuitState.HalfOpen, Mode, now, policy, TransitionCause.PeerAnswered);
         return earliest < Deadline ? this with { Deadline = earliest, IsAnswered = true } : this;
     }
+
+    private TimeSpan AfterWait(TimeSpan wait, int doublings, CircuitPolicy policy) => SaturatingAdd(
+        EnteredAt, TimeSpan.FromTicks((long)Math.Min(Math.ScaleB(wait.Ticks, doublings), policy.OpenTimeout.Ticks)));
 
     // A peer may answer pings and still fail calls. So if failed calls opened the circuit, at first only successful
     // calls can close it. If no call is made in time, answered pings count too, because otherwise the circuit would
@@ -359,8 +372,8 @@ public sealed record Circuit
         return this with
         {
             ProbesInFlight = ProbesInFlight + 1,
-            Deadline = !isCall && WaitsForCalls(now)
-                ? Times.Max(Deadline ?? now, SaturatingAdd(WaitsForCallsUntil, period))
+            Deadline = input.HasOwnDeadline ? Deadline
+                : !isCall && WaitsForCalls(now) ? Times.Max(Deadline ?? now, SaturatingAdd(WaitsForCallsUntil, period))
                 : Deadline ?? SaturatingAdd(now, period),
             WaitsForCallsUntil = isCall
                 ? Times.Max(WaitsForCallsUntil, SaturatingAdd(now, Times.Max(policy.OpenTimeout, timeout)))
@@ -384,7 +397,8 @@ public sealed record Circuit
             return new(Decline(input), CircuitReply.Declined);
         if (input.Kind == CircuitInput.What.Quarantine)
             return new(Quarantine(now, policy), CircuitReply.Recorded);
-        if (input.Kind is CircuitInput.What.Evict or CircuitInput.What.Reconsider or CircuitInput.What.LastResort)
+        if (input.Kind is CircuitInput.What.Evict or CircuitInput.What.Reconsider or CircuitInput.What.LastResort
+            or CircuitInput.What.EarlyProbe)
             return new(Mode == CircuitMode.Automatic ? Readmit(input, now, policy) : this, CircuitReply.Recorded);
         if (Mode == CircuitMode.Quarantined)
             return input.Kind == CircuitInput.What.ReleaseQuarantine
@@ -413,6 +427,8 @@ public sealed record Circuit
             Enter(CircuitState.Closed, Mode, now, policy, TransitionCause.Evicted) with { IsSuspected = true },
         (CircuitInput.What.LastResort, CircuitState.Open) =>
             Enter(CircuitState.HalfOpen, Mode, now, policy, TransitionCause.LastResort),
+        (CircuitInput.What.EarlyProbe, CircuitState.Open) =>
+            Enter(CircuitState.HalfOpen, Mode, now, policy, TransitionCause.EarlyProbe),
         (_, CircuitState.Open) => Enter(CircuitState.HalfOpen, Mode, now, policy, TransitionCause.LocalIsolation),
         _ => this,
     };
@@ -571,6 +587,7 @@ public sealed record Circuit
         var isEarly = State == CircuitState.HalfOpen && Cause == TransitionCause.LastResort;
         var opened = Open(now, policy, cause, failure.Cause, isEarly ? LastExponent : ExponentAt(now, policy));
         opened.IsSessionSilent = IsSessionSilent || failure.Source == OutcomeSource.Session;
+        opened.AllowsEarlyProbes = failure.IsUnanswered || (AllowsEarlyProbes && failure.Cause == FailureCause.Timeout);
         if (isEarly)
             return opened;
         if (State == CircuitState.HalfOpen)
@@ -621,6 +638,7 @@ public sealed record Circuit
         OpenedBy = state != CircuitState.Closed && mode == CircuitMode.Automatic ? OpenedBy : null,
         FailedProbes = state != CircuitState.Closed ? FailedProbes : 0,
         IsAnswered = false,
+        AllowsEarlyProbes = AllowsEarlyProbes && state != CircuitState.Closed && mode == CircuitMode.Automatic,
         WaitsForCallsUntil = SaturatingAdd(now, policy.OpenTimeout),
     };
 

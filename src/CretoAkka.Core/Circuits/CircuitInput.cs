@@ -12,7 +12,7 @@ public readonly record struct CircuitInput
     {
         Tick, Admit, Succeed, Fail, Ignore, ReportSuccess, ReportFailure, Answer,
         ForceOpen, ForceClose, Reset, SetMode, Quarantine, ReleaseQuarantine, Renew,
-        Evict, Trust, Reconsider, LastResort, LinkHealed,
+        Evict, Trust, Reconsider, LastResort, EarlyProbe, LinkHealed,
     }
 
     internal What Kind { get; private init; }
@@ -23,6 +23,12 @@ public readonly record struct CircuitInput
     internal bool IsAdmitted { get; private init; }
     internal bool IsDeclined { get; private init; }
     internal CircuitMode Mode { get; private init; }
+
+    /// <summary>For Admit: the use is sure to end, so the half-open circuit needs no deadline for it.</summary>
+    internal bool HasOwnDeadline { get; init; }
+
+    /// <summary>For a failure: a call got no answer, so the peer may only have paused or lost a connection.</summary>
+    internal bool IsUnanswered { get; init; }
 
     /// <summary>
     /// The meaning depends on <see cref="Kind"/>. Admit: the timeout in force. ReportSuccess and ReportFailure: when
@@ -105,8 +111,8 @@ public readonly record struct CircuitInput
     /// Work that was admitted without a permit, such as a stream, has succeeded. It counts like a probe also if failed
     /// health checks opened the circuit, because it was admitted only when a probe would have been.
     /// </summary>
-    internal static CircuitInput SucceedWithoutPermit(TimeSpan startedAt) =>
-        ReportSuccess(startedAt) with { IsAdmitted = true };
+    internal static CircuitInput SucceedWithoutPermit(TimeSpan startedAt, OutcomeSource source = OutcomeSource.Calls) =>
+        ReportSuccess(startedAt) with { IsAdmitted = true, Source = source };
 
     /// <summary>
     /// The application reports a failure that had no permit. It opens a half-open circuit, unless the work began in an
@@ -229,6 +235,9 @@ public readonly record struct CircuitInput
     /// becomes half-open at once.
     /// </summary>
     public static CircuitInput LastResort() => new() { Kind = What.LastResort };
+
+    /// <summary>A call has come after <see cref="Circuit.EarlyProbeAt"/>.</summary>
+    internal static CircuitInput EarlyProbe() => new() { Kind = What.EarlyProbe };
 
     /// <summary>
     /// The link to the peer works again, after a cut that a detour has hidden from the session. A circuit that calls

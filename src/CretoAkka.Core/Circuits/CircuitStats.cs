@@ -185,4 +185,7 @@ public enum TransitionCause
     /// Closed to open: the peer's process answers, but its target actor has stopped processing its mailbox.
     /// </summary>
     TargetStuck,
+
+    /// <summary>Open to half-open: calls without an answer opened the circuit, and another call probes it.</summary>
+    EarlyProbe,
 }

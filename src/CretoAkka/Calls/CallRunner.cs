@@ -60,19 +60,11 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         return running.IsCompletedSuccessfully ? new(CallResult<T>.Of(running.Result)) : Await(running);
     }
 
-    /// <summary>Runs a health check, if the circuit admits one.</summary>
+    /// <summary>Runs a health check. Without a permit, its failure does not open a closed circuit.</summary>
     /// <returns>Whether the peer passed the check.</returns>
-    public async Task<bool> Check(CircuitGate gate, HealthCheck check)
+    public async Task<bool> Check(CircuitGate gate, HealthCheck check, Admission admission)
     {
-        var (now, timeout) = (clock.Now, peers.Settings.Session.MinTimeout);
-        if (!gate.TryAdmitCheck(now, timeout, out var admission))
-            return false;
-        if (gate.ServesLastResorts(now, timeout))
-        {
-            gate.CompleteCheck(admission, Record(gate, check, CheckResult.Overruled), default);
-            return true;
-        }
-        var (run, circuit, lastSuccess) = (check.Begin(), gate.Circuit, check.Doubt.LastSuccess);
+        var run = check.Begin();
         var outcome = Outcome.Neutral;
         var options = new CallOptions
         {
@@ -81,13 +73,12 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
             ClassifyTimeout = Judge,
         };
         var running = Start(
-            gate, new(admission, Samples: null, now, timeout),
+            gate, new(admission, Samples: null, clock.Now, peers.Settings.Session.MinTimeout),
             static (run, token) => Nothing.Of(new(run.RunAsync(token))), run, options, CancellationToken.None);
         await Await(running).ConfigureAwait(false);
         return outcome == Outcome.Success;
 
-        Outcome Judge() =>
-            outcome = Record(gate, check, check.Doubt.Review(run.Result, circuit, lastSuccess, clock.Now));
+        Outcome Judge() => outcome = Record(gate, check, run.Result);
     }
 
     /// <summary>Asks for a permit that the application completes itself.</summary>
@@ -117,15 +108,19 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
     // A failed check gets no warning here, because the warning about the circuit that it opens says why.
     private Outcome Record(CircuitGate gate, HealthCheck check, CheckResult result)
     {
-        if (check.Record(result) && result.Outcome != Outcome.Failure)
+        var outcome = check.Record(result, gate.Peer.Settings.Circuit.FailureThreshold, clock.Now);
+        if (outcome != Outcome.Failure && result.Problem is { } problem && check.ShouldLog(result.Verdict))
             log.Warning(
                 "A health check of {Peer} {Verdict}: {Why}. Correct the check, or turn it off",
                 gate.Peer.Id,
-                result.Outcome == Outcome.Success ? "passes, but may miss a fault" : "says nothing about that peer",
-                Printable.Line(result.Problem!));
-        if (result.Outcome == Outcome.Neutral && gate.Circuit.OpenedBy == OutcomeSource.Session)
-            gate.MayBeBack(); // Checks have opened the circuit and cannot close it, so calls must.
-        return result.Outcome;
+                result.Verdict switch
+                {
+                    CheckVerdict.Passed => "passes, but may miss a fault",
+                    CheckVerdict.NoAnswer => "gets no answer, and is ignored because a call has succeeded",
+                    _ => "says nothing about that peer",
+                },
+                Printable.Line(problem));
+        return outcome;
     }
 
     // Returns null if the call is admitted, otherwise the circuit that refuses it.
@@ -151,8 +146,6 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         if (options?.MaxWait <= usual)
             timeout = Core.Times.Min(timeout, NodeClock.SaturatingAdd(usual, usual));
         admission = new(gate.Circuit.Generation, Counter: null, HasPermit: false);
-        if (gate.TryAdmitTrial(options?.MaxWait ?? timeout, now))
-            return null;
         if (!(options?.MaxWait > usual))
             return gate.Admit(now, timeout, out admission);
         return gate.AdmitWithoutPermit(options.MaxWait == TimeSpan.MaxValue ? null : (now, usual));

@@ -188,6 +188,8 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     /// <inheritdoc/>
     protected override void Expire()
     {
+        IsUnanswered = _options?.LacksResponse is not null
+            || (_options?.Timeout is null && Timeout < Gate.Peer.Settings.AdaptiveTimeout?.BaseTimeout);
         base.Expire();
         Abandon(new CircuitTimeoutException(Gate.Peer.Id, Timeout));
     }
@@ -302,6 +304,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         var now = Now;
         try
         {
+            IsUnanswered = _options?.LacksResponse?.Invoke(exception) is true;
             outcome = CallOptions.Of(_options, exception, now - StartedAt);
         }
         catch (Exception e)
@@ -316,6 +319,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     {
         var now = Now;
         var isLate = now - StartedAt >= _options?.CancellationFailsAfter;
+        IsUnanswered = _options?.LacksResponse is not null;
         Report(isLate ? ClassifyTimeout() : Outcome.Neutral, FailureCause.Timeout, now);
     }
 

@@ -20,11 +20,13 @@ internal sealed class ClientStream(CircuitGate gate)
     public bool WantsResponse => !HasOutcome || (_isProbe &= IsInDoubt(gate.Circuit));
 
     /// <summary>Reports an outcome. After the first, only the successes of a probe count.</summary>
-    public void Report(Outcome outcome)
+    public void Report(Outcome outcome, bool isUnanswered = false)
     {
         if (Interlocked.Exchange(ref _hasOutcome, 1) != 0 && !(outcome == Outcome.Success && WantsResponse))
             return;
-        gate.CompleteWithoutPermit(outcome, FailureCause.Exception, _waitsSince);
+        if (outcome == Outcome.Success)
+            gate.Peer.HealthCheck?.OnCallSucceeded(_waitsSince);
+        gate.CompleteWithoutPermit(outcome, FailureCause.Exception, _waitsSince, isUnanswered);
         _waitsSince = gate.Now; // The next response counts also if a new epoch has begun since the stream's start.
     }
 

@@ -5,7 +5,7 @@ namespace CretoAkka.Calls;
 /// <summary>One run of a health check that is a function of the application.</summary>
 internal sealed class FunctionCheckRun(Func<CancellationToken, Task<bool>> check) : ICheckRun
 {
-    private static readonly CheckResult Refused = new(Outcome.Failure, "it returned false");
+    private static readonly CheckResult Refused = new(CheckVerdict.No, "it returned false");
 
     private volatile CheckResult _result = CheckResult.TimedOut;
 
@@ -21,7 +21,7 @@ internal sealed class FunctionCheckRun(Func<CancellationToken, Task<bool>> check
         }
         catch (Exception e)
         {
-            _result = CheckResult.Of(Outcome.Failure, e);
+            _result = CheckResult.Of(CheckVerdict.NoAnswer, e);
             throw;
         }
     }

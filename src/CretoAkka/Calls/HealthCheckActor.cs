@@ -50,41 +50,32 @@ internal sealed class HealthCheckActor : ReceiveActor, IWithTimers
 
     private void Tick(CircuitGate gate)
     {
-        if (CheckOf(gate) is null)
+        if (CheckOf(gate) is not { } check)
             return;
         var circuit = gate.Circuit;
         Schedule(gate);
-        if (!AreCallsEnough(gate, circuit))
-            Check(gate);
-        else if (circuit.FailureRuns.Session > 0) // An answered call counts as a passed check.
+        var isAnswering = circuit.AdmitsFreely && gate.Now - gate.Latency.LastAnswer < Pings.KeepAlive;
+        if (isAnswering && circuit.FailureRuns.Session > 0) // An answered call counts as a passed check.
             gate.Apply(CircuitInput.Succeed(circuit.Generation, OutcomeSource.Session));
-    }
-
-    // Returns whether calls already show the peer's health, so that the check can be skipped. This matters for a
-    // half-open circuit: a peer that has just started may be too slow for a check, and a failed check must not reopen a
-    // circuit that successful calls are about to close.
-    private bool AreCallsEnough(CircuitGate gate, Circuit circuit)
-    {
-        var isAnswering = gate.Now - gate.Latency.LastAnswer < Pings.KeepAlive;
-        if (circuit.State == CircuitState.Closed)
-            return gate.Peer.HealthCheck?.Doubt is { IsInDoubt: true } doubt ? doubt.IsPausing(gate.Now) : isAnswering;
-        return circuit is { State: CircuitState.HalfOpen, OpenedBy: OutcomeSource.Calls }
-            && (isAnswering || circuit.ProbesInFlight > 0 || gate.Now - circuit.EnteredAt < Pings.ProbeInterval);
+        if (!isAnswering || check.IsSilenced) // A silenced check must run, so that it can count again.
+            Check(gate, mayOpen: !isAnswering);
     }
 
     private void Probe(CircuitGate gate)
     {
-        if (gate.Circuit is { State: CircuitState.HalfOpen } circuit && !AreCallsEnough(gate, circuit))
-            Check(gate);
+        if (gate.Circuit.State == CircuitState.HalfOpen)
+            Check(gate, mayOpen: false);
     }
 
-    private void Check(CircuitGate gate)
+    private void Check(CircuitGate gate, bool mayOpen)
     {
         var (before, now) = (gate.Circuit, gate.Now);
-        if (CheckOf(gate) is not { } check || before.Mode == CircuitMode.Off || now < _running.GetValueOrDefault(gate))
+        if (CheckOf(gate) is not { } check || now < _running.GetValueOrDefault(gate)
+            || before.Mode is CircuitMode.Off or CircuitMode.ForcedOpen or CircuitMode.Quarantined)
             return;
         var deadline = _running[gate] = now + Pings.MinTimeout;
-        _ = _calls.Check(gate, check).PipeTo(Self, success: isAlive => new Ended(gate, deadline, before, isAlive));
+        _ = _calls.Check(gate, check, new(before.Generation, Counter: null, HasPermit: mayOpen && before.AdmitsFreely))
+            .PipeTo(Self, success: isAlive => new Ended(gate, deadline, before, isAlive));
     }
 
     // The next probe follows at once if this check has brought the circuit closer to closing.

@@ -3,14 +3,12 @@ namespace CretoAkka.Calls;
 /// <summary>Recognizes the errors of HTTP/2 that say nothing against the health of a peer.</summary>
 internal static class HttpRejections
 {
-    private const long Http11Required = 0xd;
-
     // Error codes of HTTP/2 (RFC 9113, section 7). A server that gets too many streams ends them with STREAM_CLOSED,
     // REFUSED_STREAM or ENHANCE_YOUR_CALM. NO_ERROR is missing, because some servers end a request that hangs with it.
     private static readonly long[] OverLimit = [0x5, 0x7, 0xb];
 
     // COMPRESSION_ERROR for a header that is too large, and HTTP_1_1_REQUIRED.
-    private static readonly long[] Unacceptable = [0x9, Http11Required];
+    private static readonly long[] Unacceptable = [0x9, 0xd];
 
     /// <summary>Returns whether the peer has too many streams. A peer that hangs may say so too.</summary>
     public static bool IsOverLimit(Exception error) => ExceptionChain.Of(error)
@@ -18,12 +16,6 @@ internal static class HttpRejections
 
     /// <summary>Returns whether the peer did not accept the request, or the client did not accept its answer.</summary>
     public static bool IsRejected(Exception? error) => ExceptionChain.Of(error).Any(IsRejection);
-
-    /// <summary>Returns whether the peer has reset the stream of the request, and so speaks HTTP/2.</summary>
-    /// <remarks>Only the message tells this from the errors that .NET finds in the bytes of another protocol.</remarks>
-    public static bool IsReset(Exception error) => ExceptionChain.Of(error).Any(static cause =>
-        cause is HttpProtocolException { ErrorCode: not Http11Required }
-        && cause.Message.Contains("stream", StringComparison.Ordinal));
 
     // An HTTP/2 server resets the stream of a request that it does not accept, where HTTP/1.1 has a status 4xx.
     // .NET gives the same code to its own keep-alive ping that times out, but does not name it in that message.

@@ -74,6 +74,9 @@ internal abstract class PermitSlot(SlotTable table)
     /// </summary>
     protected TimeSpan Now => _timing == CallTiming.Untimed ? table.SweptAt : Gate.Now;
 
+    /// <summary>Whether the call got no answer, so that its failure earns an early probe.</summary>
+    protected bool IsUnanswered { get; set; }
+
     /// <summary>The trace of the call. Set before the permit starts.</summary>
     protected CallTrace Trace { get; set; }
 
@@ -132,6 +135,7 @@ internal abstract class PermitSlot(SlotTable table)
         if (!ReferenceEquals(_samples, samples))
             _samples = samples;
         (_timeout, _voided) = (timeout, false);
+        IsUnanswered = false;
         var isSample = samples is not null && samples.Chooses(_samplingSequence += SamplingStep);
         if (isSample || isTimed || now is not null)
         {
@@ -186,14 +190,14 @@ internal abstract class PermitSlot(SlotTable table)
         if (_samples is not { } samples)
             return Gate.CompleteCheck(_admission, outcome, cause);
         if (outcome == Outcome.Success)
-            Gate.Peer.HealthCheck?.Doubt.LastSuccess = _startedAt;
+            Gate.Peer.HealthCheck?.OnCallSucceeded(_startedAt);
         if (!_admission.HasPermit)
-            return Gate.CompleteWithoutPermit(outcome, cause, _startedAt);
+            return Gate.CompleteWithoutPermit(outcome, cause, _startedAt, IsUnanswered);
         if (outcome != Outcome.Neutral)
             Measure(samples, outcome, cause, now);
         if (outcome == Outcome.Success && _timing != CallTiming.Untimed && Gate.IsSlow(now - _startedAt))
             return Gate.CompleteSlow(_admission);
-        return Gate.Complete(_admission, outcome, cause, new TimeSpan(_deadline), _stripe);
+        return Gate.Complete(_admission, outcome, cause, new TimeSpan(_deadline), _stripe, IsUnanswered);
     }
 
     /// <summary>Ends the permit if its deadline has passed.</summary>

@@ -18,7 +18,7 @@ namespace CretoAkka.Channels;
 /// <remarks>
 /// These messages are not acknowledged, so the peer's health is known only from the outcomes that the application
 /// reports. While the circuit is half-open, one message at a time is sent as a probe. The probe succeeds if no failure
-/// is reported within the timeout.
+/// is reported within the timeout, and no health check fails.
 /// </remarks>
 internal sealed class PlainSender(
     CircuitGate gate,
@@ -97,7 +97,8 @@ internal sealed class PlainSender(
         if (_probe is { } ended && now >= _probeEnds)
         {
             _probe = null;
-            if (transport is LocalTransport { OnlyReportsCount: true })
+            if (transport is LocalTransport { OnlyReportsCount: true }
+                || gate.Peer.HealthCheck is { LastFailure: not null })
                 _report.Ignore(ended, now);
             else
                 _report.Pass(ended);

@@ -141,6 +141,9 @@ public sealed record PeerSettings
     /// <summary>The timeout of a call if the adaptive timeout is off. Key <c>request-timeout</c>.</summary>
     public required TimeSpan RequestTimeout { get; init; }
 
+    /// <summary>Whether calls soon probe a circuit that unanswered calls opened. Key <c>early-probes</c>.</summary>
+    public bool EarlyProbes { get; init; } = true;
+
     /// <summary>The adaptive timeout of calls. Null turns it off. Section <c>adaptive-timeout</c>.</summary>
     public required AdaptiveTimeoutPolicy? AdaptiveTimeout { get; init; }
 

@@ -6,10 +6,7 @@ namespace CretoAkka.Gates;
 /// Tracks the calls that probe one half-open circuit. Decides whether another call may start, and keeps the deadlines
 /// of the running calls. Used under the gate's lock.
 /// </summary>
-/// <param name="interval">
-/// The minimum time between two last-resort calls. A last-resort call is admitted only because this node has no quorum
-/// without the peer.
-/// </param>
+/// <param name="interval">The minimum time between two calls that probe before the open period is over.</param>
 internal sealed class CallProbes(TimeSpan interval)
 {
     private readonly List<TimeSpan> _deadlines = [];
@@ -24,15 +21,10 @@ internal sealed class CallProbes(TimeSpan interval)
     public TimeSpan? EarliestDeadline => _deadlines.Count > 0 ? _deadlines.Min() : null;
 
     /// <summary>Whether a call may ask a half-open circuit for a permit.</summary>
-    /// <remarks>
-    /// If failed health checks opened the circuit, calls may not probe it. Further health checks do the probing,
-    /// because a check fails fast while a call would wait for its long timeout. Last-resort calls are the exception,
-    /// because this node has no quorum without the peer. Until a probe succeeds, at most one such call starts per
-    /// interval.
-    /// </remarks>
-    public bool Allows(Circuit circuit, bool isChecked, TimeSpan now) => circuit.Cause == TransitionCause.LastResort
-        ? circuit.ProbesSucceeded > 0 || !(now - _lastStart < interval)
-        : !(isChecked && circuit.OpenedBy == OutcomeSource.Session);
+    public bool Allows(Circuit circuit, TimeSpan now) =>
+        circuit is not { Cause: TransitionCause.LastResort or TransitionCause.EarlyProbe, ProbesSucceeded: 0 }
+        || _lastStart is null
+        || now - _lastStart >= interval;
 
     /// <summary>Adds a probe that starts now.</summary>
     public void Add(TimeSpan now, TimeSpan timeout)

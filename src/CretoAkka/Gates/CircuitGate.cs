@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Akka.Actor;
 using CretoAkka.Calls;
 using CretoAkka.Configuration;
+using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Quorums;
 using CretoAkka.Metrics;
@@ -149,16 +150,22 @@ internal sealed class CircuitGate
         }
     }
 
-    /// <summary>Records an answer to a ping or a health check that was sent while the circuit was open.</summary>
-    /// <param name="generation">The circuit's generation when the ping or health check was sent.</param>
+    /// <summary>Records an answer to a ping that was sent while the circuit was open.</summary>
+    /// <param name="generation">The circuit's generation when the ping was sent.</param>
     public void Answer(long generation)
     {
         lock (_lock)
         {
             var now = AdvanceTime();
-            var wait = _circuit.OpenedBy == OutcomeSource.Calls ? _probeInterval : TimeSpan.Zero;
-            Commit(_circuit.Step(CircuitInput.Answer(generation, wait), now, _policy), now);
+            if (generation == _circuit.Generation)
+                Answer(now);
         }
+    }
+
+    private void Answer(TimeSpan now)
+    {
+        var wait = _circuit.OpenedBy == OutcomeSource.Calls ? _probeInterval : TimeSpan.Zero;
+        Commit(_circuit.Step(CircuitInput.Answer(_circuit.Generation, wait), now, _policy), now);
     }
 
     /// <summary>
@@ -167,7 +174,7 @@ internal sealed class CircuitGate
     /// </summary>
     public void MayBeBack()
     {
-        if (Circuit is { State: CircuitState.Open } open)
+        if (Circuit is { State: CircuitState.Open } open && Peer.HealthCheck is not { SaysNo: true })
             Apply(CircuitInput.Answer(open.Generation, _probeInterval));
     }
 
@@ -282,7 +289,8 @@ internal sealed class CircuitGate
         if (TryAdmitFreely(out admission))
             return null;
         var circuit = _published.Circuit;
-        if (circuit.State == CircuitState.Open && !(circuit.Deadline <= now) && !IsLastResort(circuit, now))
+        var probeAt = EarlyProbeAt(circuit) ?? circuit.Deadline ?? TimeSpan.MaxValue;
+        if (circuit.State == CircuitState.Open && now < probeAt && !IsLastResort(circuit, now))
         {
             admission = default;
             _counters.IncrementRejected();
@@ -296,21 +304,29 @@ internal sealed class CircuitGate
     /// <param name="now">The current time.</param>
     public CircuitRejection Rejection(Circuit refusing, TimeSpan now) => new(
         Peer.Id, refusing.State, refusing.Mode, refusing.TripCause,
-        EarliestProbeDeadline(refusing) is { } deadline ? NodeClock.Until(deadline, now) : refusing.RetryAfter(now));
+        (EarliestProbeDeadline(refusing) ?? EarlyProbeAt(refusing)) is { } at
+            ? NodeClock.Until(at, now)
+            : refusing.RetryAfter(now));
 
     private bool IsLastResort(Circuit circuit, TimeSpan now) =>
         circuit is { State: CircuitState.Open, Mode: CircuitMode.Automatic }
         && now - circuit.EnteredAt >= _probeInterval
         && _lease.IsNeededForQuorum;
 
+    // Only a call can notice that a peer is back if no ping or check watches it.
+    private TimeSpan? EarlyProbeAt(Circuit circuit) => circuit.EarlyProbeAt(_probeInterval, _policy) is { } at
+        && Peer is { Settings.EarlyProbes: true, IsPinged: false, HealthCheck: null or { IsWorking: false } }
+            ? Times.Earliest(at, circuit.Deadline)
+            : null;
+
     private Circuit? Probe(TimeSpan now, TimeSpan timeout, out Admission admission)
     {
         lock (_lock)
         {
             var probes = AdvanceToCall(out var entered);
-            var isAdmitted = probes?.Allows(_circuit, IsChecked, now) is not false
-                && Commit(_circuit.Step(CircuitInput.Admit(timeout), entered, _policy), entered)
-                    == CircuitReply.Admitted;
+            var call = CircuitInput.Admit(timeout) with { HasOwnDeadline = true };
+            var isAdmitted = (probes is null || (probes.Allows(_circuit, now) && !IsDraining))
+                && Commit(_circuit.Step(call, entered, _policy), entered) == CircuitReply.Admitted;
             admission = new(_circuit.Generation, _circuit.State == CircuitState.Closed ? _published.Counter : null);
             if (!isAdmitted)
             {
@@ -334,7 +350,7 @@ internal sealed class CircuitGate
         lock (_lock)
         {
             var probes = AdvanceToCall(out var now);
-            var isAllowed = probes?.Allows(_circuit, IsChecked, now) ?? _circuit.AdmitsFreely;
+            var isAllowed = probes is null ? _circuit.AdmitsFreely : probes.Allows(_circuit, now) && !IsDraining;
             if (isAllowed && (call is null || probes?.TryAddLong(call.Value, _policy.HalfOpenMaxCalls) is not false))
                 return null;
             _counters.IncrementRejected();
@@ -342,13 +358,7 @@ internal sealed class CircuitGate
         }
     }
 
-    /// <summary>Asks to pass a circuit that refuses calls, without a permit, see <see cref="CheckDoubt"/>.</summary>
-    public bool TryAdmitTrial(TimeSpan maxWait, TimeSpan now) => Peer.HealthCheck is { } check
-        && Circuit is { Mode: CircuitMode.Automatic }
-            and ({ State: CircuitState.Open } or { OpenedBy: OutcomeSource.Session })
-        && check.Doubt.TryBeginTrial(maxWait, now);
-
-    private bool IsChecked => Peer.HealthCheck is { IsInconclusive: false };
+    private bool IsDraining => Peer.HealthCheck is { SaysNo: true } && !_lease.IsNeededForQuorum;
 
     // Applies the transitions that are due when a call comes. Returns the probes if the circuit is then half-open.
     private CallProbes? AdvanceToCall(out TimeSpan now)
@@ -356,6 +366,8 @@ internal sealed class CircuitGate
         now = AdvanceTime();
         if (IsLastResort(_circuit, now))
             Commit(_circuit.Step(CircuitInput.LastResort(), now, _policy), now);
+        else if (EarlyProbeAt(_circuit) <= now)
+            Commit(_circuit.Step(CircuitInput.EarlyProbe(), now, _policy), now);
         return _circuit.State == CircuitState.HalfOpen ? _probes ??= new(_probeInterval) : null;
     }
 
@@ -392,20 +404,22 @@ internal sealed class CircuitGate
     /// <param name="stripe">
     /// The counter stripe in which a success is counted. Null selects the stripe of the current processor.
     /// </param>
+    /// <param name="isUnanswered">Whether a failed call got no answer, and so earns an early probe.</param>
     public CompletionReply Complete(
         in Admission admission,
         Outcome outcome,
         FailureCause cause,
         TimeSpan deadline,
-        int? stripe = null) =>
+        int? stripe = null,
+        bool isUnanswered = false) =>
         outcome == Outcome.Success && admission.Counter is { } counter
             ? CountSuccess(counter, stripe)
-            : CompleteLocked(admission, outcome, cause, deadline);
+            : CompleteLocked(admission, outcome, cause, deadline, isUnanswered);
 
     // If this method were inlined, Complete would have to zero its stack space on every call, even on the fast path.
     [MethodImpl(MethodImplOptions.NoInlining)]
     private CompletionReply CompleteLocked(
-        in Admission admission, Outcome outcome, FailureCause cause, TimeSpan deadline)
+        in Admission admission, Outcome outcome, FailureCause cause, TimeSpan deadline, bool isUnanswered)
     {
         lock (_lock)
         {
@@ -413,9 +427,7 @@ internal sealed class CircuitGate
             if (admission.Generation == _circuit.Generation)
                 _probes?.Remove(deadline);
             if (outcome == Outcome.Failure)
-                return Fail(admission.Generation, cause, OutcomeSource.Calls, now);
-            if (outcome == Outcome.Success)
-                Peer.HealthCheck?.Doubt.OnCallSucceeded();
+                return Fail(CircuitInput.Fail(admission.Generation, cause) with { IsUnanswered = isUnanswered }, now);
             var input = outcome == Outcome.Success
                 ? CircuitInput.Succeed(admission.Generation)
                 : CircuitInput.Ignore(admission.Generation);
@@ -446,7 +458,6 @@ internal sealed class CircuitGate
                     _windows.ExpectSlowSuccess();
                 return CountSuccess(counter, stripe: null);
             }
-            Peer.HealthCheck?.Doubt.OnCallFailed();
             return Settle(_circuit.Step(failure, now, _policy), Outcome.Failure, FailureCause.Slow, now);
         }
     }
@@ -489,37 +500,25 @@ internal sealed class CircuitGate
     }
 
     /// <summary>Records the outcome of work that <see cref="AdmitWithoutPermit"/> has admitted.</summary>
-    public CompletionReply CompleteWithoutPermit(Outcome outcome, FailureCause cause, TimeSpan began)
+    public CompletionReply CompleteWithoutPermit(Outcome outcome, FailureCause cause, TimeSpan began, bool isUnanswered)
     {
         lock (_lock)
             _probes?.RemoveLong(began);
-        if (outcome == Outcome.Success)
-            Peer.HealthCheck?.Doubt.OnCallSucceeded(began);
-        var reply = outcome switch
+        return outcome switch
         {
             Outcome.Success => ReportSuccess(latency: null, began),
-            Outcome.Failure => ReportFailure(began, cause),
+            Outcome.Failure => ReportFailure(began, cause, isUnanswered),
             _ => CompletionReply.Recorded,
         };
-        Peer.HealthCheck?.Doubt.OnCallEnded(outcome, began, Now);
-        return reply;
     }
 
-    /// <summary>Records a failure that the application reported without a permit.</summary>
-    /// <param name="startedAt">When the failed work began, on the node's clock. Null means now.</param>
-    /// <param name="cause">The kind of failure.</param>
-    public CompletionReply ReportFailure(TimeSpan? startedAt, FailureCause cause = FailureCause.Reported)
+    /// <summary>Records a failure without a permit. A start of null means now.</summary>
+    public CompletionReply ReportFailure(
+        TimeSpan? startedAt, FailureCause cause = FailureCause.Reported, bool isUnanswered = false)
     {
-        Peer.HealthCheck?.Doubt.OnCallFailed();
+        var failure = CircuitInput.ReportFailure(startedAt, cause: cause) with { IsUnanswered = isUnanswered };
         lock (_lock)
-        {
-            var now = AdvanceTime();
-            if (_circuit.State == CircuitState.Closed)
-                return FailClosed(CircuitInput.ReportFailure(startedAt, cause: cause), _windows.Calls, cause, now);
-            return Settle(
-                _circuit.Step(CircuitInput.ReportFailure(startedAt, cause: cause), now, _policy),
-                Outcome.Failure, cause, now);
-        }
+            return Fail(failure, AdvanceTime());
     }
 
     private CompletionReply CountSuccess(GenerationCounter counter, int? stripe)
@@ -550,14 +549,13 @@ internal sealed class CircuitGate
         return CompletionReply.Recorded;
     }
 
-    private CompletionReply Fail(long generation, FailureCause cause, OutcomeSource source, TimeSpan now)
+    private CompletionReply Fail(in CircuitInput failure, TimeSpan now)
     {
-        if (source == OutcomeSource.Calls)
-            Peer.HealthCheck?.Doubt.OnCallFailed();
-        var failure = CircuitInput.Fail(generation, cause, source);
-        return generation == _circuit.Generation && _circuit.State == CircuitState.Closed
-            ? FailClosed(failure, source == OutcomeSource.Session ? _windows.Session : _windows.Calls, cause, now)
-            : Settle(_circuit.Step(failure, now, _policy), Outcome.Failure, cause, now);
+        var isCurrent = failure.Kind == CircuitInput.What.ReportFailure || failure.Generation == _circuit.Generation;
+        var window = failure.Source == OutcomeSource.Session ? _windows.Session : _windows.Calls;
+        return isCurrent && _circuit.State == CircuitState.Closed
+            ? FailClosed(failure, window, failure.Cause, now)
+            : Settle(_circuit.Step(failure, now, _policy), Outcome.Failure, failure.Cause, now);
     }
 
     // The decision to open depends on the number of successes so far. If another thread counts a success while the
@@ -654,7 +652,7 @@ internal sealed class CircuitGate
             var now = AdvanceTime();
             var generation = admission.Generation;
             if (outcome == Outcome.Failure)
-                return Fail(generation, cause, OutcomeSource.Session, now);
+                return Fail(CircuitInput.Fail(generation, cause, OutcomeSource.Session), now);
 
             if (outcome == Outcome.Success && generation == _circuit.Generation && _circuit.AdmitsFreely)
             {
@@ -668,42 +666,26 @@ internal sealed class CircuitGate
         }
     }
 
-    /// <summary>Asks to run a health check. While the circuit is open, a check needs no permit.</summary>
-    /// <remarks>
-    /// An inconclusive check gets no permit from a half-open circuit either. It would start the circuit's deadline, and
-    /// the circuit would then open again although nothing has failed.
-    /// </remarks>
-    public bool TryAdmitCheck(TimeSpan now, TimeSpan timeout, out Admission admission)
-    {
-        var isObserver = Circuit.State == CircuitState.HalfOpen && Peer.HealthCheck is { IsInconclusive: true };
-        if (!isObserver && TryAdmitProbe(now, timeout, out admission))
-            return true;
-        var circuit = Circuit;
-        admission = new(circuit.Generation, null, HasPermit: false);
-        return isObserver || circuit is { State: CircuitState.Open, Mode: CircuitMode.Automatic };
-    }
-
-    /// <summary>Returns whether a peer that checks have cut off serves the calls that the quorum needs.</summary>
-    /// <remarks>
-    /// These last resorts cannot close the circuit as probes, because a check that fails sooner makes them stale.
-    /// Ignoring that check instead would let more calls through to a peer that hangs.
-    /// </remarks>
-    /// <param name="now">The current time.</param>
-    /// <param name="checkTimeout">How long the previous check may have delayed this one.</param>
-    public bool ServesLastResorts(TimeSpan now, TimeSpan checkTimeout) =>
-        Circuit.OpenedBy == OutcomeSource.Session
-        && Peer.HealthCheck?.Doubt.SuccessRun >= Peer.Settings.Circuit.SuccessThreshold
-        && now - Latency.LastAnswer <= _probeInterval + checkTimeout
-        && _lease.IsNeededForQuorum;
-
-    /// <summary>Records the outcome of a health check.</summary>
+    /// <summary>Records the outcome of a health check. Only a check of a closed circuit has a permit.</summary>
     public CompletionReply CompleteCheck(in Admission admission, Outcome outcome, FailureCause cause)
     {
         if (admission.HasPermit)
             return CompleteProbe(admission, outcome, cause);
-        if (outcome == Outcome.Success)
-            Answer(admission.Generation);
-        return CompletionReply.Recorded;
+        lock (_lock)
+        {
+            var now = AdvanceTime();
+            if (admission.Generation != _circuit.Generation)
+                return CompletionReply.Stale;
+            if (outcome == Outcome.Success)
+                Answer(now);
+            var isOverruled = outcome == Outcome.Failure && IsDraining && _circuit.ProbesInFlight == 0;
+            if (_circuit.State != CircuitState.HalfOpen || (outcome != Outcome.Success && !isOverruled))
+                return CompletionReply.Recorded;
+            var probe = isOverruled
+                ? CircuitInput.ReportFailure(cause: cause)
+                : CircuitInput.SucceedWithoutPermit(now, OutcomeSource.Session);
+            return Settle(_circuit.Step(probe, now, _policy), outcome, cause, now);
+        }
     }
 
     // Isolation. A circuit may leave Closed only if the node's isolation budget has a slot for it. All methods of this
@@ -910,6 +892,9 @@ internal sealed class CircuitGate
     private TimeSpan AdvanceTime()
     {
         var now = _clock.Now;
+        if (_circuit.Deadline <= now && _circuit is { State: CircuitState.Open, Mode: CircuitMode.Automatic }
+            && Peer.HealthCheck?.KeepsOpenUntil(_circuit, Peer.Settings, now) is { } until && until > now)
+            Commit(new(_circuit.OpenUntil(until), CircuitReply.None), now);
         for (var next = _circuit.Elapse(now, _policy); next != _circuit; next = _circuit.Elapse(now, _policy))
             Commit(new(next, CircuitReply.None), now);
         FlushSuccesses(now);
@@ -942,8 +927,6 @@ internal sealed class CircuitGate
         if (ReferenceEquals(before, after))
             return step.Reply;
 
-        if (before.AdmitsFreely && (!after.AdmitsFreely || (after.IsSuspected && !before.IsSuspected)))
-            Peer.HealthCheck?.Doubt.OnOutage(now);
         _circuit = after;
         _outage = _outage.After(before, after, step.Observed, now);
         if (before.Generation == after.Generation)
@@ -1006,10 +989,7 @@ internal sealed class CircuitGate
 /// </summary>
 /// <param name="Generation">The circuit's generation at admission.</param>
 /// <param name="Counter">The counter that takes a success without a lock. Null for a probe.</param>
-/// <param name="HasPermit">
-/// False for a long poll in a half-open circuit, and for a health check whose outcome is not counted as a success or
-/// failure.
-/// </param>
+/// <param name="HasPermit">False for a long call or a health check that passes a circuit that is cut off.</param>
 internal readonly record struct Admission(long Generation, GenerationCounter? Counter, bool HasPermit = true);
 
 /// <summary>The state of a removed peer, kept in case the peer is added again.</summary>

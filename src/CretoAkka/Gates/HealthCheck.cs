@@ -1,39 +1,90 @@
 using Akka.Actor;
 using CretoAkka.Calls;
+using CretoAkka.Configuration;
+using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Gates;
 
-/// <summary>The health check of one peer, with its latest result. Thread-safe.</summary>
+/// <summary>The health check of one peer, and what its latest results mean for the circuit. Thread-safe.</summary>
+/// <remarks>
+/// A check may have a problem that calls do not have, such as a slow page or an expired token. So a successful call
+/// silences the checks that get no answer, until enough checks have passed in a row.
+/// </remarks>
 /// <param name="begin">Prepares a run of the check. It must not throw.</param>
 /// <param name="actor">The actor that starts the runs.</param>
 internal sealed class HealthCheck(Func<ICheckRun> begin, IActorRef actor)
 {
+    private readonly Lock _lock = new();
     private volatile CheckResult? _last;
+    private volatile bool _isSilenced;
+    private TimeSpan? _unansweredSince;
+    private bool _hasPassed;
+    private long _passesInARow;
 
-    // Two bits for each outcome: with a response, and without.
-    private int _reportedOutcomes;
+    // One bit for each verdict that has been logged.
+    private int _logged;
 
     public Func<ICheckRun> Begin => begin;
 
     /// <summary>The actor that starts the runs. The gate notifies it when the circuit becomes half-open.</summary>
     public IActorRef Actor => actor;
 
-    /// <summary>Decides whether the runs that get no response count.</summary>
-    public CheckDoubt Doubt { get; } = new();
+    /// <summary>Whether checks that get no answer count for nothing.</summary>
+    public bool IsSilenced => _isSilenced;
 
-    /// <summary>Whether the latest run said nothing about the peer, so that calls must probe the circuit.</summary>
-    public bool IsInconclusive => _last is { Outcome: Outcome.Neutral };
+    /// <summary>Whether the peer has said no to the latest check.</summary>
+    public bool SaysNo => _last is { Verdict: CheckVerdict.No };
 
-    /// <summary>Why the latest run failed. Null if it did not fail.</summary>
-    public string? LastFailure => _last is { Outcome: Outcome.Failure } last ? last.Problem : null;
+    /// <summary>Whether the checks can be expected to notice that the peer is back.</summary>
+    public bool IsWorking => SaysNo || (!IsSilenced && _last is not { Verdict: CheckVerdict.Unknown });
 
-    /// <summary>Records a result, and returns whether it is the first with this outcome that has a problem.</summary>
-    public bool Record(CheckResult result)
+    /// <summary>Why the latest run failed. Null if it did not fail, or is silenced.</summary>
+    public string? LastFailure => _last is { } last && OutcomeOf(last) == Outcome.Failure ? last.Problem : null;
+
+    /// <summary>Records a result, and returns how it counts for the peer.</summary>
+    public Outcome Record(CheckResult result, int passesToTrust, TimeSpan now)
     {
-        _last = result;
-        var bit = (result.IsUnanswered ? 2 : 1) << (2 * (int)result.Outcome);
-        return result.Problem is not null && (Interlocked.Or(ref _reportedOutcomes, bit) & bit) == 0;
+        lock (_lock)
+        {
+            _last = result;
+            _unansweredSince = result.Verdict == CheckVerdict.NoAnswer ? _unansweredSince ?? now : null;
+            _passesInARow = result.Verdict == CheckVerdict.Passed ? _passesInARow + 1 : 0;
+            _hasPassed |= _passesInARow > 0;
+            _isSilenced &= _passesInARow < passesToTrust;
+            return OutcomeOf(result);
+        }
     }
+
+    /// <summary>Records a successful call. Its start matters, because a stopping server finishes older calls.</summary>
+    public void OnCallSucceeded(TimeSpan began)
+    {
+        if (IsSilenced || _last is { Verdict: CheckVerdict.Passed })
+            return;
+        lock (_lock)
+            _isSilenced |= !_hasPassed || began >= _unansweredSince;
+    }
+
+    /// <summary>Returns how long the checks keep a circuit open whose period is over, or null if they do not.</summary>
+    /// <remarks>While checks get no answer, a probing call would probably wait for the whole base timeout.</remarks>
+    public TimeSpan? KeepsOpenUntil(Circuit open, PeerSettings settings, TimeSpan now) => open switch
+    {
+        _ when SaysNo => now + settings.Circuit.OpenTimeout,
+        { OpenedBy: OutcomeSource.Session, IsAnswered: false } when LastFailure is not null =>
+            open.EnteredAt + (settings.AdaptiveTimeout?.BaseTimeout ?? settings.RequestTimeout),
+        _ => null,
+    };
+
+    /// <summary>Returns true once for each verdict.</summary>
+    public bool ShouldLog(CheckVerdict verdict) =>
+        (Interlocked.Or(ref _logged, 1 << (int)verdict) & (1 << (int)verdict)) == 0;
+
+    private Outcome OutcomeOf(CheckResult result) => result.Verdict switch
+    {
+        CheckVerdict.Passed => Outcome.Success,
+        CheckVerdict.No => Outcome.Failure,
+        CheckVerdict.NoAnswer when !IsSilenced => Outcome.Failure,
+        _ => Outcome.Neutral,
+    };
 }
 
 /// <summary>One run of a health check.</summary>
@@ -46,26 +97,24 @@ internal interface ICheckRun
     Task RunAsync(CancellationToken token);
 }
 
+/// <summary>What a health check says of its peer. It is unknown if another handler or host has failed.</summary>
+internal enum CheckVerdict { Passed, No, NoAnswer, Unknown }
+
 /// <summary>The result of one run of a health check.</summary>
-/// <param name="Outcome">How the run counts for the peer.</param>
+/// <param name="Verdict">What the run says of the peer.</param>
 /// <param name="Problem">What went wrong, as a clause such as "it got status 503". Null if nothing did.</param>
-internal sealed record CheckResult(Outcome Outcome, string? Problem)
+internal sealed record CheckResult(CheckVerdict Verdict, string? Problem)
 {
-    public static readonly CheckResult Passed = new(Outcome.Success, null);
+    public static readonly CheckResult Passed = new(CheckVerdict.Passed, null);
 
-    public static readonly CheckResult TimedOut = new(Outcome.Failure, "it took longer than creto.session.min-timeout");
-
-    public static readonly CheckResult Overruled =
-        new(Outcome.Success, "its failures are overruled, because the peer answers calls that the quorum needs");
-
-    /// <summary>Whether an HTTP check has failed without a response, although its connection was not refused.</summary>
-    public bool IsUnanswered { get; init; }
+    public static readonly CheckResult TimedOut =
+        new(CheckVerdict.NoAnswer, "it took longer than creto.session.min-timeout");
 
     /// <summary>Returns the result of a run that ended with an exception.</summary>
-    public static CheckResult Of(Outcome outcome, Exception error)
+    public static CheckResult Of(CheckVerdict verdict, Exception error)
     {
         var cause = error.GetBaseException();
-        return new(outcome, $"it threw {Describe(error)}" + (cause == error ? "" : $" ({Describe(cause)})"));
+        return new(verdict, $"it threw {Describe(error)}" + (cause == error ? "" : $" ({Describe(cause)})"));
     }
 
     private static string Describe(Exception error) => $"{error.GetType().Name}: {error.Message}";

@@ -1,6 +1,5 @@
 using CretoAkka.Calls;
 using CretoAkka.Core.Circuits;
-using CretoAkka.Peers;
 using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Calls;
@@ -26,7 +25,12 @@ public sealed class HealthCheckTests : CallingNodeTest
     public void An_idle_peer_is_checked_once_in_each_interval() => Assert.Equal(8, ChecksDuring(() => Pass(2)));
 
     [Fact]
-    public void A_peer_that_answers_calls_is_not_checked() => Assert.Equal(0, ChecksDuring(() => Heartbeats(2)));
+    public void A_peer_that_answers_calls_is_not_checked()
+    {
+        Pass(0.3);
+
+        Assert.Equal(0, ChecksDuring(() => Heartbeats(2)));
+    }
 
     [Fact]
     public void A_peer_that_hangs_is_cut_off_before_any_call_needs_it()
@@ -75,22 +79,6 @@ public sealed class HealthCheckTests : CallingNodeTest
     }
 
     [Fact]
-    public void If_checks_opened_the_circuit_only_they_probe_it_and_with_their_own_timeout()
-    {
-        OpenByChecks();
-        _answer = Hangs;
-        Pass(1);
-        Circuits.Hint("b", PeerHint.MayBeBack);
-        Virtual.Settle();
-
-        Assert.Equal(CircuitState.HalfOpen, State("b"));
-        Assert.False(Call("b", Outcome.Success));
-        Assert.False(Circuits.TryAcquire("b", out _));
-        Pass(0.45);
-        Assert.Equal((CircuitState.Open, TransitionCause.ProbeFailed), (State("b"), Circuits.GetStats("b").Cause));
-    }
-
-    [Fact]
     public void If_calls_opened_the_circuit_checks_end_the_open_period_but_only_calls_close_it()
     {
         Trip("b");
@@ -101,18 +89,6 @@ public sealed class HealthCheckTests : CallingNodeTest
         Calls("b", Outcome.Success, 2);
 
         Assert.Equal(CircuitState.Closed, State("b"));
-    }
-
-    [Fact]
-    public void No_check_starts_while_a_call_probes_the_circuit_that_calls_opened()
-    {
-        Trip("b");
-        Virtual.PassUntil(() => State("b") == CircuitState.HalfOpen, Seconds(1));
-        _answer = Hangs;
-
-        _ = Hang("b");
-
-        Assert.Equal((0, CircuitState.HalfOpen), (ChecksDuring(() => Pass(2)), State("b")));
     }
 
     [Fact]

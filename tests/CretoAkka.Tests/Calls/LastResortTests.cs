@@ -165,113 +165,28 @@ public sealed class LastResortTests() : CallingNodeTest(ThreeMembers + "\ncreto.
         if (checksHang)
             _health = new TaskCompletionSource<bool>().Task;
 
-        OvertakenCall(Outcome.Success, latency);
-        Pass(1);
-        Assert.Equal(CircuitState.Open, State("b"));
-        OvertakenCall(Outcome.Success, latency);
-        Pass(1.5);
-
-        Assert.Equal(CircuitState.Closed, State("b"));
-    }
-
-    [Fact]
-    public void Last_resorts_without_a_permit_overrule_the_checks_too()
-    {
-        OpenByChecksAndLoseQuorum();
-        var gate = Circuits.Find("b")!;
-
-        for (var i = 0; i < 2; i++, Pass(1.25))
+        for (var i = 0; i < 2; i++)
         {
-            Assert.Null(gate.AdmitWithoutPermit());
-            Virtual.Settle();
-            gate.CompleteWithoutPermit(Outcome.Success, default, gate.Now);
+            Pass(1);
+            Assert.True(Circuits.TryAcquire("b", out var permit));
+            Pass(latency);
+            Assert.Equal(CompletionReply.Recorded, Circuits.Complete(permit, Outcome.Success));
         }
 
         Assert.Equal(CircuitState.Closed, State("b"));
     }
 
     [Fact]
-    public void Last_resorts_with_failures_between_them_do_not_overrule_the_checks()
+    public void A_peer_that_says_no_is_open_again_once_the_quorum_is_back()
     {
         OpenByChecksAndLoseQuorum();
-
-        for (var i = 0; i < 6; i++, Pass(1))
-            OvertakenCall(i % 2 == 0 ? Outcome.Success : Outcome.Failure);
-
-        Assert.Equal(CircuitState.Open, State("b"));
-    }
-
-    [Fact]
-    public void Last_resorts_overrule_no_check_once_the_quorum_is_back_nor_when_it_is_lost_again_later()
-    {
-        OpenByChecksAndLoseQuorum();
-        OvertakenCall(Outcome.Success);
-        Pass(1);
-        OvertakenCall(Outcome.Success);
+        Calls("b", Outcome.Success, 1);
 
         Calls("c", Outcome.Success, 10);
+
+        Assert.False(Call("b", Outcome.Success));
         Pass(2);
         Assert.Equal(CircuitState.Open, State("b"));
-        Trip("c");
-        Pass(2);
-
-        Assert.Equal(CircuitState.Open, State("b"));
-    }
-
-    [Fact]
-    public void Streams_from_before_the_outage_overrule_no_check()
-    {
-        OpenByChecksAndLoseQuorum();
-
-        for (var i = 0; i < 2; i++)
-            Circuits.Find("b")!.CompleteWithoutPermit(Outcome.Success, default, began: TimeSpan.Zero);
-        Pass(2);
-
-        Assert.Equal(CircuitState.Open, State("b"));
-    }
-
-    [Fact]
-    public void Last_resorts_of_an_earlier_outage_overrule_no_check()
-    {
-        OpenByChecksAndLoseQuorum();
-        OvertakenCall(Outcome.Success);
-        Circuits.Reset("b");
-        Circuits.Reset("c");
-        Pass(6);
-        Trip("c");
-
-        OvertakenCall(Outcome.Success);
-        Pass(2);
-
-        Assert.Equal(CircuitState.Open, State("b"));
-    }
-
-    [Fact]
-    public void Last_resorts_with_a_slow_call_between_them_do_not_overrule_the_checks()
-    {
-        OpenByChecksAndLoseQuorum();
-        var gate = Circuits.Find("b")!;
-        OvertakenCall(Outcome.Success);
-        Pass(1);
-
-        Assert.True(gate.TryAdmit(gate.Now, Seconds(10), out var slow));
-        Pass(1);
-        gate.CompleteSlow(slow);
-        OvertakenCall(Outcome.Success);
-        Pass(2);
-
-        Assert.Equal(CircuitState.Open, State("b"));
-    }
-
-    [Fact]
-    public void Checks_that_last_resorts_overrule_cause_one_warning()
-    {
-        OpenByChecksAndLoseQuorum();
-        OvertakenCall(Outcome.Success);
-        Pass(1);
-        OvertakenCall(Outcome.Success);
-
-        EventFilter.Warning(contains: "answers calls that the quorum needs").ExpectOne(() => Pass(2));
     }
 
     [Fact]
@@ -284,14 +199,6 @@ public sealed class LastResortTests() : CallingNodeTest(ThreeMembers + "\ncreto.
         Pass(0.05);
 
         Assert.Equal(CircuitState.Closed, State("b"));
-    }
-
-    // A last resort starts a health check on another thread. This call lets the check fail first.
-    private void OvertakenCall(Outcome outcome, double latency = 0)
-    {
-        Assert.True(Circuits.TryAcquire("b", out var permit));
-        Pass(latency);
-        Assert.Equal(CompletionReply.Stale, Circuits.Complete(permit, outcome));
     }
 
     private void OpenByChecksAndLoseQuorum()

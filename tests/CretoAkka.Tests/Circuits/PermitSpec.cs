@@ -84,24 +84,6 @@ public class PermitSpec : CircuitTestKit
 
     [Fact]
     [Trait("Decision", "D5")]
-    public void Half_open_ends_without_traffic_where_too_few_probes_succeeded()
-    {
-        Fail(Node2, 3);
-        Pass(TestSettings.OpenTimeout);
-        ExpectMsg<CircuitOpened>();
-        ExpectMsg<CircuitHalfOpened>();
-        Assert.True(Circuits.TryAcquire(Node2, out var permit));
-        Circuits.Complete(permit, Outcome.Success);
-
-        Pass(TestSettings.OpenTimeout - TimeSpan.FromMilliseconds(1));
-        ExpectNoMsg(TimeSpan.Zero);
-        Pass(TimeSpan.FromMilliseconds(1));
-
-        Assert.Equal(TransitionCause.HalfOpenExpired, ExpectMsg<CircuitOpened>().Cause);
-    }
-
-    [Fact]
-    [Trait("Decision", "D5")]
     public void Permits_that_are_lost_open_a_closed_circuit_at_their_deadline()
     {
         for (var i = 0; i < 3; i++)

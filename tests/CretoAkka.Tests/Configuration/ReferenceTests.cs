@@ -17,6 +17,7 @@ public sealed class ReferenceTests
         { "node", "other" },
         { "circuit-breaker.failure-threshold", "7" },
         { "circuit-breaker.timeout", "31s" },
+        { "circuit-breaker.early-probes", "off" },
         { "circuit-breaker.half-open-max-calls", "1" },
         { "circuit-breaker.success-threshold", "1" },
         { "circuit-breaker.request-timeout", "11s" },

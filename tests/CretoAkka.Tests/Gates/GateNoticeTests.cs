@@ -23,11 +23,10 @@ public class GateNoticeTests
 
         world.Time.Advance(TestSettings.OpenTimeout);
         world.Call("n1", Outcome.Success);
-        Assert.Equal(
-            ["n1: Open to HalfOpen, OpenExpired, Timeout", "n1: deadline", "n1: deadline"], world.Notices());
+        Assert.Equal(["n1: Open to HalfOpen, OpenExpired, Timeout", "n1: deadline"], world.Notices());
 
         world.Call("n1", Outcome.Success);
-        Assert.Equal(["n1: HalfOpen to Closed, ProbesSucceeded, Timeout", "n1: deadline"], world.Notices());
+        Assert.Equal(["n1: HalfOpen to Closed, ProbesSucceeded, Timeout"], world.Notices());
     }
 
     [Fact]

@@ -196,6 +196,8 @@ internal static class PeerKeys
             d => d.Circuit.HalfOpenMaxCalls, (d, v) => d.With(d.Circuit with { HalfOpenMaxCalls = v })),
         Key("success-threshold", Ranges.Count,
             d => d.Circuit.SuccessThreshold, (d, v) => d.With(d.Circuit with { SuccessThreshold = v })),
+        Key("early-probes", Choices.Switch,
+            d => d.Settings.EarlyProbes, (d, v) => d with { Settings = d.Settings with { EarlyProbes = v } }),
         RequestTimeout,
         Key("mode", Modes, d => d.Circuit.Mode, (d, v) => d.With(d.Circuit with { Mode = v })),
         Key("backoff.factor", new Number(1, 100),
