@@ -52,15 +52,11 @@ public sealed partial class PeerCircuits
 
     /// <summary>Reports that the peer succeeded, for work that had no permit.</summary>
     /// <remarks>
-    /// A half-open circuit counts the success only if it has been half-open for at least the peer's timeout. An earlier
-    /// success may come from work that began before the circuit became half-open. Prefer the overload with a latency,
-    /// which knows when the work began.
+    /// The success counts as current. The overload with a latency also recognizes work that began before the circuit
+    /// became half-open.
     /// </remarks>
     /// <param name="peer">The peer. It is added if it is unknown.</param>
-    /// <returns>
-    /// Whether the outcome counted. The reply is <see cref="CompletionReply.Stale"/> if the work may have begun before
-    /// the circuit became half-open.
-    /// </returns>
+    /// <returns>Whether the outcome counted.</returns>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
     public CompletionReply RecordSuccess(PeerId peer) => _peers.GetOrAdd(peer).ReportSuccess();
 

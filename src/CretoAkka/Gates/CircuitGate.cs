@@ -463,10 +463,7 @@ internal sealed class CircuitGate
     }
 
     /// <summary>Records a success that the application reported without a permit.</summary>
-    /// <param name="latency">
-    /// How long the work took. Null if it was not measured, in which case the work is assumed to have started one
-    /// timeout ago.
-    /// </param>
+    /// <param name="latency">How long the work took. Null if it was not measured; it then counts as current.</param>
     /// <param name="startedAt">When the work began, if <see cref="AdmitWithoutPermit"/> has admitted it.</param>
     public CompletionReply ReportSuccess(TimeSpan? latency = null, TimeSpan? startedAt = null)
     {
@@ -494,7 +491,7 @@ internal sealed class CircuitGate
                 Tell(new SuccessWhileOpen(Peer.Id)); // The peer is not pinged, so no ping can detect its recovery.
             var success = startedAt is { } admitted
                 ? CircuitInput.SucceedWithoutPermit(admitted)
-                : CircuitInput.ReportSuccess(now - (latency ?? Latency.Timeout));
+                : CircuitInput.ReportSuccess(now - latency.GetValueOrDefault());
             return Settle(_circuit.Step(success, now, _policy), Outcome.Success, default, now);
         }
     }

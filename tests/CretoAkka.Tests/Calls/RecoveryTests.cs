@@ -168,6 +168,19 @@ public sealed class RecoveryTests() : CallingNodeTest("""
     }
 
     [Fact]
+    [Trait("Decision", "D8")]
+    public void Five_reported_failures_the_timeout_and_two_reported_successes_make_the_whole_cycle()
+    {
+        for (var i = 0; i < 5; i++)
+            Circuits.RecordFailure("b");
+        Pass(30);
+        Circuits.RecordSuccess("b");
+        Circuits.RecordSuccess("b");
+
+        Virtual.Transitions.Expect("b", CircuitState.Open, CircuitState.HalfOpen, CircuitState.Closed);
+    }
+
+    [Fact]
     public void A_peer_that_a_working_check_watches_gets_no_early_probe()
     {
         Watch("b");

@@ -107,24 +107,6 @@ public sealed class CircuitFsmSpec : CircuitTestKit
         Assert.Equal(CircuitState.Closed, circuit.State);
     }
 
-    [Fact]
-    [Trait("Decision", "D8")]
-    public void A_success_without_a_latency_counts_once_the_timeout_in_force_has_passed()
-    {
-        var circuit = Circuits.For(Node2);
-        Fail(Node2, 3);
-        Pass(TestSettings.OpenTimeout);
-
-        circuit.RecordSuccess();
-        Pass(Circuits.GetTimeout(Node2) - TimeSpan.FromMilliseconds(1));
-        circuit.RecordSuccess();
-        Assert.Equal(0, circuit.Stats.ProbesSucceeded);
-
-        Pass(TimeSpan.FromMilliseconds(1));
-        circuit.RecordSuccess();
-        Assert.Equal(1, circuit.Stats.ProbesSucceeded);
-    }
-
     [Theory]
     [InlineData(CircuitState.Closed)]
     [InlineData(CircuitState.Open)]

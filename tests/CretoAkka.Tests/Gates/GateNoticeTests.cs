@@ -374,7 +374,6 @@ public class GateNoticeTests
         world.Fail("n1");
         world.Time.Advance(TestSettings.OpenTimeout + (Timeout / 2));
 
-        Assert.Equal(CompletionReply.Stale, gate.ReportSuccess());
         Assert.Equal(CompletionReply.Stale, gate.ReportSuccess(Timeout));
         Assert.Equal(CompletionReply.Recorded, gate.ReportSuccess(Timeout / 2));
         Assert.Equal(1, gate.Stats().ProbesSucceeded);

@@ -62,7 +62,7 @@ internal sealed record ToldGate(
                 ? Complete(told.Act, generation, now, policy, rule)
                 : (this, CompletionReply.UnknownPermit),
             Act.ReportSuccess => Outcome(
-                Act.Succeed, CircuitInput.ReportSuccess(now - TestSettings.RequestTimeout), now, policy, rule),
+                Act.Succeed, CircuitInput.ReportSuccess(now), now, policy, rule),
             Act.ReportFailure => Outcome(
                 Act.Fail, CircuitInput.ReportFailure(null, Trips(rule), FailureCause.Reported), now, policy, rule),
             _ => Command(told.Act, now, policy),
