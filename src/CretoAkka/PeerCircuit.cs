@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using CretoAkka.Calls;
 using CretoAkka.Core.Circuits;
@@ -32,6 +33,7 @@ public readonly record struct PeerCircuit
     public MessageStats Messages => _circuits.GetMessages(Peer);
 
     /// <summary>Calls the peer if its circuit admits the call. See <c>PeerCircuits.ExecuteAsync</c>.</summary>
+    [OverloadResolutionPriority(1)]
     public ValueTask<T> ExecuteAsync<T>(
         Func<CancellationToken, ValueTask<T>> operation,
         CancellationToken cancellationToken = default,
@@ -39,8 +41,23 @@ public readonly record struct PeerCircuit
         _circuits.ExecuteAsync(Peer, operation, cancellationToken, options);
 
     /// <summary>Calls the peer if its circuit admits the call. See <c>PeerCircuits.ExecuteAsync</c>.</summary>
+    [OverloadResolutionPriority(1)]
     public ValueTask ExecuteAsync(
         Func<CancellationToken, ValueTask> operation,
+        CancellationToken cancellationToken = default,
+        CallOptions? options = null) =>
+        _circuits.ExecuteAsync(Peer, operation, cancellationToken, options);
+
+    /// <summary>Calls the peer if its circuit admits the call. See <c>PeerCircuits.ExecuteAsync</c>.</summary>
+    public ValueTask<T> ExecuteAsync<T>(
+        Func<CancellationToken, Task<T>> operation,
+        CancellationToken cancellationToken = default,
+        CallOptions? options = null) =>
+        _circuits.ExecuteAsync(Peer, operation, cancellationToken, options);
+
+    /// <summary>Calls the peer if its circuit admits the call. See <c>PeerCircuits.ExecuteAsync</c>.</summary>
+    public ValueTask ExecuteAsync(
+        Func<CancellationToken, Task> operation,
         CancellationToken cancellationToken = default,
         CallOptions? options = null) =>
         _circuits.ExecuteAsync(Peer, operation, cancellationToken, options);

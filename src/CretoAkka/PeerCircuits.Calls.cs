@@ -152,6 +152,7 @@ public sealed partial class PeerCircuits
     /// </param>
     /// <returns>The result, the error or the refusal.</returns>
     /// <exception cref="ArgumentNullException">The operation is null. Thrown at once, not through the task.</exception>
+    [OverloadResolutionPriority(1)]
     public ValueTask<CallResult<T>> TryExecuteAsync<T>(
         PeerId peer,
         Func<CancellationToken, ValueTask<T>> operation,
@@ -174,6 +175,7 @@ public sealed partial class PeerCircuits
     /// </param>
     /// <returns>The result, the error or the refusal.</returns>
     /// <exception cref="ArgumentNullException">The operation is null. Thrown at once, not through the task.</exception>
+    [OverloadResolutionPriority(1)]
     public ValueTask<CallResult<T>> TryExecuteAsync<TState, T>(
         PeerId peer,
         Func<TState, CancellationToken, ValueTask<T>> operation,
@@ -181,6 +183,48 @@ public sealed partial class PeerCircuits
         CancellationToken cancellationToken = default,
         CallOptions? options = null) =>
         _calls.TryRun(peer, NotNull(operation), state, options, cancellationToken);
+
+    /// <summary>Calls a peer like <c>ExecuteAsync</c>, but returns refusals and errors as a value.</summary>
+    public ValueTask<CallResult<T>> TryExecuteAsync<T>(
+        PeerId peer, Func<CancellationToken, Task<T>> operation,
+        CancellationToken cancellationToken = default, CallOptions? options = null) => _calls.TryRun(
+            peer, static (op, ct) => new ValueTask<T>(op(ct)), NotNull(operation), options, cancellationToken);
+
+    /// <summary>Calls a peer like <c>ExecuteAsync</c>, but returns refusals and errors as a value.</summary>
+    [OverloadResolutionPriority(1)]
+    public ValueTask<CallResult> TryExecuteAsync(
+        PeerId peer, Func<CancellationToken, ValueTask> operation,
+        CancellationToken cancellationToken = default, CallOptions? options = null) => CallResult.Of(_calls.TryRun(
+            peer, static (op, ct) => Nothing.Of(op(ct)), NotNull(operation), options, cancellationToken));
+
+    /// <summary>Calls a peer like <c>ExecuteAsync</c>, but returns refusals and errors as a value.</summary>
+    public ValueTask<CallResult> TryExecuteAsync(
+        PeerId peer, Func<CancellationToken, Task> operation,
+        CancellationToken cancellationToken = default, CallOptions? options = null) => CallResult.Of(_calls.TryRun(
+            peer, static (op, ct) => Nothing.Of(new ValueTask(op(ct))),
+            NotNull(operation), options, cancellationToken));
+
+    /// <summary>Calls a peer like <c>ExecuteAsync</c>, but returns refusals and errors as a value.</summary>
+    public ValueTask<CallResult<T>> TryExecuteAsync<TState, T>(
+        PeerId peer, Func<TState, CancellationToken, Task<T>> operation, TState state,
+        CancellationToken cancellationToken = default, CallOptions? options = null) => _calls.TryRun(
+            peer, static (s, ct) => new ValueTask<T>(s.operation(s.state, ct)),
+            (operation: NotNull(operation), state), options, cancellationToken);
+
+    /// <summary>Calls a peer like <c>ExecuteAsync</c>, but returns refusals and errors as a value.</summary>
+    [OverloadResolutionPriority(1)]
+    public ValueTask<CallResult> TryExecuteAsync<TState>(
+        PeerId peer, Func<TState, CancellationToken, ValueTask> operation, TState state,
+        CancellationToken cancellationToken = default, CallOptions? options = null) => CallResult.Of(_calls.TryRun(
+            peer, static (s, ct) => Nothing.Of(s.operation(s.state, ct)),
+            (operation: NotNull(operation), state), options, cancellationToken));
+
+    /// <summary>Calls a peer like <c>ExecuteAsync</c>, but returns refusals and errors as a value.</summary>
+    public ValueTask<CallResult> TryExecuteAsync<TState>(
+        PeerId peer, Func<TState, CancellationToken, Task> operation, TState state,
+        CancellationToken cancellationToken = default, CallOptions? options = null) => CallResult.Of(_calls.TryRun(
+            peer, static (s, ct) => Nothing.Of(new ValueTask(s.operation(s.state, ct))),
+            (operation: NotNull(operation), state), options, cancellationToken));
 
     /// <summary>
     /// Asks for a permit to use a peer once. Use this method for work that is not a single asynchronous operation;

@@ -1,6 +1,6 @@
 namespace CretoAkka.Calls;
 
-/// <summary>The outcome of <see cref="PeerCircuits.TryExecuteAsync{T}"/>: a result, an error or a refusal.</summary>
+/// <summary>The outcome of <c>TryExecuteAsync</c>: a result, an error or a refusal.</summary>
 /// <typeparam name="T">The type of the result.</typeparam>
 public readonly record struct CallResult<T>
 {
@@ -30,4 +30,24 @@ public readonly record struct CallResult<T>
     internal static CallResult<T> Failed(Exception error) => new(default, error, null);
 
     internal static CallResult<T> Refused(in CircuitRejection rejection) => new(default, null, rejection);
+}
+
+/// <summary>The outcome of <c>TryExecuteAsync</c> for an operation without a result.</summary>
+public readonly record struct CallResult
+{
+    private readonly CallResult<Nothing> _call;
+
+    private CallResult(CallResult<Nothing> call) => _call = call;
+
+    /// <inheritdoc cref="CallResult{T}.Error"/>
+    public Exception? Error => _call.Error;
+
+    /// <inheritdoc cref="CallResult{T}.Rejection"/>
+    public CircuitRejection? Rejection => _call.Rejection;
+
+    /// <summary>Whether the operation ran, and ended in time without an exception.</summary>
+    public bool Succeeded => _call.Succeeded;
+
+    internal static async ValueTask<CallResult> Of(ValueTask<CallResult<Nothing>> call) =>
+        new(await call.ConfigureAwait(false));
 }

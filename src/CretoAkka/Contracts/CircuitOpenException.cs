@@ -4,7 +4,7 @@ using CretoAkka.Core.Circuits;
 namespace CretoAkka;
 
 /// <summary>The circuit of a peer refused a call. The operation was not started.</summary>
-/// <remarks><see cref="PeerCircuits.TryExecuteAsync{T}"/> returns the same refusal without an exception.</remarks>
+/// <remarks><c>TryExecuteAsync</c> returns the same refusal without an exception.</remarks>
 /// <param name="rejection">Why the circuit refused the call.</param>
 public sealed class CircuitOpenException(CircuitRejection rejection) : Exception(Describe(rejection))
 {

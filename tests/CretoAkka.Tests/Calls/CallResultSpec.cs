@@ -38,6 +38,27 @@ public class CallResultSpec : CircuitTestKit
     }
 
     [Fact]
+    public async Task Every_way_to_call_takes_tasks_and_value_tasks_with_and_without_a_result()
+    {
+        var (peer, five) = (Circuits.For(Node2), Task.FromResult(5));
+
+        Assert.Equal(5, (await Circuits.TryExecuteAsync(Node2, _ => five)).Value);
+        Assert.Equal(5, (await Circuits.TryExecuteAsync(Node2, async _ => await five)).Value);
+        Assert.Equal(5, (await Circuits.TryExecuteAsync(Node2, static (task, _) => task, five)).Value);
+        Assert.True((await Circuits.TryExecuteAsync(Node2, _ => ValueTask.CompletedTask)).Succeeded);
+        Assert.True((await Circuits.TryExecuteAsync(Node2, async _ => await Task.Yield())).Succeeded);
+        Assert.True((await Circuits.TryExecuteAsync(Node2, static (task, _) => new ValueTask(task), five)).Succeeded);
+        Assert.True((await Circuits.TryExecuteAsync(Node2, static (task, _) => task, Task.CompletedTask)).Succeeded);
+        Assert.Equal((5, 5), (await peer.ExecuteAsync(_ => five), await peer.ExecuteAsync(async _ => await five)));
+        await peer.ExecuteAsync(_ => Task.CompletedTask);
+        Assert.IsType<IOException>((await Circuits.TryExecuteAsync(Node2, _ => Task.FromException(new IOException()))).Error);
+        peer.ForceOpen();
+        Assert.NotNull((await Circuits.TryExecuteAsync(Node2, _ => Task.CompletedTask)).Rejection);
+
+        Assert.Equal((10, 1), (peer.Stats.Successes, peer.Stats.Failures));
+    }
+
+    [Fact]
     public async Task A_handle_uses_the_same_circuit_as_its_peer()
     {
         var circuit = Circuits.For(Node2);
