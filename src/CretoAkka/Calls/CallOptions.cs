@@ -1,3 +1,5 @@
+using CretoAkka.Core.Latency;
+
 namespace CretoAkka.Calls;
 
 /// <summary>
@@ -100,6 +102,21 @@ public record CallOptions
     /// <summary>Whether the outcome depends on how long the call took.</summary>
     internal bool NeedsTime =>
         ClassifyTimedException is not null || ClassifyTimedResult is not null || CancellationFailsAfter is not null;
+
+    /// <summary>Returns the name of the setting from which a call has got its timeout.</summary>
+    internal static string SettingOf(CallOptions? options, AdaptiveTimeoutPolicy? adaptive, TimeSpan timeout)
+    {
+        if (timeout == options?.Timeout)
+            return options.HasTimeoutFloor ? "PeerCircuitHandlerOptions.TimeoutOf" : "CallOptions.Timeout";
+        return "creto.circuit-breaker." + adaptive switch
+        {
+            null => "request-timeout",
+            _ when timeout == adaptive.BaseTimeout => "adaptive-timeout.base-timeout",
+            _ when timeout == adaptive.MinTimeout => "adaptive-timeout.min-timeout",
+            _ when timeout == adaptive.MaxTimeout => "adaptive-timeout.max-timeout",
+            _ => "adaptive-timeout.multiplier and the recent latencies",
+        };
+    }
 
     internal static Outcome Of(CallOptions? options, Exception exception, TimeSpan duration) => options switch
     {

@@ -191,7 +191,10 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         IsUnanswered = _options?.LacksResponse is not null
             || (_options?.Timeout is null && Timeout < Gate.Peer.Settings.AdaptiveTimeout?.BaseTimeout);
         base.Expire();
-        Abandon(new CircuitTimeoutException(Gate.Peer.Id, Timeout));
+        Abandon(new CircuitTimeoutException(Gate.Peer.Id, Timeout)
+        {
+            Setting = CallOptions.SettingOf(_options, Gate.Peer.Settings.AdaptiveTimeout, Timeout),
+        });
     }
 
     /// <inheritdoc/>

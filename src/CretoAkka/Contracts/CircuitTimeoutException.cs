@@ -13,4 +13,10 @@ public sealed class CircuitTimeoutException(PeerId peer, TimeSpan timeout) : Tim
 
     /// <summary>How long the call was allowed to take.</summary>
     public TimeSpan Timeout { get; } = timeout;
+
+    /// <inheritdoc/>
+    public override string Message => Setting is null ? base.Message : $"{base.Message} That time is set by {Setting}.";
+
+    /// <summary>The setting that has decided the timeout.</summary>
+    internal string? Setting { get; init; }
 }

@@ -180,6 +180,24 @@ public sealed class RecoveryTests() : CallingNodeTest("""
         Virtual.Transitions.Expect("b", CircuitState.Open, CircuitState.HalfOpen, CircuitState.Closed);
     }
 
+    [Theory]
+    [InlineData("b", 0, "adaptive-timeout.base-timeout.")]
+    [InlineData("b", 0.001, "adaptive-timeout.min-timeout.")]
+    [InlineData("b", 0.5, "adaptive-timeout.multiplier and the recent latencies.")]
+    [InlineData("fixed", 0, "creto.circuit-breaker.request-timeout.")]
+    [InlineData("own", 0, "CallOptions.Timeout.")]
+    public async Task A_timeout_names_the_setting_that_decided_it(string peer, double latency, string setting)
+    {
+        for (var i = 0; i < 50 && latency > 0; i++)
+            Circuits.RecordSuccess(peer, Seconds(latency));
+        Pass(1);
+
+        var call = Hang(peer, peer == "own" ? new() { Timeout = Seconds(10) } : null);
+        Pass(11);
+
+        Assert.EndsWith(setting, (await Assert.ThrowsAsync<CircuitTimeoutException>(() => call)).Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_peer_that_a_working_check_watches_gets_no_early_probe()
     {
