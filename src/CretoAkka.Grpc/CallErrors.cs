@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using CretoAkka.Calls;
 using Grpc.Core;
+using Grpc.Net.Client;
 using static System.StringComparison;
 
 namespace CretoAkka.Grpc;
@@ -8,7 +9,7 @@ namespace CretoAkka.Grpc;
 /// <summary>Translates between the errors of gRPC and those of a circuit.</summary>
 internal static class CallErrors
 {
-    private const string ChannelCode = "Grpc.Net.Client.";
+    private static readonly string ChannelCode = $"{typeof(GrpcChannel).Namespace}.";
 
     /// <summary>Returns the error that the caller gets for a refusal or a timeout.</summary>
     public static RpcException Translate(Exception error) => new(new Status(
@@ -18,10 +19,10 @@ internal static class CallErrors
     public static bool IsOwn(Status status) => status.DebugException is CircuitOpenException or CircuitTimeoutException;
 
     /// <summary>Returns whether the peer has answered with the status Cancelled.</summary>
-    /// <remarks>gRPC gives each local cancellation a cause, except for a disposal, which only its text shows.</remarks>
     public static bool IsCancelledByPeer(Exception error) => error is RpcException
     {
-        Status: { StatusCode: StatusCode.Cancelled, DebugException: null, Detail: not "gRPC call disposed." },
+        Status: { StatusCode: StatusCode.Cancelled, DebugException: null },
+        Status.Detail: not PrivateNames.DisposedGrpcCallText,
     };
 
     /// <summary>Returns the status of a call that has ended with an error.</summary>
@@ -62,8 +63,8 @@ internal static class CallErrors
     private static bool IsLocal(Exception? error) =>
         error is { InnerException: not null } and not (HttpRequestException or IOException or TimeoutException)
         || (error is IOException && !ExceptionChain.Of(error).Any(IsOfNetwork))
-        || ExceptionChain.HasPassed(error, "ReadCredential")
-        || ExceptionChain.CallerOf(error, "System.Net.Http.HttpClient.")?.Contains(ChannelCode, Ordinal) is false;
+        || ExceptionChain.HasPassed(error, PrivateNames.ReadsGrpcCredentials)
+        || ExceptionChain.CallerOf(error, $"{typeof(HttpClient)}.")?.Contains(ChannelCode, Ordinal) is false;
 
     private static bool IsOfNetwork(Exception error) => error is SocketException or HttpIOException;
 }

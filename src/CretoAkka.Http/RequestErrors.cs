@@ -14,10 +14,8 @@ internal static class RequestErrors
     // Where a handler buffers a body, and where HTTP/1.1, HTTP/2 and HTTP/3 send it.
     private static readonly string[] Sending =
     [
-        "System.Net.Http.HttpContent.",
-        "HttpConnection.SendRequestContentAsync",
-        "Http2Stream.SendRequestBodyAsync",
-        "Http3RequestStream.SendContentAsync",
+        $"{typeof(HttpContent)}.",
+        PrivateNames.SendsHttp1Body, PrivateNames.SendsHttp2Body, PrivateNames.SendsHttp3Body,
     ];
 
     /// <summary>Returns whether the caller could not produce the body of the request.</summary>
@@ -32,11 +30,11 @@ internal static class RequestErrors
         IsNetworkError(error)
         && !HttpRejections.IsRejected(error)
         && !MayBeOfBody(error)
-        && !ExceptionChain.HasPassed(error, "System.Net.Http.HttpClient.");
+        && !ExceptionChain.HasPassed(error, $"{typeof(HttpClient)}.");
 
     // Includes a failed write of HTTP/1.1, where a healthy server rejects a large body by closing the connection.
-    private static bool MayBeOfBody(Exception error) =>
-        ExceptionChain.HasPassed(error, Sending) && !ExceptionChain.HasPassed(error, "Http2Stream.SendDataAsync");
+    private static bool MayBeOfBody(Exception error) => ExceptionChain.HasPassed(error, Sending)
+        && !ExceptionChain.HasPassed(error, PrivateNames.WritesToHttp2Connection);
 
     // The inner exception decides, because .NET calls whatever a connect callback throws a ConnectionError.
     private static bool IsNetworkError(Exception error) => error switch

@@ -18,13 +18,12 @@ internal static class HttpRejections
     public static bool IsRejected(Exception? error) => ExceptionChain.Of(error).Any(IsRejection);
 
     // An HTTP/2 server resets the stream of a request that it does not accept, where HTTP/1.1 has a status 4xx.
-    // .NET gives the same code to its own keep-alive ping that times out, but does not name it in that message.
     private static bool IsRejection(Exception error) => error switch
     {
         HttpProtocolException { ErrorCode: var code } when OverLimit.Contains(code) || Unacceptable.Contains(code) =>
             true,
-        HttpProtocolException => error.Message.Contains("PROTOCOL_ERROR", StringComparison.Ordinal),
+        HttpProtocolException => error.Message.Contains(PrivateNames.ProtocolErrorText, StringComparison.Ordinal),
         HttpRequestException { HttpRequestError: HttpRequestError.ConfigurationLimitExceeded } => true,
-        _ => error.GetType().Name is "HPackDecodingException", // A single header is above the client's limit.
+        _ => error.GetType().Name is PrivateNames.HeaderDecodingError,
     };
 }
