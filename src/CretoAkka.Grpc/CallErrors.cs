@@ -41,7 +41,9 @@ internal static class CallErrors
     public static Outcome OutcomeOf(Status status) => status switch
     {
         _ when HttpRejections.IsRejected(status.DebugException) => Outcome.Neutral,
-        { StatusCode: StatusCode.Unavailable } => IsLocal(status.DebugException) ? Outcome.Neutral : Outcome.Failure,
+        { StatusCode: StatusCode.Unavailable }
+            or { DebugException: HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } } =>
+            IsLocal(status.DebugException) ? Outcome.Neutral : Outcome.Failure,
         { StatusCode: StatusCode.Cancelled or StatusCode.DeadlineExceeded } => Outcome.Neutral,
         { DebugException: null } => Outcome.Success, // The peer has answered, if only with an error.
         _ => Outcome.Neutral,

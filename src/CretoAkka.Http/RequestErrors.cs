@@ -41,6 +41,7 @@ internal static class RequestErrors
     {
         HttpRequestException { HttpRequestError: HttpRequestError.ProxyTunnelError, StatusCode: { } status } =>
             status >= HttpStatusCode.InternalServerError,
+        HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } => true,
         HttpRequestException { InnerException: null } plain => plain.HttpRequestError
             is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError
             or HttpRequestError.ResponseEnded or HttpRequestError.InvalidResponse or HttpRequestError.HttpProtocolError,

@@ -4,6 +4,9 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Grpc;
+using Grpc.Core;
+using Grpc.Core.Interceptors;
+using Grpc.Net.Client;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
@@ -102,6 +105,22 @@ public sealed class ListedGrpcPeerTests : HttpTest
         await CheckAsync(times: 2);
 
         Assert.Equal(CircuitState.Open, Stats.State);
+    }
+
+    [Fact]
+    public async Task A_failed_TLS_handshake_is_a_failure_of_a_request_and_of_a_gRPC_call()
+    {
+        using var certificate = CreateCertificate();
+        await using var peer = await Server.StartAsync(protocols: HttpProtocols.Http1AndHttp2, listen: port => port.UseHttps(certificate));
+        using var client = Client();
+        using var sockets = new SocketsHttpHandler { UseProxy = false };
+        using var channel = GrpcChannel.ForAddress(peer.Address, new() { HttpHandler = sockets });
+        var echo = new Echo.EchoClient(channel.Intercept(new PeerCircuitInterceptor(Circuits, peer.Peer)));
+
+        await Assert.ThrowsAsync<HttpRequestException>(() => client.GetAsync(peer.At("/health")));
+        await Assert.ThrowsAsync<RpcException>(() => echo.OnceAsync(new()).ResponseAsync);
+
+        Assert.Equal(2, Circuits.GetStats(peer.Peer).Failures);
     }
 
     [Fact]
