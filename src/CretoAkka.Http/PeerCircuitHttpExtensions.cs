@@ -34,6 +34,8 @@ public static class PeerCircuitHttpExtensions
         configure?.Invoke(options);
         options.Validate(nameof(configure));
         builder.Services.TryAddSingleton(services => new CheckClients(services, builder.Services));
+        if (!builder.Services.Any(static service => service.ImplementationType == typeof(CheckLogFilter)))
+            builder.Services.Insert(0, ServiceDescriptor.Singleton<IHttpMessageHandlerBuilderFilter, CheckLogFilter>());
         var registration = new HandlerRegistration(options, builder.Name);
         builder.Services.Configure<HttpClientFactoryOptions>(
             builder.Name, client => client.HttpMessageHandlerBuilderActions.Add(registration.AddHandler));

@@ -4,6 +4,7 @@ using CretoAkka.Core.Circuits;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace CretoAkka.Http.Tests;
 
@@ -382,6 +383,20 @@ public sealed class HealthCheckTests : HttpTest
     }
 
     [Fact]
+    public async Task The_factory_logs_requests_but_no_checks()
+    {
+        using var log = new Lines();
+        await using var services = Services(options => ListServer(options), more => more.AddLogging(all => all.AddProvider(log)));
+        var client = services.GetRequiredService<IHttpClientFactory>().CreateClient("peers");
+
+        await CheckAsync();
+        Assert.Equal((1, 0), (Server.Count("/health"), log.All.Count));
+
+        await client.GetAsync(Server.At("/status/200"));
+        Assert.Equal(4, log.All.Count);
+    }
+
+    [Fact]
     public async Task A_listed_peer_that_was_removed_stays_removed_when_the_factory_builds_another_handler()
     {
         var services = new ServiceCollection().AddSingleton(System).ConfigureHttpClientDefaults(all => all.AddPeerCircuitHandler(o => ListServer(o)));
@@ -426,5 +441,22 @@ public sealed class HealthCheckTests : HttpTest
     {
         Pass(0.05);
         return Stats.State == state;
+    }
+
+    private sealed class Lines : ILoggerProvider, ILogger
+    {
+        public ConcurrentQueue<string> All { get; } = [];
+
+        public ILogger CreateLogger(string categoryName) => this;
+
+        public bool IsEnabled(LogLevel logLevel) => true;
+
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+            All.Enqueue(formatter(state, exception));
+
+        public void Dispose() => All.Clear();
     }
 }
