@@ -25,7 +25,7 @@ internal sealed class UnaryCall<TResponse>
 
     public AsyncUnaryCall<TResponse> ToCall() => new(
         _response,
-        static call => ((UnaryCall<TResponse>)call).HeadersAsync(),
+        static call => CallErrors.Observed(((UnaryCall<TResponse>)call).HeadersAsync()),
         static call => ((UnaryCall<TResponse>)call).Status(),
         static call => ((UnaryCall<TResponse>)call).Trailers(),
         static call => ((UnaryCall<TResponse>)call)._inner?.Dispose(),

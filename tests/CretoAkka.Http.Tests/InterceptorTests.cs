@@ -507,6 +507,25 @@ public sealed class InterceptorTests : HttpTest, IDisposable
         Assert.Equal("Unavailable CircuitOpenException", await CallAsync(Intercepted(), kind));
     }
 
+    [Fact]
+    public void A_refused_call_whose_headers_nobody_awaits_leaves_no_unobserved_task()
+    {
+        var unobserved = 0;
+        Circuits.ForceOpen("unobserved");
+        var echo = new Echo.EchoClient(Channel().Intercept(new PeerCircuitInterceptor(Circuits, "unobserved")));
+        TaskScheduler.UnobservedTaskException += Count;
+
+        var failed = Enumerable.Range(0, 10).Count(_ => echo.OnceAsync(new()).ResponseHeadersAsync.IsFaulted);
+        GC.Collect();
+        GC.WaitForPendingFinalizers();
+        TaskScheduler.UnobservedTaskException -= Count;
+
+        Assert.Equal((10, 0), (failed, unobserved));
+
+        void Count(object? sender, UnobservedTaskExceptionEventArgs e) =>
+            unobserved += e.Exception.InnerException!.Message.Contains("unobserved", StringComparison.Ordinal) ? 1 : 0;
+    }
+
     [Theory]
     [MemberData(nameof(Kinds))]
     public async Task Calls_pass_after_the_actor_system_has_stopped(Kind kind)
