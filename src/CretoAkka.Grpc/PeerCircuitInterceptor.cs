@@ -75,7 +75,7 @@ public sealed class PeerCircuitInterceptor : Interceptor
         ClientInterceptorContext<TRequest, TResponse> context,
         AsyncServerStreamingCallContinuation<TRequest, TResponse> continuation)
     {
-        if (Admit<TRequest, TResponse>(out var stream) is { } refused)
+        if (Admit<TRequest, TResponse>(context.Options.IsWaitForReady, out var stream) is { } refused)
             return refused.AsServerStreaming();
         var call = Start(context, context.Options.CancellationToken, next => continuation(request, next));
         var headers = call.ResponseHeadersAsync;
@@ -88,7 +88,7 @@ public sealed class PeerCircuitInterceptor : Interceptor
         ClientInterceptorContext<TRequest, TResponse> context,
         AsyncClientStreamingCallContinuation<TRequest, TResponse> continuation)
     {
-        if (Admit<TRequest, TResponse>(out var stream) is { } refused)
+        if (Admit<TRequest, TResponse>(context.Options.IsWaitForReady, out var stream) is { } refused)
             return refused.AsClientStreaming();
         var call = Start(context, context.Options.CancellationToken, next => continuation(next));
         var headers = call.ResponseHeadersAsync;
@@ -102,7 +102,7 @@ public sealed class PeerCircuitInterceptor : Interceptor
         ClientInterceptorContext<TRequest, TResponse> context,
         AsyncDuplexStreamingCallContinuation<TRequest, TResponse> continuation)
     {
-        if (Admit<TRequest, TResponse>(out var stream) is { } refused)
+        if (Admit<TRequest, TResponse>(context.Options.IsWaitForReady, out var stream) is { } refused)
             return refused.AsDuplexStreaming();
         var call = Start(context, context.Options.CancellationToken, next => continuation(next));
         var headers = call.ResponseHeadersAsync;
@@ -129,15 +129,17 @@ public sealed class PeerCircuitInterceptor : Interceptor
                 MaxWait = deadline - TimeProvider.System.GetUtcNow().UtcDateTime,
             }
             : _withoutDeadline;
+        if (context.Options.IsWaitForReady)
+            options = options with { WaitsForPeer = true };
         return _calls.RunAsync(_peer, send, options, CallErrors.Translate, context.Options.CancellationToken);
     }
 
     // Returns null if the stream may start.
-    private RefusedStream<TRequest, TResponse>? Admit<TRequest, TResponse>(out ClientStream? stream)
+    private RefusedStream<TRequest, TResponse>? Admit<TRequest, TResponse>(bool waitsForPeer, out ClientStream? stream)
     {
         try
         {
-            stream = _calls.BeginStream(_peer);
+            stream = _calls.BeginStream(_peer, waitsForPeer);
             return null;
         }
         catch (CircuitOpenException refusal)

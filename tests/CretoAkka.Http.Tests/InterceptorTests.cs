@@ -528,6 +528,26 @@ public sealed class InterceptorTests : HttpTest, IDisposable
 
     [Theory]
     [MemberData(nameof(Kinds))]
+    public async Task A_call_that_waits_for_ready_is_refused_only_by_a_circuit_that_is_held_open(Kind kind)
+    {
+        var waits = new CallOptions().WithWaitForReady();
+        Circuits.RecordFailure(Server.Peer);
+        Circuits.RecordFailure(Server.Peer);
+        Assert.Equal(("hello", CircuitState.Open), (await CallAsync(Intercepted(), kind, options: waits), Stats.State));
+
+        Circuits.ForceOpen(Server.Peer);
+
+        Assert.Equal("Unavailable CircuitOpenException", await CallAsync(Intercepted(), kind, options: waits));
+    }
+
+    [Theory]
+    [InlineData(29, "hello")]
+    [InlineData(31, "DeadlineExceeded CircuitTimeoutException")]
+    public async Task A_call_that_waits_for_ready_without_a_deadline_gets_the_longest_timeout(int seconds, string end) =>
+        Assert.Equal(end, await HoldAsync(Intercepted(), Kind.Unary, seconds, options: new CallOptions().WithWaitForReady()));
+
+    [Theory]
+    [MemberData(nameof(Kinds))]
     public async Task Calls_pass_after_the_actor_system_has_stopped(Kind kind)
     {
         var echo = Intercepted();

@@ -99,6 +99,9 @@ public record CallOptions
     /// <summary>Returns whether an HTTP or gRPC call has thrown without a response. Null for other calls.</summary>
     internal Func<Exception, bool>? LacksResponse { get; init; }
 
+    /// <summary>Whether the call passes a circuit that has opened by itself, and gets the longest timeout.</summary>
+    internal bool WaitsForPeer { get; init; }
+
     /// <summary>Whether the outcome depends on how long the call took.</summary>
     internal bool NeedsTime =>
         ClassifyTimedException is not null || ClassifyTimedResult is not null || CancellationFailsAfter is not null;

@@ -132,6 +132,8 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         var hasFloor = !isClosed || samples.IsRecovering
             || (options is { HasTimeoutFloor: true } && samples == gate.Latency);
         var timeout = options?.Timeout ?? (hasFloor ? AtLeastBaseTimeout(gate, samples) : samples.Timeout);
+        if (options is { WaitsForPeer: true, Timeout: null })
+            timeout = gate.Peer.Settings.AdaptiveTimeout?.MaxTimeout ?? timeout;
         TimeSpan? now = isClosed ? null : clock.Now;
         var refusing = now is { } at ? AdmitProbe(gate, options, at, ref timeout, out admission) : null;
         call = new(admission, samples, now, timeout);
@@ -141,11 +143,13 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
     private static Circuit? AdmitProbe(
         CircuitGate gate, CallOptions? options, TimeSpan now, ref TimeSpan timeout, out Admission admission)
     {
+        admission = new(gate.Circuit.Generation, Counter: null, HasPermit: false);
+        if (options is { WaitsForPeer: true } && gate.Circuit.Mode == CircuitMode.Automatic)
+            return null;
         var usual = AtLeastBaseTimeout(gate, gate.Latency);
         // The circuit waits for a probe as long as its timeout, so that must be finite even if the caller ends it.
         if (options?.MaxWait <= usual)
             timeout = Core.Times.Min(timeout, NodeClock.SaturatingAdd(usual, usual));
-        admission = new(gate.Circuit.Generation, Counter: null, HasPermit: false);
         if (!(options?.MaxWait > usual))
             return gate.Admit(now, timeout, out admission);
         return gate.AdmitWithoutPermit(options.MaxWait == TimeSpan.MaxValue ? null : (now, usual));

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Akka.Event;
+using CretoAkka.Core.Circuits;
 using CretoAkka.Diagnostics;
 using CretoAkka.Gates;
 using CretoAkka.Peers;
@@ -79,11 +80,12 @@ internal sealed class ClientCalls(PeerTable peers, CallRunner calls, SlotTable s
 
     /// <summary>Asks the circuit of a peer to admit a stream. Returns null if the stream needs no circuit.</summary>
     /// <exception cref="CircuitOpenException">The circuit refuses the stream.</exception>
-    public ClientStream? BeginStream(PeerId peer)
+    public ClientStream? BeginStream(PeerId peer, bool waitsForPeer)
     {
         if (IsClosed || TryGetOrAdd(peer) is not { } gate)
             return null;
-        if (gate.AdmitWithoutPermit() is not { } refusing)
+        if ((waitsForPeer && gate.Circuit.Mode == CircuitMode.Automatic)
+            || gate.AdmitWithoutPermit() is not { } refusing)
             return new(gate);
         CircuitTelemetry.Refuse(refusing, peer);
         throw new CircuitOpenException(gate.Rejection(refusing, gate.Now));
