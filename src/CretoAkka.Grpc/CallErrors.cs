@@ -34,18 +34,15 @@ internal static class CallErrors
         status is { DebugException: not null } or { StatusCode: StatusCode.DeadlineExceeded or StatusCode.Cancelled };
 
     /// <summary>Returns how an error counts for the peer, regardless of when it came.</summary>
-    public static Outcome OutcomeOf(Exception error) =>
-        error is RpcException rpc ? OutcomeOf(rpc.Status) : Outcome.Neutral;
-
-    /// <inheritdoc cref="OutcomeOf(Exception)"/>
-    public static Outcome OutcomeOf(Status status) => status switch
+    public static Outcome OutcomeOf(Status status, Func<Status, bool> isFailure) => status switch
     {
+        { DebugException: null, StatusCode: not StatusCode.OK, Detail: not PrivateNames.DisposedGrpcCallText }
+            when isFailure(status) => Outcome.Failure,
+        _ when !LacksResponse(status) => Outcome.Success, // The peer has answered, if only with an error.
         _ when HttpRejections.IsRejected(status.DebugException) => Outcome.Neutral,
         { StatusCode: StatusCode.Unavailable }
             or { DebugException: HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } } =>
             IsLocal(status.DebugException) ? Outcome.Neutral : Outcome.Failure,
-        { StatusCode: StatusCode.Cancelled or StatusCode.DeadlineExceeded } => Outcome.Neutral,
-        { DebugException: null } => Outcome.Success, // The peer has answered, if only with an error.
         _ => Outcome.Neutral,
     };
 

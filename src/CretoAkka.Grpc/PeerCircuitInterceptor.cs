@@ -30,6 +30,7 @@ public sealed class PeerCircuitInterceptor : Interceptor
     private readonly PeerId _peer;
     private readonly Metadata.Entry _sender;
     private readonly CallOptions _withoutDeadline;
+    private readonly Func<Status, bool> _isFailure;
 
     /// <summary>Creates an interceptor for the calls to one peer.</summary>
     /// <param name="circuits">The circuits of this node.</param>
@@ -42,14 +43,16 @@ public sealed class PeerCircuitInterceptor : Interceptor
         ArgumentException.ThrowIfNullOrEmpty(peer.Value, nameof(peer));
         (_calls, _peer) = (circuits.Clients, peer);
         _sender = new(ClientCalls.SenderHeader, Uri.EscapeDataString(circuits.Self.Value));
-        var failsAfter = (options ?? new()).CancellationFailsAfter;
+        var failsAfter = (options ??= new()).CancellationFailsAfter;
+        _isFailure = options.IsFailure;
         _withoutDeadline = new()
         {
             HasTimeoutFloor = true,
             LacksResponse = static error => CallErrors.LacksResponse(CallErrors.StatusOf(error)),
             CancellationFailsAfter = failsAfter,
-            ClassifyTimedException = (error, duration) =>
-                IsUnanswered(error) && duration >= failsAfter ? Outcome.Failure : CallErrors.OutcomeOf(error),
+            ClassifyTimedException = (error, duration) => IsUnanswered(error) && duration >= failsAfter
+                ? Outcome.Failure
+                : CallErrors.OutcomeOf(CallErrors.StatusOf(error), _isFailure),
         };
     }
 
@@ -79,7 +82,7 @@ public sealed class PeerCircuitInterceptor : Interceptor
             return refused.AsServerStreaming();
         var call = Start(context, context.Options.CancellationToken, next => continuation(request, next));
         var headers = call.ResponseHeadersAsync;
-        var watch = new StreamWatch(stream, call, headers, call.GetStatus);
+        var watch = new StreamWatch(stream, call, headers, call.GetStatus, _isFailure);
         return new(watch.Watch(call.ResponseStream), headers, call.GetStatus, call.GetTrailers, watch.End);
     }
 
@@ -92,7 +95,7 @@ public sealed class PeerCircuitInterceptor : Interceptor
             return refused.AsClientStreaming();
         var call = Start(context, context.Options.CancellationToken, next => continuation(next));
         var headers = call.ResponseHeadersAsync;
-        var watch = new StreamWatch(stream, call, headers, call.GetStatus);
+        var watch = new StreamWatch(stream, call, headers, call.GetStatus, _isFailure);
         var response = CallErrors.Observed(watch.WatchAsync(call.ResponseAsync));
         return new(watch.Watch(call.RequestStream), response, headers, call.GetStatus, call.GetTrailers, watch.End);
     }
@@ -106,14 +109,14 @@ public sealed class PeerCircuitInterceptor : Interceptor
             return refused.AsDuplexStreaming();
         var call = Start(context, context.Options.CancellationToken, next => continuation(next));
         var headers = call.ResponseHeadersAsync;
-        var watch = new StreamWatch(stream, call, headers, call.GetStatus);
+        var watch = new StreamWatch(stream, call, headers, call.GetStatus, _isFailure);
         var responses = watch.Watch(call.ResponseStream);
         return new(watch.Watch(call.RequestStream), responses, headers, call.GetStatus, call.GetTrailers, watch.End);
     }
 
     // A local timeout or a disposal may end the call first, and is then the only sign that the peer hangs.
     private static bool IsUnanswered(Exception error) =>
-        CallErrors.OutcomeOf(error) != Outcome.Success && !CallErrors.IsCancelledByPeer(error)
+        CallErrors.LacksResponse(CallErrors.StatusOf(error)) && !CallErrors.IsCancelledByPeer(error)
         && !HttpRejections.IsRejected(error);
 
     private Task<TResponse> RunAsync<TRequest, TResponse>(

@@ -1,3 +1,5 @@
+using Grpc.Core;
+
 namespace CretoAkka.Grpc;
 
 /// <summary>Options of a <see cref="PeerCircuitInterceptor"/>. The interceptor reads them when it is created.</summary>
@@ -17,4 +19,11 @@ public sealed class PeerCircuitInterceptorOptions
                 nameof(value), value, $"{nameof(CancellationFailsAfter)} must not be negative. Null turns it off.")
             : value;
     } = TimeSpan.FromSeconds(1);
+
+    /// <summary>
+    /// Returns whether an error status of the peer is a failure. By default only <see cref="StatusCode.Unavailable"/>
+    /// is. A failed connection is a failure in any case.
+    /// </summary>
+    public Func<Status, bool> IsFailure { get; set => field = value ?? throw new ArgumentNullException(nameof(value)); }
+        = static status => status.StatusCode == StatusCode.Unavailable;
 }

@@ -15,15 +15,19 @@ internal sealed class StreamWatch
     private readonly ClientStream? _stream;
     private readonly Func<Status> _status;
     private readonly IDisposable _call;
+    private readonly Func<Status, bool> _isFailure;
 
     /// <summary>Begins to watch a call.</summary>
     /// <param name="stream">Takes the outcome. Null if the call has no circuit.</param>
     /// <param name="call">The call.</param>
     /// <param name="headers">The response headers of the call.</param>
     /// <param name="status">Returns the status of the call, and throws if the call is still running.</param>
-    public StreamWatch(ClientStream? stream, IDisposable call, Task<Metadata> headers, Func<Status> status)
+    /// <param name="isFailure">Judges a status of the peer.</param>
+    public StreamWatch(
+        ClientStream? stream, IDisposable call, Task<Metadata> headers, Func<Status> status,
+        Func<Status, bool> isFailure)
     {
-        (_stream, _call, _status) = (stream, call, status);
+        (_stream, _call, _status, _isFailure) = (stream, call, status, isFailure);
         _ = WatchHeadersAsync(headers);
     }
 
@@ -69,7 +73,7 @@ internal sealed class StreamWatch
     }
 
     private void Report(Status status) =>
-        _stream?.Report(CallErrors.OutcomeOf(status), CallErrors.LacksResponse(status));
+        _stream?.Report(CallErrors.OutcomeOf(status, _isFailure), CallErrors.LacksResponse(status));
 
     private async Task WatchHeadersAsync(Task<Metadata> headers)
     {

@@ -548,6 +548,19 @@ public sealed class InterceptorTests : HttpTest, IDisposable
 
     [Theory]
     [MemberData(nameof(Kinds))]
+    public async Task IsFailure_judges_the_statuses_of_the_peer(Kind kind)
+    {
+        var options = new PeerCircuitInterceptorOptions { IsFailure = status => status.StatusCode == StatusCode.Internal };
+        var echo = new Echo.EchoClient(Channel().Intercept(new PeerCircuitInterceptor(Circuits, Server.Peer, options)));
+
+        await CallAsync(echo, kind, "Unavailable");
+        Assert.Equal((1, 0), Counts);
+        await CallAsync(echo, kind, "Internal");
+        Assert.Equal((1, 1), Counts);
+    }
+
+    [Theory]
+    [MemberData(nameof(Kinds))]
     public async Task Calls_pass_after_the_actor_system_has_stopped(Kind kind)
     {
         var echo = Intercepted();
