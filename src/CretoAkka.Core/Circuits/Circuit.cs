@@ -583,18 +583,20 @@ public sealed record Circuit
 
     private Circuit Open(TimeSpan now, CircuitPolicy policy, TransitionCause cause, in CircuitInput failure)
     {
-        // A last resort probes before the open period ends, so its failure is no reason to lengthen that period.
-        var isEarly = State == CircuitState.HalfOpen && Cause == TransitionCause.LastResort;
+        // The failure of a probe before the end of the open period is no reason to lengthen that period.
+        var isEarly = State == CircuitState.HalfOpen
+            && Cause is TransitionCause.LastResort or TransitionCause.EarlyProbe;
         var opened = Open(now, policy, cause, failure.Cause, isEarly ? LastExponent : ExponentAt(now, policy));
         opened.IsSessionSilent = IsSessionSilent || failure.Source == OutcomeSource.Session;
         opened.AllowsEarlyProbes = failure.IsUnanswered || (AllowsEarlyProbes && failure.Cause == FailureCause.Timeout);
-        if (isEarly)
+        if (isEarly && Cause == TransitionCause.LastResort)
             return opened;
         if (State == CircuitState.HalfOpen)
             opened.FailedProbes = Math.Min(FailedProbes + 1, MaxDoublings);
         else if (failure.Kind == CircuitInput.What.Fail)
             opened.OpenedBy = failure.Source;
-        opened.BackoffExponent = policy.Backoff.Grow(policy.OpenTimeout, opened.BackoffExponent);
+        if (!isEarly)
+            opened.BackoffExponent = policy.Backoff.Grow(policy.OpenTimeout, opened.BackoffExponent);
         return opened;
     }
 

@@ -10,6 +10,7 @@ namespace CretoAkka.Tests.Calls;
 public sealed class RecoveryTests() : CallingNodeTest("""
     creto.circuit-breaker.peers {
       quick.timeout = 1s
+      growing.backoff { factor = 2, jitter = 0 }
       patient.early-probes = off
       fixed { adaptive-timeout.enabled = off, request-timeout = 100ms }
     }
@@ -196,6 +197,16 @@ public sealed class RecoveryTests() : CallingNodeTest("""
         Pass(11);
 
         Assert.EndsWith(setting, (await Assert.ThrowsAsync<CircuitTimeoutException>(() => call)).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Failed_early_probes_do_not_lengthen_the_open_period()
+    {
+        for (var i = 0; i < 5; i++)
+            LoseCall("growing");
+        Assert.Equal([1, 3, 7], AdmittedSeconds("growing", 14, () => LoseCall("growing")));
+
+        Assert.Equal([1, 31], AdmittedSeconds("growing", 35, () => Call("growing", Outcome.Failure)));
     }
 
     [Fact]
