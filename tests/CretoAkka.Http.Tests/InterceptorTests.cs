@@ -561,6 +561,21 @@ public sealed class InterceptorTests : HttpTest, IDisposable
 
     [Theory]
     [MemberData(nameof(Kinds))]
+    public async Task Calls_that_wait_for_ready_take_the_early_probe_and_close_the_circuit(Kind kind)
+    {
+        using var dead = new DeadPort();
+        for (var i = 0; i < 2; i++)
+            await CallAsync(Intercepted(dead.Address), Kind.Unary);
+        Pass(0.25);
+
+        for (var i = 0; i < 2; i++)
+            await CallAsync(Intercepted(), kind, options: new CallOptions().WithWaitForReady());
+
+        Assert.Equal((1, CircuitState.Closed), (Stats.Trips, Stats.State));
+    }
+
+    [Theory]
+    [MemberData(nameof(Kinds))]
     public async Task Calls_pass_after_the_actor_system_has_stopped(Kind kind)
     {
         var echo = Intercepted();

@@ -134,7 +134,9 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         var timeout = options?.Timeout ?? (hasFloor ? AtLeastBaseTimeout(gate, samples) : samples.Timeout);
         if (options is { WaitsForPeer: true, Timeout: null })
             timeout = gate.Peer.Settings.AdaptiveTimeout?.MaxTimeout ?? timeout;
-        TimeSpan? now = isClosed ? null : clock.Now;
+        TimeSpan? now = isClosed ? null
+            : options is { WaitsForPeer: true } or { MaxWait: not null } ? gate.AdvanceToCall()
+            : clock.Now;
         var refusing = now is { } at ? AdmitProbe(gate, options, at, ref timeout, out admission) : null;
         call = new(admission, samples, now, timeout);
         return refusing;

@@ -84,6 +84,8 @@ internal sealed class ClientCalls(PeerTable peers, CallRunner calls, SlotTable s
     {
         if (IsClosed || TryGetOrAdd(peer) is not { } gate)
             return null;
+        if (waitsForPeer)
+            gate.AdvanceToCall();
         if ((waitsForPeer && gate.Circuit.Mode == CircuitMode.Automatic)
             || gate.AdmitWithoutPermit() is not { } refusing)
             return new(gate);

@@ -358,6 +358,19 @@ internal sealed class CircuitGate
         }
     }
 
+    /// <summary>
+    /// Applies the transitions that a call makes due, and returns their time. A call without a permit must not start
+    /// before that time, or its outcome would be stale.
+    /// </summary>
+    public TimeSpan AdvanceToCall()
+    {
+        lock (_lock)
+        {
+            AdvanceToCall(out var now);
+            return now;
+        }
+    }
+
     private bool IsDraining => Peer.HealthCheck is { SaysNo: true } && !_lease.IsNeededForQuorum;
 
     // Applies the transitions that are due when a call comes. Returns the probes if the circuit is then half-open.
