@@ -66,9 +66,7 @@ internal sealed class InboundSession(
     {
         lock (_state.Lock)
         {
-            var isOfOtherNode = IsOfOtherNode(message, sender);
-            _state.MayHaveMoved |= isOfOtherNode || gate.Peer is { HasMoved: true } or { OwnTransport: not null };
-            if (isOfOtherNode)
+            if (IsOfOtherNode(message, sender))
                 SendAck(now, mayWait: false); // A displaced session sends no acknowledgements.
             if (_state.Handshake is not null)
                 return HandleAuthenticated(message, sender, now);

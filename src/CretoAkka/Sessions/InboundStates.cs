@@ -35,13 +35,6 @@ internal sealed class InboundState(InboundHandshake? handshake)
     /// <summary>The state that has taken over the last session. Null if none has.</summary>
     public InboundState? Heir { get; private set; }
 
-    /// <summary>
-    /// Whether the peer has moved, has sent from a second address, was removed and added again, or uses connections of
-    /// the application, which show no address. The old node may then go on with its session, so the sessions that other
-    /// processes have displaced are kept.
-    /// </summary>
-    public bool MayHaveMoved { get; set; }
-
     public bool IsActive(ulong nonce) => Inbox is not null && nonce == _active;
 
     public bool IsPast(ulong nonce) => _past.Contains(nonce) && !IsActive(nonce);
@@ -92,7 +85,7 @@ internal sealed class InboundState(InboundHandshake? handshake)
         Inbox?.OnDisplaced();
         if (Inbox is not null)
             _displaced.Add((_active, _process, Inbox));
-        foreach (var outdated in _displaced.FindAll(session => !MayHaveMoved || session.Process == process))
+        foreach (var outdated in _displaced.FindAll(session => session.Process == process))
             EndDisplaced(outdated.Nonce);
         if (_displaced.Count > MaxDisplaced)
             EndDisplaced(_displaced[0].Nonce);
@@ -175,8 +168,6 @@ internal sealed class InboundStates(int maxRetired)
                 entry.State = Create(peer, node);
             if (entry.Retired is { } retired)
                 _retired.Remove(retired);
-            if (entry.Users > 0 || entry.Retired is not null)
-                entry.State.MayHaveMoved = true;
             (entry.Users, entry.Retired) = (entry.Users + 1, null);
             return entry.State;
         }
