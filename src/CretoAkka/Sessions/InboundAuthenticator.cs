@@ -9,10 +9,10 @@ namespace CretoAkka.Sessions;
 
 /// <summary>
 /// Verifies that the messages of an <see cref="InboundSession"/> come from the peer, and counts and reports the
-/// messages that fail verification. The keys are in the <see cref="InboundHandshake"/>. Use this class only under the
-/// lock of the <see cref="InboundState"/>.
+/// messages that fail verification. Use this class only under the lock of the <see cref="PeerSessions"/>.
 /// </summary>
-internal sealed class InboundAuthenticator(CircuitGate gate, NodeContext node, InboundState state, AnomalyLog anomalies)
+internal sealed class InboundAuthenticator(
+    CircuitGate gate, NodeContext node, PeerSessions sessions, AnomalyLog anomalies)
 {
     // A denial is the signed UnknownSession answer. Signing is expensive, and anybody can trigger a denial by sending a
     // frame, so denials are rate-limited.
@@ -31,12 +31,12 @@ internal sealed class InboundAuthenticator(CircuitGate gate, NodeContext node, I
     // The highest marker at two earlier times, at least MaxLeadOfCopy apart, and the later of those times.
     private (long Older, long Newer, TimeSpan At) _pastMarkers;
 
-    private InboundHandshake Handshake => state.Handshake!;
+    private InboundHandshake Handshake => sessions.Handshake!;
 
     /// <summary>Returns the answer to a signed hello, or null if the hello fails verification and is dropped.</summary>
     public Welcome? Answer(Hello hello)
     {
-        var welcome = Handshake.Answer(hello, hasEnded: state.IsPast(hello.Nonce));
+        var welcome = Handshake.Answer(hello);
         if (welcome is null)
             Drop(AuthenticationFailure.Forged);
         return welcome;
@@ -48,10 +48,14 @@ internal sealed class InboundAuthenticator(CircuitGate gate, NodeContext node, I
     /// </summary>
     public bool Verify(AuthenticatedFrame frame, IActorRef sender, TimeSpan now)
     {
-        if (!Handshake.Knows(frame.Nonce))
+        if (sessions.Find(frame.Nonce) is not { } session)
             Deny(frame.Nonce, sender, now);
-        else if (Handshake.HasValidMac(frame))
-            return frame.Nonce == Handshake.Nonce || TryResume(frame);
+        else if (Mac.Verify(session.Proof!.Keys.Frames, frame.Bytes))
+        {
+            if (session.State == SessionState.Proposed)
+                Handshake.Complete(session);
+            return session.State == SessionState.Active || TryResume(session, frame);
+        }
         else
             Drop(AuthenticationFailure.Forged);
         return false;
@@ -69,7 +73,7 @@ internal sealed class InboundAuthenticator(CircuitGate gate, NodeContext node, I
     /// </summary>
     public bool TryAdvanceMarker(long marker, TimeSpan now)
     {
-        var inbox = state.Inbox!;
+        var inbox = sessions.Inbox!;
         if (now - _pastMarkers.At >= MaxLeadOfCopy)
             _pastMarkers = (_pastMarkers.Newer, inbox.HighestMarker, now);
         if (marker <= inbox.HighestMarker)
@@ -128,15 +132,15 @@ internal sealed class InboundAuthenticator(CircuitGate gate, NodeContext node, I
     }
 
     // Only a frame with something new resumes a displaced session. Otherwise replays would disturb the active one.
-    private bool TryResume(AuthenticatedFrame verified)
+    private bool TryResume(SessionRecord session, AuthenticatedFrame verified)
     {
-        if (state.Displaced(verified.Nonce) is not { } inbox || Mac.Frame(verified) is not { } frame
+        if (session.Inbox is not { } inbox || Mac.Frame(verified) is not { } frame
             || (frame.Marker <= inbox.HighestMarker && !inbox.Awaits(frame)))
         {
             anomalies.Increment(SessionAnomaly.WrongNonce);
             return false;
         }
-        state.Resume(verified.Nonce);
+        sessions.Activate(session);
         return true;
     }
 }

@@ -6,40 +6,24 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Sessions;
 
 /// <summary>
-/// Authenticates the sessions that one peer opens: the active session, those that it has displaced, and the proposed
-/// ones. Used only by the actor of the peer's circuit.
+/// Authenticates the sessions that one peer opens. Use it only under the lock of its <see cref="PeerSessions"/>.
 /// </summary>
 /// <remarks>
 /// A signed hello may be a replay, so a hello only proposes a session and does not end the active session. The proposed
 /// session becomes active when a frame arrives with a valid MAC for that session, which only the real peer can compute.
 /// Until then, this node answers every new hello with the same key-exchange key. If each hello got a new key, a
-/// replayed hello could make this node discard the key that it has already sent to the real peer. Many sessions can be
-/// proposed at once, because the carrier of a detour sees hellos, and could otherwise displace the real one with them.
+/// replayed hello could make this node discard the key that it has already sent to the real peer.
 /// </remarks>
-internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeContext node)
+internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeContext node, PeerSessions sessions)
 {
-    private const int MaxProposals = 64;
-
-    private readonly List<Proposal> _pending = [];
-    private readonly List<Proposal> _displaced = [];
     private IKeyExchange? _own;
-    private Proposal? _live;
-
-    /// <summary>The keys of the active session.</summary>
-    public SessionKeys? Keys => _live?.Keys;
-
-    /// <summary>Identifies the process of the active session.</summary>
-    public long? Incarnation => _live?.HandshakeData.Incarnation;
-
-    /// <summary>The nonce of the active session.</summary>
-    public ulong? Nonce => _live?.HandshakeData.Nonce;
 
     /// <summary>Verifies a signed hello, and creates the signed answer.</summary>
     /// <returns>
     /// The answer. Null if the signature is invalid, or if the hello has an unusable version or key, or contradicts an
     /// earlier hello of the same session.
     /// </returns>
-    public Welcome? Answer(Hello m, bool hasEnded = false)
+    public Welcome? Answer(Hello m)
     {
         var handshake = new HandshakeData(
             peer.Value, node.Name, m.Nonce, m.Incarnation, m.LowestVersion, m.HighestVersion, m.Proof!.Key);
@@ -50,7 +34,7 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
             return null;
         // Every carrier gets a path's ping, so it proposes nothing. An answer without a key also shows the sender of a
         // session that has ended that it must begin another.
-        if (known is null && (hasEnded || PathPings.Includes(m.Ping)))
+        if (known is null && (sessions.HasEnded(m.Nonce) || PathPings.Includes(m.Ping)))
             return CommonVersion(m.LowestVersion, m.HighestVersion) is { } version
                 ? Sign(handshake, m.Ping, version, ownKey: default)
                 : null;
@@ -60,38 +44,19 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
         return Sign(handshake, m.Ping, session.Version, session.OwnKey);
     }
 
-    /// <summary>
-    /// Returns whether the hello that opened the active session still verifies with the peer's current key.
-    /// </summary>
-    public bool IsStillValid() => IsStillValid(_live);
+    /// <summary>Returns whether the hello of a session still verifies with the peer's current key.</summary>
+    public bool IsStillValid(SessionRecord? session) => session?.Proof is { Hello: { } hello } proof
+        && by.Verify(peer, proof.HandshakeData.Hello(hello.Ping), hello.Proof!.Signature.Span);
 
-    /// <summary>Returns whether a session with this nonce is active, displaced or proposed.</summary>
-    public bool Knows(ulong nonce) => Find(nonce) is not null;
-
-    /// <summary>
-    /// Returns whether the MAC of a frame is valid. The first valid frame of a proposed session activates that
-    /// session.
-    /// </summary>
-    public bool HasValidMac(AuthenticatedFrame m)
+    /// <summary>Activates a proposed session, whose first frame has a valid MAC.</summary>
+    public void Complete(SessionRecord session)
     {
-        if (Find(m.Nonce) is not { } session || !Mac.Verify(session.Keys.Frames, m.Bytes))
-            return false;
-        if (!ReferenceEquals(session, _live) && _pending.Contains(session))
-        {
-            Activate(session);
-            _displaced.RemoveAll(other => !IsStillValid(other)); // A replaced key keeps no session.
-            _pending.Clear();
-            _own?.Dispose();
-            _own = null;
-        }
-        return true;
+        sessions.Activate(session);
+        sessions.Forget(other => other.State == SessionState.Proposed
+            || (other.State == SessionState.Displaced && !IsStillValid(other))); // A replaced key keeps no session.
+        _own?.Dispose();
+        _own = null;
     }
-
-    /// <summary>Makes a displaced session the active one again.</summary>
-    public void Resume(ulong nonce) => Activate(Find(nonce)!);
-
-    /// <summary>Discards the keys of a displaced session.</summary>
-    public void EndDisplaced(ulong nonce) => _displaced.RemoveAll(session => session.HandshakeData.Nonce == nonce);
 
     /// <summary>Reads a report about other peers.</summary>
     /// <returns>
@@ -138,48 +103,32 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
             Proof = new(ownKey, by.Sign(handshake.Welcome(ping, node.Incarnation, version, ownKey.Span))),
         };
 
-    private bool IsStillValid(Proposal? session) => session is { Hello: { } hello }
-        && by.Verify(peer, session.HandshakeData.Hello(hello.Ping), hello.Proof!.Signature.Span);
+    private AgreedKeys? Find(ulong nonce) => sessions.Find(nonce)?.Proof;
 
-    private void Activate(Proposal session)
-    {
-        _displaced.Remove(session);
-        if (_displaced.Count > InboundState.MaxDisplaced) // Nothing else ends a session whose frames were all invalid.
-            _displaced.RemoveAt(0);
-        if (_live is not null)
-            _displaced.Add(_live);
-        _live = session;
-    }
-
-    private Proposal? Find(ulong nonce) => Nonce == nonce ? _live : FindInactive(nonce);
-
-    // A method of its own, so that the closure is not allocated for each frame.
-    private Proposal? FindInactive(ulong nonce) =>
-        _displaced.Concat(_pending).FirstOrDefault(session => session.HandshakeData.Nonce == nonce);
-
-    private Proposal? Propose(HandshakeData handshake)
+    private AgreedKeys? Propose(HandshakeData handshake)
     {
         _own ??= by.BeginExchange();
         var key = _own.PublicKey;
         if (CommonVersion(handshake.LowestVersion, handshake.HighestVersion) is not { } version
             || _own.Agree(handshake.Key.Span) is not { } secret)
             return null;
-        if (_pending.Count == MaxProposals)
-            _pending.RemoveAt(0);
-        _pending.Add(new(handshake, version, key, handshake.Keys(secret, node.Incarnation, version, key.Span)));
-        return _pending[^1];
+        var keys = handshake.Keys(secret, node.Incarnation, version, key.Span);
+        var agreed = new AgreedKeys(handshake, version, key, keys);
+        sessions.Propose(handshake.Nonce, handshake.Incarnation, agreed);
+        return agreed;
     }
+}
 
-    private sealed record Proposal(
-        HandshakeData HandshakeData, int Version, ReadOnlyMemory<byte> OwnKey, SessionKeys Keys)
-    {
-        /// <summary>The number of the latest report about other peers, or 0 if no report has arrived.</summary>
-        public long LastReport { get; set; }
+/// <summary>The result of a signed handshake, and the numbers by which replays are recognized.</summary>
+internal sealed record AgreedKeys(
+    HandshakeData HandshakeData, int Version, ReadOnlyMemory<byte> OwnKey, SessionKeys Keys)
+{
+    /// <summary>The number of the latest report about other peers, or 0 if no report has arrived.</summary>
+    public long LastReport { get; set; }
 
-        /// <summary>The number of the latest hop of a detour, or 0 if none has arrived.</summary>
-        public long LastDetoured { get; set; }
+    /// <summary>The number of the latest hop of a detour, or 0 if none has arrived.</summary>
+    public long LastDetoured { get; set; }
 
-        /// <summary>The latest hello whose signature was valid.</summary>
-        public Hello? Hello { get; set; }
-    }
+    /// <summary>The latest hello whose signature was valid.</summary>
+    public Hello? Hello { get; set; }
 }

@@ -29,7 +29,7 @@ internal sealed class InboundSession(
     // The real peer loses nothing by this limit, because its next frame makes it a sender again.
     private static readonly TimeSpan MaxSecondSenderSilence = TimeSpan.FromSeconds(3);
 
-    private readonly InboundState _state = node.InboundStates.Acquire(gate.Peer.Id, node);
+    private readonly PeerSessions _sessions = node.InboundSessions.Acquire(gate.Peer.Id, node);
     private InboundAuthenticator? _authenticator;
     private ReportThrottle? _reports;
     private IActorRef _sender = ActorRefs.Nobody;
@@ -53,9 +53,9 @@ internal sealed class InboundSession(
     public Address? Address => _sender.IsNobody() ? null : _sender.Path.Address;
 
     /// <summary>Identifies the process that sends the frames, with or without keys. 0 before the first frame.</summary>
-    public long Process => _state.Handshake?.Incarnation ?? gate.Peer.Incarnation;
+    public long Process => _sessions.Active?.Process ?? gate.Peer.Incarnation;
 
-    private InboundAuthenticator Authenticator => _authenticator ??= new(gate, node, _state, anomalies);
+    private InboundAuthenticator Authenticator => _authenticator ??= new(gate, node, _sessions, anomalies);
 
     // How long a message may wait for its target actor to be created, and how long the target has to confirm it.
     private TimeSpan Timeout => node.Settings.Session.DeliveryTimeoutFor(gate.Peer.Settings);
@@ -64,24 +64,29 @@ internal sealed class InboundSession(
     /// <returns>What the message shows about the peer, as far as this node can verify it.</returns>
     public PeerActivity Handle(IInbound message, IActorRef sender, TimeSpan now)
     {
-        lock (_state.Lock)
+        while (true)
         {
-            if (IsOfOtherNode(message, sender))
-                SendAck(now, mayWait: false); // A displaced session sends no acknowledgements.
-            if (_state.Handshake is not null)
-                return HandleAuthenticated(message, sender, now);
-            if (message is not Frame frame || _state.IsActive(frame.Nonce) || frame.To != node.Incarnation)
-                return HandleUnauthenticated(message, sender, now);
+            SessionRecord? session;
+            lock (_sessions.Lock)
+            {
+                if (IsOfOtherNode(message, sender))
+                    SendAck(now, mayWait: false); // A displaced session sends no acknowledgements.
+                if (_sessions.Handshake is not null)
+                    return HandleAuthenticated(message, sender, now);
+                session = message is Frame frame && frame.To == node.Incarnation ? _sessions.Find(frame.Nonce) : null;
+                if (session is null || session.Owner == _sessions)
+                    return HandleUnauthenticated(message, session, sender, now);
+            }
+            node.InboundSessions.Move(session, _sessions); // Its frames have come under another name so far.
         }
-        return HandleFirstFrame((Frame)message, sender, now);
     }
 
     /// <summary>Returns the content of a detour's hop, or null if the peer cannot be shown to have sent it.</summary>
     public Detoured? Open(IDetoured message)
     {
-        lock (_state.Lock)
+        lock (_sessions.Lock)
         {
-            switch (message, _state.Handshake)
+            switch (message, _sessions.Handshake)
             {
                 case (Detoured plain, null):
                     return plain;
@@ -105,11 +110,11 @@ internal sealed class InboundSession(
     public void Advance(TimeSpan now)
     {
         _reports?.Advance(now);
-        lock (_state.Lock)
+        lock (_sessions.Lock)
         {
             var wasPaused = now - _nextWork > MaxTimerDelay;
             _nextWork = _reports?.NextDue;
-            if (_state.Inbox is not { } inbox)
+            if (_sessions.Inbox is not { } inbox)
                 return;
             if (wasPaused)
                 inbox.OnLocalPause(now);
@@ -124,9 +129,9 @@ internal sealed class InboundSession(
     /// <param name="mayWait">False sends it even if it is not due, because the actor may not get to it.</param>
     public void SendAck(TimeSpan now, bool mayWait)
     {
-        lock (_state.Lock)
+        lock (_sessions.Lock)
         {
-            _nextAck = _state.Inbox?.AckDueAt;
+            _nextAck = _sessions.Inbox?.AckDueAt;
             if (_nextAck <= (mayWait ? now : TimeSpan.MaxValue))
                 Send(CreateAck(now));
         }
@@ -143,10 +148,10 @@ internal sealed class InboundSession(
     /// <param name="now">The current time.</param>
     public Acknowledged? TakeAck(IPeerTransport transport, int bytes, int maxBytes, TimeSpan now)
     {
-        lock (_state.Lock)
+        lock (_sessions.Lock)
         {
-            _state.Inbox?.CheckStuckTarget(now); // The frame may carry the first request of a target that has gone on.
-            if (_state.Inbox is not { AckDueAt: { } due } inbox)
+            _sessions.Inbox?.CheckStuckTarget(now); // The frame may carry the first request of a target that has gone on.
+            if (_sessions.Inbox is not { AckDueAt: { } due } inbox)
                 return null;
             var mayRide = inbox.AcksMayRide && _secondSender.IsNobody() && transport.LeadsTo(_sender);
             if (!mayRide && due > now)
@@ -164,21 +169,18 @@ internal sealed class InboundSession(
     /// <summary>
     /// Releases the session's state when the peer is removed. The state is retained, in case the peer comes back.
     /// </summary>
-    public void Retire() => node.InboundStates.Release(gate.Peer.Id);
+    public void Retire() => node.InboundSessions.Release(gate.Peer.Id);
 
     // Two processes of one name overlap if the successor starts first. Their sessions then take turns.
     private bool IsOfOtherNode(IInbound message, IActorRef sender) =>
-        ((message as Frame)?.Nonce ?? (message as AuthenticatedFrame)?.Nonce) is { } nonce && !_state.IsActive(nonce)
+        ((message as Frame)?.Nonce ?? (message as AuthenticatedFrame)?.Nonce) is { } nonce && !_sessions.IsActive(nonce)
         && Address is { } active && active != sender.Path.Address;
-
-    // The session may be new, or may have come under another peer's name so far.
-    private PeerActivity HandleFirstFrame(Frame frame, IActorRef sender, TimeSpan now) =>
-        node.InboundStates.WithSession(frame.Nonce, _state, () => HandleUnauthenticated(frame, sender, now));
 
     private Acknowledged CreateAck(TimeSpan now)
     {
         _nextAck = null;
-        return new(node.Name, _state.Inbox!.CreateAck(now)) { Key = _state.Handshake?.Keys?.Acknowledgements };
+        var session = _sessions.Active!;
+        return new(node.Name, session.Inbox!.CreateAck(now)) { Key = session.Proof?.Keys.Acknowledgements };
     }
 
     private void Send(Acknowledged acknowledged)
@@ -188,14 +190,14 @@ internal sealed class InboundSession(
             _secondSender.Tell(acknowledged, gate.Peer.Actor);
     }
 
-    private PeerActivity HandleUnauthenticated(IInbound message, IActorRef sender, TimeSpan now)
+    private PeerActivity HandleUnauthenticated(IInbound message, SessionRecord? session, IActorRef sender, TimeSpan now)
     {
         switch (message)
         {
             case Hello { Proof: not null } or AuthenticatedFrame or AuthenticatedPrimaryReport:
                 Authenticator.Drop(AuthenticationFailure.NoAuthenticator);
                 break;
-            case Hello m when _state.IsPast(m.Nonce):
+            case Hello m when _sessions.HasEnded(m.Nonce):
                 anomalies.Increment(SessionAnomaly.WrongNonce);
                 sender.Tell(new UnknownSession(node.Name, m.Nonce, node.Incarnation), gate.Peer.Actor);
                 break;
@@ -208,10 +210,12 @@ internal sealed class InboundSession(
             case Frame m when m.Payloads.Length > policy.FrameMessages:
                 anomalies.Increment(SessionAnomaly.OversizedFrame);
                 break;
-            case Frame m when m.To == node.Incarnation && _state.Knows(m.Nonce):
+            case Frame m when session is not null:
+                _sessions.Activate(session);
+                gate.Peer.Incarnation = session.Process;
                 _sender = sender;
                 return Deliver(m, now) ? PeerActivity.NewData : PeerActivity.Alive;
-            case Frame m when _state.IsActive(m.Nonce):
+            case Frame m when _sessions.IsActive(m.Nonce):
                 // The frame belongs to the active session but names another incarnation of this node, so it is damaged.
                 // Do not answer UnknownSession: the peer would begin a new session and resend messages that have
                 // already arrived.
@@ -229,10 +233,10 @@ internal sealed class InboundSession(
 
     private void Welcome(Hello hello, IActorRef sender)
     {
-        if (!_state.Knows(hello.Nonce))
+        if (_sessions.Find(hello.Nonce) is not { State: not SessionState.Displaced } known || known.Owner != _sessions)
             CheckAddress(sender.Path.Address);
         if (!PathPings.Includes(hello.Ping))
-            _state.Propose(hello.Nonce, hello.Incarnation);
+            _sessions.Propose(hello.Nonce, hello.Incarnation);
         var version = CommonVersion(hello.LowestVersion, hello.HighestVersion)!.Value;
         Answer(new Welcome(node.Name, hello.Nonce, node.Incarnation, hello.Ping, version), sender);
     }
@@ -257,16 +261,11 @@ internal sealed class InboundSession(
     // whether the frame contained a new message.
     private bool Deliver(Frame frame, TimeSpan now)
     {
-        if (!_state.IsActive(frame.Nonce))
-        {
-            var firstDelivery = _state.Inbox?.NextDelivery ?? 1;
-            _state.Activate(frame.Nonce, frame.Position is null
-                ? new UnorderedInbox(node, policy, frame.Nonce, firstDelivery)
-                : new OrderedInbox(node, policy, frame.Nonce, firstDelivery));
-        }
-        gate.Peer.Incarnation = _state.Inbox!.SenderIncarnation;
-        if (_state.Inbox.CanRead(frame))
-            return _state.Inbox.Deliver(frame, dispatcher, Timeout, now);
+        var inbox = _sessions.Active!.Inbox ??= frame.Position is null
+            ? new UnorderedInbox(node, policy, frame.Nonce, _sessions.FirstDelivery)
+            : new OrderedInbox(node, policy, frame.Nonce, _sessions.FirstDelivery);
+        if (inbox.CanRead(frame))
+            return inbox.Deliver(frame, dispatcher, Timeout, now);
         anomalies.Increment(SessionAnomaly.UnknownMessage);
         return false;
     }
@@ -284,7 +283,7 @@ internal sealed class InboundSession(
                 if (Authenticator.Answer(m) is not { } welcome)
                     return PeerActivity.None;
                 Answer(welcome, sender);
-                return _state.IsPast(m.Nonce) ? PeerActivity.None : PeerActivity.Alive;
+                return _sessions.HasEnded(m.Nonce) ? PeerActivity.None : PeerActivity.Alive;
             case AuthenticatedFrame m:
                 return Authenticator.Verify(m, sender, now) ? HandleVerified(m, sender, now) : PeerActivity.None;
             case AuthenticatedPrimaryReport m:

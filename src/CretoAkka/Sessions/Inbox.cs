@@ -13,9 +13,6 @@ internal abstract class Inbox(NodeContext node, SessionPolicy policy)
     // can cover both frames. Null if the acknowledgement is not delayed.
     private TimeSpan? _heldUntil;
 
-    /// <summary>Identifies the process that sends the frames, as its hello said. 0 if the session has keys.</summary>
-    public long SenderIncarnation { get; set; }
-
     /// <summary>The highest marker of an authenticated frame, by which replays are recognized.</summary>
     public long HighestMarker { get; set; }
 

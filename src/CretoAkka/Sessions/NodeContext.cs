@@ -99,13 +99,13 @@ internal sealed record NodeContext(
     /// <summary>The sessions that this node has opened.</summary>
     public OpenSessions OpenSessions { get; } = new();
 
-    /// <summary>The receive state of each peer's sessions.</summary>
-    public InboundStates InboundStates { get; } = new(Settings.MaxPeers);
+    /// <summary>The sessions that other nodes have opened.</summary>
+    public SessionTable InboundSessions { get; } = new(Settings.MaxPeers);
 
     /// <summary>Handles the confirmation of a delivery, also if its sender is no peer at the moment.</summary>
     public void Confirm(PeerId sender, long delivery, TimeSpan now)
     {
-        var state = InboundStates.Find(sender);
+        var state = InboundSessions.Find(sender);
         if (state?.IsRepeated(delivery) == true)
             return;
         Deliveries.OnConfirmed(delivery, now);
