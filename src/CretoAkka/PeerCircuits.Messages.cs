@@ -210,7 +210,7 @@ public sealed partial class PeerCircuits
     /// Returns the statistics of the messages that are held until any peer can answer or relay them. In the result,
     /// <see cref="Core.Queues.PendingLedger.Forwarded"/> counts the messages that were passed to a peer.
     /// </summary>
-    public MessageStats GetHeldMessages() => _held.Stats;
+    public MessageStats GetHeldMessages() => _alternatives.Held;
 
     private void Tell(PeerId peer, ICommand message)
     {

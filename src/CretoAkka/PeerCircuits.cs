@@ -50,7 +50,6 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
     private readonly PeerTable _peers;
     private readonly CallRunner _calls;
     private readonly Alternatives _alternatives;
-    private readonly HeldMessages _held;
     private readonly SharedBudget _budget;
     private readonly SlotTable _slots;
     private readonly NodeContext _node;
@@ -74,36 +73,31 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
         AkkaDefaults.Inject(system, settings.Session.FlushTimeout);
         (Time, Cluster) = (setup.Time, new(ExpectedSensors.Has(system, instance)));
         var clock = new NodeClock(setup.Time);
-        _node = CreateNode(system, settings, setup, clock);
-        ClassSwitch.Of(system).Add(_node.Codec, IsProtected);
-        _registrations = new RegistrationCheck(_node.Codec, system.Scheduler, _log);
+        RequireKeysForDetours(settings, setup);
+        var self = settings.Node.Length > 0 ? settings.Node : system.Name;
+        var codec = CreateCodec(settings.Session, setup);
+        _registrations = new RegistrationCheck(codec, system.Scheduler, _log);
         _slots = new SlotTable(clock, settings.Peers.Values.Append(settings.Default).Min(LatencyActor.TickOf));
 
         var isolation = CreateIsolation(settings.Quorum);
         _budget = new SharedBudget(
             settings.Isolation, peer => _peers!.Find(peer), isolation,
             () => Supervisor?.Tell(PeerSupervisor.BudgetFreed.Instance), Cluster);
-        var meter = CreateMeter(settings.Metrics);
+        var meter = CreateMeter(self, settings.Metrics);
         _peers = new PeerTable(settings, clock, _budget, new MetricsExport(meter, _log), _slots, _log);
-        _sender = new BackpressureSender(_node, clock);
         _calls = new CallRunner(_peers, clock, _slots, _log);
         Clients = new ClientCalls(_peers, _calls, _slots, _log);
-        _alternatives = new Alternatives(_peers.Gates, _node.Name, clock, settings.Fallback);
-        _held = new HeldMessages(_node);
+        _alternatives = new Alternatives(_peers.Gates, self, clock, settings.Fallback);
+        _node = CreateNode(system, self, codec, setup, clock);
+        ClassSwitch.Of(system).Add(codec, IsProtected);
+        _sender = new BackpressureSender(_node, clock);
 
         var name = SupervisorName.Of(instance);
         var quorum = new QuorumWatch(_budget, isolation, _peers.Find, clock);
         Supervisor = ActorCreation.Create(system.Guardian, PeerSupervisor.Props(this, _peers, quorum, _node), name);
-        _peers.Open(new CircuitContext(
-            _node,
-            Supervisor,
-            ActorCreation.Create(Supervisor, LatencyActor.Props(_slots.Tick), "latency"),
-            ActorCreation.Create(Supervisor, FallbackRouter.Props(_alternatives, _held, clock), "fallback"),
-            RemoteSensor.Subscribe(system, ActorCreation.Create(
-                Supervisor, RemoteSensor.Props(_peers.Addresses, _peers.Find, _node.Publish), "remote")),
-            _primary = ActorCreation.Create(
-                Supervisor, PrimaryWatch.Props(_peers.Find, _budget, clock, _node), "primary")));
-        _checks = ActorCreation.Create(Supervisor, HealthCheckActor.Props(_peers, _calls), "checks");
+        _primary = CreateChild(PrimaryWatch.Props(_peers.Find, _budget, clock, _node), "primary");
+        _peers.Open(CreateContext(clock));
+        _checks = CreateChild(HealthCheckActor.Props(_peers, _calls), "checks");
         OpenEntryPoints();
         Schedule(system, meter);
         if (setup.Time == TimeProvider.System) // A virtual clock may stand still, so that the flush never times out.
@@ -118,6 +112,17 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
     private bool IsProtected => _node.Authentication.Authenticator is not null
         || _system.Settings.Config.GetBoolean("akka.remote.untrusted-mode")
         || RemoteFilter.Protects(_system);
+
+    private IActorRef CreateChild(Props props, string name) => ActorCreation.Create(Supervisor, props, name);
+
+    private CircuitContext CreateContext(NodeClock clock) => new(
+        _node,
+        Supervisor,
+        CreateChild(LatencyActor.Props(_slots.Tick), "latency"),
+        CreateChild(FallbackRouter.Props(_alternatives, new(_node, _alternatives), clock), "fallback"),
+        RemoteSensor.Subscribe(
+            _system, CreateChild(RemoteSensor.Props(_peers.Addresses, _peers.Find, _node.Publish), "remote")),
+        _primary);
 
     private LocalIsolation CreateIsolation(QuorumSettings quorum) => new(
         () => _peers.Gates,
@@ -140,8 +145,8 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
         PathEntryPoint.Open(_system, _peers, _node, Supervisor.Path.Name, IsProtected);
     }
 
-    private CircuitMeter? CreateMeter(MetricsSettings metrics) =>
-        metrics.Enabled ? new(_node.Name, Instance, metrics, MetricsSnapshot) : null;
+    private CircuitMeter? CreateMeter(string self, MetricsSettings metrics) =>
+        metrics.Enabled ? new(self, Instance, metrics, MetricsSnapshot) : null;
 
     private void Begin(CretoSettings settings, PeerCircuitsSetup setup)
     {
@@ -268,32 +273,31 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
         Peers = _peers.Gates.Aggregate(
             default(Counts<CircuitState>), static (counts, gate) => counts.Plus(gate.Circuit.State)),
         Unauthenticated = UnauthenticatedMessages,
-        Held = _held.Stats,
+        Held = _alternatives.Held,
         Strangers = _node.MessageLog.UnknownPeerRefusals,
     };
 
-    private NodeContext CreateNode(
-        ExtendedActorSystem system, CretoSettings settings, PeerCircuitsSetup setup, NodeClock clock)
+    private PayloadCodec CreateCodec(SessionSettings session, PeerCircuitsSetup setup)
     {
-        RequireKeysForDetours(settings, setup);
-        var config = system.Settings.Config;
-        var frame = (int)(config.GetByteSize(PayloadCodec.FrameSizeKey, DefaultFrameSize) ?? DefaultFrameSize)
-            - FrameOverhead;
-        var name = settings.Node.Length > 0 ? settings.Node : system.Name;
-        var members = new MemberTable(() => _peers!, () => _budget!);
+        var size = _system.Settings.Config.GetByteSize(PayloadCodec.FrameSizeKey, DefaultFrameSize) ?? DefaultFrameSize;
+        var frame = (int)size - FrameOverhead;
+        var messages = MessageNames.TableOf(setup.Messages, setup.Application, session);
+        return new(_system, frame, messages, session.TrustedPeers)
+        {
+            MaxMessageBytes = session.MaxMessageBytesWith(frame),
+        };
+    }
+
+    private NodeContext CreateNode(
+        ExtendedActorSystem system, string name, PayloadCodec codec, PeerCircuitsSetup setup, NodeClock clock)
+    {
+        var settings = _peers.Settings;
         var nextNonce = setup.NextNonce ?? RandomNonce;
         var node = new NodeContext(
             name,
             (long)nextNonce(),
             settings,
-            new PayloadCodec(
-                system,
-                frame,
-                MessageNames.TableOf(setup.Messages, setup.Application, settings.Session),
-                settings.Session.TrustedPeers)
-            {
-                MaxMessageBytes = settings.Session.MaxMessageBytesWith(frame),
-            },
+            codec,
             new TraitsTable(setup.Traits),
             new QueueBudget(settings.Fallback),
             address => setup.Connect?.Invoke(system, address)
@@ -306,20 +310,12 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
             new MessageLog(system, clock, Publish))
         {
             Cluster = Cluster,
-            Carriers = new(system, name, settings.Session.Detours, members, new(_log, Publish)),
+            Carriers = new(system, name, settings.Session.Detours, _peers, new(_log, Publish)),
             StuckTargets = new(clock),
             HighestVersion = setup.WireVersion,
             TimerLateness = AckTimer.MaxLateness(system),
-            HasStandIn = () => _alternatives!.HasStandIn(),
-            HasStandInWithRoom = () => _alternatives!.HasStandInWithRoom(),
-            HeldMessages = () => _held!.Stats,
-            WhyNoAddress = peer => _peers!.WhyNoAddress(peer),
-            AddressOf = name => PeerId.IsValid(name) ? _peers!.Find(name)?.Peer.Address : null,
-            FormerNamesOf = peer => _peers!.Successions.FormerNamesOf(peer),
-            TryTakeOver = (peer, incarnation) => _peers!.TryTakeOver(peer, incarnation),
-            TurnAt = peer => setup.Authenticator is null
-                ? TimeSpan.Zero
-                : _budget!.Now.Membership?.TurnOf(peer.Value) ?? TimeSpan.Zero,
+            Peers = _peers,
+            StandIns = _alternatives,
         };
         return setup.RehearsesUpgrade ? AsNextVersion(system, node) : node;
     }

@@ -56,7 +56,7 @@ internal sealed class SubstitutableMessages(CircuitGate gate, NodeContext node, 
         if (!(NextDue <= now))
             return [];
         _nextRemoval = now + Interval;
-        if (!node.HasStandIn())
+        if (!node.StandIns.HasStandIn())
             return [];
         List<Send> taken = [];
         foreach (var (message, traits) in _classes.SelectMany(static waiting => waiting))

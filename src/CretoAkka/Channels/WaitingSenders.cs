@@ -80,7 +80,7 @@ internal sealed class WaitingSenders(CircuitGate gate, NodeContext node, QueueLi
         var isClosed = gate.Circuit.AdmitsFreely;
         if (!_patience.TryBeginScan(isClosed, now))
             return;
-        var mayGoElsewhere = isClosed ? _patience.ExpectsTrip(now) : node.HasStandIn();
+        var mayGoElsewhere = isClosed ? _patience.ExpectsTrip(now) : node.StandIns.HasStandIn();
         var stuck = _classes.SelectMany(static waiters => waiters).Where(
             waiter => !waiter.Message.Request!.IsOver && !(mayGoElsewhere && waiter.Message.Traits!.Substitutable));
         if (!stuck.Any(waiter => _patience.IsOver(waiter.Since, now)))
@@ -128,7 +128,7 @@ internal sealed class WaitingSenders(CircuitGate gate, NodeContext node, QueueLi
 
     private bool HasRoomAtRouter(int bytes)
     {
-        var (held, settings) = (node.HeldMessages(), node.Settings.Fallback);
+        var (held, settings) = (node.StandIns.Held, node.Settings.Fallback);
         var footprint = held.QueuedBytes + ((long)held.Queued * FallbackSettings.MessageOverhead);
         var room = Math.Min(settings.QueueBytes - footprint, node.Queues.RoomFor(footprint));
         return held.Queued == 0

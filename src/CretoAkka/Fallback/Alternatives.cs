@@ -3,6 +3,7 @@ using CretoAkka.Configuration;
 using CretoAkka.Core.Latency;
 using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
+using CretoAkka.Sessions;
 
 namespace CretoAkka.Fallback;
 
@@ -12,10 +13,15 @@ namespace CretoAkka.Fallback;
 /// <param name="clock">The clock of this node.</param>
 /// <param name="bounds">The limits of each peer's queue.</param>
 internal sealed class Alternatives(
-    IEnumerable<CircuitGate> gates, PeerId self, NodeClock clock, FallbackSettings bounds)
+    IEnumerable<CircuitGate> gates, PeerId self, NodeClock clock, FallbackSettings bounds) : IStandIns
 {
     // A message joins a stand-in's backlog after this fraction of max-queue-time, or after half of its expiry.
     private const int PatienceDivisor = 10;
+
+    private volatile MessageStats _held = MessageStats.Nothing;
+
+    /// <summary>The router's published status. Only <see cref="HeldMessages"/> sets it.</summary>
+    public MessageStats Held { get => _held; set => _held = value; }
 
     /// <summary>The maximum number of redirected messages that a peer gets in one batch.</summary>
     public int Room { get; } = RedirectedShare.MessagesOf(bounds);

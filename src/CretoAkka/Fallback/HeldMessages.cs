@@ -19,6 +19,7 @@ namespace CretoAkka.Fallback;
 internal sealed class HeldMessages
 {
     private readonly NodeContext _node;
+    private readonly Alternatives _standIns;
     private readonly QueueAccount _account;
 
     // Two queues, because not every peer that can answer a message can also relay one.
@@ -32,12 +33,12 @@ internal sealed class HeldMessages
     // The grace period begins with the first held message, and again whenever a stand-in is healthy.
     private TimeSpan _graceEnds;
     private TimeSpan _heldSince;
-    private volatile MessageStats _stats = MessageStats.Nothing;
 
     /// <summary>Creates an empty queue.</summary>
-    public HeldMessages(NodeContext node)
+    public HeldMessages(NodeContext node, Alternatives standIns)
     {
-        (_node, _account) = (node, new(node.Queues));
+        (_node, _standIns) = (node, standIns);
+        _account = new(node.Queues);
         _forAnswers = new(node.Settings.Fallback.Bounds, Ended);
         _forRelays = new(node.Settings.Fallback.Bounds, Ended);
     }
@@ -46,7 +47,7 @@ internal sealed class HeldMessages
     /// The number of waiting messages, and the outcomes of those that have left. Here "forwarded" means that the
     /// message was passed to a peer's circuit.
     /// </summary>
-    public MessageStats Stats => _stats;
+    public MessageStats Stats => _standIns.Held;
 
     /// <summary>Whether no message waits.</summary>
     public bool IsEmpty => _forAnswers.Count + _forRelays.Count == 0;
@@ -219,7 +220,8 @@ internal sealed class HeldMessages
             && (_forAnswers.DropOldest(now) ?? _forRelays.DropOldest(now)) is not null)
             Count();
         var ledger = _forAnswers.Ledger + _forRelays.Ledger;
-        _stats = new(_forAnswers.Count + _forRelays.Count, _forAnswers.Bytes + _forRelays.Bytes, 0, false, 0, ledger);
+        _standIns.Held =
+            new(_forAnswers.Count + _forRelays.Count, _forAnswers.Bytes + _forRelays.Bytes, 0, false, 0, ledger);
     }
 
     private void Count() => _account.Update(

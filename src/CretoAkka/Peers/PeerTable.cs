@@ -6,6 +6,7 @@ using CretoAkka.Circuits;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
+using CretoAkka.Core.Quorums;
 using CretoAkka.Gates;
 using CretoAkka.Latency;
 using CretoAkka.Metrics;
@@ -26,7 +27,7 @@ namespace CretoAkka.Peers;
 /// A peer becomes visible to <see cref="Find"/> only after its actor has been created. Messages go straight to the
 /// mailbox of that actor, so messages from one thread arrive in the order in which they were sent.
 /// </remarks>
-internal sealed class PeerTable : IPeerLookup
+internal sealed class PeerTable : IPeerLookup, IPeerDirectory
 {
     private readonly ConcurrentDictionary<PeerId, CircuitGate> _gates = new();
     private readonly Lock _changing = new();
@@ -302,6 +303,15 @@ internal sealed class PeerTable : IPeerLookup
                 && (IsMember(peer.Id) || !(peer.TakesMessages || _unnamed.Contains(peer.Id)));
         }
     }
+
+    /// <inheritdoc/>
+    public Membership? Membership => _budget.Now.Membership;
+
+    /// <inheritdoc/>
+    public bool IsProvenFaulty(string peer) => _budget.Charges.Contains(peer);
+
+    /// <inheritdoc/>
+    public IEnumerable<Peer> FormerNamesOf(Peer peer) => Successions.FormerNamesOf(peer);
 
     /// <summary>See <see cref="Successions.TryTakeOver"/>. A peer that was removed takes over nothing.</summary>
     public bool TryTakeOver(Peer peer, long incarnation)

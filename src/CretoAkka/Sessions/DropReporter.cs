@@ -54,7 +54,7 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
         + ".max-queue-time. The message was not sent.";
 
     /// <summary>The explanation for a message to a peer that has no address.</summary>
-    public string NoAddress => _whyNoAddress ??= node.WhyNoAddress(Peer);
+    public string NoAddress => _whyNoAddress ??= node.Peers.WhyNoAddress(Peer);
 
     /// <summary>The explanation for a message to a peer that was removed.</summary>
     public static string WasRemoved(PeerId peer) => $"Peer '{peer}' was removed.";

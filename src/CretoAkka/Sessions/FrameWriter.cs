@@ -44,7 +44,9 @@ internal sealed class FrameWriter(
 
     public bool JoinsParts => Dialect?.JoinsParts == true;
 
-    public TimeSpan Turn => node.TurnAt(gate.Peer.Id);
+    public TimeSpan Turn => node.Authentication.Authenticator is null
+        ? TimeSpan.Zero
+        : node.Peers.Membership?.TurnOf(gate.Peer.Id.Value) ?? TimeSpan.Zero;
 
     /// <summary>Records that the peer has accepted a session.</summary>
     public void Open(ulong nonce, Dialect dialect)

@@ -28,7 +28,8 @@ internal sealed class NameCheck(Peer peer, NodeContext node)
     public static bool IsAnotherNode(Peer peer, Address address, string name, NodeContext node) =>
         name != peer.Id.Value
         && (peer.MustGiveOwnName
-            || (name != address.System && AddressOf(node.AddressOf(name)) is { } other && other != address));
+            || (name != address.System && PeerId.IsValid(name)
+                && AddressOf(node.Peers.Find(name)?.Peer.Address) is { } other && other != address));
 
     /// <summary>Returns whether an answer comes from another node.</summary>
     /// <remarks>

@@ -38,28 +38,11 @@ internal sealed record NodeContext(
     Action<object> Publish,
     MessageLog MessageLog)
 {
-    /// <summary>
-    /// Returns a sentence that says why a peer without an address receives no messages, and what to do.
-    /// </summary>
-    public required Func<PeerId, string> WhyNoAddress { get; init; }
+    /// <summary>The peers and the members.</summary>
+    public required IPeerDirectory Peers { get; init; }
 
-    /// <summary>Returns the address of the peer with a name, or null if it is unknown or has none.</summary>
-    public required Func<string, string?> AddressOf { get; init; }
-
-    /// <summary>Returns the peers under whose names a peer's process may have got messages before.</summary>
-    public required Func<Peer, IEnumerable<Peer>> FormerNamesOf { get; init; }
-
-    /// <summary>
-    /// Makes a peer the successor of the clients that are the same process, given by its incarnation. Returns false
-    /// while they still have replies on their way.
-    /// </summary>
-    public required Func<Peer, long, bool> TryTakeOver { get; init; }
-
-    /// <summary>
-    /// Returns how long this node waits for its turn to ping a peer. The delay keeps the members from all pinging the
-    /// peer at the same time.
-    /// </summary>
-    public Func<PeerId, TimeSpan> TurnAt { get; init; } = static _ => TimeSpan.Zero;
+    /// <summary>The peers that can answer in place of another.</summary>
+    public required IStandIns StandIns { get; init; }
 
     /// <summary>The highest wire version that this node announces.</summary>
     public int HighestVersion { get; init; } = SessionProtocol.WireVersion;
@@ -75,15 +58,6 @@ internal sealed record NodeContext(
 
     /// <summary>How late this node's timers may fire.</summary>
     public TimeSpan TimerLateness { get; init; }
-
-    /// <summary>Returns whether a healthy peer can take over the messages of a peer that is cut off.</summary>
-    public Func<bool> HasStandIn { get; init; } = static () => false;
-
-    /// <summary>Returns whether such a peer can take a message at once.</summary>
-    public Func<bool> HasStandInWithRoom { get; init; } = static () => false;
-
-    /// <summary>Returns the statistics of the messages that wait for any healthy peer.</summary>
-    public Func<MessageStats> HeldMessages { get; init; } = static () => MessageStats.Nothing;
 
     /// <summary>The memory budget for partly received large messages, shared by all peers.</summary>
     public ReassemblyBudget Reassemblies { get; } = new(

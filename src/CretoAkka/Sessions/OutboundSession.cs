@@ -248,7 +248,7 @@ internal sealed class OutboundSession : IChannelSender
             case Welcome m when m.Nonce == _link.Nonce && IsSupported(m.Version) && _link.Knows(m.Ping):
                 if (!_names.Accepts(m.From, m.Incarnation))
                     _link.FailPing(m.Ping, now);
-                else if (!IsEstablished && !_node.TryTakeOver(_gate.Peer, m.Incarnation))
+                else if (!IsEstablished && !_node.Peers.TryTakeOver(_gate.Peer, m.Incarnation))
                     _link.PostponeSession(m.Ping, now);
                 else
                     OnWelcome(m, now);

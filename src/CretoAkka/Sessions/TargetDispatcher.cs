@@ -129,7 +129,7 @@ internal sealed class TargetDispatcher(
     // a token knows it.
     private IActorRef? ResolveUnderFormerName(ulong token) => node.Authentication.Authenticator is not null
         ? null
-        : node.FormerNamesOf(gate.Peer).Select(former => former.ReplyTargets?.ResolveRecipient(token))
+        : node.Peers.FormerNamesOf(gate.Peer).Select(former => former.ReplyTargets?.ResolveRecipient(token))
             .FirstOrDefault(recipient => recipient is not null);
 }
 

@@ -647,10 +647,18 @@ public sealed class CarrierTests : DetourNetworkTest
         return bytes;
     }
 
-    private sealed record OneGate(CircuitGate Gate, Membership? Membership) : IMemberTable
+    private sealed record OneGate(CircuitGate Gate, Membership? Membership) : IPeerDirectory
     {
         public bool IsProvenFaulty(string peer) => false;
 
         public CircuitGate? Find(PeerId peer) => peer == Gate.Peer.Id ? Gate : null;
+
+        public string WhyNoAddress(PeerId peer) => throw new NotSupportedException();
+
+        public IEnumerable<Peer> FormerNamesOf(Peer peer) => throw new NotSupportedException();
+
+        public bool TryTakeOver(Peer peer, long incarnation) => throw new NotSupportedException();
+
+        public void OnHandedOver(Peer client) => throw new NotSupportedException();
     }
 }

@@ -19,7 +19,7 @@ namespace CretoAkka.Sessions.Detours;
 /// <param name="peers">The peers of this node.</param>
 /// <param name="log">Reports what is dropped.</param>
 internal sealed class Carriers(
-    ExtendedActorSystem system, string self, bool isEnabled, IMemberTable peers, DetourLog log)
+    ExtendedActorSystem system, string self, bool isEnabled, IPeerDirectory peers, DetourLog log)
 {
     /// <summary>What a hop adds to its content, at a guess. Counting it keeps tiny messages from being free.</summary>
     public const int HopOverhead = 256;
@@ -136,15 +136,4 @@ internal sealed class Carriers(
             return null;
         }
     }
-}
-
-/// <summary>What <see cref="Carriers"/> needs to know about the peers of this node. Thread-safe.</summary>
-internal interface IMemberTable
-{
-    /// <summary>The members. Null if none are declared.</summary>
-    Membership? Membership { get; }
-
-    bool IsProvenFaulty(string peer);
-
-    CircuitGate? Find(PeerId peer);
 }

@@ -1,0 +1,40 @@
+using CretoAkka.Core.Quorums;
+using CretoAkka.Gates;
+
+namespace CretoAkka.Sessions;
+
+/// <summary>What the session of one peer needs to know of the other peers and the members. Thread-safe.</summary>
+internal interface IPeerDirectory
+{
+    /// <summary>The members. Null if none are declared.</summary>
+    Membership? Membership { get; }
+
+    bool IsProvenFaulty(string peer);
+
+    CircuitGate? Find(PeerId peer);
+
+    /// <summary>Returns a sentence that says why a peer without an address gets no messages, and what to do.</summary>
+    string WhyNoAddress(PeerId peer);
+
+    /// <summary>Returns the peers under whose names a peer's process may have got messages before.</summary>
+    IEnumerable<Peer> FormerNamesOf(Peer peer);
+
+    /// <summary>
+    /// Makes a peer the successor of the clients that are the same process, given by its incarnation. Returns false
+    /// while they still have replies on their way.
+    /// </summary>
+    bool TryTakeOver(Peer peer, long incarnation);
+}
+
+/// <summary>What the channel of one peer needs to know of the fallback router. Thread-safe.</summary>
+internal interface IStandIns
+{
+    /// <summary>The statistics of the messages that wait for any healthy peer.</summary>
+    MessageStats Held { get; }
+
+    /// <summary>Returns whether a healthy peer can take over the messages of a peer that is cut off.</summary>
+    bool HasStandIn();
+
+    /// <summary>Returns whether such a peer can take a message at once.</summary>
+    bool HasStandInWithRoom();
+}
