@@ -29,7 +29,7 @@ namespace CretoAkka.Peers;
 /// </remarks>
 internal sealed class PeerTable : IPeerLookup, IPeerDirectory
 {
-    private readonly ConcurrentDictionary<PeerId, CircuitGate> _gates = new();
+    private readonly ConcurrentDictionary<PeerId, Entry> _peers = new();
     private readonly Lock _changing = new();
     private readonly NodeClock _clock;
     private readonly SharedBudget _budget;
@@ -37,18 +37,15 @@ internal sealed class PeerTable : IPeerLookup, IPeerDirectory
     private readonly ILoggingAdapter _log;
 
     // The lock _changing protects the following fields.
-    private readonly Dictionary<PeerId, Handover> _handovers = [];
     private readonly Dictionary<IActorRef, CircuitGate> _byActor = []; // Lets FindBy avoid a scan of all gates.
     private readonly FirstUsePeers _unnamed;
-    private readonly HashSet<PeerId> _ownSettings = [];
-    private readonly HashSet<PeerId> _namedInCodeFirst = []; // Added in code before the settings named them.
     private readonly HashSet<PeerId> _removedInCode = []; // Removed in code, but still in the settings.
     private readonly Dictionary<string, long> _watermarks = new(StringComparer.Ordinal); // Kept for peers added later.
     private readonly PeerRecords _records;
     private long _actors;
     private bool _hasLoggedEviction;
 
-    // Used to list and count the peers. The order of _gates differs between processes, and its Count takes all locks.
+    // Used to list and count the peers. The order of _peers differs between processes, and its Count takes all locks.
     private volatile ImmutableSortedSet<CircuitGate> _sorted = ImmutableSortedSet.Create<CircuitGate>(
         Comparer<CircuitGate>.Create(static (a, b) => string.CompareOrdinal(a.Peer.Id.Value, b.Peer.Id.Value)));
 
@@ -92,7 +89,7 @@ internal sealed class PeerTable : IPeerLookup, IPeerDirectory
     /// <summary>
     /// The names of all peers. Unlike reading statistics, reading the names does not advance any circuit's time.
     /// </summary>
-    public IReadOnlyCollection<PeerId> Names => [.. _gates.Keys];
+    public IReadOnlyCollection<PeerId> Names => [.. _peers.Keys];
 
     /// <summary>Sets the context of the circuits. Must be called before the first peer is added.</summary>
     public void Open(CircuitContext context) => _context = context;
@@ -103,7 +100,7 @@ internal sealed class PeerTable : IPeerLookup, IPeerDirectory
     public IActorRef Router => _context.Fallback;
 
     /// <summary>The gate of a peer; null if the peer is unknown.</summary>
-    public CircuitGate? Find(PeerId peer) => _gates.TryGetValue(peer, out var gate) ? gate : null;
+    public CircuitGate? Find(PeerId peer) => _peers.TryGetValue(peer, out var entry) ? entry.Gate : null;
 
     /// <summary>The gate of a known peer.</summary>
     /// <exception cref="ArgumentException">There is no such peer.</exception>
@@ -140,7 +137,7 @@ internal sealed class PeerTable : IPeerLookup, IPeerDirectory
     /// first use and is gone or idle is evicted to make room. Returns null if there is still no room.
     /// </summary>
     public CircuitGate? TryGetOrAdd(PeerId peer, Func<PeerSettings, PeerSettings>? named = null) =>
-        named is null && _gates.TryGetValue(peer, out var gate) ? gate : TryAdd(peer, named, mayEvictIdle: true);
+        named is null && Find(peer) is { } gate ? gate : TryAdd(peer, named, mayEvictIdle: true);
 
     /// <summary>Like <see cref="TryGetOrAdd"/>, but a message to the name of this node adds no peer.</summary>
     public CircuitGate? TryGetOrAddRecipient(PeerId peer) => Find(peer) ?? (IsSelf(peer) ? null : TryGetOrAdd(peer));
@@ -153,7 +150,7 @@ internal sealed class PeerTable : IPeerLookup, IPeerDirectory
     /// Only a peer that is gone is evicted, so made-up names cannot displace the working peers of this node.
     /// </summary>
     public CircuitGate? TryGetOrAddInbound(PeerId peer) =>
-        _gates.TryGetValue(peer, out var gate) ? gate : TryAdd(peer, named: null, mayEvictIdle: false);
+        Find(peer) ?? TryAdd(peer, named: null, mayEvictIdle: false);
 
     /// <summary>
     /// Returns a peer's gate without adding the peer. For an unknown peer, returns a temporary gate that has no actor,
@@ -161,12 +158,12 @@ internal sealed class PeerTable : IPeerLookup, IPeerDirectory
     /// </summary>
     public CircuitGate? Peek(PeerId peer)
     {
-        if (_gates.TryGetValue(peer, out var gate))
+        if (Find(peer) is { } gate)
             return gate;
         ArgumentException.ThrowIfNullOrEmpty(peer.Value, nameof(peer));
         lock (_changing)
         {
-            return _gates.TryGetValue(peer, out gate) ? gate
+            return Find(peer) is { } added ? added
                 : IsConfigured(peer) || HasRoomFor(peer, isNamed: false)
                     || (HasRoomFor(peer, isNamed: false, leaving: 1)
                         && _unnamed.FindReplaceable(mayBeIdle: true, _clock.Now) is not null)
@@ -268,16 +265,14 @@ internal sealed class PeerTable : IPeerLookup, IPeerDirectory
     {
         lock (_changing)
         {
-            if (!_gates.TryRemove(peer, out var gate))
+            if (!_peers.TryRemove(peer, out var entry))
                 return false;
+            var gate = entry.Gate;
             gate.RemovedFrom = this;
             _sorted = _sorted.Remove(gate);
             _unnamed.Remove(peer);
             Successions.End(gate.Peer);
-            _ownSettings.Remove(peer);
-            _handovers.Remove(peer);
             _byActor.Remove(gate.Peer.Actor);
-            _namedInCodeFirst.Remove(peer);
             if (_settings.Peers.ContainsKey(peer))
                 _removedInCode.Add(peer);
             _records.Keep(peer, gate.Retire(), _clock.Now);
@@ -397,8 +392,8 @@ internal sealed class PeerTable : IPeerLookup, IPeerDirectory
     {
         lock (_changing)
         {
-            if (ReferenceEquals(Find(gate.Peer.Id), gate))
-                Start(gate);
+            if (_peers.TryGetValue(gate.Peer.Id, out var entry) && entry.Gate == gate)
+                Start(gate, entry.Handover);
         }
     }
 
@@ -410,7 +405,7 @@ internal sealed class PeerTable : IPeerLookup, IPeerDirectory
     {
         Handover[] handovers;
         lock (_changing)
-            handovers = [.. _handovers.Values];
+            handovers = [.. Gates.Select(gate => _peers[gate.Peer.Id].Handover)];
         foreach (var handover in handovers)
             handover.Channel?.Queue.EndAll(PendingOutcome.ShutDown);
     }
@@ -455,7 +450,7 @@ internal sealed class PeerTable : IPeerLookup, IPeerDirectory
             _unnamed.Remove(peer); // A peer with settings of its own is never evicted.
             if (!Apply(gate, settings))
                 return false;
-            _ownSettings.Add(peer);
+            _peers[peer].HasOwnSettings = true;
             return true;
         }
     }
@@ -476,7 +471,7 @@ internal sealed class PeerTable : IPeerLookup, IPeerDirectory
                 _log.Warning("Settings of all circuits {Before} -> {After}", before, settings);
             foreach (var gate in Gates)
             {
-                if (!_ownSettings.Contains(gate.Peer.Id) && !_settings.Peers.ContainsKey(gate.Peer.Id))
+                if (!_peers[gate.Peer.Id].HasOwnSettings && !_settings.Peers.ContainsKey(gate.Peer.Id))
                     Apply(gate, settings with
                     {
                         Address = gate.Peer.Settings.Address,
@@ -504,11 +499,11 @@ internal sealed class PeerTable : IPeerLookup, IPeerDirectory
             _budget.ApplyPolicy(settings.Isolation);
             _removedInCode.RemoveWhere(
                 peer => !settings.Peers.TryGetValue(peer, out var own) || own.Address != before.For(peer).Address);
-            _namedInCodeFirst.UnionWith(settings.Peers.Keys.Where(
-                peer => !before.Peers.ContainsKey(peer) && _gates.ContainsKey(peer) && !_unnamed.Contains(peer)));
+            foreach (var peer in settings.Peers.Keys.Except(before.Peers.Keys).Where(peer => !_unnamed.Contains(peer)))
+                _peers.GetValueOrDefault(peer)?.WasAddedInCode = true;
             foreach (var peer in before.SortedPeers.Where(peer => !settings.Peers.ContainsKey(peer)))
             {
-                if (!_namedInCodeFirst.Contains(peer))
+                if (_peers.GetValueOrDefault(peer) is { WasAddedInCode: false })
                     Remove(peer);
             }
             foreach (var gate in Gates)
@@ -534,7 +529,7 @@ internal sealed class PeerTable : IPeerLookup, IPeerDirectory
         }
         if (isMoved)
             Move(gate, next.Address!);
-        if (_ownSettings.Contains(gate.Peer.Id))
+        if (_peers[gate.Peer.Id].HasOwnSettings)
             return;
         next = next with { Address = isMoved ? next.Address : now.Address, Session = now.Session };
         Apply(gate, next, isOneOfMany: true);
@@ -553,7 +548,8 @@ internal sealed class PeerTable : IPeerLookup, IPeerDirectory
         ArgumentException.ThrowIfNullOrEmpty(peer.Value, nameof(peer));
         lock (_changing)
         {
-            if (_gates.TryGetValue(peer, out var gate))
+            var gate = Find(peer);
+            if (gate is not null)
             {
                 if (named is not null)
                     _unnamed.Remove(peer); // The peer was added on first use and is now added explicitly.
@@ -572,18 +568,18 @@ internal sealed class PeerTable : IPeerLookup, IPeerDirectory
             if (!isNamed && !isConfigured)
                 _unnamed.Add(gate);
             _export.Add(gate);
-            _handovers[peer] = new Handover();
-            Start(gate);
+            var entry = new Entry(gate);
+            Start(gate, entry.Handover);
             _context.Latency.Tell(new LatencyActor.Track(gate));
-            // Other threads can use the peer as soon as it is in _gates, so the order matters. A peer that is proven
-            // faulty is quarantined first, so that no call gets through. Any other peer is put into _gates first: its
-            // restored circuit may be open and hold a budget slot, and the budget looks in _gates for the gate to
+            // Other threads can use the peer as soon as it is in _peers, so the order matters. A peer that is proven
+            // faulty is quarantined first, so that no call gets through. Any other peer is put into _peers first: its
+            // restored circuit may be open and hold a budget slot, and the budget looks in _peers for the gate to
             // evict.
             var isCharged = _budget.Charges.Contains(peer.Value);
             if (isCharged)
                 RestoreState(gate);
             _sorted = _sorted.Add(gate);
-            _gates[peer] = gate;
+            _peers[peer] = entry;
             if (gate.Peer.Address is { } address)
                 PutAddress(gate.Peer, address);
             if (!isCharged)
@@ -623,10 +619,9 @@ internal sealed class PeerTable : IPeerLookup, IPeerDirectory
 
     private bool IsSelf(PeerId peer) => peer.Value == _context.Node.Name;
 
-    private void Start(CircuitGate gate)
+    private void Start(CircuitGate gate, Handover handover)
     {
         _byActor.Remove(gate.Peer.Actor);
-        var handover = _handovers[gate.Peer.Id];
         var state = handover.LastState;
         gate.Attach(PeerSupervisor.SpawnCircuit(gate, handover, _context, ++_actors), state);
         _byActor[gate.Peer.Actor] = gate;
@@ -670,6 +665,19 @@ internal sealed class PeerTable : IPeerLookup, IPeerDirectory
                 evicted.Peer.Id);
         _hasLoggedEviction = true;
         return Remove(evicted.Peer.Id);
+    }
+
+    // Any thread may read the gate. The lock _changing protects the rest.
+    private sealed class Entry(CircuitGate gate)
+    {
+        public CircuitGate Gate => gate;
+
+        public Handover Handover { get; } = new();
+
+        public bool HasOwnSettings { get; set; }
+
+        // Whether the application added the peer before the settings named it. It then outlasts those settings.
+        public bool WasAddedInCode { get; set; }
     }
 }
 
