@@ -431,7 +431,7 @@ internal sealed class PeerChannel
         _session = null;
         if (_gate.Circuit is { State: not CircuitState.Closed, Mode: CircuitMode.Automatic })
             _gate.Reset(); // Without a session, nothing would close the circuit.
-        _gate.Peer.HasHandedOver = true;
+        _node.Peers.OnHandedOver(_gate.Peer);
         successor.Actor.Tell(ClientDone.Instance);
         return true;
     }

@@ -27,6 +27,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
     private readonly NodeClock _clock;
     private readonly Ranking _forAnswers;
     private readonly Ranking _forRelays;
+    private readonly HashSet<CircuitGate> _probed = []; // These have got a message as a probe in their outage.
     private bool _hasStandIn;
     private IActorRef? _shutdown; // The flush that waits for the held messages to leave.
 
@@ -46,7 +47,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         Receive<Retry>(_ => DispatchHeld());
         Receive<CircuitHasClosed>(closed => OnClosed(closed.Gate));
         Receive<ReturningMessages>(Return);
-        Receive<ProbeWanted>(wanted => SendProbe(wanted.Gate));
+        Receive<ProbeMessageWanted>(wanted => SendProbe(wanted.Gate));
         Receive<AdvanceWatermark>(mark => _held.AdvanceWatermark(mark, clock.Now));
         Receive<ShutdownFlush.Begin>(_ =>
         {
@@ -95,6 +96,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
 
     private void OnClosed(CircuitGate gate)
     {
+        _probed.Remove(gate);
         Return(new(gate, _held, _peers));
         DispatchHeld();
     }
@@ -158,11 +160,14 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
     // But it may really hang, and the message would then be lost. So it gets only one, and none meant for another peer.
     private void SendProbe(CircuitGate gate)
     {
+        if (_probed.Contains(gate))
+            return;
         _held.Expire(_clock.Now);
-        if (gate.Peer.HasGotProbeJob || _held.Peek(isRelay: false)?.Item.Gate != gate || _peers.HasStandIn()
+        if (_held.Peek(isRelay: false)?.Item.Gate != gate || _peers.HasStandIn()
             || !_held.TryDequeue(isRelay: false, _clock.Now, out var held))
             return;
-        gate.Peer.HasGotProbeJob = true;
+        _probed.RemoveWhere(static other => other.IsRetired);
+        _probed.Add(gate);
         ReturnToCircuit(held, held.Message.Receipt && held.Sender.AcceptsSeveralReplies());
     }
 
@@ -210,7 +215,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
     }
 
     /// <summary>Asks the router for one held message, whose confirmation could close a peer's circuit.</summary>
-    internal sealed record ProbeWanted(CircuitGate Gate) : ILocalMessage;
+    internal sealed record ProbeMessageWanted(CircuitGate Gate) : ILocalMessage;
 
     /// <summary>Tells the router that a peer is healthy again.</summary>
     internal sealed record CircuitHasClosed(CircuitGate Gate) : ILocalMessage;

@@ -23,10 +23,7 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     private volatile bool _mustGiveOwnName;
     private volatile PeerOrigin? _origin;
     private volatile Peer? _successor;
-    private volatile bool _hasHandedOver;
     private volatile IReplyTargets? _replyTargets;
-    private volatile bool _hasMoved;
-    private volatile bool _hasGotProbeJob;
     private volatile bool _isShareFull;
     private volatile int _overfilledClasses;
     private volatile bool _hasDirectSession;
@@ -108,15 +105,6 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     public Peer? Successor { get => TakesMessages ? null : _successor; set => _successor = value; }
 
     /// <summary>
-    /// Whether the client has no reply left from before its <see cref="Successor"/> was set. Its circuit's actor
-    /// decides that, because replies may still be in a mailbox.
-    /// </summary>
-    public bool HasHandedOver { get => _hasHandedOver; set => _hasHandedOver = value; }
-
-    /// <summary>Whether the peer has got a substitutable message as a probe in the present outage.</summary>
-    public bool HasGotProbeJob { get => _hasGotProbeJob; set => _hasGotProbeJob = value; }
-
-    /// <summary>
     /// Whether the peer's queue has no room for messages that were meant for other peers. Only the circuit's actor
     /// changes it.
     /// </summary>
@@ -127,9 +115,6 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// target's full mailbox. Only the circuit's actor changes it.
     /// </summary>
     public int OverfilledClasses { get => _overfilledClasses; set => _overfilledClasses = value; }
-
-    /// <summary>Whether the peer was at another node before.</summary>
-    public bool HasMoved { get => _hasMoved; set => _hasMoved = value; }
 
     /// <summary>
     /// Whether the session with the peer is open, works over the direct link, and can carry the hops of detours.

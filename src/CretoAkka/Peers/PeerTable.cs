@@ -271,7 +271,7 @@ internal sealed class PeerTable : IPeerLookup, IPeerDirectory
             gate.RemovedFrom = this;
             _sorted = _sorted.Remove(gate);
             _unnamed.Remove(peer);
-            Successions.End(gate.Peer);
+            Successions.OnRemoved(gate.Peer);
             _byActor.Remove(gate.Peer.Actor);
             if (_settings.Peers.ContainsKey(peer))
                 _removedInCode.Add(peer);
@@ -307,6 +307,9 @@ internal sealed class PeerTable : IPeerLookup, IPeerDirectory
 
     /// <inheritdoc/>
     public IEnumerable<Peer> FormerNamesOf(Peer peer) => Successions.FormerNamesOf(peer);
+
+    /// <inheritdoc/>
+    public void OnHandedOver(Peer client) => Successions.OnHandedOver(client);
 
     /// <summary>See <see cref="Successions.TryTakeOver"/>. A peer that was removed takes over nothing.</summary>
     public bool TryTakeOver(Peer peer, long incarnation)

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
 using CretoAkka.Gates;
 using CretoAkka.Sessions;
@@ -18,13 +19,17 @@ internal sealed class Successions(IEnumerable<CircuitGate> gates)
 {
     private readonly Lock _lock = new();
     private readonly HashSet<Peer> _successors = [];
+    private readonly ConcurrentDictionary<Peer, bool> _moved = [];
+
+    // The clients that may still have replies from before they got their successor.
+    private readonly ConcurrentDictionary<Peer, bool> _busy = [];
 
     /// <summary>
     /// Returns the peers under whose names a peer's process may have got messages before: its clients, and the peers
     /// that have moved to another node. The process may still reply to the senders of those messages.
     /// </summary>
     public IEnumerable<Peer> FormerNamesOf(Peer peer) => gates.Select(gate => gate.Peer)
-        .Where(other => other != peer && (other.HasMoved || IsClientOf(other, peer.Incarnation)));
+        .Where(other => other != peer && (_moved.ContainsKey(other) || IsClientOf(other, peer.Incarnation)));
 
     /// <summary>Makes a peer the successor of the clients of the process that has answered at its address.</summary>
     /// <returns>False while such a client still has replies on their way.</returns>
@@ -35,11 +40,12 @@ internal sealed class Successions(IEnumerable<CircuitGate> gates)
         {
             foreach (var client in clients.Where(client => client.Successor is null))
             {
-                (client.HasHandedOver, client.Successor) = (false, peer);
+                _busy[client] = true;
+                client.Successor = peer;
                 _successors.Add(peer);
             }
         }
-        var busy = clients.Where(client => !client.HasHandedOver).ToList();
+        var busy = clients.Where(_busy.ContainsKey).ToList();
         busy.ForEach(client => client.Actor.Tell(ChannelProtocol.SuccessorWaits.Instance, ActorRefs.NoSender));
         return busy.Count == 0;
     }
@@ -47,12 +53,23 @@ internal sealed class Successions(IEnumerable<CircuitGate> gates)
     /// <summary>Handles a peer whose address now names another node.</summary>
     public void OnMoved(Peer peer)
     {
-        peer.HasMoved = true;
+        _moved[peer] = true;
         End(peer);
     }
 
-    /// <summary>Gives the clients of a peer their replies back, because the peer was removed or has moved.</summary>
-    public void End(Peer successor)
+    /// <inheritdoc cref="IPeerDirectory.OnHandedOver"/>
+    public void OnHandedOver(Peer client) => _busy.TryRemove(client, out _);
+
+    /// <summary>Forgets a peer that was removed.</summary>
+    public void OnRemoved(Peer peer)
+    {
+        _moved.TryRemove(peer, out _);
+        _busy.TryRemove(peer, out _);
+        End(peer);
+    }
+
+    // Gives the clients of a peer their replies back.
+    private void End(Peer successor)
     {
         lock (_lock)
         {

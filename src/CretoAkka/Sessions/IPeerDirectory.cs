@@ -24,6 +24,9 @@ internal interface IPeerDirectory
     /// while they still have replies on their way.
     /// </summary>
     bool TryTakeOver(Peer peer, long incarnation);
+
+    /// <summary>Records that a client has no reply left, so that its successor may open a session.</summary>
+    void OnHandedOver(Peer client);
 }
 
 /// <summary>What the channel of one peer needs to know of the fallback router. Thread-safe.</summary>

@@ -447,7 +447,8 @@ public sealed class ClientTests : RemoteNetworkTest
         _target.ExpectMsg("answer", Wait);
     }
 
-    private void AwaitHandOver() => AwaitCondition(() => _server.Circuits.Find("client")!.Peer.HasHandedOver, Wait, PollInterval);
+    private void AwaitHandOver() => AwaitCondition(
+        () => _server.Circuits.Find("client")!.Peer.Successor is { Counters.MessageStats.IsEstablished: true }, Wait, PollInterval);
 
     // Adds the client as "worker" while the reply "welcome" waits in the mailbox of the client's suspended circuit.
     private (TestProbe Worker, IInternalActorRef Circuit) HandOverWithBlockedReply(RemoteNode client)
