@@ -205,9 +205,9 @@ public sealed partial class PeerCircuits
             Reach = gate.Reach,
             Via = gate.Via,
             Address = gate.Peer.Address ?? gate.Peer.OwnTransport?.Target,
-            NeedsRestart = gate.Peer.NeedsRestart,
-            HasQuarantinedThisNode = gate.Peer.NeedsRestart && gate.Peer.HasQuarantinedThisNode,
-            MissingTarget = gate.Peer.MissingTarget?.At(gate.Now),
+            NeedsRestart = gate.Peer.Quarantine != RemoteQuarantine.None,
+            HasQuarantinedThisNode = gate.Peer.Quarantine == RemoteQuarantine.ByPeer,
+            MissingTarget = gate.Peer.Session.MissingTarget?.At(gate.Now),
             SilentFor = SilenceOf(gate),
         };
 

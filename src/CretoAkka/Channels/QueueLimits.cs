@@ -111,7 +111,7 @@ internal sealed class QueueLimits(
         (queue.HeadOf(of) is null && queue.HoldOf(of).TakenAlong.Messages == 0)
         || (RoomFor(of) is { Messages: > 0 } room && bytes + Overhead <= room.Bytes);
 
-    /// <summary>Returns the value of <see cref="Peer.OverfilledClasses"/>.</summary>
+    /// <summary>Returns the value of <see cref="ChannelStatus.OverfilledClasses"/>.</summary>
     public int OverfilledClasses()
     {
         var classes = 0;

@@ -198,8 +198,9 @@ internal sealed class SendQueue
 
     private void PublishStats()
     {
-        _gate.Peer.IsShareFull = !_redirected.HasRoom;
-        _gate.Peer.OverfilledClasses = _limits.OverfilledClasses();
+        var (isShareFull, overfilled) = (!_redirected.HasRoom, _limits.OverfilledClasses());
+        if (_gate.Peer.Channel.IsShareFull != isShareFull || _gate.Peer.Channel.OverfilledClasses != overfilled)
+            _gate.Peer.Channel = new(isShareFull, overfilled, ReplyTargets);
         _stats.Publish(Sender?.Counts ?? default);
     }
 
@@ -265,7 +266,8 @@ internal sealed class SendQueue
 
     private SenderTable CreateReplyTargets()
     {
-        _gate.Peer.ReplyTargets = ReplyTargets = new(_gate.Peer, _node.NextNonce);
+        ReplyTargets = new(_gate.Peer, _node.NextNonce);
+        _gate.Peer.Channel = _gate.Peer.Channel with { ReplyTargets = ReplyTargets };
         return ReplyTargets;
     }
 

@@ -50,7 +50,7 @@ internal sealed class Alternatives(
     /// </summary>
     public bool ShouldTake(CircuitGate standIn, MessageTraits traits, TimeSpan waited)
     {
-        if (traits.IsReserved && (standIn.Peer.OverfilledClasses & (1 << traits.Class.Index)) != 0)
+        if (traits.IsReserved && (standIn.Peer.Channel.OverfilledClasses & (1 << traits.Class.Index)) != 0)
             return false; // A call of SendAsync to the stand-in itself would wait too.
         var isPatient = waited < bounds.MaxQueueTime / PatienceDivisor && !(waited >= traits.Expiry / 2);
         var stats = standIn.Peer.Counters.MessageStats;
@@ -73,9 +73,10 @@ internal sealed class Alternatives(
 
     /// <summary>Returns whether a peer is a stand-in, and has room.</summary>
     // The share includes messages in flight. On a long link they alone can fill it, although the queue is empty.
-    public bool MayAnswer(CircuitGate gate) => IsStandIn(gate) && !(gate.Peer.IsShareFull && HasBacklog(gate));
+    public bool MayAnswer(CircuitGate gate) =>
+        IsStandIn(gate) && !(gate.Peer.Channel.IsShareFull && HasBacklog(gate));
 
-    private bool IsBusy(CircuitGate gate) => HasBacklog(gate) || gate.Peer.OverfilledClasses != 0;
+    private bool IsBusy(CircuitGate gate) => HasBacklog(gate) || gate.Peer.Channel.OverfilledClasses != 0;
 
     private bool HasBacklog(CircuitGate gate) =>
         gate.Peer.Counters.MessageStats is { Queued: var messages, QueuedBytes: var bytes }

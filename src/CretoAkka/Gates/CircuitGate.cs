@@ -100,7 +100,7 @@ internal sealed class CircuitGate
         && published.Counter.Count == Volatile.Read(ref _flushed);
 
     /// <inheritdoc cref="PeerReport.Via"/>
-    public PeerId? Via => Peer.Carrier is { } name && Reach == PeerReach.Reached ? name : (PeerId?)null;
+    public PeerId? Via => Peer.Session.Carrier is { } name && Reach == PeerReach.Reached ? name : (PeerId?)null;
 
     /// <summary>
     /// Whether the circuit may have opened only because a healthy peer has paused, so that its messages get the grace
@@ -114,8 +114,8 @@ internal sealed class CircuitGate
     public bool GivesGrace(FallbackSettings fallback) => Circuit switch
     {
         { OpenedBy: OutcomeSource.Session } => true,
-        { Mode: CircuitMode.Automatic } when Peer.IsDirectLinkSilent =>
-            fallback.DrainRate == 0 || Peer.Carrier is not null,
+        { Mode: CircuitMode.Automatic } when Peer.Session.IsDirectLinkSilent =>
+            fallback.DrainRate == 0 || Peer.Session.Carrier is not null,
         { OpenedBy: OutcomeSource.Calls, LastFailure: var failure } =>
             Peer.HasSession && fallback.DrainRate == 0 && failure is FailureCause.Timeout or FailureCause.Slow
                 or FailureCause.Unacknowledged or FailureCause.Stuck or FailureCause.Loss,

@@ -19,17 +19,11 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     private volatile string? _address = settings.Address;
     private volatile IPeerTransport? _ownTransport;
     private volatile IActorRef _actor = ActorRefs.Nobody;
-    private volatile bool _needsRestart;
-    private volatile bool _mustGiveOwnName;
     private volatile PeerOrigin? _origin;
     private volatile Peer? _successor;
-    private volatile IReplyTargets? _replyTargets;
-    private volatile bool _isShareFull;
-    private volatile int _overfilledClasses;
-    private volatile bool _hasDirectSession;
-    private volatile bool _isDirectLinkSilent;
-    private volatile string? _carrier;
-    private long _incarnation;
+    private volatile ChannelStatus _channel = ChannelStatus.Idle;
+    private volatile SessionStatus _session = SessionStatus.None;
+    private volatile RemoteQuarantine _quarantine;
     private IActorRef? _reference;
     private volatile HealthCheck? _healthCheck;
     private SendCredit? _credit;
@@ -72,64 +66,23 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// <summary>The application's health check. Null if none is set, or if the peer is pinged instead.</summary>
     public HealthCheck? HealthCheck { get => IsPinged ? null : _healthCheck; set => _healthCheck = value; }
 
-    /// <summary>
-    /// Whether Akka.Remote has quarantined the connection to the peer. If true, the circuit cannot close until this
-    /// process or the peer's process restarts.
-    /// </summary>
-    public bool NeedsRestart { get => _needsRestart; set => _needsRestart = value; }
+    /// <summary>The status of the peer's queue. Only its channel sets it.</summary>
+    public ChannelStatus Channel { get => _channel; set => _channel = value; }
 
-    /// <summary>Whether the latest quarantine was the peer's. Set it before <see cref="NeedsRestart"/>.</summary>
-    public bool HasQuarantinedThisNode { get; set; }
+    /// <summary>The status of the sessions with the peer. Only they set it, on the circuit's actor.</summary>
+    public SessionStatus Session { get => _session; set => _session = value; }
 
-    /// <summary>The actor that the peer's messages do not find on this node. Null if they find it.</summary>
-    public MissingTarget? MissingTarget { get; set; }
-
-    /// <summary>
-    /// Whether any other name at the peer's address shows another node, because the peer has answered there under its
-    /// own name, or another node already has. Only the circuit's actor changes it.
-    /// </summary>
-    public bool MustGiveOwnName { get => _mustGiveOwnName; set => _mustGiveOwnName = value; }
+    /// <summary>Whether Akka.Remote has quarantined the connection. Only the remote sensor sets it.</summary>
+    public RemoteQuarantine Quarantine { get => _quarantine; set => _quarantine = value; }
 
     /// <summary>The node that last opened a session under the peer's name. Null if none has.</summary>
     public PeerOrigin? Origin { get => _origin; set => _origin = value; }
-
-    /// <summary>
-    /// Identifies the process whose frames last came under the peer's name. 0 if none have, or if they have keys.
-    /// </summary>
-    public long Incarnation { get => Volatile.Read(ref _incarnation); set => Volatile.Write(ref _incarnation, value); }
 
     /// <summary>
     /// The peer under whose name the application has added this client. It takes over the replies to the client. A
     /// client is a peer that has opened a session, but has no address.
     /// </summary>
     public Peer? Successor { get => TakesMessages ? null : _successor; set => _successor = value; }
-
-    /// <summary>
-    /// Whether the peer's queue has no room for messages that were meant for other peers. Only the circuit's actor
-    /// changes it.
-    /// </summary>
-    public bool IsShareFull { get => _isShareFull; set => _isShareFull = value; }
-
-    /// <summary>
-    /// One bit for each message class, by its index: whether a full queue's worth of it has been taken along into the
-    /// target's full mailbox. Only the circuit's actor changes it.
-    /// </summary>
-    public int OverfilledClasses { get => _overfilledClasses; set => _overfilledClasses = value; }
-
-    /// <summary>
-    /// Whether the session with the peer is open, works over the direct link, and can carry the hops of detours.
-    /// Only the circuit's actor changes it.
-    /// </summary>
-    public bool HasDirectSession { get => _hasDirectSession; set => _hasDirectSession = value; }
-
-    /// <summary>Whether a detour to the peer is in use or being sought. Only the circuit's actor changes it.</summary>
-    public bool IsDirectLinkSilent { get => _isDirectLinkSilent; set => _isDirectLinkSilent = value; }
-
-    /// <summary>The member through which frames go to the peer, or null. Only the circuit's actor changes it.</summary>
-    public string? Carrier { get => _carrier; set => _carrier = value; }
-
-    /// <summary>The local actors that the peer may reply to. Null until a message needs a reply route.</summary>
-    public IReplyTargets? ReplyTargets { get => _replyTargets; set => _replyTargets = value; }
 
     /// <summary>When the peer was last asked for an acknowledgement, and when it last sent one.</summary>
     public PeerLiveness Liveness { get; } = new();
@@ -187,13 +140,6 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
 
     /// <summary>Returns <see cref="Credit"/>, and creates it if there is none.</summary>
     public SendCredit EnsureCredit() => LazyInitializer.EnsureInitialized(ref _credit, static () => new());
-}
-
-/// <summary>Finds the local actors that a peer replies to. Thread-safe.</summary>
-internal interface IReplyTargets
-{
-    /// <summary>Returns the recipient of a reply. Null if the recipient has ended or the token is unknown.</summary>
-    IActorRef? ResolveRecipient(ulong token);
 }
 
 /// <summary>What a node has said about itself in a hello. Nothing of it is proven.</summary>

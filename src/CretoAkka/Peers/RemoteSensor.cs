@@ -112,8 +112,11 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
         }
         _dialBack.SetUnanswered(address, !_usesPassiveConnections && !_connections.Contains((address, false)));
         Hint(address, PeerHint.MayBeBack);
-        foreach (var peer in _book.At(address).Where(peer => _find(peer) is { Peer.NeedsRestart: true }))
-            Timers.StartSingleTimer(peer, new ConnectionAccepted(peer), AcceptedAfter);
+        foreach (var peer in _book.At(address))
+        {
+            if (_find(peer) is { Peer.Quarantine: not RemoteQuarantine.None })
+                Timers.StartSingleTimer(peer, new ConnectionAccepted(peer), AcceptedAfter);
+        }
     }
 
     // If the peer has quarantined this node, Akka.Remote repeats the event at each attempt to connect. Only the first
@@ -124,10 +127,9 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
         foreach (var peer in _book.At(address))
         {
             Timers.Cancel(peer);
-            if (_find(peer) is not { Peer.NeedsRestart: false } gate)
+            if (_find(peer) is not { Peer.Quarantine: RemoteQuarantine.None } gate)
                 continue;
-            gate.Peer.HasQuarantinedThisNode = byPeer;
-            gate.Peer.NeedsRestart = true;
+            gate.Peer.Quarantine = byPeer ? RemoteQuarantine.ByPeer : RemoteQuarantine.ByThisNode;
             _log.Error(
                 byPeer
                     ? "This process must restart: {Peer} has quarantined it in Akka.Remote, so the circuit cannot close"
@@ -141,7 +143,7 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
     {
         Timers.Cancel(peer);
         if (_find(peer) is { } gate)
-            gate.Peer.NeedsRestart = false;
+            gate.Peer.Quarantine = RemoteQuarantine.None;
     }
 
     private sealed record ConnectionAccepted(PeerId Peer) : ILocalMessage;

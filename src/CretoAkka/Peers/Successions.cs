@@ -29,7 +29,7 @@ internal sealed class Successions(IEnumerable<CircuitGate> gates)
     /// that have moved to another node. The process may still reply to the senders of those messages.
     /// </summary>
     public IEnumerable<Peer> FormerNamesOf(Peer peer) => gates.Select(gate => gate.Peer)
-        .Where(other => other != peer && (_moved.ContainsKey(other) || IsClientOf(other, peer.Incarnation)));
+        .Where(other => other != peer && (_moved.ContainsKey(other) || IsClientOf(other, peer.Session.Incarnation)));
 
     /// <summary>Makes a peer the successor of the clients of the process that has answered at its address.</summary>
     /// <returns>False while such a client still has replies on their way.</returns>
@@ -81,5 +81,5 @@ internal sealed class Successions(IEnumerable<CircuitGate> gates)
     }
 
     private static bool IsClientOf(Peer peer, long incarnation) =>
-        incarnation != 0 && !peer.TakesMessages && peer.Incarnation == incarnation;
+        incarnation != 0 && !peer.TakesMessages && peer.Session.Incarnation == incarnation;
 }

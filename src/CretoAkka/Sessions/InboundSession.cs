@@ -53,7 +53,7 @@ internal sealed class InboundSession(
     public Address? Address => _sender.IsNobody() ? null : _sender.Path.Address;
 
     /// <summary>Identifies the process that sends the frames, with or without keys. 0 before the first frame.</summary>
-    public long Process => _sessions.Active?.Process ?? gate.Peer.Incarnation;
+    public long Process => _sessions.Active?.Process ?? gate.Peer.Session.Incarnation;
 
     private InboundAuthenticator Authenticator => _authenticator ??= new(gate, node, _sessions, anomalies);
 
@@ -212,7 +212,8 @@ internal sealed class InboundSession(
                 break;
             case Frame m when session is not null:
                 _sessions.Activate(session);
-                gate.Peer.Incarnation = session.Process;
+                if (gate.Peer.Session.Incarnation != session.Process)
+                    gate.Peer.Session = gate.Peer.Session with { Incarnation = session.Process };
                 _sender = sender;
                 return Deliver(m, now) ? PeerActivity.NewData : PeerActivity.Alive;
             case Frame m when _sessions.IsActive(m.Nonce):

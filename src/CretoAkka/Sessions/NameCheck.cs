@@ -27,7 +27,7 @@ internal sealed class NameCheck(Peer peer, NodeContext node)
     /// </remarks>
     public static bool IsAnotherNode(Peer peer, Address address, string name, NodeContext node) =>
         name != peer.Id.Value
-        && (peer.MustGiveOwnName
+        && (peer.Session.MustGiveOwnName
             || (name != address.System && PeerId.IsValid(name)
                 && AddressOf(node.Peers.Find(name)?.Peer.Address) is { } other && other != address));
 
@@ -38,14 +38,15 @@ internal sealed class NameCheck(Peer peer, NodeContext node)
     /// </remarks>
     public bool IsAnotherNode(string name, long incarnation) => _address is not null
         ? IsAnotherNode(peer, _address, name, node)
-        : peer is { TakesMessages: false, Incarnation: not 0 and var known } && known != incarnation;
+        : peer is { TakesMessages: false, Session.Incarnation: not 0 and var known } && known != incarnation;
 
     /// <summary>Forgets the earlier answers, because the application has given the peer an address again.</summary>
     /// <returns>Whether the peer is now at another node.</returns>
     public bool MoveTo(string path)
     {
         var before = _address;
-        (_address, peer.MustGiveOwnName) = (AddressOf(path), false);
+        _address = AddressOf(path);
+        RequireOwnName(false);
         return _address != before;
     }
 
@@ -56,16 +57,20 @@ internal sealed class NameCheck(Peer peer, NodeContext node)
             return !IsAnotherNode(name, incarnation);
         if (name == peer.Id.Value)
         {
-            (peer.MustGiveOwnName, _logged) = (true, null);
+            RequireOwnName(true);
+            _logged = null;
             return true;
         }
         var isAnother = IsAnotherNode(name, incarnation);
         // Nodes that share this node's name are told apart by their addresses, as intended.
         if (_logged != (name, isAnother) && (isAnother || name != node.Name))
             node.MessageLog.OtherName(peer.Id, _address, name, isAnother);
-        (peer.MustGiveOwnName, _logged) = (isAnother, (name, isAnother));
+        RequireOwnName(isAnother);
+        _logged = (name, isAnother);
         return !isAnother;
     }
+
+    private void RequireOwnName(bool isRequired) => peer.Session = peer.Session with { MustGiveOwnName = isRequired };
 
     private static Address? AddressOf(string? path) => path is null ? null : RemoteTransport.Parse(path).Address;
 }

@@ -26,8 +26,8 @@ internal sealed class TargetDispatcher(
     public IActorRef? Find(string path)
     {
         var target = targets.Find(path);
-        if (target is not null && gate.Peer.MissingTarget is not null)
-            gate.Peer.MissingTarget = null;
+        if (target is not null && gate.Peer.Session.MissingTarget is not null)
+            gate.Peer.Session = gate.Peer.Session with { MissingTarget = null };
         return target;
     }
 
@@ -35,7 +35,7 @@ internal sealed class TargetDispatcher(
     public void ReportMissing(string path, TimeSpan since, TimeSpan until)
     {
         if (node.Settings.Session.StuckTimeout is { Ticks: > 0 } stuck)
-            gate.Peer.MissingTarget = new(path, since + stuck, until);
+            gate.Peer.Session = gate.Peer.Session with { MissingTarget = new(path, since + stuck, until) };
     }
 
     /// <summary>
@@ -118,7 +118,8 @@ internal sealed class TargetDispatcher(
     // A reply whose recipient is gone is dropped without a warning. That is normal after an Ask has timed out.
     private Dispatched Reply(object message, IActorRef sender, ulong token)
     {
-        if ((gate.Peer.ReplyTargets?.ResolveRecipient(token) ?? ResolveUnderFormerName(token)) is { } recipient)
+        var recipient = gate.Peer.Channel.ReplyTargets?.ResolveRecipient(token) ?? ResolveUnderFormerName(token);
+        if (recipient is not null)
             recipient.Tell(AskFailures.Translate(message, recipient, gate.Peer.Id), sender);
         else
             node.MessageLog.Drop(message, DropReporter.RecipientEnded(gate.Peer.Id), gate.Peer.Actor);
@@ -129,7 +130,7 @@ internal sealed class TargetDispatcher(
     // a token knows it.
     private IActorRef? ResolveUnderFormerName(ulong token) => node.Authentication.Authenticator is not null
         ? null
-        : node.Peers.FormerNamesOf(gate.Peer).Select(former => former.ReplyTargets?.ResolveRecipient(token))
+        : node.Peers.FormerNamesOf(gate.Peer).Select(former => former.Channel.ReplyTargets?.ResolveRecipient(token))
             .FirstOrDefault(recipient => recipient is not null);
 }
 

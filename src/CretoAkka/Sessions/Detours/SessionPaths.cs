@@ -86,8 +86,9 @@ internal sealed class SessionPaths : IDetourPaths
                 _carriers.Log.NoMembers();
             _finder.Stop(now);
         }
-        _gate.Peer.HasDirectSession = HasDirectSession;
-        _gate.Peer.IsDirectLinkSilent = IsDetoured || _finder.IsSearching;
+        var (status, isSilent) = (_gate.Peer.Session, IsDetoured || _finder.IsSearching);
+        if (status.IsDirect != HasDirectSession || status.IsDirectLinkSilent != isSilent)
+            _gate.Peer.Session = status with { IsDirect = HasDirectSession, IsDirectLinkSilent = isSilent };
     }
 
     /// <summary>Measures the load of a detour. Call it after the link has sent.</summary>
@@ -203,9 +204,9 @@ internal sealed class SessionPaths : IDetourPaths
 
     public void Use(string? carrier, TimeSpan now)
     {
-        var before = _gate.Peer.Carrier;
+        var before = _gate.Peer.Session.Carrier;
         _transport.Detour = carrier is null ? null : _carriers.Through(carrier, _gate.Peer.Id);
-        _gate.Peer.Carrier = carrier;
+        _gate.Peer.Session = _gate.Peer.Session with { Carrier = carrier };
         (_judgedGeneration, _tripsOnPath) = (_gate.Circuit.Generation, 0);
         _onChanged();
         _link.ChangePath(isDetour: carrier is not null, now);
