@@ -9,4 +9,10 @@ internal static class Times
 
     /// <summary>Returns the earlier of two optional deadlines, or null if both are null.</summary>
     public static TimeSpan? Earliest(TimeSpan? a, TimeSpan? b) => a is null || b < a ? b ?? a : a;
+
+    /// <summary>Returns whether a deadline is set and has come.</summary>
+    public static bool IsDue(TimeSpan? deadline, TimeSpan now) => deadline <= now;
+
+    /// <summary>Returns how long ago something happened, or the longest time if it never did.</summary>
+    public static TimeSpan Since(TimeSpan? time, TimeSpan now) => now - time ?? TimeSpan.MaxValue;
 }

@@ -262,7 +262,7 @@ internal sealed class PeerChannel
             _pace?.Begin(Queue.Messages.Count, now);
         Queue.Enter(state, now);
         if (cause == TransitionCause.ConnectionLost)
-            Queue.OnProcessGone();
+            Queue.Grace?.OnProcessGone();
         Sender?.Enter(state, now);
         ScheduleFlush();
     }
@@ -331,7 +331,7 @@ internal sealed class PeerChannel
             : sender is DetourRef ? SignOfLife.ThroughCarrier
             : _gate.Circuit.OpenedBy == OutcomeSource.Session ? SignOfLife.AfterFailedSession
             : SignOfLife.None;
-        Queue.OnHeard(sign, activity == PeerActivity.NewData, now);
+        Queue.Grace?.OnHeard(sign, activity == PeerActivity.NewData, now);
     }
 
     private PeerActivity Dispatch(ISessionMessage message, IActorRef sender, TimeSpan now)
@@ -347,7 +347,7 @@ internal sealed class PeerChannel
             case IAnswer answer:
                 _session?.OnAnswer(answer, sender, now);
                 if (_session is { IsAnsweredByAnother: true })
-                    Queue.OnProcessGone();
+                    Queue.Grace?.OnProcessGone();
                 return _gate.Peer.Liveness.LastAckAt >= now ? PeerActivity.Alive : PeerActivity.None;
             default:
                 return PeerActivity.None;
@@ -490,7 +490,7 @@ internal sealed class PeerChannel
     private void OnRestart()
     {
         _latency.Tell(new LatencyActor.Begin(_gate.Peer.Id));
-        Queue.OnProcessGone();
+        Queue.Grace?.OnProcessGone();
     }
 
     // The flush is handled when the application's turn in the mailbox ends, so the messages of that turn share frames.

@@ -10,15 +10,10 @@ using CretoAkka.Sessions;
 namespace CretoAkka.Channels;
 
 /// <summary>
-/// Decides which limits apply to one peer's queue, and enforces the byte limit that all queues share. Used only by the
-/// actor of the peer's circuit.
+/// Applies the limits of a <see cref="GracePeriod"/> to one peer's queue, and enforces the byte limit that all queues
+/// share. Used only by the actor of the peer's circuit.
 /// </summary>
-/// <remarks>
-/// The age of a message and the total are always limited. While the peer is cut off, the bytes of this queue are
-/// limited too after a short pause, and the number of messages after a grace period. Only failures that a pause can
-/// cause give that time. A local actor that has stopped counts as cut off, without grace. A peer that is back is
-/// healthy before its circuit closes, so the messages that are queued from then on get a new pause and a new grace.
-/// </remarks>
+/// <remarks>A circuit that is held open gets no grace, nor does a local actor that has stopped.</remarks>
 internal sealed class QueueLimits(
     CircuitGate gate, NodeContext node, OutboundQueue<Outgoing> queue, QueueAccount account)
 {
@@ -27,55 +22,33 @@ internal sealed class QueueLimits(
     // Nothing tells a peer that is cut off that other queues need its memory, so it looks at the total this often.
     private static readonly TimeSpan TotalInterval = TimeSpan.FromSeconds(1);
 
-    private TimeSpan? _openedAt;
-    private bool _isProcessGone;
-
-    // Whether any failure of this outage has given the grace. A later failure of another kind does not take it back.
-    private bool _hasGrace;
-
-    private PeerReturn _return;
+    /// <summary>The grace period of the present outage. Null while the circuit is closed.</summary>
+    public GracePeriod? Grace { get; private set; }
 
     private FallbackSettings Settings => node.Settings.Fallback;
 
-    private TimeSpan? GraceEnds => _hasGrace && gate.Circuit.Mode == CircuitMode.Automatic
-        ? _openedAt + Settings.GraceFor(_isProcessGone)
-        : _openedAt;
-
-    private TimeSpan? PauseEnds => Times.Earliest(GraceEnds, _openedAt + QueueBudget.ShortPause);
-
     /// <summary>Returns when <see cref="Apply"/> must be called next, or null if nothing is scheduled.</summary>
     public TimeSpan? NextDue(TimeSpan now) => Times.Earliest(
-        Times.Earliest(
-            FirstAfter(now, PauseEnds, GraceEnds), FirstAfter(now, _return.PauseEnds, _return.GraceEnds(Settings))),
-        account is { IsCutOff: true, HasDroppable: true } ? now + TotalInterval : null);
+        Grace?.NextChange(now), account is { IsCutOff: true, HasDroppable: true } ? now + TotalInterval : null);
 
     public void Enter(CircuitState state, TimeSpan now)
     {
-        _openedAt = state == CircuitState.Closed ? null : _openedAt ?? now;
-        _isProcessGone &= _openedAt is not null;
-        _hasGrace = _openedAt is not null && (_hasGrace || gate.GivesGrace(Settings));
-        _return = _openedAt is null ? default : _return;
+        Grace = state == CircuitState.Closed ? null : Grace ?? new(Settings, now);
+        Grace?.OnFailure(gate);
     }
-
-    /// <summary>Records that the process for which the messages were queued has gone, if the peer is cut off.</summary>
-    public void OnProcessGone()
-    {
-        _isProcessGone = _openedAt is not null;
-        _return.OnProcessGone();
-    }
-
-    /// <summary>Records that a peer that is cut off has spoken.</summary>
-    public void OnHeard(SignOfLife sign, bool isData, TimeSpan now) => _return.OnHeard(sign, isData, Settings, now);
 
     /// <summary>Gives the queue the limits of the peer's present state.</summary>
     public void Choose(bool isStoppedActor, TimeSpan now)
     {
-        var isCutOff = isStoppedActor || (_openedAt is not null && !gate.Circuit.AdmitsFreely);
+        var circuit = gate.Circuit;
+        var isCutOff = isStoppedActor || (Grace is not null && !circuit.AdmitsFreely);
         if (account.IsCutOff != isCutOff)
             account.Switch(queue.Unreserved());
-        var isPauseOver = isStoppedActor || (isCutOff && PauseEnds <= now);
-        var recent = gate.Circuit.Mode == CircuitMode.Automatic ? _return.Advance(Settings, now) : null;
-        queue.Limit(Settings.BoundsOf(isPauseOver, isStoppedActor || GraceEnds <= now), now, recent);
+        var grace = circuit.Mode == CircuitMode.Automatic ? Grace : null;
+        var bounds = !isCutOff ? Settings.BoundsOf(isPauseOver: false, isGraceOver: false)
+            : isStoppedActor || grace is null ? QueueBounds.BytesAndCount
+            : grace.BoundsAt(now);
+        queue.Limit(bounds, now, grace?.SparedAt(now));
     }
 
     /// <summary>Drops messages until the queue is within all limits.</summary>
@@ -83,7 +56,7 @@ internal sealed class QueueLimits(
     {
         Choose(isStoppedActor, now);
         Count();
-        while (account.IsExceeded(now - _openedAt ?? TimeSpan.MaxValue) && queue.DropOldest(now) is not null)
+        while (account.IsExceeded(Times.Since(Grace?.Began, now)) && queue.DropOldest(now) is not null)
             Count();
     }
 
@@ -123,7 +96,4 @@ internal sealed class QueueLimits(
         }
         return classes;
     }
-
-    private static TimeSpan? FirstAfter(TimeSpan now, TimeSpan? one, TimeSpan? other) =>
-        Times.Earliest(one > now ? one : null, other > now ? other : null);
 }

@@ -53,6 +53,9 @@ internal sealed class SendQueue
     /// </summary>
     public SenderTable? ReplyTargets { get; private set; }
 
+    /// <inheritdoc cref="QueueLimits.Grace"/>
+    public GracePeriod? Grace => _limits.Grace;
+
     /// <summary>Whether the circuit's actor is serializing a message just now. Any thread may read this.</summary>
     public bool IsSerializing => _isSerializing;
 
@@ -145,12 +148,6 @@ internal sealed class SendQueue
 
     /// <summary>Handles a new state of the circuit.</summary>
     public void Enter(CircuitState state, TimeSpan now) => _limits.Enter(state, now);
-
-    /// <inheritdoc cref="QueueLimits.OnProcessGone"/>
-    public void OnProcessGone() => _limits.OnProcessGone();
-
-    /// <inheritdoc cref="QueueLimits.OnHeard"/>
-    public void OnHeard(SignOfLife sign, bool isData, TimeSpan now) => _limits.OnHeard(sign, isData, now);
 
     /// <summary>Applies the limits and publishes the statistics. Call it after sending during a burst.</summary>
     public void Trim(TimeSpan now)

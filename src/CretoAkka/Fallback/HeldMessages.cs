@@ -31,14 +31,14 @@ internal sealed class HeldMessages
     private PendingOutcome? _enteringEnded;
 
     // The grace period begins with the first held message, and again whenever a stand-in is healthy.
-    private TimeSpan _graceEnds;
-    private TimeSpan _heldSince;
+    private GracePeriod _grace;
 
     /// <summary>Creates an empty queue.</summary>
     public HeldMessages(NodeContext node, Alternatives standIns)
     {
         (_node, _standIns) = (node, standIns);
         _account = new(node.Queues);
+        _grace = new(node.Settings.Fallback, began: TimeSpan.Zero);
         _forAnswers = new(node.Settings.Fallback.Bounds, Ended);
         _forRelays = new(node.Settings.Fallback.Bounds, Ended);
     }
@@ -61,8 +61,10 @@ internal sealed class HeldMessages
     /// <summary>Begins the grace period of a circuit. Call it before the first message is held.</summary>
     public void BeginGrace(CircuitGate addressee, TimeSpan now)
     {
-        var (settings, isGone) = (_node.Settings.Fallback, addressee.Circuit.LastFailure == FailureCause.Disconnected);
-        _graceEnds = addressee.GivesGrace(settings) ? now + settings.GraceFor(isGone) : now;
+        _grace = new(_node.Settings.Fallback, now);
+        _grace.OnFailure(addressee);
+        if (addressee.Circuit.LastFailure == FailureCause.Disconnected)
+            _grace.OnProcessGone();
     }
 
     /// <summary>Chooses the limits. Call it before the first message is held, and then periodically.</summary>
@@ -70,12 +72,12 @@ internal sealed class HeldMessages
     {
         var settings = _node.Settings.Fallback;
         if (hasStandIn && AwaitsStandIn)
-            (_graceEnds, _heldSince) = (now + settings.GracePeriod, now);
+            _grace = new(settings, now, settings.GracePeriod);
         if (_account.IsCutOff == hasStandIn)
             _account.Switch([]);
-        var isPauseOver = now >= _graceEnds || (!IsEmpty && now - _heldSince >= QueueBudget.ShortPause);
-        _forAnswers.Limit(settings.BoundsOf(isPauseOver && !hasStandIn, now >= _graceEnds), now);
-        _forRelays.Limit(settings.BoundsOf(isPauseOver: true, now >= _graceEnds), now);
+        var ofClosedPeer = settings.BoundsOf(isPauseOver: false, isGraceOver: false);
+        _forAnswers.Limit(hasStandIn ? ofClosedPeer : _grace.BoundsAt(now), now);
+        _forRelays.Limit(settings.BoundsOf(isPauseOver: true, _grace.Ends <= now), now);
     }
 
     /// <summary>Adds a message.</summary>
@@ -95,8 +97,6 @@ internal sealed class HeldMessages
         var label = traits.ToLabel(now);
         label = label with { Key = label.Key is { } key ? $"{message.Peer.Value}\n{key}" : null };
         held = Compact(held, once);
-        if (IsEmpty)
-            _heldSince = now;
         (_entering, _enteringEnded) = (held, null);
         var result = queue.Enqueue(held, bytes, label, now);
         PublishStats(now);
@@ -216,7 +216,7 @@ internal sealed class HeldMessages
     private void PublishStats(TimeSpan now)
     {
         Count();
-        while (_account.IsExceeded(now - _heldSince)
+        while (_account.IsExceeded(now - _grace.Began)
             && (_forAnswers.DropOldest(now) ?? _forRelays.DropOldest(now)) is not null)
             Count();
         var ledger = _forAnswers.Ledger + _forRelays.Ledger;

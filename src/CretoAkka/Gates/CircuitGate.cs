@@ -103,26 +103,6 @@ internal sealed class CircuitGate
     public PeerId? Via => Peer.Session.Carrier is { } name && Reach == PeerReach.Reached ? name : (PeerId?)null;
 
     /// <summary>
-    /// Whether the circuit may have opened only because a healthy peer has paused, so that its messages get the grace
-    /// period. Calls may time out before the session notices the same pause.
-    /// </summary>
-    /// <remarks>
-    /// While the direct link is silent, every failed call gives it: without detours, the session would have opened the
-    /// circuit. With a drain rate, calls give it only on a detour. To a peer that hangs, each probe would time out
-    /// behind the larger backlog.
-    /// </remarks>
-    public bool GivesGrace(FallbackSettings fallback) => Circuit switch
-    {
-        { OpenedBy: OutcomeSource.Session } => true,
-        { Mode: CircuitMode.Automatic } when Peer.Session.IsDirectLinkSilent =>
-            fallback.DrainRate == 0 || Peer.Session.Carrier is not null,
-        { OpenedBy: OutcomeSource.Calls, LastFailure: var failure } =>
-            Peer.HasSession && fallback.DrainRate == 0 && failure is FailureCause.Timeout or FailureCause.Slow
-                or FailureCause.Unacknowledged or FailureCause.Stuck or FailureCause.Loss,
-        _ => false,
-    };
-
-    /// <summary>
     /// The latest published state of the circuit. Reading it takes no lock and does not apply elapsed time.
     /// </summary>
     public Circuit Circuit => _published.Circuit;
