@@ -91,7 +91,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
             return false;
         }
         if (call.Now is not null)
-            gate.OnPermitGranted();
+            gate.Probes?.MarkPermit();
         var slot = PlainSlot.Rent(slots);
         permit = new(slot, slot.Start(gate, call.Admission, call.Samples, call.Now ?? clock.Now, call.Timeout));
         return true;
@@ -194,6 +194,8 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         var slot = CallSlot<T>.Rent(slots);
         var trace = call.Samples is null ? default : CallTrace.Begin(gate);
         slot.Begin(gate, call.Admission, call.Samples, call.Now, call.Timeout, options, caller, trace);
+        if (call is { Samples: not null, Admission: { Counter: null, HasPermit: true } })
+            ProbeFlow.Begin(gate, call.Admission.Generation);
         T result;
         try
         {

@@ -32,7 +32,7 @@ internal sealed class HealthCheckActor : ReceiveActor, IWithTimers
         (_peers, _calls) = (peers, calls);
         Receive<Begin>(m => Schedule(m.Gate));
         Receive<Due>(m => Tick(m.Gate));
-        Receive<ProbeWanted>(m => Probe(m.Gate));
+        Receive<CheckWanted>(m => Probe(m.Gate));
         Receive<Ended>(OnEnded);
     }
 

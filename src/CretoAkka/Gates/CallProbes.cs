@@ -4,10 +4,11 @@ namespace CretoAkka.Gates;
 
 /// <summary>
 /// Tracks the calls that probe one half-open circuit. Decides whether another call may start, and keeps the deadlines
-/// of the running calls. Used under the gate's lock.
+/// of the running calls. The gate uses it under its lock. The two methods for messages take that lock themselves.
 /// </summary>
 /// <param name="interval">The minimum time between two calls that probe before the open period is over.</param>
-internal sealed class CallProbes(TimeSpan interval)
+/// <param name="gateLock">The lock of the gate.</param>
+internal sealed class CallProbes(TimeSpan interval, Lock gateLock)
 {
     private readonly List<TimeSpan> _deadlines = [];
     private readonly List<TimeSpan> _longStarts = [];
@@ -50,7 +51,11 @@ internal sealed class CallProbes(TimeSpan interval)
     public void RemoveLong(TimeSpan start) => _longStarts.Remove(start);
 
     /// <summary>Records that a probe is a permit, which may be used in any flow.</summary>
-    public void MarkPermit() => _hasPermit = true;
+    public void MarkPermit()
+    {
+        lock (gateLock)
+            _hasPermit = true;
+    }
 
     /// <summary>
     /// Returns whether to treat a message as a running probe's own. A probe whose messages carry no mark gets the first
@@ -59,10 +64,13 @@ internal sealed class CallProbes(TimeSpan interval)
     /// <param name="isOfProbe">The result of <see cref="ProbeFlow.IsOfProbe"/> for the message.</param>
     public bool TryClaimMessage(bool? isOfProbe)
     {
-        if (_unclaimed == 0 || (isOfProbe is false && !_hasPermit))
-            return isOfProbe is true;
-        _unclaimed--;
-        return true;
+        lock (gateLock)
+        {
+            if (_unclaimed == 0 || (isOfProbe is false && !_hasPermit))
+                return isOfProbe is true;
+            _unclaimed--;
+            return true;
+        }
     }
 
     /// <summary>Removes a probe that has ended.</summary>

@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using Akka.Actor;
 using CretoAkka.Calls;
 using CretoAkka.Configuration;
-using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Quorums;
 using CretoAkka.Metrics;
@@ -25,11 +24,9 @@ internal sealed class CircuitGate
     private readonly PeerCounters _counters;
     private readonly FailureWindows _windows;
     private readonly IsolationLease _lease;
-    private readonly TimeSpan _probeInterval;
+    private readonly RecoveryRules _recovery;
 
-    // The calls that probe the half-open circuit. Null until the first call of this half-open generation arrives.
-    private CallProbes? _probes;
-
+    private volatile CallProbes? _probes;
     private CircuitPolicy _policy;
     private Circuit _circuit;
     private OutcomeAverage _average;
@@ -65,7 +62,7 @@ internal sealed class CircuitGate
         _counters = Peer.Counters;
         _windows = new(settings, sessionRule);
         _lease = new(peer, budget);
-        _probeInterval = probeInterval ?? CretoSettings.Reference.Session.ProbeInterval;
+        _recovery = new(Peer, _lease, probeInterval ?? CretoSettings.Reference.Session.ProbeInterval);
         _policy = settings.Circuit;
         _clock = clock;
         _notify = notify;
@@ -83,24 +80,16 @@ internal sealed class CircuitGate
     /// <summary>The latencies and the adaptive timeout of each kind of call.</summary>
     public CallKinds Kinds { get; } = new();
 
-    /// <summary>Whether this node reaches the peer.</summary>
-    public PeerReach Reach => Circuit switch
-    {
-        { State: not CircuitState.Closed } => PeerReach.CutOff,
-        { IsSuspected: true } => PeerReach.Suspected,
-        _ when Peer is { IsPinged: true, Liveness.LastAckAt: null } => PeerReach.NotHeard,
-        _ when _lease.IsFromCluster && Peer is { TakesMessages: false, HealthCheck: null }
-            && Latency.LastAnswer is null => PeerReach.NotHeard,
-        _ => PeerReach.Reached,
-    };
+    /// <inheritdoc cref="IsolationLease.IsFromCluster"/>
+    public bool IsFromCluster => _lease.IsFromCluster;
+
+    /// <summary>The calls that probe the half-open circuit. Null until the first of them arrives.</summary>
+    public CallProbes? Probes => _probes;
 
     /// <summary>Whether no call has succeeded since the closed circuit's last failed call. Needs no lock.</summary>
     public bool HasLatestCallFailed =>
         _published is { Circuit.FailureRuns.Calls: > 0 } published
         && published.Counter.Count == Volatile.Read(ref _flushed);
-
-    /// <inheritdoc cref="PeerReport.Via"/>
-    public PeerId? Via => Peer.Session.Carrier is { } name && Reach == PeerReach.Reached ? name : (PeerId?)null;
 
     /// <summary>
     /// The latest published state of the circuit. Reading it takes no lock and does not apply elapsed time.
@@ -144,7 +133,7 @@ internal sealed class CircuitGate
 
     private void Answer(TimeSpan now)
     {
-        var wait = _circuit.OpenedBy == OutcomeSource.Calls ? _probeInterval : TimeSpan.Zero;
+        var wait = _circuit.OpenedBy == OutcomeSource.Calls ? _recovery.Interval : TimeSpan.Zero;
         Commit(_circuit.Step(CircuitInput.Answer(_circuit.Generation, wait), now, _policy), now);
     }
 
@@ -154,8 +143,8 @@ internal sealed class CircuitGate
     /// </summary>
     public void MayBeBack()
     {
-        if (Circuit is { State: CircuitState.Open } open && Peer.HealthCheck is not { SaysNo: true })
-            Apply(CircuitInput.Answer(open.Generation, _probeInterval));
+        if (Circuit is { State: CircuitState.Open } open && _recovery.TakesHints)
+            Apply(CircuitInput.Answer(open.Generation, _recovery.Interval));
     }
 
     /// <summary>Resets the circuit, on an operator's command.</summary>
@@ -269,8 +258,8 @@ internal sealed class CircuitGate
         if (TryAdmitFreely(out admission))
             return null;
         var circuit = _published.Circuit;
-        var probeAt = EarlyProbeAt(circuit) ?? circuit.Deadline ?? TimeSpan.MaxValue;
-        if (circuit.State == CircuitState.Open && now < probeAt && !IsLastResort(circuit, now))
+        var probeAt = _recovery.EarlyProbeAt(circuit) ?? circuit.Deadline ?? TimeSpan.MaxValue;
+        if (circuit.State == CircuitState.Open && now < probeAt && !_recovery.IsLastResort(circuit, now))
         {
             admission = default;
             _counters.IncrementRejected();
@@ -284,20 +273,9 @@ internal sealed class CircuitGate
     /// <param name="now">The current time.</param>
     public CircuitRejection Rejection(Circuit refusing, TimeSpan now) => new(
         Peer.Id, refusing.State, refusing.Mode, refusing.TripCause,
-        (EarliestProbeDeadline(refusing) ?? EarlyProbeAt(refusing)) is { } at
+        (EarliestProbeDeadline(refusing) ?? _recovery.EarlyProbeAt(refusing)) is { } at
             ? NodeClock.Until(at, now)
             : refusing.RetryAfter(now));
-
-    private bool IsLastResort(Circuit circuit, TimeSpan now) =>
-        circuit is { State: CircuitState.Open, Mode: CircuitMode.Automatic }
-        && now - circuit.EnteredAt >= _probeInterval
-        && _lease.IsNeededForQuorum;
-
-    // Only a call can notice that a peer is back if no ping or check watches it.
-    private TimeSpan? EarlyProbeAt(Circuit circuit) => circuit.EarlyProbeAt(_probeInterval, _policy) is { } at
-        && Peer is { Settings.EarlyProbes: true, IsPinged: false, HealthCheck: null or { IsWorking: false } }
-            ? Times.Earliest(at, circuit.Deadline)
-            : null;
 
     private Circuit? Probe(TimeSpan now, TimeSpan timeout, out Admission admission)
     {
@@ -305,7 +283,7 @@ internal sealed class CircuitGate
         {
             var probes = AdvanceToCall(out var entered);
             var call = CircuitInput.Admit(timeout) with { HasOwnDeadline = true };
-            var isAdmitted = (probes is null || (probes.Allows(_circuit, now) && !IsDraining))
+            var isAdmitted = (probes is null || (probes.Allows(_circuit, now) && !_recovery.IsDraining))
                 && Commit(_circuit.Step(call, entered, _policy), entered) == CircuitReply.Admitted;
             admission = new(_circuit.Generation, _circuit.State == CircuitState.Closed ? _published.Counter : null);
             if (!isAdmitted)
@@ -314,8 +292,6 @@ internal sealed class CircuitGate
                 return _circuit;
             }
             probes?.Add(now, timeout);
-            if (probes is not null)
-                ProbeFlow.Begin(this);
             return null;
         }
     }
@@ -330,7 +306,8 @@ internal sealed class CircuitGate
         lock (_lock)
         {
             var probes = AdvanceToCall(out var now);
-            var isAllowed = probes is null ? _circuit.AdmitsFreely : probes.Allows(_circuit, now) && !IsDraining;
+            var isAllowed =
+                probes is null ? _circuit.AdmitsFreely : probes.Allows(_circuit, now) && !_recovery.IsDraining;
             if (isAllowed && (call is null || probes?.TryAddLong(call.Value, _policy.HalfOpenMaxCalls) is not false))
                 return null;
             _counters.IncrementRejected();
@@ -351,32 +328,15 @@ internal sealed class CircuitGate
         }
     }
 
-    private bool IsDraining => Peer.HealthCheck is { SaysNo: true } && !_lease.IsNeededForQuorum;
-
     // Applies the transitions that are due when a call comes. Returns the probes if the circuit is then half-open.
     private CallProbes? AdvanceToCall(out TimeSpan now)
     {
         now = AdvanceTime();
-        if (IsLastResort(_circuit, now))
+        if (_recovery.IsLastResort(_circuit, now))
             Commit(_circuit.Step(CircuitInput.LastResort(), now, _policy), now);
-        else if (EarlyProbeAt(_circuit) <= now)
+        else if (_recovery.EarlyProbeAt(_circuit) <= now)
             Commit(_circuit.Step(CircuitInput.EarlyProbe(), now, _policy), now);
-        return _circuit.State == CircuitState.HalfOpen ? _probes ??= new(_probeInterval) : null;
-    }
-
-    /// <summary>Records that the call which was just admitted is a permit that the application completes.</summary>
-    public void OnPermitGranted()
-    {
-        ProbeFlow.Leave(this);
-        lock (_lock)
-            _probes?.MarkPermit();
-    }
-
-    /// <inheritdoc cref="CallProbes.TryClaimMessage"/>
-    public bool TryClaimMessageOfProbe(bool? isOfProbe)
-    {
-        lock (_lock)
-            return _probes?.TryClaimMessage(isOfProbe) ?? isOfProbe is true;
+        return _circuit.State == CircuitState.HalfOpen ? _probes ??= new(_recovery.Interval, _lock) : null;
     }
 
     private TimeSpan? EarliestProbeDeadline(Circuit refusing)
@@ -668,7 +628,7 @@ internal sealed class CircuitGate
                 return CompletionReply.Stale;
             if (outcome == Outcome.Success)
                 Answer(now);
-            var isOverruled = outcome == Outcome.Failure && IsDraining && _circuit.ProbesInFlight == 0;
+            var isOverruled = outcome == Outcome.Failure && _recovery.IsDraining && _circuit.ProbesInFlight == 0;
             if (_circuit.State != CircuitState.HalfOpen || (outcome != Outcome.Success && !isOverruled))
                 return CompletionReply.Recorded;
             var probe = isOverruled
@@ -864,10 +824,7 @@ internal sealed class CircuitGate
     public PeerFacts MetricsSnapshot()
     {
         lock (_lock)
-        {
-            var facts = _counters.MetricsSnapshot(StatsLocked(AdvanceTime()), Latency.Timeout);
-            return Via is null ? facts : facts with { IsDetoured = true };
-        }
+            return _counters.MetricsSnapshot(StatsLocked(AdvanceTime()), Latency.Timeout);
     }
 
     /// <summary>Counts a piece of evidence against the peer.</summary>
@@ -882,8 +839,7 @@ internal sealed class CircuitGate
     private TimeSpan AdvanceTime()
     {
         var now = _clock.Now;
-        if (_circuit.Deadline <= now && _circuit is { State: CircuitState.Open, Mode: CircuitMode.Automatic }
-            && Peer.HealthCheck?.KeepsOpenUntil(_circuit, Peer.Settings, now) is { } until && until > now)
+        if (_circuit.Deadline <= now && _recovery.KeepsOpenUntil(_circuit, now) is { } until && until > now)
             Commit(new(_circuit.OpenUntil(until), CircuitReply.None), now);
         for (var next = _circuit.Elapse(now, _policy); next != _circuit; next = _circuit.Elapse(now, _policy))
             Commit(new(next, CircuitReply.None), now);
@@ -950,8 +906,6 @@ internal sealed class CircuitGate
             _counters.Increment(before.State, after.State);
         if (before.State != after.State || before.Mode != after.Mode)
             Tell(TransitionFrom(before.State, after, now));
-        if (after.State == CircuitState.HalfOpen)
-            Peer.HealthCheck?.Actor.Tell(new ProbeWanted(this), ActorRefs.NoSender);
     }
 
     private void BeginRecovery()
@@ -963,8 +917,7 @@ internal sealed class CircuitGate
     }
 
     private CircuitTransition TransitionFrom(CircuitState before, Circuit after, TimeSpan now) => new(
-        Peer.Id, before, after.State, after.Cause, after.LastFailure, StatsLocked(now),
-        after is { State: CircuitState.Open, OpenedBy: OutcomeSource.Session } ? Peer.HealthCheck?.LastFailure : null);
+        Peer.Id, before, after.State, after.Cause, after.LastFailure, StatsLocked(now));
 
     private void Tell(IGateNotice notice)
     {

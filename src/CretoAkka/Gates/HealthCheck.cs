@@ -1,6 +1,5 @@
 using Akka.Actor;
 using CretoAkka.Calls;
-using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Gates;
@@ -25,9 +24,6 @@ internal sealed class HealthCheck(Func<ICheckRun> begin, IActorRef actor)
     private int _logged;
 
     public Func<ICheckRun> Begin => begin;
-
-    /// <summary>The actor that starts the runs. The gate notifies it when the circuit becomes half-open.</summary>
-    public IActorRef Actor => actor;
 
     /// <summary>Whether checks that get no answer count for nothing.</summary>
     public bool IsSilenced => _isSilenced;
@@ -64,15 +60,15 @@ internal sealed class HealthCheck(Func<ICheckRun> begin, IActorRef actor)
             _isSilenced |= !_hasPassed || began >= _unansweredSince;
     }
 
-    /// <summary>Returns how long the checks keep a circuit open whose period is over, or null if they do not.</summary>
-    /// <remarks>While checks get no answer, a probing call would probably wait for the whole base timeout.</remarks>
-    public TimeSpan? KeepsOpenUntil(Circuit open, PeerSettings settings, TimeSpan now) => open switch
+    /// <summary>Starts a check of a half-open circuit, and adds the reason to a trip that checks have caused.</summary>
+    public CircuitTransition OnTransition(CircuitGate gate, CircuitTransition transition)
     {
-        _ when SaysNo => now + settings.Circuit.OpenTimeout,
-        { OpenedBy: OutcomeSource.Session, IsAnswered: false } when LastFailure is not null =>
-            open.EnteredAt + (settings.AdaptiveTimeout?.BaseTimeout ?? settings.RequestTimeout),
-        _ => null,
-    };
+        if (transition.To == CircuitState.HalfOpen)
+            actor.Tell(new CheckWanted(gate), ActorRefs.NoSender);
+        return gate.Circuit is { State: CircuitState.Open, OpenedBy: OutcomeSource.Session }
+            ? transition with { CheckFailure = LastFailure }
+            : transition;
+    }
 
     /// <summary>Returns true once for each verdict.</summary>
     public bool ShouldLog(CheckVerdict verdict) =>

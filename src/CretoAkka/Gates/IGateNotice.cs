@@ -69,7 +69,7 @@ internal sealed record SuccessWhileOpen(PeerId Peer) : IGateNotice;
 internal sealed record DeadlineMoved(PeerId Peer) : IGateNotice;
 
 /// <summary>Tells the actor of a health check that the circuit is half-open.</summary>
-internal sealed record ProbeWanted(CircuitGate Gate) : ILocalMessage;
+internal sealed record CheckWanted(CircuitGate Gate) : ILocalMessage;
 
 /// <summary>The first message to a circuit actor. The gate sends its notices to this actor from now on.</summary>
 /// <param name="Missed">The transition that the previous actor did not announce. Null if none was missed.</param>

@@ -9,7 +9,7 @@ internal sealed record ProbeFlow(CircuitGate Gate, long Generation)
     private static readonly AsyncLocal<ProbeFlow?> Current = new();
 
     /// <summary>Marks the current flow, in which the probe's operation is about to run.</summary>
-    public static void Begin(CircuitGate gate) => Current.Value = new(gate, gate.Circuit.Generation);
+    public static void Begin(CircuitGate gate, long generation) => Current.Value = new(gate, generation);
 
     /// <summary>Removes the mark from the caller's flow. The operation that has started keeps it.</summary>
     public static void Leave(CircuitGate gate)

@@ -30,10 +30,10 @@ internal sealed class MetricsExport(CircuitMeter? meter, ILoggingAdapter log)
     /// <summary>Starts the export of a peer.</summary>
     public void Add(CircuitGate gate)
     {
-        gate.Latency.Meter ??= meter?.Add(gate.Peer.Id, gate.MetricsSnapshot);
+        gate.Latency.Meter ??= meter?.Add(gate.Peer.Id, () => SnapshotOf(gate));
         try
         {
-            gate.Latency.Metrics = _metrics?.Add(gate.Peer.Id, gate.MetricsSnapshot);
+            gate.Latency.Metrics = _metrics?.Add(gate.Peer.Id, () => SnapshotOf(gate));
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
@@ -56,4 +56,7 @@ internal sealed class MetricsExport(CircuitMeter? meter, ILoggingAdapter log)
             log.Warning(e, "Circuit {Peer} was not removed from the metrics: the metrics system failed", gate.Peer.Id);
         }
     }
+
+    private static PeerFacts SnapshotOf(CircuitGate gate) =>
+        gate.Via is null ? gate.MetricsSnapshot() : gate.MetricsSnapshot() with { IsDetoured = true };
 }

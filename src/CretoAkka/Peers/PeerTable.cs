@@ -641,8 +641,12 @@ internal sealed class PeerTable : IPeerLookup, IPeerDirectory
     }
 
     // Called under the gate's lock. The gate is a parameter so that no closure is needed for each gate.
-    private void Notify(CircuitGate gate, IGateNotice notice) =>
+    private void Notify(CircuitGate gate, IGateNotice notice)
+    {
+        if (notice is CircuitTransition transition && gate.Peer.HealthCheck is { } check)
+            notice = check.OnTransition(gate, transition);
         (notice is EvidenceStands ? _context.Supervisor : gate.Peer.Actor).Tell(notice, ActorRefs.NoSender);
+    }
 
     // Checks max-peers. Once a membership is declared, non-members that are added on first use must also fit within
     // max-unknown-peers. "leaving" is the number of peers that the caller would evict first; it is subtracted from both

@@ -1,0 +1,26 @@
+using CretoAkka.Core.Circuits;
+using CretoAkka.Quorums;
+
+namespace CretoAkka.Gates;
+
+/// <summary>Tells from a peer's circuit and its sessions whether and how this node reaches it. Takes no lock.</summary>
+internal static class Reachability
+{
+    extension(CircuitGate gate)
+    {
+        /// <summary>Whether this node reaches the peer.</summary>
+        public PeerReach Reach => gate.Circuit switch
+        {
+            { State: not CircuitState.Closed } => PeerReach.CutOff,
+            { IsSuspected: true } => PeerReach.Suspected,
+            _ when gate.Peer is { IsPinged: true, Liveness.LastAckAt: null } => PeerReach.NotHeard,
+            _ when gate.IsFromCluster && gate.Peer is { TakesMessages: false, HealthCheck: null }
+                && gate.Latency.LastAnswer is null => PeerReach.NotHeard,
+            _ => PeerReach.Reached,
+        };
+
+        /// <inheritdoc cref="PeerReport.Via"/>
+        public PeerId? Via =>
+            gate.Peer.Session.Carrier is { } name && gate.Reach == PeerReach.Reached ? name : (PeerId?)null;
+    }
+}

@@ -1,0 +1,45 @@
+using CretoAkka.Core;
+using CretoAkka.Core.Circuits;
+
+namespace CretoAkka.Gates;
+
+/// <summary>
+/// Decides when calls may try a peer that is cut off, from its health check and from the quorum. Takes no lock.
+/// </summary>
+internal readonly struct RecoveryRules(Peer peer, IsolationLease lease, TimeSpan probeInterval)
+{
+    /// <summary>The minimum length of an open period.</summary>
+    public TimeSpan Interval => probeInterval;
+
+    /// <summary>Whether a hint may end the open period. A peer that drains still sends requests.</summary>
+    public bool TakesHints => !SaysNo;
+
+    /// <summary>Whether the peer wants no calls, and the quorum can do without it.</summary>
+    public bool IsDraining => SaysNo && !lease.IsNeededForQuorum;
+
+    private bool SaysNo => peer.HealthCheck is { SaysNo: true };
+
+    /// <summary>Returns whether a call may probe an open circuit because the quorum needs the peer.</summary>
+    public bool IsLastResort(Circuit circuit, TimeSpan now) =>
+        circuit is { State: CircuitState.Open, Mode: CircuitMode.Automatic }
+        && now - circuit.EnteredAt >= probeInterval
+        && lease.IsNeededForQuorum;
+
+    /// <summary>Returns when a call may probe early, because nothing else would notice that the peer is back.</summary>
+    public TimeSpan? EarlyProbeAt(Circuit circuit) =>
+        circuit.EarlyProbeAt(probeInterval, peer.Settings.Circuit) is { } at
+        && peer is { Settings.EarlyProbes: true, IsPinged: false, HealthCheck: null or { IsWorking: false } }
+            ? Times.Earliest(at, circuit.Deadline)
+            : null;
+
+    /// <summary>Returns how long the checks keep a circuit open whose period is over, or null if they do not.</summary>
+    /// <remarks>While checks get no answer, a probing call would probably wait for the whole base timeout.</remarks>
+    public TimeSpan? KeepsOpenUntil(Circuit circuit, TimeSpan now) => circuit switch
+    {
+        not { State: CircuitState.Open, Mode: CircuitMode.Automatic } => null,
+        _ when SaysNo => now + peer.Settings.Circuit.OpenTimeout,
+        { OpenedBy: OutcomeSource.Session, IsAnswered: false } when peer.HealthCheck?.LastFailure is not null =>
+            circuit.EnteredAt + (peer.Settings.AdaptiveTimeout?.BaseTimeout ?? peer.Settings.RequestTimeout),
+        _ => null,
+    };
+}
