@@ -313,7 +313,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
             Carriers = new(system, name, settings.Session.Detours, _peers, new(_log, Publish)),
             StuckTargets = new(clock),
             HighestVersion = setup.WireVersion,
-            TimerLateness = AckTimer.MaxLateness(system),
+            TimerLateness = WakeUp.MaxLateness(system),
             Peers = _peers,
             StandIns = _alternatives,
         };

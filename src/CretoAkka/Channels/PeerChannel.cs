@@ -51,9 +51,7 @@ internal sealed class PeerChannel
     private readonly AnomalyLog _anomalies = new();
     private IChannelOwner _owner;
     private SessionPolicy _policy;
-    private WakeUp _timer;
-    private AckTimer? _ackTimer;
-    private TimerReceiver? _timerReceiver;
+    private WakeUp? _timer;
     private bool _isFlushScheduled;
     private bool _hasSuccessor;
     private DrainPace? _pace;
@@ -93,24 +91,23 @@ internal sealed class PeerChannel
     private IActorRef? LocalTarget =>
         _gate.Now - _gate.Peer.Liveness.HeardAt <= 2 * _policy.KeepAlive ? _targets?.Last : null;
 
-    private TimerReceiver TimerReceiver =>
-        _timerReceiver ??= new(_owner.Context.Self, Queue, () => _inbound?.SendAck(_gate.Now, mayWait: false));
-
     private IChannelSender? Sender => (IChannelSender?)_session ?? Plain;
 
     /// <summary>Hands the channel to a new circuit actor, after the previous actor has stopped.</summary>
-    public void Attach(IChannelOwner owner) =>
-        (_owner, _timerReceiver, _isFlushScheduled) = (owner, null, false);
+    public void Attach(IChannelOwner owner)
+    {
+        _owner = owner;
+        _isFlushScheduled = false;
+    }
 
     /// <summary>
-    /// Cancels the timers when the actor stops, tells a running shutdown not to wait for this channel, and sends the
+    /// Cancels the timer when the actor stops, tells a running shutdown not to wait for this channel, and sends the
     /// acknowledgement that is still waiting.
     /// </summary>
     public void Detach()
     {
-        _timer.Cancel();
-        _ackTimer?.Dispose();
-        _ackTimer = null;
+        _timer?.Dispose();
+        _timer = null;
         _shutdown?.Complete();
         _inbound?.SendAck(_gate.Now, mayWait: false);
     }
@@ -195,8 +192,7 @@ internal sealed class PeerChannel
                 _isFlushScheduled = false;
                 break;
             case TimerDue:
-                _timer.Cancel();
-                _ackTimer?.Reset();
+                _timer?.Reset();
                 break;
             case RelayRequested relay:
                 _owner.Context.Parent.Tell(new RelayToPeer(relay.Message));
@@ -246,9 +242,7 @@ internal sealed class PeerChannel
     {
         var now = _gate.Now;
         var next = Times.Earliest(Sender?.NextDue(now), Times.Earliest(_inbound?.NextDue, Queue.NextDue(now)));
-        _timer.Set(_owner.Context, TimerReceiver, TimerDue.Instance, next, now);
-        if (_inbound?.AckDueAt is { } ackDueAt && AckTimer.IsNeeded(_owner.Context.System))
-            (_ackTimer ??= CreateAckTimer()).Set(ackDueAt, now);
+        (_timer ??= CreateTimer()).Set(next, now);
     }
 
     /// <summary>
@@ -292,7 +286,7 @@ internal sealed class PeerChannel
         _shutdown.Complete();
     }
 
-    /// <summary>Ends all pending messages and cancels the timers, because the peer was removed.</summary>
+    /// <summary>Ends all pending messages and cancels the timer, because the peer was removed.</summary>
     public void Remove()
     {
         try
@@ -374,10 +368,11 @@ internal sealed class PeerChannel
         return activity;
     }
 
-    private AckTimer CreateAckTimer()
+    private WakeUp CreateTimer()
     {
-        var receiver = TimerReceiver;
-        return new(TimeProvider.System, () => receiver.Tell(TimerDue.Instance, receiver), _owner.Context.System.Log);
+        var context = _owner.Context;
+        var receiver = new TimerReceiver(context.Self, Queue, () => _inbound?.SendAck(_gate.Now, mayWait: false));
+        return new(context.System, TimeProvider.System, receiver, TimerDue.Instance);
     }
 
     private InboundSession CreateInbound()

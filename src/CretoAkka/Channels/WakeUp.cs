@@ -1,51 +1,82 @@
 using Akka.Actor;
+using Akka.Event;
+using CretoAkka.Core;
 
 namespace CretoAkka.Channels;
 
 /// <summary>
-/// A timer that sends a message to an actor at a given time, or earlier. The actor then checks what is due, and sets
-/// the timer again.
+/// The timer of a channel. It sends a message at a given time or earlier. The circuit's actor then checks what is due,
+/// and sets the timer again. Not thread-safe.
 /// </summary>
 /// <remarks>
-/// If the timer is already set for the same time or earlier, it is left unchanged. Setting it repeatedly is therefore
-/// cheap, unlike with Akka's timers.
+/// Akka's default scheduler fires up to two ticks late, which is too coarse for acknowledgements, so a timer of .NET
+/// takes its place. Any other scheduler is used as it is, because it may keep its own time.
 /// </remarks>
-internal struct WakeUp
+internal sealed class WakeUp(ActorSystem system, TimeProvider time, IActorRef receiver, object message) : IDisposable
 {
     // Schedulers limit the length of a timer.
     private static readonly TimeSpan MaxDelay = TimeSpan.FromHours(1);
+    private static readonly TimeSpan Precision = TimeSpan.FromMilliseconds(5);
 
+    private ITimer? _precise;
     private ICancelable? _scheduled;
-    private TimeSpan _at;
+    private TimeSpan? _at;
 
-    /// <summary>Schedules a message to the actor, unless the timer is already set to fire early enough.</summary>
-    /// <param name="context">The context of the actor to wake up.</param>
-    /// <param name="receiver">Passes the message to the actor.</param>
-    /// <param name="message">The message that wakes the actor.</param>
-    /// <param name="at">
-    /// When to send the message. A time in the past sends it at once, and null cancels the timer.
-    /// </param>
-    /// <param name="now">The current time, from the same clock as <paramref name="at"/>.</param>
-    public void Set(IActorContext context, IActorRef receiver, object message, TimeSpan? at, TimeSpan now)
+    /// <summary>Returns how late a wake-up may be, unless the machine is overloaded.</summary>
+    public static TimeSpan MaxLateness(ActorSystem system) =>
+        IsPrecise(system) ? Precision : system.Settings.Config.GetTimeSpan("akka.scheduler.tick-duration");
+
+    /// <summary>Sets the timer, unless it is already set to fire early enough. Null asks for no wake-up.</summary>
+    public void Set(TimeSpan? at, TimeSpan now)
     {
-        if (_scheduled is not null && _at > now && _at <= at)
+        if (_at > now && _at <= at)
             return;
-        Cancel();
+        Reset();
         if (at is not { } due)
             return;
-        var wait = due > now ? due - now : TimeSpan.Zero;
-        if (wait > MaxDelay)
-            wait = MaxDelay;
+        var wait = due > now ? Times.Min(due - now, MaxDelay) : TimeSpan.Zero;
         _at = now + wait;
-        _scheduled = context.System.Scheduler.ScheduleTellOnceCancelable(wait, receiver, message, context.Self);
+        if (IsPrecise(system))
+            SetPrecise(TimeSpan.FromMilliseconds(Math.Max(1, Math.Ceiling(wait.TotalMilliseconds))));
+        else
+            _scheduled = system.Scheduler.ScheduleTellOnceCancelable(wait, receiver, message, receiver);
     }
 
-    /// <summary>
-    /// Cancels the timer, or resets it after it has fired. A message that was already sent still arrives.
-    /// </summary>
-    public void Cancel()
+    /// <summary>Lets the next call set the timer anew. Call it on each wake-up, because a timer may be early.</summary>
+    public void Reset()
     {
+        _at = null;
         _scheduled?.Cancel();
         _scheduled = null;
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        Reset();
+        _precise?.Dispose();
+    }
+
+    private static bool IsPrecise(ActorSystem system) => system.Scheduler is HashedWheelTimerScheduler;
+
+    private void SetPrecise(TimeSpan wait)
+    {
+        if (_precise is null)
+            _precise = time.CreateTimer(_ => Fire(), state: null, wait, Timeout.InfiniteTimeSpan);
+        else
+            _precise.Change(wait, Timeout.InfiniteTimeSpan);
+    }
+
+    // An exception on the thread of a timer would end the process.
+    private void Fire()
+    {
+        try
+        {
+            receiver.Tell(message, receiver);
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            system.Log.Error(e, "The timer of a circuit cannot wake its actor");
+        }
     }
 }

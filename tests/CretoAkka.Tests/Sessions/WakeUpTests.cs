@@ -1,11 +1,11 @@
-using Akka.Event;
+using Akka.TestKit.Xunit2;
 using CretoAkka.Channels;
 using Microsoft.Extensions.Time.Testing;
 
 namespace CretoAkka.Tests.Sessions;
 
 [Trait("Decision", "D27")]
-public sealed class AckTimerTests
+public sealed class WakeUpTests : TestKit
 {
     private readonly FakeTimeProvider _time = new();
     private int _wakeUps;
@@ -15,7 +15,7 @@ public sealed class AckTimerTests
     [InlineData(30, 20)]
     public void The_timer_fires_at_the_earlier_of_two_times(int first, int second)
     {
-        using var timer = new AckTimer(_time, () => _wakeUps++, NoLogger.Instance);
+        using var timer = Create(_ => _wakeUps++);
         timer.Set(Ms(first), Ms(0));
         timer.Set(Ms(second), Ms(0));
 
@@ -28,7 +28,7 @@ public sealed class AckTimerTests
     [Fact]
     public void A_timer_that_has_fired_early_fires_again()
     {
-        using var timer = new AckTimer(_time, () => _wakeUps++, NoLogger.Instance);
+        using var timer = Create(_ => _wakeUps++);
         timer.Set(Ms(20), Ms(0));
         _time.Advance(Ms(20));
 
@@ -43,11 +43,13 @@ public sealed class AckTimerTests
     [Fact]
     public void An_exception_of_the_transport_does_not_reach_the_timers_thread()
     {
-        using var timer = new AckTimer(_time, static () => throw new IOException(), NoLogger.Instance);
+        using var timer = Create(static _ => throw new IOException());
         timer.Set(Ms(20), Ms(0));
 
         Assert.Null(Record.Exception(() => _time.Advance(Ms(20))));
     }
+
+    private WakeUp Create(Action<object> wake) => new(Sys, _time, new RecordingRef(Sys, wake), "due");
 
     private static TimeSpan Ms(double milliseconds) => TimeSpan.FromMilliseconds(milliseconds);
 }
