@@ -5,8 +5,8 @@ using CretoAkka.Pbft.Transfer;
 namespace CretoAkka.Pbft.Checkpoints;
 
 /// <summary>
-/// The checkpoints above the last stable one: our own states, and what the others say theirs are. And the last stable
-/// one with the one before it, so that who has begun to take it over can finish.
+/// Keeps our own states and the replicas' votes for checkpoints above the last stable one. Also keeps the states of the
+/// last two stable checkpoints, so that a state transfer in progress can finish.
 /// </summary>
 internal sealed class CheckpointKeeper(ReplicaGroup group)
 {
@@ -17,10 +17,10 @@ internal sealed class CheckpointKeeper(ReplicaGroup group)
     /// <summary>The proof of the last stable checkpoint.</summary>
     public StableProof Stable { get; private set; } = StableProof.Beginning;
 
-    /// <summary>Our own state at a checkpoint; null if we have not executed so far, or it is long past.</summary>
+    /// <summary>Our own state at a checkpoint; null if we have not reached it or have already discarded it.</summary>
     public StateTree? Own(long sequence) => _own.GetValueOrDefault(sequence);
 
-    /// <summary>The last state of our own; null if there is none.</summary>
+    /// <summary>Our latest checkpoint state; null if there is none.</summary>
     public StateTree? Last => _own.Count == 0 ? null : _own.Last().Value;
 
     /// <summary>Whether the state of the last stable checkpoint is a single part.</summary>
@@ -28,10 +28,10 @@ internal sealed class CheckpointKeeper(ReplicaGroup group)
 
     public SignedMessage? VoteOf(int replica, long sequence) => _votes.GetValueOrDefault(sequence)?[replica];
 
-    /// <summary>Our state after a place.</summary>
+    /// <summary>Records our state after executing a sequence number.</summary>
     public void Took(long sequence, StateTree state) => _own[sequence] = state;
 
-    /// <summary>Counts a vote; the proof if a quorum agrees now.</summary>
+    /// <summary>Counts a vote. Returns the proof if a quorum now agrees, otherwise null.</summary>
     public StableProof? Count(int replica, SignedMessage signed, Checkpoint vote)
     {
         if (!_votes.TryGetValue(vote.Sequence, out var votes))
@@ -45,12 +45,15 @@ internal sealed class CheckpointKeeper(ReplicaGroup group)
         return vouchers.Count == group.Quorum ? new(vote.Sequence, vote.State, [.. vouchers]) : null;
     }
 
-    /// <summary>Our own CHECKPOINTs above a place, up to another.</summary>
+    /// <summary>A replica's CHECKPOINTs in a range of sequence numbers.</summary>
     public IEnumerable<SignedMessage> VotesOf(int replica, long above, long upTo) => _votes
         .Where(votes => votes.Key > above && votes.Key <= upTo)
         .Select(votes => votes.Value[replica]).OfType<SignedMessage>();
 
-    /// <summary>A checkpoint is stable and <see cref="Own"/> is its state: what was before it is dropped.</summary>
+    /// <summary>
+    /// Marks a checkpoint as stable; <see cref="Own"/> must hold its state. Discards the votes up to it, and all older
+    /// states except that of the previous stable checkpoint.
+    /// </summary>
     public void Stabilize(StableProof proof)
     {
         _before = Stable.Sequence;
@@ -63,11 +66,11 @@ internal sealed class CheckpointKeeper(ReplicaGroup group)
             _own.Remove(sequence);
     }
 
-    /// <summary>A part of one of our states.</summary>
+    /// <summary>Finds a part of one of our states by its digest.</summary>
     public Bytes? FindPart(Digest digest) =>
         _own.Values.Select(state => state.Find(digest)).FirstOrDefault(part => part is not null);
 
-    /// <summary>Forgets our states after a place: another was taken over in their stead.</summary>
+    /// <summary>Installs a state at a sequence number, and discards our own states from there on.</summary>
     public void Restart(long sequence, StateTree state)
     {
         foreach (var own in _own.Keys.Where(n => n >= sequence).ToList())

@@ -4,15 +4,15 @@ using CretoAkka.Pbft.Store;
 namespace CretoAkka.Pbft.Checkpoints;
 
 /// <summary>
-/// Everything that is the same at every replica after a place: the store, what makes execution exactly-once, and the
-/// digest of all that was executed. A checkpoint is a snapshot of all of it: a store without its client table would run
-/// a request twice.
+/// The state that is identical at every replica after a given sequence number: the store, the client table and the
+/// history digest. A checkpoint includes all three, because a store without its client table would execute a request
+/// twice.
 /// </summary>
 internal sealed class ReplicatedState(IStateMachine store)
 {
     public ClientTable Clients { get; private set; } = new();
 
-    /// <summary>Each batch hashed together with all before it; zeros at the start.</summary>
+    /// <summary>The hash chain of all executed batches; initially all zeros.</summary>
     public Digest History { get; private set; }
 
     public Digest StoreDigest => store.Digest();
@@ -25,7 +25,7 @@ internal sealed class ReplicatedState(IStateMachine store)
         History = Digest.Of(both);
     }
 
-    /// <summary>Runs a request, unless it or a later one of its client was run before.</summary>
+    /// <summary>Executes a request, unless it or a later request of the same client was already executed.</summary>
     public bool TryExecute(Request request, out Bytes result)
     {
         result = default;
@@ -48,7 +48,7 @@ internal sealed class ReplicatedState(IStateMachine store)
         return whole.Take();
     }
 
-    /// <summary>False if the bytes are no snapshot; then nothing has changed.</summary>
+    /// <summary>Restores a snapshot. Returns false and changes nothing if the snapshot is invalid.</summary>
     public bool TryRestore(Bytes snapshot)
     {
         var reader = new ByteReader(snapshot.Memory);
@@ -63,8 +63,8 @@ internal sealed class ReplicatedState(IStateMachine store)
 }
 
 /// <summary>
-/// What makes execution exactly-once: each client's last executed timestamp and the result. It grows with the clients
-/// whose keys the verifier holds. Part of the replicated state: every replica has the same after a place.
+/// The timestamp and result of each client's last executed request, for exactly-once execution. Its size is bounded by
+/// the client keys that the verifier holds. The table is part of the replicated state.
 /// </summary>
 internal sealed class ClientTable
 {
@@ -72,7 +72,7 @@ internal sealed class ClientTable
 
     public long LastTimestamp(string client) => _last.TryGetValue(client, out var last) ? last.Timestamp : -1;
 
-    /// <summary>The result of the last executed request of a client that has one.</summary>
+    /// <summary>The result of a client's last executed request. The client must be in the table.</summary>
     public Bytes LastResult(string client) => _last[client].Result;
 
     public void Executed(string client, long timestamp, Bytes result) => _last[client] = (timestamp, result);

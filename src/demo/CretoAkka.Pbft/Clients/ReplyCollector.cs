@@ -5,12 +5,12 @@ using CretoAkka.Pbft.Signing;
 namespace CretoAkka.Pbft.Clients;
 
 /// <summary>
-/// Waits for f + 1 equal replies to each request: at least one of them is a correct replica's, so the result is right.
-/// Serves any number of clients, up to a bound of requests. Not thread-safe.
+/// Waits for f + 1 matching replies to each request. At least one comes from a correct replica, so the result is
+/// correct. Serves any number of clients, with a limit on outstanding requests. Not thread-safe.
 /// </summary>
-/// <param name="group">Whose replies count.</param>
+/// <param name="group">The replica group.</param>
 /// <param name="verifier">Knows the keys of the replicas.</param>
-/// <param name="maxAwaited">Requests that may be awaited at once. At least 1.</param>
+/// <param name="maxAwaited">The maximum number of outstanding requests. At least 1.</param>
 public sealed class ReplyCollector(ReplicaGroup group, IVerifier verifier, int maxAwaited)
 {
     private readonly Dictionary<(string Client, long Timestamp), Bytes?[]> _awaited = [];
@@ -18,14 +18,18 @@ public sealed class ReplyCollector(ReplicaGroup group, IVerifier verifier, int m
     /// <summary>How many requests are awaited.</summary>
     public int Count => _awaited.Count;
 
-    /// <summary>Begins to await a request. False if the bound is reached or it is awaited already.</summary>
+    /// <summary>
+    /// Starts waiting for replies. Returns false if the limit is reached or the request is already awaited.
+    /// </summary>
     public bool TryAwait(string client, long timestamp) =>
         _awaited.Count < maxAwaited && _awaited.TryAdd((client, timestamp), new Bytes?[group.Size]);
 
-    /// <summary>Stops awaiting a request, as after the client gave up. False if it was not awaited.</summary>
+    /// <summary>
+    /// Stops waiting for replies, for example when the client gives up. Returns false if the request was not awaited.
+    /// </summary>
     public bool Forget(string client, long timestamp) => _awaited.Remove((client, timestamp));
 
-    /// <summary>Takes a reply. Its signature is checked last, and only if it could count.</summary>
+    /// <summary>Handles a reply. The signature is verified last, and only if the reply could count.</summary>
     public ReplyOutcome Offer(SignedMessage message)
     {
         var replica = group.IndexOf(message.Signer);
@@ -46,27 +50,27 @@ public sealed class ReplyCollector(ReplicaGroup group, IVerifier verifier, int m
     }
 }
 
-/// <summary>What became of a reply that was offered.</summary>
+/// <summary>How a reply was handled.</summary>
 public enum ReplyUse
 {
-    /// <summary>It counts, but too few agree yet.</summary>
+    /// <summary>The reply was counted, but fewer than f + 1 replies match so far.</summary>
     Counted,
 
-    /// <summary>With it f + 1 agree: the request is done.</summary>
+    /// <summary>The request is complete: f + 1 replies now match.</summary>
     Completed,
 
-    /// <summary>No request waits for it: unknown, forgotten or completed before.</summary>
+    /// <summary>The request is unknown, forgotten or already complete.</summary>
     NotAwaited,
 
-    /// <summary>This replica has replied to this request.</summary>
+    /// <summary>This replica has already replied to this request.</summary>
     Duplicate,
 
-    /// <summary>No reply, not of a replica of the group, or with a wrong signature.</summary>
+    /// <summary>The message is not a reply, comes from outside the group, or has an invalid signature.</summary>
     Invalid,
 }
 
-/// <summary>What became of a reply, and the result of the request that it completed.</summary>
-/// <param name="Use">What became of it.</param>
+/// <summary>How a reply was handled, and the result if it completed a request.</summary>
+/// <param name="Use">How the reply was handled.</param>
 /// <param name="Result">The result that f + 1 replicas sent; empty unless completed.</param>
-/// <param name="View">The view that the completing reply names: a hint who the primary is, no more.</param>
+/// <param name="View">The view in the completing reply. Only a hint for finding the primary.</param>
 public readonly record struct ReplyOutcome(ReplyUse Use, Bytes Result = default, long View = 0);

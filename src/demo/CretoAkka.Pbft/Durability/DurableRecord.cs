@@ -2,35 +2,37 @@ using CretoAkka.Pbft.Messages;
 
 namespace CretoAkka.Pbft.Durability;
 
-/// <summary>What a record is about. The values are on disk: never reuse one.</summary>
+/// <summary>The kind of a durable record. The values are stored on disk: never reuse one.</summary>
 public enum RecordKind : byte
 {
-    /// <summary>What was proposed for a place, and accepted.</summary>
+    /// <summary>The accepted proposal for a sequence number.</summary>
     Accepted = 1,
 
-    /// <summary>A place is prepared.</summary>
+    /// <summary>The prepared certificate for a sequence number, with its batch.</summary>
     Prepared = 2,
 
-    /// <summary>The view that the replica is in or has moved to.</summary>
+    /// <summary>The view that the replica is in or is changing to.</summary>
     View = 3,
 
     /// <summary>The last stable checkpoint and its state.</summary>
     Checkpoint = 4,
 
-    /// <summary>Whether the replica recovers from the loss of its log.</summary>
+    /// <summary>Whether the replica is recovering from the loss of its log.</summary>
     Recovery = 5,
 }
 
 /// <summary>
-/// Something that a replica must not forget. Kind and place are its key: a later record of the same key takes the place
-/// of the earlier one. <see cref="RecordKind.Accepted"/> and <see cref="RecordKind.Prepared"/> records up to the place
-/// of the last <see cref="RecordKind.Checkpoint"/> are of no use any more; deleting them or not is all the same.
+/// Replica state that must survive a crash. The key is the kind and the sequence number; a later record replaces an
+/// earlier one with the same key. <see cref="RecordKind.Accepted"/> and <see cref="RecordKind.Prepared"/> records up to
+/// the sequence number of the last <see cref="RecordKind.Checkpoint"/> are obsolete, and deleting them is optional.
 /// Immutable.
 /// </summary>
-/// <param name="Kind">What it is about.</param>
-/// <param name="Place">The place in the order that it is about; for a checkpoint its own. 0 for the other kinds, so
-/// that there is one of each, and a checkpoint takes the place of any other.</param>
-/// <param name="Content">To be kept as it is; of any size.</param>
+/// <param name="Kind">The kind of record.</param>
+/// <param name="Place">
+/// The sequence number of the slot or checkpoint. 0 for the other kinds, so there is only one record of each. A
+/// checkpoint replaces any earlier checkpoint.
+/// </param>
+/// <param name="Content">Opaque bytes of any length, to be stored unchanged.</param>
 public sealed record DurableRecord(RecordKind Kind, long Place, Bytes Content)
 {
     /// <summary>Whether a record that was written before this one may be deleted once this one is on disk.</summary>
@@ -43,17 +45,17 @@ public sealed record DurableRecord(RecordKind Kind, long Place, Bytes Content)
 }
 
 /// <summary>
-/// The records of a replica that count, given all that it wrote: for a shell that keeps a log, or a test that has no
-/// disk. Not thread-safe.
+/// Reduces the records that a replica has written to those still needed. For hosts that keep a log, and for tests
+/// without a disk. Not thread-safe.
 /// </summary>
 public sealed class DurableState
 {
     private readonly Dictionary<(RecordKind Kind, long Place), DurableRecord> _records = [];
 
-    /// <summary>The records, in no order that matters.</summary>
+    /// <summary>The records, in no particular order.</summary>
     public IReadOnlyCollection<DurableRecord> Records => _records.Values;
 
-    /// <summary>Takes a record, after all that were written before it.</summary>
+    /// <summary>Adds a record. Records must be added in the order in which they were written.</summary>
     public void Write(DurableRecord record)
     {
         if (record.Kind == RecordKind.Checkpoint)

@@ -3,7 +3,7 @@ using CretoAkka.Pbft.Messages;
 
 namespace CretoAkka.Pbft.Durability;
 
-/// <summary>The bytes of durable records.</summary>
+/// <summary>Encodes and decodes durable records.</summary>
 internal static class RecordCodec
 {
     private const int UsualBytes = 128;
@@ -12,7 +12,7 @@ internal static class RecordCodec
     private const int ProofBytes = 64 + (MessageLimits.Replicas * (MessageLimits.Signature + 3));
 
     /// <summary>
-    /// A proposal that was accepted: signed by the primary, or only a batch, which the NEW-VIEW fixed.
+    /// Encodes an accepted proposal: a signed PRE-PREPARE, or just the batch if the NEW-VIEW assigned it.
     /// </summary>
     public static DurableRecord Accepted(long view, long sequence, Batch batch, SignedMessage? prePrepare) =>
         Write(RecordKind.Accepted, sequence, writer =>
@@ -32,7 +32,10 @@ internal static class RecordCodec
             batch.Write(writer);
         });
 
-    /// <summary>A view: moved to, with our VIEW-CHANGE; or entered, with its NEW-VIEW and all that it names.</summary>
+    /// <summary>
+    /// Encodes a view: our VIEW-CHANGE during a view change, or the NEW-VIEW and its VIEW-CHANGEs once the view is
+    /// entered.
+    /// </summary>
     public static DurableRecord View(SignedMessage? newView, IReadOnlyCollection<SignedMessage> changes) =>
         Write(RecordKind.View, 0, writer =>
         {
@@ -51,7 +54,7 @@ internal static class RecordCodec
             writer.Rest(state);
         }, state.Length + ProofBytes);
 
-    /// <summary>Whether the replica recovers, and up to which checkpoint if it knows.</summary>
+    /// <summary>Encodes whether the replica is recovering, and its target checkpoint if known.</summary>
     public static DurableRecord Recovery(bool recovering, long? target) =>
         Write(RecordKind.Recovery, 0, writer =>
         {
@@ -104,7 +107,7 @@ internal static class RecordCodec
         return (recovering, target == 0 ? null : target);
     }
 
-    /// <summary>Says that a record cannot be what this replica wrote.</summary>
+    /// <summary>Creates the exception for a record that this replica cannot have written.</summary>
     public static InvalidDataException Damaged(DurableRecord record, string why) =>
         new(string.Create(
             CultureInfo.InvariantCulture, $"the {record.Kind} record of place {record.Place} is damaged: {why}"));

@@ -4,18 +4,19 @@ using CretoAkka.Pbft.Signing;
 namespace CretoAkka.Pbft.Groups;
 
 /// <summary>
-/// Checks what one replica shows as proof of what others said. Counts come first, signatures last, and the first wrong
-/// one ends it.
+/// Validates certificates. Checks the vote count before the signatures, and stops at the first failure.
 /// </summary>
 public static class Certificates
 {
-    /// <summary>Whether exactly a quorum of different members signed commits for this view, place and batch.</summary>
+    /// <summary>
+    /// Whether exactly a quorum of distinct members signed COMMITs for this view, sequence number and batch.
+    /// </summary>
     public static bool IsValid(CommittedSlot slot, ReplicaGroup group, IVerifier verifier) =>
         slot.Commits.Count == group.Quorum && AreValid(
             slot.Commits, group, verifier, signer => new Commit(signer, slot.View, slot.Sequence, slot.Digest));
 
     /// <summary>
-    /// Whether exactly Q - 1 different backups of the view signed prepares for this place and batch.
+    /// Whether exactly Q - 1 distinct backups of the view signed PREPAREs for this sequence number and batch.
     /// </summary>
     public static bool IsValid(PreparedProof proof, ReplicaGroup group, IVerifier verifier)
     {
@@ -27,13 +28,13 @@ public static class Certificates
     }
 
     /// <summary>
-    /// Whether exactly a quorum of different members signed this checkpoint, or it is the beginning.
+    /// Whether exactly a quorum of distinct members signed this checkpoint, or it is the initial checkpoint.
     /// </summary>
     public static bool IsValid(StableProof proof, ReplicaGroup group, IVerifier verifier) =>
         proof == StableProof.Beginning || (proof.Sequence > 0 && proof.Checkpoints.Count == group.Quorum && AreValid(
             proof.Checkpoints, group, verifier, signer => new Checkpoint(signer, proof.Sequence, proof.State)));
 
-    // Vouchers come in ascending order, so that different places in the list are different replicas.
+    // Vouchers must be in strictly ascending order, which guarantees that the replicas are distinct.
     private static bool AreValid(
         ValueList<Voucher> vouchers, ReplicaGroup group, IVerifier verifier, Func<string, ProtocolMessage> saidBy)
     {

@@ -3,15 +3,15 @@ using CretoAkka.Pbft.Messages;
 
 namespace CretoAkka.Pbft.Groups;
 
-/// <summary>Who replicates, and how many of them it takes. Immutable.</summary>
+/// <summary>The members of a replica group, and its quorum size. Immutable.</summary>
 public sealed class ReplicaGroup
 {
-    /// <summary>Replicas of the smallest group: fewer tolerate no fault.</summary>
+    /// <summary>The minimum group size. A smaller group tolerates no fault.</summary>
     public const int Least = 4;
 
     /// <summary>A group of <see cref="Least"/> to <see cref="MessageLimits.Replicas"/> replicas.</summary>
-    /// <param name="replicas">Different names, in the order in which they take the primary's office.</param>
-    /// <exception cref="ArgumentException">Too few, too many, or a name twice.</exception>
+    /// <param name="replicas">Distinct names, in the order in which the replicas become primary.</param>
+    /// <exception cref="ArgumentException">There are too few or too many names, or a duplicate.</exception>
     public ReplicaGroup(IEnumerable<string> replicas)
     {
         Replicas = [.. replicas];
@@ -28,17 +28,18 @@ public sealed class ReplicaGroup
     /// <summary>n: how many replicas there are.</summary>
     public int Size => Replicas.Length;
 
-    /// <summary>f: how many may be faulty.</summary>
+    /// <summary>f: the maximum number of faulty replicas.</summary>
     public int MaxFaulty => (Size - 1) / 3;
 
     /// <summary>
-    /// Q = ceil((n + f + 1) / 2): two sets of Q share a correct replica, and the correct ones make up Q.
+    /// Q = ceil((n + f + 1) / 2). Any two quorums share a correct replica, and the correct replicas alone can form a
+    /// quorum.
     /// </summary>
     public int Quorum => (Size + MaxFaulty + 2) / 2;
 
     /// <summary>The primary of a view: v mod n.</summary>
     public string PrimaryOf(long view) => Replicas[(int)(view % Size)];
 
-    /// <summary>The place of a replica in the order, or -1 for a stranger.</summary>
+    /// <summary>The index of a replica in the group, or -1 if it is not a member.</summary>
     public int IndexOf(string replica) => Replicas.IndexOf(replica, 0, Size, StringComparer.Ordinal);
 }

@@ -8,63 +8,68 @@ namespace CretoAkka.Pbft.Groups;
 /// </summary>
 public sealed record ReplicaSettings
 {
-    /// <summary>The defaults: a view timer of 1 s, of which STATUS takes half.</summary>
+    /// <summary>The defaults: a view timeout of 1 s, and a STATUS interval of half that.</summary>
     public static readonly ReplicaSettings Default = new();
 
-    /// <summary>Whether it votes.</summary>
+    /// <summary>Whether the replica votes.</summary>
     public ReplicaMode Mode { get; init; } = ReplicaMode.Voting;
 
     /// <summary>
-    /// L: places after the last stable checkpoint that are open. From 2 to <see cref="MessageLimits.StatusSlots"/>; the
-    /// same at every replica. A large group has fewer, see <see cref="Watermarks"/>.
+    /// L: how many sequence numbers are accepted above the last stable checkpoint. From 2 to
+    /// <see cref="MessageLimits.StatusSlots"/>; the same at every replica. Large groups use a smaller window; see
+    /// <see cref="Watermarks"/>.
     /// </summary>
     public int Window { get; init; } = 128;
 
     /// <summary>
-    /// K: every how many places a checkpoint is taken. At least 1, the same at every replica; half of the window if
-    /// that is less.
+    /// K: a checkpoint is taken every K sequence numbers. At least 1, and the same at every replica. Capped at half the
+    /// window.
     /// </summary>
     public int CheckpointInterval { get; init; } = 64;
 
     /// <summary>
-    /// T: how long a backup waits for a request to be executed before it gives the primary up. Doubled at each further
-    /// view. Above zero.
+    /// T: how long a backup waits for a request to be executed before it starts a view change. Doubles with each
+    /// consecutive view change. Above zero.
     /// </summary>
     public TimeSpan ViewTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// Requests in a PRE-PREPARE. From 1 to <see cref="MessageLimits.BatchRequests"/>; 1 is unbatched.
+    /// The maximum number of requests in a PRE-PREPARE. From 1 to <see cref="MessageLimits.BatchRequests"/>; 1 disables
+    /// batching.
     /// </summary>
     public int MaxBatch { get; init; } = 64;
 
-    /// <summary>Proposals of the primary that are not executed; requests beyond wait and share a batch. At least 1.
+    /// <summary>
+    /// The maximum number of unexecuted proposals at the primary. Further requests wait and are batched. At least 1.
     /// </summary>
     public int MaxInFlight { get; init; } = 16;
 
     /// <summary>
-    /// Different at each start of a replica that may be recovering: a random number or a count of starts. Above 0. It
-    /// tells answers to this life from those to an earlier one.
+    /// Identifies this run, so that a recovering replica can ignore answers meant for an earlier run. Must differ at
+    /// each start of a replica that may be recovering: use a random number or a start counter. Above 0.
     /// </summary>
     public long Incarnation { get; init; } = 1;
 
-    /// <summary>How often a STATUS goes out: half of T is meant. Above zero.</summary>
+    /// <summary>The interval between STATUS broadcasts, intended to be half of T. Above zero.</summary>
     public TimeSpan StatusInterval { get; init; } = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>
-    /// Requests that a replica knows of and that are not executed, one of each client. At least 1.
-    /// </summary>
+    /// <summary>The maximum number of pending requests. Each client has at most one. At least 1.</summary>
     public int MaxPendingRequests { get; init; } = 1024;
 
-    /// <summary>Places asked for by one FETCH. From 1 to <see cref="Window"/>.</summary>
+    /// <summary>The maximum number of slots requested by one FETCH. From 1 to <see cref="Window"/>.</summary>
     public int FetchBatch { get; init; } = 32;
 
-    /// <summary>Messages in the answer to one STATUS or FETCH. At least 1.</summary>
+    /// <summary>The maximum number of messages in the answer to one STATUS or FETCH. At least 1.</summary>
     public int MaxAnswer { get; init; } = 64;
 
-    /// <summary>Bytes in the answer to one STATUS or FETCH; the first message goes out whatever its size.</summary>
+    /// <summary>
+    /// The maximum size of the answer to one STATUS or FETCH. The first message is sent regardless of its size.
+    /// </summary>
     public int MaxAnswerBytes { get; init; } = MessageLimits.Frame;
 
-    /// <summary>Answers to one peer between two STATUS of our own, so that asking is not worth an attack.</summary>
+    /// <summary>
+    /// The maximum number of answers to one peer per STATUS interval. Limits the effect of a flood of queries.
+    /// </summary>
     public int MaxAnswersPerInterval { get; init; } = 64;
 
     internal void Validate()
@@ -94,14 +99,14 @@ public sealed record ReplicaSettings
 /// <summary>Whether a replica may vote.</summary>
 public enum ReplicaMode
 {
-    /// <summary>It takes part. Only for a replica that remembers every vote it ever sent, or never sent one.</summary>
+    /// <summary>The replica votes. Safe only if it remembers every vote it has sent, or has never voted.</summary>
     Voting,
 
     /// <summary>
-    /// It was started without its log and could contradict its own earlier votes. It counts as faulty: it sends no
-    /// PRE-PREPARE, PREPARE, COMMIT, VIEW-CHANGE or NEW-VIEW, but fetches, executes, replies and sends CHECKPOINTs. It
-    /// asks a quorum how far they are, and votes again by itself once a checkpoint is stable two windows above the
-    /// highest of their answers: by then all that it may have voted for is past.
+    /// The replica started without its log and could contradict its earlier votes, so it counts as faulty. It sends no
+    /// PRE-PREPARE, PREPARE, COMMIT, VIEW-CHANGE or NEW-VIEW, but it fetches, executes, replies and sends CHECKPOINTs.
+    /// It asks a quorum for their stable checkpoints, and resumes voting once a checkpoint two windows above the
+    /// highest answer is stable. That checkpoint covers every slot it may have voted on.
     /// </summary>
     Recovering,
 }

@@ -3,31 +3,31 @@ using CretoAkka.Pbft.Messages;
 namespace CretoAkka.Pbft.Groups;
 
 /// <summary>
-/// Which places are open and where checkpoints are taken: a matter of settings and of the size of the group, so equal
-/// at every replica. Immutable.
+/// The effective window and checkpoint interval. They depend only on the settings and the group size, so they are the
+/// same at every replica. Immutable.
 /// </summary>
-/// <param name="group">Who replicates.</param>
-/// <param name="settings">What was asked for.</param>
+/// <param name="group">The replica group.</param>
+/// <param name="settings">The configured values.</param>
 public sealed class Watermarks(ReplicaGroup group, ReplicaSettings settings)
 {
-    // What a VIEW-CHANGE holds beside its certificates, and a certificate beside its signatures; both generous.
+    // Generous sizes for a VIEW-CHANGE without its certificates, and for a certificate without its signatures.
     private const int Head = 512;
     private const int ProofHead = 64;
     private const int VoucherBytes = MessageLimits.Signature + 3;
 
     /// <summary>
-    /// L: a place n is open if h &lt; n &lt;= h + L. At most so many that a VIEW-CHANGE with a certificate for each of
-    /// them fits a frame.
+    /// L: sequence number n is accepted if h &lt; n &lt;= h + L. Capped so that a VIEW-CHANGE with a certificate for
+    /// every slot fits in a frame.
     /// </summary>
     public int Window { get; } = Math.Min(settings.Window, Fitting(group));
 
-    /// <summary>K: a checkpoint is taken at each multiple of it.</summary>
+    /// <summary>K: a checkpoint is taken at every multiple of K.</summary>
     public int Interval => Math.Min(settings.CheckpointInterval, Window / 2);
 
-    /// <summary>Whether a checkpoint is taken after a place.</summary>
+    /// <summary>Whether a checkpoint is taken after this sequence number.</summary>
     public bool IsCheckpoint(long sequence) => sequence > 0 && sequence % Interval == 0;
 
-    /// <summary>Whether a stable checkpoint can be there: where one is taken, or at the beginning.</summary>
+    /// <summary>Whether this sequence number is valid for a stable checkpoint: 0 or a multiple of K.</summary>
     public bool IsStableAt(long sequence) => sequence == 0 || IsCheckpoint(sequence);
 
     private static int Fitting(ReplicaGroup group)

@@ -3,8 +3,8 @@ using System.Security.Cryptography;
 namespace CretoAkka.Pbft.Messages;
 
 /// <summary>
-/// Requests that share one place, in the order in which they run. The empty one is the null request: it fills a place
-/// that a new view found without a proposal, and does nothing. Immutable; equal if its requests are.
+/// Requests that share one sequence number, in execution order. The empty batch is the null request, a no-op with which
+/// a new view fills gaps. Immutable; compared by content.
 /// </summary>
 public sealed class Batch : IEquatable<Batch>
 {
@@ -13,8 +13,8 @@ public sealed class Batch : IEquatable<Batch>
 
     /// <summary>A batch of these requests.</summary>
     /// <param name="requests">
-    /// As their clients signed them: at most <see cref="MessageLimits.BatchRequests"/>, of at most
-    /// <see cref="MessageLimits.BatchBytes"/> together.
+    /// The signed requests: at most <see cref="MessageLimits.BatchRequests"/>, with a total size of at most
+    /// <see cref="MessageLimits.BatchBytes"/>.
     /// </param>
     public Batch(ValueList<SignedMessage> requests)
     {
@@ -27,8 +27,8 @@ public sealed class Batch : IEquatable<Batch>
     public ValueList<SignedMessage> Requests { get; }
 
     /// <summary>
-    /// Of all requests with their signatures, one after the other: each begins with its length, so that no two batches
-    /// are the same bytes.
+    /// The digest of the concatenated signed requests. Each is length-prefixed, so different batches never have the
+    /// same bytes.
     /// </summary>
     public Digest Digest { get; }
 
@@ -67,7 +67,7 @@ public sealed class Batch : IEquatable<Batch>
     private static Digest ComputeDigest(ValueList<SignedMessage> requests)
     {
         if (requests.Count == 1)
-            return Messages.Digest.Of(requests[0].Encoded.Span); // The same bytes, and no state between them.
+            return Messages.Digest.Of(requests[0].Encoded.Span); // Same digest, without an incremental hash.
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         foreach (var request in requests)
             hash.AppendData(request.Encoded.Span);

@@ -5,8 +5,8 @@ using System.Text.Unicode;
 namespace CretoAkka.Pbft.Messages;
 
 /// <summary>
-/// Reads bytes that an enemy may have written. The first error stays and every later read gives a harmless value, so
-/// that readers need no checks of their own; nothing throws and no length is believed before it is compared.
+/// Reads untrusted bytes. The first error is kept and later reads return harmless values, so callers need not check
+/// each read. Never throws, and validates every length before using it.
 /// </summary>
 internal ref struct ByteReader(ReadOnlyMemory<byte> source)
 {
@@ -63,7 +63,7 @@ internal ref struct ByteReader(ReadOnlyMemory<byte> source)
         return TextOf(Take(length).Span);
     }
 
-    /// <summary>Text of which only the length in bytes is bounded.</summary>
+    /// <summary>Reads text whose only limit is its length in bytes.</summary>
     public string Text(int max) => TextOf(Take(Count(max)).Span);
 
     private string TextOf(ReadOnlySpan<byte> bytes)
@@ -84,9 +84,7 @@ internal ref struct ByteReader(ReadOnlyMemory<byte> source)
         return Failed ? default : Messages.Digest.FromBytes(bytes.Span);
     }
 
-    /// <summary>
-    /// A signed message within another. Its kind is known before it is read, so nesting cannot run deep.
-    /// </summary>
+    /// <summary>Reads a nested signed message. Requiring a specific kind bounds the nesting depth.</summary>
     public SignedMessage Signed(MessageKind expected)
     {
         var rest = _source[_at..];

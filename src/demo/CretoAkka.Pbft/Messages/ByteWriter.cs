@@ -5,15 +5,16 @@ using System.Text;
 namespace CretoAkka.Pbft.Messages;
 
 /// <summary>
-/// Writes what <see cref="ByteReader"/> reads. Numbers are big-endian and of fixed size: one form each.
+/// Writes the format that <see cref="ByteReader"/> reads. Numbers are big-endian and of fixed size, so each has exactly
+/// one encoding.
 /// </summary>
-/// <exception cref="ArgumentException">A value outside its bounds; nobody could read it.</exception>
+/// <exception cref="ArgumentException">A value is out of bounds and could not be read back.</exception>
 internal sealed class ByteWriter(int capacity = ByteWriter.Usual)
 {
-    // A vote fits; what is larger doubles it.
+    // Large enough for a vote. The buffer doubles for larger messages.
     private const int Usual = 128;
 
-    // A name with half a surrogate pair would be written as another name.
+    // Lenient encoding would turn a name with an unpaired surrogate into a different name.
     private static readonly UTF8Encoding StrictUtf8 =
         new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
@@ -62,7 +63,7 @@ internal sealed class ByteWriter(int capacity = ByteWriter.Usual)
         _buffer.Write(value.Span);
     }
 
-    /// <summary>Bytes of any number, up to the end: the last thing written.</summary>
+    /// <summary>Writes bytes without a length prefix. They must be the last field.</summary>
     public void Rest(Bytes value) => _buffer.Write(value.Span);
 
     public void Digest(Digest value)
@@ -78,7 +79,7 @@ internal sealed class ByteWriter(int capacity = ByteWriter.Usual)
         _buffer.Write(value.Encoded.Span);
     }
 
-    // A body comes before its signature, each after its length.
+    // Writes the body and then the signature, each with a length prefix.
     public void Envelope(ReadOnlySpan<byte> body, ReadOnlySpan<byte> signature)
     {
         AtMost(signature.Length, MessageLimits.Signature);

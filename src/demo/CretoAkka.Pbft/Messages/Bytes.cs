@@ -7,7 +7,7 @@ public readonly struct Bytes : IEquatable<Bytes>
 {
     private readonly ReadOnlyMemory<byte> _memory;
 
-    // The caller vows that nobody writes to the memory any more.
+    // The caller guarantees that the memory is never modified afterwards.
     internal Bytes(ReadOnlyMemory<byte> memory) => _memory = memory;
 
     /// <summary>Copies <paramref name="bytes"/>.</summary>
@@ -16,7 +16,7 @@ public readonly struct Bytes : IEquatable<Bytes>
     /// <summary>The bytes.</summary>
     public ReadOnlySpan<byte> Span => _memory.Span;
 
-    /// <summary>How many there are.</summary>
+    /// <summary>The number of bytes.</summary>
     public int Length => _memory.Length;
 
     internal ReadOnlyMemory<byte> Memory => _memory;
@@ -35,7 +35,7 @@ public readonly struct Bytes : IEquatable<Bytes>
         return hash.ToHashCode();
     }
 
-    /// <summary>The length: the bytes themselves may be a client's secret and do not belong in a log.</summary>
+    /// <summary>Shows only the length, because the content may be confidential and must not be logged.</summary>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Length} bytes");
 
     /// <summary>Equal content.</summary>

@@ -1,9 +1,9 @@
 namespace CretoAkka.Pbft.Messages;
 
-/// <summary>A replica has executed every place up to a checkpoint.</summary>
+/// <summary>Announces that a replica has executed every sequence number up to a checkpoint.</summary>
 /// <param name="Sender">The replica.</param>
-/// <param name="Sequence">The place.</param>
-/// <param name="State">The digest of everything that is replicated.</param>
+/// <param name="Sequence">The sequence number.</param>
+/// <param name="State">The digest of the replicated state.</param>
 public sealed record Checkpoint(string Sender, long Sequence, Digest State) : ProtocolMessage(Sender)
 {
     /// <inheritdoc/>
@@ -20,11 +20,11 @@ public sealed record Checkpoint(string Sender, long Sequence, Digest State) : Pr
 }
 
 /// <summary>
-/// A replica shows that a checkpoint is stable: to one that is behind, or that asks with <see cref="Recover"/>.
+/// Proves that a checkpoint is stable. Sent to a lagging replica, or in answer to <see cref="Recover"/>.
 /// </summary>
 /// <param name="Sender">The replica.</param>
-/// <param name="Nonce">Of the question that it answers; 0 if nobody asked.</param>
-/// <param name="Proof">The highest that it knows.</param>
+/// <param name="Nonce">The nonce of the RECOVER being answered; otherwise 0.</param>
+/// <param name="Proof">The proof of the sender's latest stable checkpoint.</param>
 public sealed record Stable(string Sender, long Nonce, StableProof Proof) : ProtocolMessage(Sender)
 {
     /// <inheritdoc/>
@@ -41,10 +41,11 @@ public sealed record Stable(string Sender, long Nonce, StableProof Proof) : Prot
 }
 
 /// <summary>
-/// A replica that lost its log asks everybody how far they are. Each answers with <see cref="Stable"/>.
+/// Sent by a replica that lost its log, to ask all others for their stable checkpoints. Each answers with
+/// <see cref="Stable"/>.
 /// </summary>
 /// <param name="Sender">The replica.</param>
-/// <param name="Nonce">Different at each start, so that no answer of an earlier life counts. Above 0.</param>
+/// <param name="Nonce">Differs at each start, so that answers to an earlier run are ignored. Above 0.</param>
 public sealed record Recover(string Sender, long Nonce) : ProtocolMessage(Sender)
 {
     /// <inheritdoc/>
@@ -62,14 +63,14 @@ public sealed record Recover(string Sender, long Nonce) : ProtocolMessage(Sender
 }
 
 /// <summary>
-/// A checkpoint is stable. The beginning, place 0, needs no proof and has none.
+/// Proof that a checkpoint is stable. The initial checkpoint, at sequence number 0, needs no signatures.
 /// </summary>
-/// <param name="Sequence">The place.</param>
-/// <param name="State">The digest of everything that is replicated, once the place was executed.</param>
+/// <param name="Sequence">The sequence number.</param>
+/// <param name="State">The digest of the replicated state after executing that sequence number.</param>
 /// <param name="Checkpoints">The CHECKPOINTs of a quorum of different replicas, in the order of the group.</param>
 public sealed record StableProof(long Sequence, Digest State, ValueList<Voucher> Checkpoints)
 {
-    /// <summary>Where everybody begins.</summary>
+    /// <summary>The initial checkpoint.</summary>
     public static readonly StableProof Beginning = new(0, default, []);
 
     internal void Write(ByteWriter writer)

@@ -1,9 +1,11 @@
 
 namespace CretoAkka.Pbft.Messages;
 
-/// <summary>A committed slot, sent to a replica that asked for it. It proves itself, whoever sends it.</summary>
+/// <summary>
+/// A committed slot, sent on request. It includes its certificate, so the sender need not be trusted.
+/// </summary>
 /// <param name="Sender">The replica that answers.</param>
-/// <param name="Slot">The batch in its place and the quorum that committed it.</param>
+/// <param name="Slot">The batch, its sequence number and its commit certificate.</param>
 public sealed record Committed(string Sender, CommittedSlot Slot) : ProtocolMessage(Sender)
 {
     /// <inheritdoc/>
@@ -16,15 +18,15 @@ public sealed record Committed(string Sender, CommittedSlot Slot) : ProtocolMess
 }
 
 /// <summary>
-/// A batch that has its place for good. The commits vouch for the digest of the signed requests, so neither the
-/// primary's signature nor the clients' need to be seen again.
+/// A batch committed at a sequence number. The COMMITs cover the digest of the signed requests, so the primary's and
+/// the clients' signatures need not be verified again.
 /// </summary>
 /// <param name="View">The view it was committed in.</param>
-/// <param name="Sequence">The place.</param>
+/// <param name="Sequence">The sequence number.</param>
 /// <param name="Batch">The requests as their clients signed them.</param>
 /// <param name="Commits">
-/// The COMMITs of a quorum of different replicas, all for this view, place and batch, in the order of the group. They
-/// prove it once <see cref="Groups.Certificates"/> has checked them.
+/// The COMMITs of a quorum of distinct replicas for this view, sequence number and batch, in group order. Untrusted
+/// until <see cref="Groups.Certificates"/> has validated them.
 /// </param>
 public sealed record CommittedSlot(long View, long Sequence, Batch Batch, ValueList<Voucher> Commits)
 {

@@ -1,27 +1,27 @@
 namespace CretoAkka.Pbft.Messages;
 
-/// <summary>Why bytes are no message.</summary>
+/// <summary>Why a message could not be decoded.</summary>
 public enum DecodeError
 {
-    /// <summary>They are one.</summary>
+    /// <summary>Decoding succeeded.</summary>
     None,
 
     /// <summary>More than <see cref="MessageLimits.Frame"/> bytes.</summary>
     TooLarge,
 
-    /// <summary>They end too early.</summary>
+    /// <summary>The input ends too early.</summary>
     Truncated,
 
-    /// <summary>Something follows the message.</summary>
+    /// <summary>Extra bytes follow the message.</summary>
     TrailingBytes,
 
-    /// <summary>A version that this code does not speak.</summary>
+    /// <summary>The protocol version is not supported.</summary>
     UnknownVersion,
 
     /// <summary>A kind that this version does not have.</summary>
     UnknownKind,
 
-    /// <summary>A message of one kind where another belongs.</summary>
+    /// <summary>The message is not of the expected kind.</summary>
     UnexpectedKind,
 
     /// <summary>A number, length or count outside its bounds.</summary>
@@ -30,6 +30,6 @@ public enum DecodeError
     /// <summary>A name that is not UTF-8.</summary>
     InvalidText,
 
-    /// <summary>Another form of a message that has exactly one.</summary>
+    /// <summary>The encoding is not the canonical one.</summary>
     NotCanonical,
 }

@@ -2,8 +2,8 @@ namespace CretoAkka.Pbft.Messages;
 
 /// <summary>A replica asks for committed slots. It gets as many of them as one answer may hold.</summary>
 /// <param name="Sender">The replica that asks.</param>
-/// <param name="First">The first place.</param>
-/// <param name="Last">The last place, not before the first.</param>
+/// <param name="First">The first sequence number.</param>
+/// <param name="Last">The last sequence number, not less than the first.</param>
 public sealed record Fetch(string Sender, long First, long Last) : ProtocolMessage(Sender)
 {
     /// <inheritdoc/>
@@ -25,21 +25,23 @@ public sealed record Fetch(string Sender, long First, long Last) : ProtocolMessa
 }
 
 /// <summary>
-/// A replica asks for what digests name: a batch, a VIEW-CHANGE or a part of a checkpoint's state. What comes proves
-/// itself, whoever sends it.
+/// Requests batches, VIEW-CHANGEs or parts of a checkpoint's state by digest. Answers are verified against the digest,
+/// so their sender need not be trusted.
 /// </summary>
 /// <param name="Sender">The replica that asks.</param>
-/// <param name="Digests">1 to <see cref="MessageLimits.Digests"/> of them.</param>
+/// <param name="Digests">From 1 to <see cref="MessageLimits.Digests"/> digests.</param>
 public sealed record FetchByDigest(string Sender, ValueList<Digest> Digests) : ProtocolMessage(Sender)
 {
-    // Sent as the last digest by a replica that joins halves. No part has it, so the first release ignores it.
+    // A marker, sent as the last digest by a replica that can reassemble halves. It matches no part, so replicas
+    // running the first release ignore it.
     private static readonly Digest Halves = Digest.Of("halves"u8);
 
     /// <inheritdoc/>
     public override MessageKind Kind => MessageKind.FetchByDigest;
 
     /// <summary>
-    /// Whether the asker joins halves (<see cref="StateHalf"/>). It counts as one of <see cref="Digests"/>.
+    /// Whether the requester can reassemble halves (<see cref="StateHalf"/>). The flag counts toward the limit on
+    /// <see cref="Digests"/>.
     /// </summary>
     public bool TakesHalves { get; init; }
 
@@ -94,8 +96,8 @@ public sealed record StateChunk(string Sender, Bytes Content) : ProtocolMessage(
 }
 
 /// <summary>
-/// Half of a part of a checkpoint's state that is larger than <see cref="MessageLimits.Bulk"/>. The part's digest
-/// proves only both together, so the receiver checks the signature of each.
+/// Half of a checkpoint state part that is larger than <see cref="MessageLimits.Bulk"/>. The digest can verify only the
+/// whole part, so the receiver verifies the signature of each half.
 /// </summary>
 /// <param name="Sender">The replica that answers.</param>
 /// <param name="Part">The digest of the whole part.</param>

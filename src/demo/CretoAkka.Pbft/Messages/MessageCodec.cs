@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace CretoAkka.Pbft.Messages;
 
-/// <summary>The body of a message: version, kind, sender, then the fields of the kind.</summary>
+/// <summary>Encodes and decodes a message body: version, kind, sender, then the kind's fields.</summary>
 internal static class MessageCodec
 {
     public const byte Version = 1;

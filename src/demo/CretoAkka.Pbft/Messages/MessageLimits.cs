@@ -1,6 +1,6 @@
 namespace CretoAkka.Pbft.Messages;
 
-/// <summary>The bounds of everything that goes over the wire, in bytes unless said otherwise.</summary>
+/// <summary>The limits of the wire format, in bytes unless stated otherwise.</summary>
 public static class MessageLimits
 {
     /// <summary>A signed message as a whole. Half of what common transports carry in one frame.</summary>
@@ -19,31 +19,31 @@ public static class MessageLimits
     public const int Signature = 128;
 
     /// <summary>
-    /// Replicas in a group: a certificate of all of them still fits a frame beside the largest batch.
+    /// The maximum group size. A certificate signed by every replica still fits in a frame with the largest batch.
     /// </summary>
     public const int Replicas = 128;
 
-    /// <summary>Slots that one status can describe, and so the widest window.</summary>
+    /// <summary>The number of slots that one STATUS can describe, and therefore the maximum window.</summary>
     public const int StatusSlots = 1024;
 
     /// <summary>Requests in a batch.</summary>
     public const int BatchRequests = 256;
 
-    /// <summary>The requests of a batch together. The largest request fits.</summary>
+    /// <summary>The total size of a batch's requests. Enough for the largest request.</summary>
     public const int BatchBytes = 32 * 1024;
 
     /// <summary>Digests that one message may ask for.</summary>
     public const int Digests = 64;
 
     /// <summary>
-    /// A part of a checkpoint's state. It must not change: a quorum signs the digest of parts of this size, and
-    /// replicas of all versions have to sign the same.
+    /// The size of a part of a checkpoint's state. Must never change: the signed checkpoint digest depends on it, and
+    /// replicas of all versions must compute the same digest.
     /// </summary>
     public const int Chunk = 16 * 1024;
 
     /// <summary>
-    /// The largest part of a state that one bulk message carries. Links take bulk messages of at most 16 KiB, with
-    /// header, signature and all that is put around them. A larger part is sent as two halves.
+    /// The largest state part that one bulk message carries. Links limit bulk messages to 16 KiB, including header,
+    /// signature and envelopes. A larger part is sent as two halves.
     /// </summary>
     public const int Bulk = 15 * 1024;
 }

@@ -1,9 +1,9 @@
 namespace CretoAkka.Pbft.Messages;
 
 /// <summary>
-/// The primary of a view opens it with the VIEW-CHANGEs of a quorum. It carries them by digest, for together they would
-/// not fit a frame: each was sent to everybody by its signer, and who lacks one asks for it by its digest. The
-/// pre-prepares of the view follow from them, so they are not in it.
+/// Sent by the new primary to start its view. Lists a quorum of VIEW-CHANGEs by digest, because together they would not
+/// fit in a frame. Each was broadcast by its signer, and a replica fetches any that it missed. The view's pre-prepares
+/// are omitted because they can be derived from the VIEW-CHANGEs.
 /// </summary>
 /// <param name="Sender">The primary of <paramref name="View"/>.</param>
 /// <param name="View">The view. Above 0.</param>
@@ -43,6 +43,6 @@ public sealed record NewView(string Sender, long View, ValueList<NewViewVote> Vo
 }
 
 /// <summary>One VIEW-CHANGE of a NEW-VIEW.</summary>
-/// <param name="Replica">Its signer's place in the group, from 0.</param>
+/// <param name="Replica">The signer's zero-based index in the group.</param>
 /// <param name="ViewChange">The digest of the signed message.</param>
 public readonly record struct NewViewVote(byte Replica, Digest ViewChange);

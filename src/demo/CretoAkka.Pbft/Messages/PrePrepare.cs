@@ -1,10 +1,10 @@
 namespace CretoAkka.Pbft.Messages;
 
-/// <summary>The primary gives a batch its place.</summary>
+/// <summary>The primary assigns a sequence number to a batch.</summary>
 /// <param name="Sender">The primary of <paramref name="View"/>.</param>
 /// <param name="View">The view.</param>
-/// <param name="Sequence">The place, from 1.</param>
-/// <param name="Digest">Of the batch.</param>
+/// <param name="Sequence">The sequence number, starting at 1.</param>
+/// <param name="Digest">The digest of the batch.</param>
 /// <param name="Batch">The requests as their clients signed them; at least one.</param>
 public sealed record PrePrepare(string Sender, long View, long Sequence, Digest Digest, Batch Batch)
     : SlotMessage(Sender, View, Sequence, Digest)
@@ -22,11 +22,11 @@ public sealed record PrePrepare(string Sender, long View, long Sequence, Digest 
         new(sender, reader.Number(), reader.Number(), reader.Digest(), Batch.Read(ref reader));
 }
 
-/// <summary>A backup agrees with the place that the primary gave. The primary sends none.</summary>
+/// <summary>A backup accepts the primary's proposal. The primary itself sends no PREPARE.</summary>
 /// <param name="Sender">The backup.</param>
 /// <param name="View">The view.</param>
-/// <param name="Sequence">The place.</param>
-/// <param name="Digest">The batch that has the place.</param>
+/// <param name="Sequence">The sequence number.</param>
+/// <param name="Digest">The digest of the batch.</param>
 public sealed record Prepare(string Sender, long View, long Sequence, Digest Digest)
     : SlotMessage(Sender, View, Sequence, Digest)
 {
@@ -37,11 +37,11 @@ public sealed record Prepare(string Sender, long View, long Sequence, Digest Dig
         new(sender, reader.Number(), reader.Number(), reader.Digest());
 }
 
-/// <summary>A replica has prepared the place: a quorum, itself included, agrees with it.</summary>
+/// <summary>A replica has prepared a proposal: a quorum, including itself, has accepted it.</summary>
 /// <param name="Sender">The replica.</param>
 /// <param name="View">The view.</param>
-/// <param name="Sequence">The place.</param>
-/// <param name="Digest">The batch that has the place.</param>
+/// <param name="Sequence">The sequence number.</param>
+/// <param name="Digest">The digest of the batch.</param>
 public sealed record Commit(string Sender, long View, long Sequence, Digest Digest)
     : SlotMessage(Sender, View, Sequence, Digest)
 {

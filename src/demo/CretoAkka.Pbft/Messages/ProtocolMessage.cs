@@ -1,13 +1,15 @@
 namespace CretoAkka.Pbft.Messages;
 
 /// <summary>
-/// Something said by one replica or client. The names are those of Castro and Liskov, "Practical Byzantine Fault
-/// Tolerance", 1999. A closed set; immutable.
+/// A message from a replica or client. The names follow Castro and Liskov, "Practical Byzantine Fault Tolerance", 1999.
+/// The set of subtypes is closed. Immutable.
 /// </summary>
-/// <param name="Sender">Who says it. Part of the signed bytes, so that no message passes for another's.</param>
+/// <param name="Sender">
+/// The sender. Part of the signed bytes, so that a message cannot be attributed to anyone else.
+/// </param>
 public abstract record ProtocolMessage(string Sender)
 {
-    /// <summary>What it says.</summary>
+    /// <summary>The kind of message.</summary>
     public abstract MessageKind Kind { get; }
 
     private protected abstract void WriteFields(ByteWriter writer);
@@ -21,11 +23,11 @@ public abstract record ProtocolMessage(string Sender)
     }
 }
 
-/// <summary>What is said of one place in the order: the messages of the three phases.</summary>
-/// <param name="Sender">The replica that says it.</param>
-/// <param name="View">The view it is said in.</param>
-/// <param name="Sequence">The place, from 1.</param>
-/// <param name="Digest">The batch that has the place.</param>
+/// <summary>A message about one sequence number: PRE-PREPARE, PREPARE or COMMIT.</summary>
+/// <param name="Sender">The sending replica.</param>
+/// <param name="View">The view in which the message is sent.</param>
+/// <param name="Sequence">The sequence number, starting at 1.</param>
+/// <param name="Digest">The digest of the batch.</param>
 public abstract record SlotMessage(string Sender, long View, long Sequence, Digest Digest) : ProtocolMessage(Sender)
 {
     private protected override void WriteFields(ByteWriter writer)
@@ -36,25 +38,25 @@ public abstract record SlotMessage(string Sender, long View, long Sequence, Dige
     }
 }
 
-/// <summary>What a message says. The values are on the wire: never reuse one.</summary>
+/// <summary>The kind of a message. The values are part of the wire format: never reuse one.</summary>
 public enum MessageKind : byte
 {
     /// <summary>A client asks for an operation.</summary>
     Request = 1,
 
-    /// <summary>The primary gives a batch its place in the order.</summary>
+    /// <summary>The primary assigns a sequence number to a batch.</summary>
     PrePrepare = 2,
 
-    /// <summary>A backup agrees with the place.</summary>
+    /// <summary>A backup accepts the primary's proposal.</summary>
     Prepare = 3,
 
-    /// <summary>A replica knows that a quorum agrees with the place.</summary>
+    /// <summary>A replica knows that a quorum has accepted the proposal.</summary>
     Commit = 4,
 
     /// <summary>A replica tells a client the result.</summary>
     Reply = 5,
 
-    /// <summary>A replica tells what it has, to be sent what it lacks.</summary>
+    /// <summary>A replica reports its progress, so that peers resend the messages it is missing.</summary>
     Status = 6,
 
     /// <summary>A replica asks for a range of committed slots.</summary>
@@ -63,22 +65,22 @@ public enum MessageKind : byte
     /// <summary>A committed slot with its certificate.</summary>
     Committed = 8,
 
-    /// <summary>A replica has executed every place up to a checkpoint.</summary>
+    /// <summary>Announces that a replica has executed every sequence number up to a checkpoint.</summary>
     Checkpoint = 9,
 
     /// <summary>A replica leaves a view.</summary>
     ViewChange = 10,
 
-    /// <summary>The primary of a view opens it.</summary>
+    /// <summary>The new primary starts its view.</summary>
     NewView = 11,
 
     /// <summary>A replica shows that a checkpoint is stable.</summary>
     Stable = 12,
 
-    /// <summary>A replica that lost its log asks how far the others are.</summary>
+    /// <summary>A replica that lost its log asks for the others' stable checkpoints.</summary>
     Recover = 13,
 
-    /// <summary>A replica asks for what digests name.</summary>
+    /// <summary>A replica requests content by digest.</summary>
     FetchByDigest = 14,
 
     /// <summary>A batch that was asked for by its digest.</summary>

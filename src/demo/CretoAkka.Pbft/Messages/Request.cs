@@ -3,10 +3,10 @@ namespace CretoAkka.Pbft.Messages;
 /// <summary>A client asks for an operation. A client has at most one request outstanding.</summary>
 /// <param name="Sender">The client.</param>
 /// <param name="Timestamp">
-/// Grows with each request of the client, over its restarts too: an older one is not run.
+/// Must increase with each request of the client, even across restarts. Older requests are not executed.
 /// </param>
 /// <param name="Operation">
-/// What the state machine shall do; at most <see cref="MessageLimits.Operation"/> bytes.
+/// The operation for the state machine; at most <see cref="MessageLimits.Operation"/> bytes.
 /// </param>
 public sealed record Request(string Sender, long Timestamp, Bytes Operation) : ProtocolMessage(Sender)
 {
@@ -26,9 +26,9 @@ public sealed record Request(string Sender, long Timestamp, Bytes Operation) : P
 /// <summary>A replica has executed a client's request.</summary>
 /// <param name="Sender">The replica.</param>
 /// <param name="View">Its view, from which the client may guess the primary.</param>
-/// <param name="Client">Whose request.</param>
-/// <param name="Timestamp">Which request.</param>
-/// <param name="Result">What came of it; at most <see cref="MessageLimits.Result"/> bytes.</param>
+/// <param name="Client">The client that sent the request.</param>
+/// <param name="Timestamp">The timestamp of the request.</param>
+/// <param name="Result">The result of the operation; at most <see cref="MessageLimits.Result"/> bytes.</param>
 public sealed record Reply(string Sender, long View, string Client, long Timestamp, Bytes Result)
     : ProtocolMessage(Sender)
 {

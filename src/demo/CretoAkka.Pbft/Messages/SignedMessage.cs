@@ -5,17 +5,16 @@ using CretoAkka.Pbft.Signing;
 namespace CretoAkka.Pbft.Messages;
 
 /// <summary>
-/// A message, the exact bytes it was read from or written to, and a signature over them. Having one says that the shape
-/// is right; it says nothing about the signature until <see cref="IsValid"/> was asked. Equal if its bytes are.
-/// Immutable and safe from any thread.
+/// A message with its exact encoding and a signature over it. An instance is well-formed, but its signature must still
+/// be verified with <see cref="IsValid"/>. Compared by its bytes. Immutable and thread-safe.
 /// </summary>
-/// <remarks>On the wire: length and body, length and signature. Lengths have 2 bytes and 1 byte.</remarks>
+/// <remarks>Wire format: body length (2 bytes), body, signature length (1 byte), signature.</remarks>
 public sealed class SignedMessage : IEquatable<SignedMessage>
 {
-    // What a reader that failed hands back in the place of a message. It never leaves a decoder.
+    // The placeholder that a failed reader returns. It never leaves the decoder.
     internal static readonly SignedMessage Unread = new(new Request("", 0, default), default, default, default);
 
-    // What tells how long body and signature are.
+    // The length prefixes of the body and the signature.
     private const int EnvelopeBytes = sizeof(ushort) + sizeof(byte);
 
     private readonly Bytes _body;
@@ -28,16 +27,16 @@ public sealed class SignedMessage : IEquatable<SignedMessage>
         Signature = signature;
     }
 
-    /// <summary>What is said.</summary>
+    /// <summary>The decoded message.</summary>
     public ProtocolMessage Message { get; }
 
-    /// <summary>Who is said to have signed it: the sender that the signed bytes name.</summary>
+    /// <summary>The claimed signer: the sender named in the signed bytes.</summary>
     public string Signer => Message.Sender;
 
-    /// <summary>What goes over the wire.</summary>
+    /// <summary>The wire encoding.</summary>
     public Bytes Encoded { get; }
 
-    /// <summary>The signature, right or not.</summary>
+    /// <summary>The signature, which may be invalid.</summary>
     public Bytes Signature { get; }
 
     /// <summary>Writes and signs a message.</summary>
@@ -54,10 +53,10 @@ public sealed class SignedMessage : IEquatable<SignedMessage>
         return new(message, new(writer.ToArray()), new(body), new(signature));
     }
 
-    /// <summary>Reads a message from bytes of any origin: copies them, never throws, verifies no signature.</summary>
+    /// <summary>Decodes a copy of untrusted bytes. Never throws, and does not verify the signature.</summary>
     /// <param name="frame">One message and nothing else.</param>
-    /// <param name="message">The message, where the answer is true.</param>
-    /// <param name="error">What is wrong, where it is false.</param>
+    /// <param name="message">The message, if decoding succeeded.</param>
+    /// <param name="error">The error, if decoding failed.</param>
     public static bool TryDecode(
         ReadOnlySpan<byte> frame,
         [NotNullWhen(true)] out SignedMessage? message,

@@ -1,32 +1,33 @@
 namespace CretoAkka.Pbft.Messages;
 
-/// <summary>How far a replica is with one place. The values are on the wire.</summary>
+/// <summary>A replica's progress on one slot. The values are part of the wire format.</summary>
 public enum SlotProgress : byte
 {
-    /// <summary>It has no pre-prepare.</summary>
+    /// <summary>The replica has no pre-prepare.</summary>
     None = 0,
 
-    /// <summary>It has a pre-prepare.</summary>
+    /// <summary>The replica has a pre-prepare.</summary>
     PrePrepared = 1,
 
-    /// <summary>It has a pre-prepare and a quorum of prepares.</summary>
+    /// <summary>The replica has a pre-prepare and Q - 1 matching prepares.</summary>
     Prepared = 2,
 
-    /// <summary>It has the certificate, but lacks an earlier place.</summary>
+    /// <summary>The replica has the commit certificate, but is missing an earlier slot.</summary>
     Committed = 3,
 }
 
 /// <summary>
-/// A replica tells what it has, to be sent what it lacks: nothing else makes a message be sent again.
+/// Reports a replica's progress, so that peers resend the messages it is missing. This is the only trigger for
+/// resending proposals and their votes.
 /// </summary>
 /// <param name="Sender">The replica.</param>
-/// <param name="View">Its view: the one it is in, or has moved to.</param>
-/// <param name="InView">Whether it is in it; otherwise it waits for its NEW-VIEW.</param>
+/// <param name="View">The view that the replica is in or is changing to.</param>
+/// <param name="InView">Whether it has entered the view; false while it waits for the NEW-VIEW.</param>
 /// <param name="Stable">Its last stable checkpoint.</param>
-/// <param name="Executed">It has executed every place up to this one.</param>
+/// <param name="Executed">Its last executed sequence number.</param>
 /// <param name="Progress">
-/// One <see cref="SlotProgress"/> for each place after <paramref name="Executed"/>, up to the last that is not None;
-/// at most <see cref="MessageLimits.StatusSlots"/>.
+/// One <see cref="SlotProgress"/> for each sequence number after <paramref name="Executed"/>, without trailing None
+/// values; at most <see cref="MessageLimits.StatusSlots"/>.
 /// </param>
 public sealed record Status(
     string Sender, long View, bool InView, long Stable, long Executed, Bytes Progress) : ProtocolMessage(Sender)
@@ -35,7 +36,7 @@ public sealed record Status(
     public override MessageKind Kind => MessageKind.Status;
 
     /// <summary>
-    /// How far the sender is with <paramref name="sequence"/>, one of the places it has not executed.
+    /// The sender's progress on <paramref name="sequence"/>, a sequence number that it has not executed.
     /// </summary>
     public SlotProgress ProgressOf(long sequence)
     {

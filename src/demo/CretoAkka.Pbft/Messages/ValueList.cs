@@ -13,10 +13,10 @@ public readonly struct ValueList<T> : IReadOnlyList<T>, IEquatable<ValueList<T>>
 
     internal ValueList(ImmutableArray<T> items) => _items = items;
 
-    /// <summary>The item at a place, from 0.</summary>
+    /// <summary>The item at a zero-based index.</summary>
     public T this[int index] => _items[index];
 
-    /// <summary>How many there are.</summary>
+    /// <summary>The number of items.</summary>
     public int Count => _items.IsDefault ? 0 : _items.Length;
 
     /// <inheritdoc/>

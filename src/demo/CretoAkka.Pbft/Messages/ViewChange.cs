@@ -1,14 +1,14 @@
 namespace CretoAkka.Pbft.Messages;
 
 /// <summary>
-/// A replica has left every view before this one, and tells what the new view must respect. It says this once for each
-/// view: whatever is sent again is the same bytes.
+/// Announces that a replica has left all earlier views, and carries the certificates that the new view must respect.
+/// Created once per view; retransmissions are byte-identical.
 /// </summary>
 /// <param name="Sender">The replica.</param>
 /// <param name="View">The view it moves to. Above 0.</param>
 /// <param name="Stable">Its last stable checkpoint.</param>
 /// <param name="Prepared">
-/// For each place above that it has ever prepared, the proof of the highest view, in the order of places.
+/// For each prepared slot above that checkpoint, the proof from the highest view, ordered by sequence number.
 /// </param>
 public sealed record ViewChange(string Sender, long View, StableProof Stable, ValueList<PreparedProof> Prepared)
     : ProtocolMessage(Sender)
@@ -46,12 +46,12 @@ public sealed record ViewChange(string Sender, long View, StableProof Stable, Va
 }
 
 /// <summary>
-/// A place was prepared in a view. The primary's pre-prepare is not in it: among Q - 1 backups one is correct, and it
-/// prepared only what the primary had signed.
+/// Proof that a slot was prepared in a view. The PRE-PREPARE is omitted: at least one of the Q - 1 backups is correct,
+/// and a correct backup prepares only proposals that the primary signed.
 /// </summary>
 /// <param name="View">The view.</param>
-/// <param name="Sequence">The place.</param>
-/// <param name="Digest">The batch that has the place.</param>
+/// <param name="Sequence">The sequence number.</param>
+/// <param name="Digest">The digest of the batch.</param>
 /// <param name="Prepares">The PREPAREs of Q - 1 different backups, in the order of the group.</param>
 public sealed record PreparedProof(long View, long Sequence, Digest Digest, ValueList<Voucher> Prepares)
 {

@@ -1,10 +1,10 @@
 namespace CretoAkka.Pbft.Messages;
 
 /// <summary>
-/// A replica's signature of a message that the reader can write down by himself: a certificate of a hundred replicas
-/// would not fit a frame if each of them named itself and what it signed.
+/// A replica's signature over a message that the receiver can reconstruct. A certificate from a hundred replicas would
+/// not fit in a frame if every entry included the signer's name and the message.
 /// </summary>
-/// <param name="Replica">The replica's place in the group, from 0.</param>
+/// <param name="Replica">The replica's zero-based index in the group.</param>
 /// <param name="Signature">Its signature.</param>
 public readonly record struct Voucher(byte Replica, Bytes Signature)
 {

@@ -3,25 +3,27 @@ using CretoAkka.Pbft.Groups;
 namespace CretoAkka.Pbft.Recovery;
 
 /// <summary>
-/// How far a replica without its log is from voting again. Whatever it voted for before lies at most a window above the
-/// checkpoint that was its last; that lies at most a window above the highest that any quorum answers with. So once a
-/// checkpoint is stable two windows above, nothing that it could contradict is open any more.
+/// Tracks when a replica that lost its log may vote again. Its earlier votes are at most one window above its last
+/// stable checkpoint, which is at most one window above the highest checkpoint that any quorum reports. Once a
+/// checkpoint two windows above the reported one is stable, the replica can no longer contradict itself.
 /// </summary>
 internal sealed class RecoveryProgress(ReplicaGroup group, int window, long nonce, long? target)
 {
     private readonly long?[] _answers = new long?[group.Size];
 
-    /// <summary>Tells answers to this life from others.</summary>
+    /// <summary>Distinguishes answers to this run from answers to earlier runs.</summary>
     public long Nonce => nonce;
 
-    /// <summary>The checkpoint to wait for; null as long as too few have answered.</summary>
+    /// <summary>The checkpoint to wait for; null until a quorum has answered.</summary>
     public long? Target { get; private set; } = target;
 
-    /// <summary>Whether an answer of this replica is still of use.</summary>
+    /// <summary>Whether an answer from this replica, with this nonce, is still needed.</summary>
     public bool Awaits(int replica, long answered) =>
         Target is null && answered == nonce && _answers[replica] is null;
 
-    /// <summary>A replica's highest stable checkpoint, proven. One answer would not do: its sender may be behind.
+    /// <summary>
+    /// Records a replica's latest proven stable checkpoint. One answer is not enough, because its sender may be
+    /// lagging.
     /// </summary>
     public void Answered(int replica, long stable)
     {
@@ -30,6 +32,6 @@ internal sealed class RecoveryProgress(ReplicaGroup group, int window, long nonc
             Target = _answers.Max() + (2 * window);
     }
 
-    /// <summary>Whether all that may have been voted for is past.</summary>
+    /// <summary>Whether this stable checkpoint covers every slot that the replica may have voted on.</summary>
     public bool IsPast(long stable) => stable >= Target;
 }

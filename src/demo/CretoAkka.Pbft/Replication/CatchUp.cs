@@ -1,12 +1,12 @@
 namespace CretoAkka.Pbft.Replication;
 
 /// <summary>
-/// Whom to ask for what others have executed and we have not. One FETCH at a time. A peer that has brought all we asked
-/// for is asked again; one that has not by the next tick has to wait until the others had their turn, so one that lies
-/// about its progress, or answers in drops, costs a tick.
+/// Chooses the peer from which to fetch missing committed slots, one FETCH at a time. A peer that delivers the whole
+/// range is asked again. If it has not done so by the next tick, the other peers get their turns first. A peer that
+/// lies about its progress or answers slowly therefore costs one tick.
 /// </summary>
-/// <param name="replicas">How many there are.</param>
-/// <param name="batch">Places to ask for at once.</param>
+/// <param name="replicas">The number of replicas.</param>
+/// <param name="batch">The maximum number of slots per FETCH.</param>
 /// <param name="answerBytes">The size of a full answer.</param>
 internal sealed class CatchUp(int replicas, int batch, int answerBytes)
 {
@@ -16,29 +16,30 @@ internal sealed class CatchUp(int replicas, int batch, int answerBytes)
     private int _turn;
     private (long First, long Last)? _range;
 
-    // The bytes that came for the range, and the size of the largest place lately.
+    // The bytes received for the current range, and a decaying maximum of the slot size.
     private int _answered;
     private int _largest;
 
-    /// <summary>Whether we asked for this place. Whoever brings it is welcome: the certificate proves itself.</summary>
+    /// <summary>Whether we requested this slot. Any peer may deliver it, because it carries a certificate.</summary>
     public bool Awaits(long sequence) => _range is var (first, last) && sequence >= first && sequence <= last;
 
-    /// <summary>Counts a place that was asked for.</summary>
+    /// <summary>Records the size of a fetched slot.</summary>
     public void Brought(int bytes) =>
         (_answered, _largest) = (_answered + bytes, Math.Max(bytes, _largest - (_largest / 8)));
 
-    // An answer of large places is full before it has the whole range. Then nothing more comes without asking again.
+    // With large slots, an answer reaches its size limit before the range ends. The rest needs another FETCH.
     private bool IsAnswerFull => _answered > 0 && _answered + _largest > answerBytes;
 
-    /// <summary>A replica says how far it has executed.</summary>
+    /// <summary>Records the last sequence number that a replica claims to have executed.</summary>
     public void Heard(int replica, long executed) => _claims[replica] = executed;
 
     /// <summary>
-    /// What more than <paramref name="liars"/> replicas say they have executed: so one that does not lie.
+    /// The highest sequence number that more than <paramref name="liars"/> replicas claim to have executed. At least
+    /// one of them is correct.
     /// </summary>
     public long Believed(int liars) => _claims.OrderDescending().ElementAt(liars);
 
-    /// <summary>A status interval has passed.</summary>
+    /// <summary>Called once per STATUS interval.</summary>
     public void Tick(long executed)
     {
         var stalled = executed == _executedAtTick;
@@ -50,8 +51,9 @@ internal sealed class CatchUp(int replicas, int batch, int answerBytes)
     }
 
     /// <summary>
-    /// The next FETCH, if it is time for one: somebody is ahead, and we stood still at the last tick, or have executed
-    /// all we asked for, or got only a part of it. A replica that moves by itself does not ask for what is in the mail.
+    /// The next FETCH, or null if none is due. A FETCH is due when a peer is ahead and we were stalled at the last
+    /// tick, have executed the requested range, or received only part of it. A replica that makes progress on its own
+    /// does not fetch slots whose messages are still in flight.
     /// </summary>
     public (int Replica, long First, long Last)? Next(long executed, long lastOpen)
     {

@@ -1,37 +1,37 @@
 namespace CretoAkka.Pbft.Replication;
 
-/// <summary>What to think of whoever sent a message that was not used.</summary>
+/// <summary>What a rejected message implies about its sender.</summary>
 public enum Verdict
 {
     /// <summary>No correct replica or client sends this.</summary>
     Reject,
 
     /// <summary>
-    /// A correct replica does not say this and none can be charged with it: replicas that executed the same have
-    /// different states, so something is not deterministic or a machine is broken. For an operator.
+    /// Replicas that executed the same requests have different states, but no particular replica can be blamed. Either
+    /// execution is nondeterministic or a machine is faulty. Needs an operator's attention.
     /// </summary>
     Alarm,
 
-    /// <summary>Late, early, double or too much: says nothing about the sender.</summary>
+    /// <summary>The message is late, early, a duplicate or over a limit. This implies no fault.</summary>
     Ignore,
 }
 
 /// <summary>Why a message was not used.</summary>
 public enum RejectReason
 {
-    /// <summary>The bytes are no message.</summary>
+    /// <summary>The bytes could not be decoded.</summary>
     Malformed,
 
     /// <summary>A kind that replicas do not receive.</summary>
     UnexpectedKind,
 
-    /// <summary>The signer is not of the group.</summary>
+    /// <summary>The signer is not a member of the group.</summary>
     UnknownSender,
 
     /// <summary>A pre-prepare by a backup, or a prepare by the primary.</summary>
     WrongRole,
 
-    /// <summary>The request is not the one that the digest names.</summary>
+    /// <summary>The content does not match its digest.</summary>
     DigestMismatch,
 
     /// <summary>The signature is not the signer's.</summary>
@@ -40,58 +40,58 @@ public enum RejectReason
     /// <summary>The primary proposed a request that its client did not sign.</summary>
     BadRequestSignature,
 
-    /// <summary>The signer said something else of the same kind, view and place before.</summary>
+    /// <summary>The signer already sent a conflicting message of the same kind, view and sequence number.</summary>
     Equivocation,
 
-    /// <summary>A committed slot, stable checkpoint or prepared place without the votes of a quorum.</summary>
+    /// <summary>A commit, checkpoint or prepared certificate lacks the valid votes of a quorum.</summary>
     InvalidCertificate,
 
-    /// <summary>A proposal without a request: only a new view fills places with nothing.</summary>
+    /// <summary>A proposal without requests. Only a NEW-VIEW may assign the null request.</summary>
     EmptyBatch,
 
     /// <summary>A NEW-VIEW whose VIEW-CHANGEs are not those of a quorum for its view.</summary>
     InvalidNewView,
 
-    /// <summary>The primary proposes another batch for a place that its own NEW-VIEW has filled.</summary>
+    /// <summary>The primary's proposal conflicts with the batch that its own NEW-VIEW assigned.</summary>
     AgainstNewView,
 
-    /// <summary>A CHECKPOINT at a place where no checkpoint is taken.</summary>
+    /// <summary>A CHECKPOINT for a sequence number at which no checkpoint is taken.</summary>
     NoCheckpoint,
 
-    /// <summary>A CHECKPOINT with another digest than ours.</summary>
+    /// <summary>A CHECKPOINT whose digest differs from ours.</summary>
     StateMismatch,
 
     /// <summary>Our own message came back.</summary>
     OwnMessage,
 
-    /// <summary>Of a view that has passed.</summary>
+    /// <summary>The message belongs to an earlier view.</summary>
     StaleView,
 
-    /// <summary>Of a view that we are not in yet.</summary>
+    /// <summary>The message belongs to a later view.</summary>
     FutureView,
 
-    /// <summary>The place has been executed.</summary>
+    /// <summary>The sequence number is already executed or covered by a stable checkpoint.</summary>
     BelowWindow,
 
-    /// <summary>The place is too far ahead.</summary>
+    /// <summary>The sequence number is above the high watermark.</summary>
     AboveWindow,
 
-    /// <summary>We have it.</summary>
+    /// <summary>The message was already received.</summary>
     Duplicate,
 
-    /// <summary>A vote more than the quorum that we have; its signature was not looked at.</summary>
+    /// <summary>The quorum was already reached. The vote's signature was not verified.</summary>
     Unneeded,
 
     /// <summary>Something that we did not ask for.</summary>
     Unrequested,
 
-    /// <summary>The client has got further than this request.</summary>
+    /// <summary>A later request of this client was already executed.</summary>
     StaleRequest,
 
-    /// <summary>The request, or an earlier one of its client, has its place or waits for one.</summary>
+    /// <summary>This request, or a later one of the same client, is already pending.</summary>
     InProgress,
 
-    /// <summary>Too many requests wait.</summary>
+    /// <summary>Too many requests are pending.</summary>
     Overloaded,
 
     /// <summary>We wait for this view's NEW-VIEW.</summary>
@@ -104,10 +104,10 @@ public enum RejectReason
     Throttled,
 }
 
-/// <summary>Judges reasons.</summary>
+/// <summary>Classifies rejection reasons.</summary>
 public static class RejectReasons
 {
-    /// <summary>Whether the sender did wrong.</summary>
+    /// <summary>Maps a reason to a verdict on the sender.</summary>
     public static Verdict ToVerdict(this RejectReason reason) =>
         reason < RejectReason.StateMismatch ? Verdict.Reject
         : reason == RejectReason.StateMismatch ? Verdict.Alarm

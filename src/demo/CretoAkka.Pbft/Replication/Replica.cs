@@ -18,18 +18,19 @@ namespace CretoAkka.Pbft.Replication;
 /// </summary>
 /// <remarks>
 /// <para>
-/// The primary of the view gives each batch of requests a place (PRE-PREPARE), backups agree (PREPARE), all confirm
-/// that a quorum agrees (COMMIT). Prepared: a pre-prepare and Q - 1 matching prepares of different backups. Committed:
-/// prepared and Q matching commits. Places are executed in order, without gaps, each client timestamp once.
+/// The primary assigns each batch of requests a sequence number (PRE-PREPARE), the backups accept it (PREPARE), and all
+/// replicas confirm that a quorum has accepted it (COMMIT). A slot is prepared with a pre-prepare and Q - 1 matching
+/// prepares from distinct backups. It is committed when it also has Q matching commits. Slots are executed in order and
+/// without gaps, and each client timestamp is executed only once.
 /// </para>
 /// <para>
-/// A primary that does not get requests executed in time is replaced: by VIEW-CHANGEs of a quorum, from which everybody
-/// computes what the new view must propose again. Every K places a CHECKPOINT is taken; what is before a stable one is
-/// dropped, and who needs it takes over the state.
+/// If requests are not executed in time, a quorum of VIEW-CHANGEs replaces the primary. Every replica derives from them
+/// the batches that the new view must propose again. A checkpoint is taken every K sequence numbers. The log before a
+/// stable checkpoint is discarded; a replica that still needs it uses state transfer.
 /// </para>
 /// <para>
-/// Nothing depends on delivery: STATUS tells what is missing, and whoever hears it sends that. Messages are checked in
-/// order of cost: shape, view, place, what we have already, and only then the signature.
+/// Any message may be lost: STATUS reports what a replica is missing, and its peers resend it. The cheapest checks come
+/// first: format, view, sequence number, duplicates, and finally the signature.
 /// </para>
 /// </remarks>
 public sealed class Replica
@@ -50,12 +51,12 @@ public sealed class Replica
     private List<ReplicaOutput> _outputs = [];
 
     /// <summary>A replica that has executed nothing.</summary>
-    /// <param name="group">Who replicates.</param>
-    /// <param name="settings">Its bounds, and whether it may have voted before.</param>
+    /// <param name="group">The replica group.</param>
+    /// <param name="settings">The replica's limits, and whether it may have voted before.</param>
     /// <param name="signer">Signs as this replica: its id is the replica's.</param>
-    /// <param name="verifier">Knows the keys of the replicas and of every client that may ask for something.</param>
-    /// <param name="store">What is replicated, in its initial state; used by this replica alone.</param>
-    /// <exception cref="ArgumentException">The signer is not of the group, or a setting is out of range.</exception>
+    /// <param name="verifier">Knows the keys of the replicas and of all authorized clients.</param>
+    /// <param name="store">The state machine, in its initial state. Must not be shared.</param>
+    /// <exception cref="ArgumentException">The signer is not in the group, or a setting is out of range.</exception>
     public Replica(
         ReplicaGroup group, ReplicaSettings settings, ISigner signer, IVerifier verifier, IStateMachine store)
     {
@@ -82,51 +83,51 @@ public sealed class Replica
     /// <summary>This replica's name.</summary>
     public string Id => _signer.Id;
 
-    /// <summary>The view that the replica is in or has moved to.</summary>
+    /// <summary>The view that the replica is in or is changing to.</summary>
     public long View { get; private set; }
 
-    /// <summary>Whether it is in the view; otherwise it has left the one before and waits for the NEW-VIEW.</summary>
+    /// <summary>Whether the replica has entered the view; false while it waits for the NEW-VIEW.</summary>
     public bool InView { get; private set; } = true;
 
     /// <summary>The primary of the view.</summary>
     public string Primary => _group.PrimaryOf(View);
 
-    /// <summary>Whether this replica is it.</summary>
+    /// <summary>Whether this replica is the primary.</summary>
     public bool IsPrimary => Primary == Id;
 
     /// <summary>Whether this replica votes.</summary>
     public ReplicaMode Mode { get; private set; }
 
-    /// <summary>Every place up to this one is executed; 0 at the start.</summary>
+    /// <summary>The last executed sequence number; initially 0.</summary>
     public long Executed => _log.Executed;
 
     /// <summary>h: the last stable checkpoint; 0 at the start.</summary>
     public long StableCheckpoint => _log.Stable;
 
     /// <summary>
-    /// A place that some correct other replica has executed, as far as their STATUS tell: f + 1 of them say so. A
-    /// replica that has <see cref="Executed"/> as much is up to date.
+    /// The highest sequence number that f + 1 other replicas report as executed in their STATUS, so at least one
+    /// correct replica has executed it. This replica is up to date when <see cref="Executed"/> reaches this value.
     /// </summary>
     public long ExecutedElsewhere => _catchUp.Believed(_group.MaxFaulty);
 
-    /// <summary>Places above the last stable checkpoint that something is kept of; at most the window.</summary>
+    /// <summary>The number of slots held above the last stable checkpoint; at most the window size.</summary>
     public int OpenSlots => _log.OpenCount;
 
-    /// <summary>Requests that this replica knows of and that are not executed; at most one of each client.</summary>
+    /// <summary>The number of known requests that are not yet executed; at most one per client.</summary>
     public int PendingRequests => _pending.Count;
 
     /// <summary>
-    /// How long the timer of this view runs before the replica gives its primary up: T, doubled each time it gave one
-    /// up since the last view in which a request was committed, and never capped.
+    /// How long the replica waits before it starts a view change: T, doubled for each view change since the last view
+    /// that committed a request. There is no cap.
     /// </summary>
     public TimeSpan ViewTimeout => _timer.Timeout;
 
     /// <summary>
-    /// The time stamp of the last executed request of a client; -1: none. Only later ones are executed.
+    /// The timestamp of a client's last executed request, or -1 if there is none. Only later requests are executed.
     /// </summary>
     public long LastTimestampOf(string client) => _state.Clients.LastTimestamp(client);
 
-    /// <summary>The certificate of an executed place above the last stable checkpoint; null for any other.</summary>
+    /// <summary>The certificate of an executed slot above the last stable checkpoint; otherwise null.</summary>
     public CommittedSlot? CommittedAt(long sequence) => _log.Logged(sequence);
 
     /// <summary>The digest of the store after <see cref="Executed"/>.</summary>
@@ -136,15 +137,15 @@ public sealed class Replica
     public Digest HistoryDigest => _state.History;
 
     /// <summary>
-    /// Whether a quorum had another state than this replica where both had executed the same. It takes over theirs, but
-    /// its machine or its code is not to be trusted.
+    /// Whether this replica's state has differed from a quorum's at the same checkpoint. The replica adopts the
+    /// quorum's state, but its machine or code should not be trusted.
     /// </summary>
     public bool HasDiverged { get; private set; }
 
-    /// <summary>Lets something happen.</summary>
-    /// <param name="input">What happens.</param>
-    /// <param name="now">Monotonic time since any fixed moment; never less than in the call before.</param>
-    /// <returns>What the replica wants, in order. A list of its own for each call.</returns>
+    /// <summary>Processes one input.</summary>
+    /// <param name="input">The input.</param>
+    /// <param name="now">Monotonic time from any fixed origin. Must not decrease between calls.</param>
+    /// <returns>The actions to perform, in order. Each call returns a new list.</returns>
     public IReadOnlyList<ReplicaOutput> Step(ReplicaInput input, TimeSpan now)
     {
         _outputs = [];
@@ -184,7 +185,7 @@ public sealed class Replica
     private void Reject(SignedMessage signed, RejectReason reason, bool authenticated = false) =>
         Emit(new ReplicaOutput.Rejected(signed.Signer, reason, authenticated) { Message = signed });
 
-    // Which message goes where.
+    // Message dispatch.
 
     private void OnMessage(SignedMessage signed)
     {
@@ -269,8 +270,8 @@ public sealed class Replica
         }
     }
 
-    // Requests: from a client to its place in the order. A backup relays what it hears to the primary, and waits for
-    // it: if it is not executed in time, the primary is given up.
+    // Client requests. A backup relays each request to the primary, and starts a view change if the request is not
+    // executed in time.
 
     private long _lastAssigned;
 
@@ -316,7 +317,7 @@ public sealed class Replica
             SendTo(Primary, signed);
     }
 
-    // While as many proposals are on their way as may be, requests wait and then share a place.
+    // At the limit of in-flight proposals, requests wait and are then proposed as one batch.
     private void AssignPlaces()
     {
         while (MayPropose && _lastAssigned < _log.Last && _lastAssigned - Executed < _settings.MaxInFlight
@@ -331,7 +332,7 @@ public sealed class Replica
         Emit(new ReplicaOutput.Broadcast(proposal));
     }
 
-    // The three phases: from a place that the primary gave to a place that a quorum has committed.
+    // The three phases: pre-prepare, prepare and commit.
 
     private void OnPrePrepare(SignedMessage signed, PrePrepare proposal)
     {
@@ -360,7 +361,7 @@ public sealed class Replica
             AcceptAsBackup(_log.Open(proposal.Sequence), proposal.Batch, signed);
     }
 
-    // On disk before anybody hears of it, for it must not be contradicted after a crash.
+    // Persist the proposal before sending anything about it, so that we cannot contradict it after a crash.
     private void Accept(Slot slot, Batch batch, SignedMessage? signed)
     {
         slot.Accept(batch, signed);
@@ -456,7 +457,7 @@ public sealed class Replica
             Conflicting = earlier,
         });
 
-    // Execution: from committed places to replies, in order, without gaps, each client timestamp once.
+    // Execution. Committed slots run in order and without gaps, and each client timestamp runs only once.
 
     private readonly ReplicatedState _state;
 
@@ -481,8 +482,8 @@ public sealed class Replica
             TakeCheckpoint(slot.Sequence);
     }
 
-    // Also for a view that this replica has missed or left. Otherwise its timer would go on doubling while those of the
-    // others start again, and a later change of view that needs its vote would wait for minutes.
+    // Progress also counts in a view that this replica missed or left. Otherwise its timeout would keep doubling while
+    // the others reset theirs, and a later view change that needs its vote would wait for minutes.
     private void NoteProgressIn(long view)
     {
         var before = _timer.Timeout;
@@ -509,12 +510,12 @@ public sealed class Replica
     private void ReplyTo(Request request, Bytes result) => Emit(new ReplicaOutput.ReplyTo(
         request.Sender, Sign(new Reply(Id, View, request.Sender, request.Timestamp, result))));
 
-    // Checkpoints: every K places each replica says what its state is. Once a quorum says the same, what came before
-    // is dropped and the window moves.
+    // Checkpoints. Every K sequence numbers, each replica broadcasts its state digest. Once a quorum agrees, the
+    // earlier log is discarded and the window advances.
 
     private readonly CheckpointKeeper _checkpoints;
 
-    // A stable checkpoint that we have not executed up to. Its places may be in the mail.
+    // A stable checkpoint that we have not reached yet. The messages for its slots may still be in flight.
     private StableProof? _ahead;
 
     private void TakeCheckpoint(long sequence)
@@ -547,8 +548,8 @@ public sealed class Replica
             Count(signed, vote, sender, earlier);
     }
 
-    // Another digest than ours, or than the same replica's before: not a lie that can be proven, for a machine that
-    // computes wrongly says it in good faith.
+    // A digest that differs from ours, or from the sender's earlier vote, does not prove a lie: a machine that computes
+    // incorrectly sends it in good faith.
     private void Count(SignedMessage signed, Checkpoint vote, int sender, SignedMessage? earlier)
     {
         var own = _checkpoints.Own(vote.Sequence);
@@ -582,7 +583,7 @@ public sealed class Replica
         }
     }
 
-    // A checkpoint is stable, whether we are so far or not.
+    // Handles the proof of a stable checkpoint, whether or not we have reached that checkpoint.
     private void Learn(StableProof proof)
     {
         if (proof.Sequence <= StableCheckpoint)
@@ -595,7 +596,7 @@ public sealed class Replica
             HasDiverged |= own is not null;
             if (proof.Sequence > (_ahead?.Sequence ?? 0))
                 _ahead = proof;
-            // Votes for places that far are beyond our window, and a state that differs from all others is of no use.
+            // State transfer is needed if the checkpoint is beyond our window, or if our state has diverged.
             if (proof.Sequence > _log.Last || proof.Sequence <= Executed)
                 BeginTransfer();
         }
@@ -617,7 +618,7 @@ public sealed class Replica
         AssignPlaces();
     }
 
-    // State transfer, for what nobody keeps single places of any more; and the answers to who asks by digest.
+    // State transfer, for slots that peers no longer keep, and answers to fetches by digest.
 
     private readonly StateTransfer _transfer;
 
@@ -635,7 +636,7 @@ public sealed class Replica
             SendTo(_group.Replicas[source], Sign(new FetchByDigest(Id, parts) { TakesHalves = true }));
     }
 
-    // What comes proves itself by its digest, so nobody's signature is looked at.
+    // A part is verified by its digest, so the signature is not checked.
     private void OnStatePart(SignedMessage signed, Bytes part, int sender)
     {
         if (!_transfer.TryAdd(part, sender))
@@ -646,7 +647,7 @@ public sealed class Replica
             AskForState();
     }
 
-    // A digest does not prove half a part. Without a valid signature, others could replace a correct replica's half.
+    // The digest cannot verify half a part. The signature keeps others from replacing a correct replica's half.
     private void OnStateHalf(SignedMessage signed, StateHalf half, int sender)
     {
         if (!_transfer.Awaits(half.Part, sender))
@@ -707,7 +708,7 @@ public sealed class Replica
             SendTo(fetch.Sender, answer);
         }
 
-        // Who asks for a state that is gone is to take a later one.
+        // The requested state may have been discarded. Point the requester to our latest stable checkpoint.
         if (!found && StableCheckpoint > 0)
             SendTo(fetch.Sender, Sign(new Stable(Id, 0, _checkpoints.Stable)));
     }
@@ -735,7 +736,7 @@ public sealed class Replica
             ? Batch.Null
             : _log.InOrder.Select(slot => slot.Find(digest)).FirstOrDefault(batch => batch is not null);
 
-    // Committed places: asked for by a replica that is behind, and proven by their commits.
+    // Catch-up. A lagging replica fetches committed slots and verifies their commit certificates.
 
     private void OnFetch(SignedMessage signed, Fetch fetch, int sender)
     {
@@ -747,7 +748,7 @@ public sealed class Replica
 
     private void Answer(Fetch fetch)
     {
-        // Certificates of old places are gone; then the state is sent. A state of one message is sent at once.
+        // Offer the checkpoint instead if the certificates were discarded, or if the state is a single part.
         if (fetch.First <= StableCheckpoint && (_checkpoints.IsSmall || _log.Past(fetch.First) is null))
         {
             if (StableCheckpoint > 0)
@@ -799,8 +800,8 @@ public sealed class Replica
             SendTo(_group.Replicas[replica], Sign(new Fetch(Id, first, last)));
     }
 
-    // What mends loss: STATUS tells where a replica is, and everybody who hears it sends what it lacks: votes for
-    // open places, checkpoints, the view it is not in. Committed places are fetched.
+    // Retransmission. STATUS reports a replica's progress, and each receiver resends the votes, checkpoints and view
+    // messages that the replica is missing. Committed slots are fetched instead.
 
     private TimeSpan _nextStatus = TimeSpan.MinValue;
     private long _openAtStatus;
@@ -825,7 +826,7 @@ public sealed class Replica
         _executedAtStatus = Executed;
     }
 
-    // The request that has waited longest, if it has since the last time: the primary may not have heard of it.
+    // Relays the oldest request again if it has waited a whole interval. The primary may not have received it.
     private void RelayAgain()
     {
         var oldest = _pending.Oldest;
@@ -836,7 +837,7 @@ public sealed class Replica
 
     private void RepeatFetches()
     {
-        // Stood still for an interval below a checkpoint that is stable: its places do not come any more.
+        // We were stalled below a stable checkpoint for a whole interval, so stop waiting for its slots.
         if (_ahead is not null && Executed == _executedAtStatus)
             BeginTransfer();
         _transfer.Tick();
@@ -871,7 +872,7 @@ public sealed class Replica
 
     private void Answer(Status status)
     {
-        // The peer fetches what we have executed; it only has to know.
+        // Our STATUS is enough: the peer then fetches the executed slots itself.
         if (status.Executed < Executed)
             SendTo(status.Sender, Sign(OwnStatus()));
 
@@ -883,7 +884,7 @@ public sealed class Replica
                 return;
     }
 
-    // Who is in an older view gets what moves it: the NEW-VIEW if there is one, else our word that we have moved.
+    // A peer that has not entered our view gets the NEW-VIEW if there is one, and otherwise our VIEW-CHANGE.
     private IEnumerable<SignedMessage> ViewLackedBy(Status status)
     {
         if (status.View > View || (status.View == View && status.InView))
@@ -902,8 +903,8 @@ public sealed class Replica
             yield return vote;
     }
 
-    // Only for places that were open at our last status already: the votes for others may still be in the mail. And for
-    // executed ones only if they were agreed on in an earlier view; others are fetched.
+    // Covers only slots that were already open at our last STATUS; votes for newer slots may still be in flight.
+    // Executed slots are included only if they were committed in an earlier view. The peer fetches the rest.
     private IEnumerable<SignedMessage> VotesLackedBy(Status status)
     {
         if (!InView || !status.InView || status.View != View || status.Executed >= _openAtStatus)
@@ -936,16 +937,16 @@ public sealed class Replica
     private void SendTo(string replica, SignedMessage message) =>
         Emit(new ReplicaOutput.SendTo(replica, message));
 
-    // Leaving a view: because a request is not executed in time, or because others that are too many to be all faulty
-    // have left. A primary that is slow but not silent is given up in the same way; no circuit can mend it.
+    // Leaving a view. A replica leaves when a request is not executed in time, or when f + 1 others have left. This
+    // also replaces a primary that is slow but not silent, a fault that no circuit breaker can fix.
 
     private readonly ViewTimer _timer;
     private readonly ViewChangeBook _changes;
 
-    // The request that the timer of the view is for: the one that has waited longest.
+    // The request that the view timer is running for: the oldest pending request.
     private SignedMessage? _awaited;
 
-    // The view whose primary seems to have failed, as others than the protocol say; null: none.
+    // The view whose primary is suspected by advice from outside the protocol; null if there is none.
     private long? _suspectedView;
 
     private void OnAdvice(ReplicaInput.PrimarySuspected advice, TimeSpan now)
@@ -957,11 +958,11 @@ public sealed class Replica
         OnTimer(now);
     }
 
-    // Views left on advice since a request was executed. At most f primaries in a row can have failed: after as many,
-    // the advice is wrong and only the timer counts. So wrong advice cannot keep the group from going on.
+    // The number of views left on advice since a request was last executed. At most f consecutive primaries can be
+    // faulty, so after f such views only the timer counts. Wrong advice therefore cannot block progress.
     private int _leftOnAdvice;
 
-    // Advice only shortens the timer. While nothing is awaited of the primary, the timer does not run and nobody votes.
+    // Advice only shortens a running timer. It causes no view change unless we are waiting for the primary.
     private bool IsAdvisedToLeave =>
         _timer.IsRunning && _suspectedView == View && _leftOnAdvice < _group.MaxFaulty;
 
@@ -970,7 +971,7 @@ public sealed class Replica
         var hasExpired = _timer.HasExpired(now);
         if (Mode != ReplicaMode.Voting || !(hasExpired || IsAdvisedToLeave))
             return;
-        // A correct replica has executed what we have not: we are late, not the primary.
+        // A correct replica is ahead of us, so we are lagging and the primary is not at fault.
         if (InView && ExecutedElsewhere > Executed)
         {
             if (hasExpired)
@@ -981,8 +982,9 @@ public sealed class Replica
         MoveTo(View + 1);
     }
 
-    // In a view a backup waits for one request at a time, and for each as long. Between views the timer starts once a
-    // quorum has moved as far: before that nobody could open the view, and who is alone would run ahead of the others.
+    // Within a view, a backup times one request at a time, each with the full timeout. During a view change, the timer
+    // starts only once a quorum has moved to this view or beyond. The view cannot start before then, and a lone replica
+    // would run ahead of the others.
     private void UpdateTimer(TimeSpan now)
     {
         var awaited = InView && !IsPrimary ? _pending.Oldest : null;
@@ -1021,7 +1023,7 @@ public sealed class Replica
         var earlier = _changes.Of(sender);
         var known = earlier?.Message is ViewChange other ? other.View : -1;
         var isOld = change.View < Math.Max(View, known) || (change.View == View && InView);
-        // Two of one replica for one view are evidence, however late the second comes.
+        // Conflicting VIEW-CHANGEs for one view prove equivocation, however late the second one arrives.
         if (awaiting is null && isOld && change.View != known)
             Reject(signed, RejectReason.StaleView);
         else if (awaiting is null && signed.Equals(earlier))
@@ -1058,15 +1060,15 @@ public sealed class Replica
         JoinOrOpen();
     }
 
-    // Its primary vouched for a VIEW-CHANGE that proves nothing.
+    // Discards a NEW-VIEW that lists a VIEW-CHANGE with an invalid certificate.
     private void Drop(NewViewCandidate candidate)
     {
         _candidates[_group.IndexOf(candidate.Signed.Signer)] = null;
         Reject(candidate.Signed, RejectReason.InvalidNewView, authenticated: true);
     }
 
-    // f + 1 others are further: one of them is correct, so the smallest of their views is no liar's alone. A replica
-    // that is far behind joins several times over.
+    // If f + 1 others are in later views, at least one of them is correct, so it is safe to join the lowest of those
+    // views. A replica that is far behind may join several views in turn.
     private void JoinOrOpen()
     {
         if (Mode != ReplicaMode.Voting)
@@ -1086,7 +1088,7 @@ public sealed class Replica
         Enter(message, quorum);
     }
 
-    // It is said once and sent until the view is open: who has lost it cannot open the view without it.
+    // Resends the same VIEW-CHANGE until the view starts. A replica that missed it may need it to start the view.
     private void RepeatViewChange()
     {
         if (!InView && Mode == ReplicaMode.Voting
@@ -1126,7 +1128,7 @@ public sealed class Replica
             Consider(new(signed), sender);
     }
 
-    // One for each replica, so that a liar's NEW-VIEW, whose VIEW-CHANGEs nobody has, keeps no other out.
+    // Keep one candidate per sender, so that a faulty NEW-VIEW with unobtainable VIEW-CHANGEs cannot block others.
     private void Consider(NewViewCandidate candidate, int sender)
     {
         _candidates[sender] = candidate;
@@ -1159,12 +1161,12 @@ public sealed class Replica
         FillPlanned();
         AssignPlaces();
         RelayPending();
-        // What the others said of the view before we were in it was of no use to us: they say it again to who asks.
+        // We dropped this view's messages until we entered it. A STATUS makes the peers resend them.
         _openAtStatus = _plan.Last;
         Emit(new ReplicaOutput.Broadcast(Sign(OwnStatus())));
     }
 
-    // As much as one answer holds: clients ask everybody again where that is not enough.
+    // Relays only as many requests as fit in one answer. Clients resend the rest to all replicas.
     private void RelayPending()
     {
         var budget = new AnswerBudget(_settings);
@@ -1188,7 +1190,7 @@ public sealed class Replica
                 _candidates[i] = null;
     }
 
-    // A slot forgets what was only proposed, but the plan may name it: others may have prepared it.
+    // A slot drops an unprepared batch in a new view, but the plan may need it: others may have prepared it.
     private void KeepBatches()
     {
         var kept = new Dictionary<Digest, Batch>();
@@ -1198,7 +1200,7 @@ public sealed class Replica
         _batches = kept;
     }
 
-    // Proposes to ourselves what the NEW-VIEW fills, as far as it is between our watermarks and the batch is here.
+    // Accepts the batches assigned by the NEW-VIEW that are within our watermarks, and fetches any that are missing.
     private void FillPlanned()
     {
         if (!InView)
@@ -1216,13 +1218,13 @@ public sealed class Replica
 
     private Batch? Known(Digest digest) => _batches.GetValueOrDefault(digest) ?? FindBatch(digest);
 
-    // Nothing above what the NEW-VIEW fills is fixed by it.
+    // The NEW-VIEW assigns no batches above the plan's last sequence number.
     private ValueList<Digest> MissingBatches() => InView && _plan.Last > StableCheckpoint
         ? [.. _log.InOrder.Where(slot => slot is { Batch: null, Fixed: not null, IsDecided: false })
             .Select(slot => slot.Fixed!.Value).Distinct().Take(MessageLimits.Digests)]
         : [];
 
-    // f + 1 are asked, and others the next time: somebody correct has it, or it would not be in a certificate.
+    // Asks f + 1 peers at a time, in rotation. A batch named in a certificate is held by some correct replica.
     private void FetchBatches()
     {
         var missing = MissingBatches();
@@ -1251,7 +1253,7 @@ public sealed class Replica
             AcceptAsBackup(slot, message.Batch, null);
     }
 
-    // A replica that lost its log: silent where a vote of it could contradict an earlier one, until that is past.
+    // Recovery. A replica that lost its log does not vote while it could contradict an earlier vote.
 
     private RecoveryProgress? _recovery;
     private bool _saysRecovering;
@@ -1262,7 +1264,7 @@ public sealed class Replica
             Emit(new ReplicaOutput.Broadcast(Sign(new Recover(Id, recovery.Nonce))));
     }
 
-    // Before anything else: a replica that crashes while it recovers must not come back as one that never voted.
+    // Persist this first: a replica that crashes during recovery must not restart as if it had never voted.
     private void RecordRecovery()
     {
         if (_saysRecovering || _recovery is null)
@@ -1278,7 +1280,7 @@ public sealed class Replica
         else if (MayAnswer(signed, sender))
         {
             SendTo(question.Sender, Sign(new Stable(Id, question.Nonce, _checkpoints.Stable)));
-            // The view it has promised to move to, which it may have forgotten.
+            // Return the peer's own last VIEW-CHANGE, which it may have forgotten.
             if (_changes.Of(sender) is { } promise)
                 SendTo(question.Sender, promise);
         }
@@ -1291,7 +1293,7 @@ public sealed class Replica
             Emit(new ReplicaOutput.Persist(RecordCodec.Recovery(recovering: true, target)));
     }
 
-    // Our own VIEW-CHANGE, brought back by others: what we promised in a life that we do not remember binds us.
+    // A peer may return a VIEW-CHANGE that we sent before losing our log. It is still binding.
     private void OnOwnMessage(SignedMessage signed)
     {
         if (signed.Message is not ViewChange { View: var view } || view <= View || !signed.IsValid(_verifier))
@@ -1320,29 +1322,30 @@ public sealed class Replica
         }
     }
 
-    // Back from disk: what was promised before is promised still.
+    // Restoring from disk. Votes cast before the restart remain binding.
 
-    /// <summary>A replica that goes on where an earlier life of it stopped, from what that life had on disk.</summary>
-    /// <param name="group">Who replicates; as before.</param>
+    /// <summary>Restores a replica from the records that an earlier run persisted.</summary>
+    /// <param name="group">The same replica group as before.</param>
     /// <param name="settings">
-    /// Its bounds; as before where they are equal at all replicas. It recovers if they say so, or the records do.
+    /// The replica's settings. Values that must match across replicas must be unchanged. The replica starts in recovery
+    /// if either the settings or the records say so.
     /// </param>
     /// <param name="signer">Signs as this replica.</param>
     /// <param name="verifier">Knows the keys of the replicas and of every client.</param>
-    /// <param name="store">What is replicated, in its initial state.</param>
+    /// <param name="store">The state machine, in its initial state.</param>
     /// <param name="records">
-    /// Every record that was persisted and not replaced, in any order. None at all is a replica that never voted.
+    /// Every record that was persisted and not replaced, in any order. Empty means that the replica has never voted.
     /// </param>
     /// <exception cref="InvalidDataException">
-    /// A record is damaged or another replica's. To be started without it, a replica must be recovering.
+    /// A record is damaged or belongs to another replica. To start without that record, use recovery mode.
     /// </exception>
-    /// <exception cref="ArgumentException">The signer is not of the group, or a setting is out of range.</exception>
+    /// <exception cref="ArgumentException">The signer is not in the group, or a setting is out of range.</exception>
     public static Replica Restore(
         ReplicaGroup group, ReplicaSettings settings, ISigner signer, IVerifier verifier, IStateMachine store,
         IEnumerable<DurableRecord> records)
     {
         var replica = new Replica(group, settings, signer, verifier, store);
-        // A checkpoint moves the window, a view decides what the rest of the records means.
+        // Order matters: the checkpoint sets the window, and the view determines how slot records are interpreted.
         foreach (var record in records.OrderBy(record => record.Kind switch
         {
             RecordKind.Recovery => 0,
@@ -1441,7 +1444,7 @@ public sealed class Replica
             Know(request, (Request)request.Message);
     }
 
-    // The votes that had left, or were about to, with the same content as then.
+    // Recreates the same votes that were sent, or were about to be sent, before the restart.
     private void CastAgain()
     {
         if (Mode != ReplicaMode.Voting || !InView)
@@ -1458,9 +1461,11 @@ public sealed class Replica
     }
 }
 
-/// <summary>What one answer may still hold. The first message always fits, or a large one could never be had.</summary>
+/// <summary>
+/// Limits the size of one answer. The first message always fits; otherwise a large message could never be sent.
+/// </summary>
 /// <param name="settings">The bounds.</param>
-/// <param name="leastBytes">Bytes that it may hold even if the settings allow fewer.</param>
+/// <param name="leastBytes">The minimum byte budget, which applies even if the settings allow less.</param>
 internal sealed class AnswerBudget(ReplicaSettings settings, int leastBytes = 0)
 {
     private int _messages;

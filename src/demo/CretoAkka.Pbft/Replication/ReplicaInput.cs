@@ -3,39 +3,39 @@ using CretoAkka.Pbft.Messages;
 
 namespace CretoAkka.Pbft.Replication;
 
-/// <summary>Everything that can happen to a replica.</summary>
+/// <summary>An input to a replica.</summary>
 public abstract record ReplicaInput
 {
     private ReplicaInput() { }
 
-    /// <summary>Bytes came, from whomever.</summary>
+    /// <summary>A frame arrived from an untrusted source.</summary>
     public sealed record ReceiveFrame(ReadOnlyMemory<byte> Frame) : ReplicaInput;
 
-    /// <summary>A message came that was decoded already. Its signature is not believed.</summary>
+    /// <summary>An already decoded message arrived. Its signature is treated as unverified.</summary>
     public sealed record Receive(SignedMessage Message) : ReplicaInput;
 
     /// <summary>
-    /// Time passed. To come at least once each <see cref="ReplicaSettings.StatusInterval"/>; more often makes timers
-    /// more exact and is harmless otherwise.
+    /// A clock tick. Required at least once per <see cref="ReplicaSettings.StatusInterval"/>. More frequent ticks only
+    /// make the timers more precise.
     /// </summary>
     public sealed record Tick : ReplicaInput
     {
-        /// <summary>The only one needed.</summary>
+        /// <summary>The shared instance.</summary>
         public static readonly Tick Instance = new();
     }
 
     /// <summary>
-    /// Another replica can be reached again. It is told once where we are, and asks for what it lacks: all that was
-    /// said meanwhile need not be kept for it.
+    /// Another replica is reachable again. It is sent one STATUS and then requests what it is missing, so messages need
+    /// not be kept for it during the outage.
     /// </summary>
     public sealed record PeerRecovered(string Replica) : ReplicaInput;
 
     /// <summary>
-    /// Advice from outside the protocol: the primary of a view seems to have failed, or no longer does. If it has, the
-    /// replica votes for the next view as soon as it waits for the primary, and not only when its timer ends. Wrong
-    /// advice costs a change of view, never agreement.
+    /// Advice from outside the protocol that a view's primary is suspected, or no longer suspected. A replica that is
+    /// waiting for a suspected primary starts a view change without waiting for its timer. Wrong advice can cause a
+    /// view change, but never breaks agreement.
     /// </summary>
-    /// <param name="View">The view. Advice about another view than the current one changes nothing.</param>
+    /// <param name="View">The view. Advice about any view but the current one has no effect.</param>
     /// <param name="IsSuspected">Whether its primary seems to have failed.</param>
     public sealed record PrimarySuspected(long View, bool IsSuspected) : ReplicaInput;
 }

@@ -5,8 +5,8 @@ using CretoAkka.Pbft.Messages;
 namespace CretoAkka.Pbft.Replication;
 
 /// <summary>
-/// One place above the last stable checkpoint: what has been said of it in the view, and what remains true of it over
-/// all views.
+/// The log entry for one sequence number above the last stable checkpoint: the proposal and votes of the current view,
+/// and the certificates that survive view changes.
 /// </summary>
 internal sealed class Slot
 {
@@ -20,29 +20,29 @@ internal sealed class Slot
 
     public long Sequence { get; }
 
-    /// <summary>The view that proposal and votes are of.</summary>
+    /// <summary>The view that the proposal and votes belong to.</summary>
     public long View { get; private set; }
 
-    /// <summary>The batch that the NEW-VIEW of the view fills the place with; null if it leaves it open.</summary>
+    /// <summary>The digest of the batch that the NEW-VIEW assigned to this slot; null if it assigned none.</summary>
     public Digest? Fixed { get; private set; }
 
-    /// <summary>The primary's proposal as it was signed; null where the NEW-VIEW stands for it.</summary>
+    /// <summary>The primary's signed proposal; null if the NEW-VIEW assigned the batch.</summary>
     public SignedMessage? PrePrepare { get; private set; }
 
-    /// <summary>What is proposed in the view.</summary>
+    /// <summary>The batch proposed in this view.</summary>
     public Batch? Batch { get; private set; }
 
     public VoteSet Prepares { get; private set; }
 
     public VoteSet Commits { get; private set; }
 
-    /// <summary>The place was prepared here; of the highest view in which it was.</summary>
+    /// <summary>The proof from the highest view in which this replica prepared the slot.</summary>
     public PreparedProof? Prepared { get; private set; }
 
     /// <summary>The batch of <see cref="Prepared"/>.</summary>
     public Batch? PreparedBatch { get; private set; }
 
-    /// <summary>The batch and its quorum, once committed.</summary>
+    /// <summary>The batch and its commit certificate, once committed.</summary>
     public CommittedSlot? Certificate { get; private set; }
 
     public SlotProgress Progress => this switch
@@ -53,15 +53,17 @@ internal sealed class Slot
         _ => SlotProgress.None,
     };
 
-    /// <summary>A pre-prepare and Q - 1 matching prepares of backups: with the primary a quorum.</summary>
+    /// <summary>
+    /// Whether the slot has a pre-prepare and Q - 1 matching prepares. Those backups and the primary form a quorum.
+    /// </summary>
     public bool IsPrepared => Batch is { } batch
         && (Prepares.Count(batch.Digest) >= _group.Quorum - 1
             || (Prepared?.View == View && Prepared.Digest == batch.Digest));
 
-    /// <summary>Whether it became prepared in this view and that has not been recorded.</summary>
+    /// <summary>Whether the slot is prepared in this view, but the proof is not yet recorded.</summary>
     public bool IsNewlyPrepared => IsPrepared && (Prepared is null || Prepared.View < View);
 
-    /// <summary>Whether the view has something to agree on here that is not agreed already.</summary>
+    /// <summary>Whether the slot was committed in this view or a later one.</summary>
     public bool IsDecided => Certificate is { } certificate && certificate.View >= View;
 
     /// <summary>Whether this vote could still change anything: its kind has no quorum for its digest yet.</summary>
@@ -71,10 +73,10 @@ internal sealed class Slot
 
     public VoteSet VotesLike(SlotMessage vote) => vote is Prepare ? Prepares : Commits;
 
-    /// <summary>Takes a proposal: the primary's own, or a batch that the NEW-VIEW fixed.</summary>
+    /// <summary>Accepts a proposal from a PRE-PREPARE, or a batch assigned by the NEW-VIEW.</summary>
     public void Accept(Batch batch, SignedMessage? prePrepare) => (Batch, PrePrepare) = (batch, prePrepare);
 
-    /// <summary>Records that the place is prepared in this view.</summary>
+    /// <summary>Records that the slot is prepared in this view.</summary>
     public PreparedProof RecordPrepared()
     {
         var digest = Batch!.Digest;
@@ -84,10 +86,10 @@ internal sealed class Slot
 
     public void SetPrepared(PreparedProof proof, Batch batch) => (Prepared, PreparedBatch) = (proof, batch);
 
-    /// <summary>Takes a quorum that others gathered.</summary>
+    /// <summary>Adopts a commit certificate from another replica.</summary>
     public void Adopt(CommittedSlot certificate) => Certificate ??= certificate;
 
-    /// <summary>Prepared, and Q matching commits.</summary>
+    /// <summary>Commits the slot if it is prepared and has Q matching commits.</summary>
     public void CommitIfAgreed()
     {
         if (Certificate is null && IsPrepared && Batch is { } batch
@@ -95,14 +97,14 @@ internal sealed class Slot
             Certificate = new(View, Sequence, batch, Commits.VouchersFor(batch.Digest, _group.Quorum));
     }
 
-    /// <summary>Another view: what was said in earlier ones is void, what was prepared or committed stands.</summary>
+    /// <summary>Discards the earlier view's proposal and votes, but keeps the certificates.</summary>
     public void EnterView(long view, Digest? filledWith)
     {
         (View, Fixed, Batch, PrePrepare) = (view, filledWith, null, null);
         (Prepares, Commits) = (new(_group.Size), new(_group.Size));
     }
 
-    /// <summary>A batch that is known here by its digest.</summary>
+    /// <summary>Finds a batch in this slot by its digest.</summary>
     public Batch? Find(Digest digest) =>
         Batch?.Digest == digest ? Batch
         : PreparedBatch?.Digest == digest ? PreparedBatch
@@ -110,7 +112,7 @@ internal sealed class Slot
         : null;
 }
 
-/// <summary>The votes of one kind for one view and place: at most one of each replica, the first.</summary>
+/// <summary>The votes of one kind for one view and slot. Only each replica's first vote is kept.</summary>
 internal sealed class VoteSet(int replicas)
 {
     private readonly SignedMessage?[] _votes = new SignedMessage?[replicas];
@@ -128,7 +130,7 @@ internal sealed class VoteSet(int replicas)
         return count;
     }
 
-    /// <summary>The first so many replicas' signatures of votes for a digest, in the order of the group.</summary>
+    /// <summary>Up to the given number of signatures from votes for a digest, in group order.</summary>
     public ValueList<Voucher> VouchersFor(Digest digest, int count)
     {
         var vouchers = new Voucher[count];

@@ -5,8 +5,8 @@ using CretoAkka.Pbft.ViewChanges;
 namespace CretoAkka.Pbft.Replication;
 
 /// <summary>
-/// The places between the watermarks: above the last stable checkpoint h, and up to h + L. Whatever is said of others
-/// is not kept, so memory is bounded.
+/// The slots between the watermarks: above the last stable checkpoint h, and up to h + L. Messages outside this range
+/// are not kept, so memory is bounded.
 /// </summary>
 internal sealed class SlotLog(ReplicaGroup group, int width)
 {
@@ -18,7 +18,7 @@ internal sealed class SlotLog(ReplicaGroup group, int width)
     /// <summary>h: the last stable checkpoint.</summary>
     public long Stable { get; private set; }
 
-    /// <summary>Every place up to this one is executed. Never below h.</summary>
+    /// <summary>The last executed sequence number. Never below h.</summary>
     public long Executed { get; private set; }
 
     public long Last => Stable + width;
@@ -29,7 +29,7 @@ internal sealed class SlotLog(ReplicaGroup group, int width)
 
     public Slot? Find(long sequence) => _slots.GetValueOrDefault(sequence);
 
-    /// <summary>The slot of a place between the watermarks.</summary>
+    /// <summary>Gets or creates the slot for a sequence number between the watermarks.</summary>
     public Slot Open(long sequence)
     {
         if (_slots.TryGetValue(sequence, out var slot))
@@ -39,15 +39,15 @@ internal sealed class SlotLog(ReplicaGroup group, int width)
         return slot;
     }
 
-    /// <summary>The certificate of an executed place above h.</summary>
+    /// <summary>The certificate of an executed slot above h.</summary>
     public CommittedSlot? Logged(long sequence) => sequence <= Executed ? Find(sequence)?.Certificate : null;
 
     /// <summary>
-    /// The certificate of a place up to h, kept for replicas that are less than a window behind; null if there is none.
+    /// The certificate of a slot up to h, kept for replicas that are less than a window behind; null if there is none.
     /// </summary>
     public CommittedSlot? Past(long sequence) => _past.GetValueOrDefault(sequence);
 
-    /// <summary>The next place in order, if it is committed; it counts as executed from now on.</summary>
+    /// <summary>Returns the next slot and marks it as executed; null if it is not committed.</summary>
     public CommittedSlot? TakeNext()
     {
         if (Find(Executed + 1)?.Certificate is not { } certificate)
@@ -56,7 +56,7 @@ internal sealed class SlotLog(ReplicaGroup group, int width)
         return certificate;
     }
 
-    /// <summary>Another view, with what its NEW-VIEW fills.</summary>
+    /// <summary>Moves all slots to a new view, with the batches that its NEW-VIEW assigns.</summary>
     public void EnterView(long view, NewViewPlan plan)
     {
         (_view, _plan) = (view, plan);
@@ -65,7 +65,8 @@ internal sealed class SlotLog(ReplicaGroup group, int width)
     }
 
     /// <summary>
-    /// A checkpoint is stable, and its state is here. Drops everything up to it, except the certificates of one window.
+    /// Advances to a stable checkpoint whose state we hold. Discards the slots up to it, but keeps one window of
+    /// certificates.
     /// </summary>
     public void Stabilize(long sequence)
     {
@@ -78,10 +79,10 @@ internal sealed class SlotLog(ReplicaGroup group, int width)
             _past.Remove(old);
     }
 
-    /// <summary>Another state takes the place of ours; what came after it is executed again.</summary>
+    /// <summary>Resets execution to an installed state. Later slots are executed again.</summary>
     public void Rewind(long sequence) => Executed = sequence;
 
-    /// <summary>What a STATUS says of the places that are not executed.</summary>
+    /// <summary>Encodes the progress of the unexecuted slots for a STATUS.</summary>
     public Bytes Progress()
     {
         var open = (int)(Last - Executed);

@@ -4,8 +4,8 @@ using CretoAkka.Pbft.Messages;
 namespace CretoAkka.Pbft.Requests;
 
 /// <summary>
-/// Requests that a replica knows of and that are not executed: of each client the newest. A client has one place in the
-/// order at a time; what it asks meanwhile waits.
+/// The newest unexecuted request of each client. Only one request per client has a sequence number at a time; a newer
+/// request waits until that one is executed.
 /// </summary>
 internal sealed class PendingRequests(int capacity)
 {
@@ -25,14 +25,14 @@ internal sealed class PendingRequests(int capacity)
         get
         {
             if (_byAge.Count == 0)
-                return null; // Asked after every input: to begin to go through a tree costs more than to know.
+                return null; // Called after every input, so avoid the cost of enumerating an empty tree.
             foreach (var client in _byAge.Values)
                 return _known[client].Signed;
             return null;
         }
     }
 
-    /// <summary>All of them, oldest first.</summary>
+    /// <summary>All pending requests, oldest first.</summary>
     public IEnumerable<SignedMessage> All => _byAge.Values.Select(client => _known[client].Signed);
 
     /// <summary>Whether this request, or a later one of its client, is known.</summary>
@@ -42,10 +42,12 @@ internal sealed class PendingRequests(int capacity)
     public bool Holds(SignedMessage signed) =>
         _known.TryGetValue(signed.Signer, out var known) && known.Signed.Equals(signed);
 
-    /// <summary>Whether there is no room for a client that has nothing here.</summary>
+    /// <summary>Whether the capacity is reached and this client has no entry to replace.</summary>
     public bool IsFullFor(string client) => _known.Count >= capacity && !_known.ContainsKey(client);
 
-    /// <summary>Takes a request whose signature was checked; nothing if a later one of its client is known.</summary>
+    /// <summary>
+    /// Adds a verified request, unless it or a later one of its client is known, or there is no room.
+    /// </summary>
     public void Add(SignedMessage signed, Request request)
     {
         var client = request.Sender;
@@ -58,7 +60,7 @@ internal sealed class PendingRequests(int capacity)
             _waiting[_age] = client;
     }
 
-    /// <summary>The next requests that have no place, as many as a batch may hold; each has one from now on.</summary>
+    /// <summary>Builds a batch from the oldest waiting requests, and marks them as assigned.</summary>
     public bool TryTakeBatch(int maxRequests, [NotNullWhen(true)] out Batch? batch)
     {
         batch = null;
@@ -81,7 +83,7 @@ internal sealed class PendingRequests(int capacity)
         return true;
     }
 
-    /// <summary>A request has a place in the order.</summary>
+    /// <summary>Records that a request was assigned a sequence number.</summary>
     public void Placed(string client, long timestamp)
     {
         _placed[client] = timestamp;
@@ -89,7 +91,7 @@ internal sealed class PendingRequests(int capacity)
             _waiting.Remove(known.Age);
     }
 
-    /// <summary>A request was executed, with all earlier ones of its client.</summary>
+    /// <summary>Marks a request, and all earlier requests of its client, as executed.</summary>
     public void Executed(string client, long timestamp)
     {
         if (_placed.TryGetValue(client, out var placed) && placed <= timestamp)
@@ -102,7 +104,7 @@ internal sealed class PendingRequests(int capacity)
             _waiting[known.Age] = client;
     }
 
-    /// <summary>A new view: no request has a place in it yet.</summary>
+    /// <summary>Clears all sequence number assignments when a new view starts.</summary>
     public void Unplace()
     {
         _placed.Clear();
@@ -110,7 +112,7 @@ internal sealed class PendingRequests(int capacity)
             _waiting[age] = client;
     }
 
-    /// <summary>Drops what a state that was taken over from others has executed.</summary>
+    /// <summary>Drops the requests that are already executed in a transferred state.</summary>
     public void DropExecuted(Func<string, long> lastTimestampOf)
     {
         foreach (var client in _known.Keys.ToList())

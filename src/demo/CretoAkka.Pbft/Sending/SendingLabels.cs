@@ -4,38 +4,39 @@ using CretoAkka.Pbft.Messages;
 namespace CretoAkka.Pbft.Sending;
 
 /// <summary>
-/// What may be done with one replica's messages while they wait: the same wherever it runs. Not thread-safe.
+/// Labels a replica's outgoing messages with their queueing rules, independently of the host. Not thread-safe.
 /// </summary>
 /// <remarks>
-/// The protocol is safe whatever is lost, so superseding could only cost progress, and it does not: what replaces a
-/// message makes it useless to whoever it is for.
+/// The protocol is safe under any message loss, so superseding could only harm liveness. It does not, because a message
+/// is superseded only by one that makes it useless to its recipient.
 /// <list type="bullet">
-/// <item>PRE-PREPARE, PREPARE and COMMIT for a place: by the same kind for that place in a later view. A vote of an
-/// earlier view is refused by all who have moved, and who has not gets the NEW-VIEW first. No kind replaces another:
-/// a COMMIT does not say what the PREPARE says.</item>
-/// <item>VIEW-CHANGE and NEW-VIEW of a signer: by its own for a higher view, since of each sender only the highest
-/// counts.</item>
-/// <item>CHECKPOINT: by nothing; each place needs its own quorum. Once a certificate makes a later one stable, the
-/// watermark passes it.</item>
-/// <item>The certificate of a stable checkpoint: by that of a later one, which proves more. Not by an answer to a
-/// recovering replica, which it counts by its nonce.</item>
-/// <item>STATUS, RECOVER and FETCH: by the same said again, which is the newest word on where the replica is.</item>
+/// <item>PRE-PREPARE, PREPARE and COMMIT are superseded by the same kind for the same sequence number in a later view.
+/// Replicas in the later view reject the old vote, and the others get the NEW-VIEW first. One kind never supersedes
+/// another: a COMMIT cannot stand in for a PREPARE.</item>
+/// <item>VIEW-CHANGE and NEW-VIEW are superseded by the same signer's message for a higher view, because only each
+/// sender's highest view counts.</item>
+/// <item>CHECKPOINT is never superseded, because each checkpoint needs its own quorum. The watermark makes it obsolete
+/// once a later checkpoint is stable.</item>
+/// <item>A stable checkpoint's certificate is superseded by that of a later checkpoint. Answers to a recovering replica
+/// are kept separate, because it matches them by nonce.</item>
+/// <item>STATUS, RECOVER and FETCH are superseded when sent again, because the newest reflects the replica's current
+/// progress.</item>
 /// </list>
 /// </remarks>
 public sealed class SendingLabels
 {
-    /// <summary>The lane of what is said of places; an instance is a place.</summary>
+    /// <summary>The lane for PRE-PREPARE, PREPARE and COMMIT. The instance is the sequence number.</summary>
     public const string Slots = "slot";
 
-    /// <summary>The lane of what moves to a view; an instance is a view.</summary>
+    /// <summary>The lane for VIEW-CHANGE and NEW-VIEW. The instance is the view.</summary>
     public const string Views = "view";
 
-    /// <summary>The lane of what is said of checkpoints; an instance is a place.</summary>
+    /// <summary>The lane for CHECKPOINT. The instance is the sequence number.</summary>
     public const string Checkpoints = "checkpoint";
 
     private long _told;
 
-    /// <summary>The label of a message, in the order in which they are sent.</summary>
+    /// <summary>Labels a message. Call this in the order in which the messages are sent.</summary>
     public SendingLabel Of(ProtocolMessage message) => message switch
     {
         SlotMessage vote => new()
@@ -62,12 +63,14 @@ public sealed class SendingLabels
     {
         Status or Recover => new() { Key = $"{message.Kind}", Version = ++_told },
         Fetch fetch => new() { Key = Key(fetch.Kind, fetch.First), Version = ++_told },
-        // Whoever has it can answer, for it proves itself by its digest.
+        // Any replica that has the content can answer, because the digest verifies it.
         FetchByDigest fetch => new() { Key = $"{fetch.Kind} {fetch.Digests[0]}", Substitutable = true },
-        // Whoever asks again while the answer waits gets it once. No lane: it is for one who is behind us.
+        // The key deduplicates queued answers to a repeated fetch. There is no lane, because the recipient is behind
+        // us.
         Committed answer => new() { Key = Key(answer.Kind, answer.Slot.Sequence) },
         FetchedBatch answer => new() { Key = $"{answer.Kind} {answer.Batch.Digest}" },
-        // The first release joins no halves. It gets a large part whole, which is too large for a bulk message.
+        // Peers running the first release cannot reassemble halves. They get large parts whole, which exceeds the size
+        // limit of a bulk message.
         StateChunk chunk => new()
         {
             Urgency = chunk.Content.Length > MessageLimits.Bulk ? Urgency.Normal : Urgency.Bulk,
@@ -77,7 +80,7 @@ public sealed class SendingLabels
         _ => default,
     };
 
-    // A replica also hands on what others signed, so the signer is part of the key.
+    // A replica also relays messages signed by others, so the signer is part of the key.
     private static SendingLabel OfView(ProtocolMessage message, long view) => new()
     {
         Urgency = Urgency.Critical,
@@ -91,37 +94,41 @@ public sealed class SendingLabels
         string.Create(CultureInfo.InvariantCulture, $"{kind} {place}");
 }
 
-/// <summary>What may be done with a message while it waits. The default: it is kept, in order.</summary>
+/// <summary>The queueing rules for a message. By default, the message is kept and sent in order.</summary>
 public readonly record struct SendingLabel
 {
-    /// <summary>How it ranks.</summary>
+    /// <summary>The priority.</summary>
     public Urgency Urgency { get; init; }
 
-    /// <summary>What it is a version of: a newer version replaces one that waits; null: of nothing.</summary>
+    /// <summary>A newer version supersedes a queued message with the same key. Null disables superseding.</summary>
     public string? Key { get; init; }
 
-    /// <summary>Which version of its <see cref="Key"/>; higher is newer.</summary>
+    /// <summary>The version within its <see cref="Key"/>; higher is newer.</summary>
     public long Version { get; init; }
 
-    /// <summary>Which watermark passes it: one of <see cref="SendingLabels"/>; null: none.</summary>
+    /// <summary>
+    /// The lane whose watermark applies: a constant of <see cref="SendingLabels"/>, or null for none.
+    /// </summary>
     public string? Lane { get; init; }
 
-    /// <summary>Its place in its <see cref="Lane"/>: a watermark at this or higher has passed it.</summary>
+    /// <summary>
+    /// The position in its <see cref="Lane"/>. The message is obsolete once the watermark reaches this value.
+    /// </summary>
     public long Instance { get; init; }
 
     /// <summary>Whether another replica may be asked instead.</summary>
     public bool Substitutable { get; init; }
 }
 
-/// <summary>How a replica's message ranks among those that wait for the same peer.</summary>
+/// <summary>The priority of a message among those queued for the same peer.</summary>
 public enum Urgency
 {
-    /// <summary>The protocol cannot go on without it.</summary>
+    /// <summary>The protocol cannot make progress without this message.</summary>
     Critical = -1,
 
-    /// <summary>A vote, a question, most answers.</summary>
+    /// <summary>Votes, queries and most answers.</summary>
     Normal = 0,
 
-    /// <summary>A part of a state: it may wait until nothing else does.</summary>
+    /// <summary>State transfer data, which may wait until nothing else is queued.</summary>
     Bulk = 1,
 }

@@ -3,18 +3,18 @@ namespace CretoAkka.Pbft.Signing;
 /// <summary>Signs for one identity. Implementations are safe to call from any thread.</summary>
 public interface ISigner
 {
-    /// <summary>Whose signature it is: a replica of the group or a client.</summary>
+    /// <summary>The name of the signing replica or client.</summary>
     string Id { get; }
 
     /// <summary>
-    /// Signs the exact bytes. At most <see cref="Messages.MessageLimits.Signature"/> bytes come back.
+    /// Signs the exact bytes. The signature has at most <see cref="Messages.MessageLimits.Signature"/> bytes.
     /// </summary>
     byte[] Sign(ReadOnlySpan<byte> message);
 }
 
 /// <summary>
-/// Knows the public keys of replicas and clients. What it does not know has no valid signature, so the set of clients,
-/// and with it the memory they take, is bounded by the keys it holds. Safe to call from any thread; never throws.
+/// Verifies signatures with the public keys of replicas and clients. Unknown signers are rejected, so the set of keys
+/// bounds the number of clients and the memory they use. Thread-safe; never throws.
 /// </summary>
 public interface IVerifier
 {

@@ -3,15 +3,15 @@ using CretoAkka.Pbft.Messages;
 namespace CretoAkka.Pbft.Store;
 
 /// <summary>
-/// What the replicas replicate. Deterministic: the same operations in the same order give the same results, the same
-/// digest and the same snapshot on every machine, so it reads no clock, no culture and no randomness. One caller at a
-/// time.
+/// The replicated state machine. It must be deterministic: the same operations in the same order give the same results,
+/// digest and snapshot on every machine. It must therefore not depend on a clock, a culture or randomness. Calls are
+/// never concurrent.
 /// </summary>
 public interface IStateMachine
 {
     /// <summary>
-    /// Runs one operation. Any bytes may come, for any client may send them: it answers with at most
-    /// <see cref="MessageLimits.Result"/> bytes and never throws.
+    /// Executes one operation. Clients can send arbitrary bytes, so this must accept any input without throwing. The
+    /// result has at most <see cref="MessageLimits.Result"/> bytes.
     /// </summary>
     Bytes Apply(ReadOnlySpan<byte> operation);
 
@@ -21,7 +21,7 @@ public interface IStateMachine
     /// <summary>The whole state. Equal states have equal snapshots, byte by byte.</summary>
     Bytes Snapshot();
 
-    /// <summary>Takes over a state, in the place of its own.</summary>
-    /// <returns>False if the bytes are no snapshot; then nothing has changed. Never throws.</returns>
+    /// <summary>Replaces the state with a snapshot.</summary>
+    /// <returns>False if the snapshot is invalid, in which case the state is unchanged. Never throws.</returns>
     bool TryRestore(ReadOnlySpan<byte> snapshot);
 }

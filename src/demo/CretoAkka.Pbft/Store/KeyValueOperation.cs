@@ -4,7 +4,7 @@ using CretoAkka.Pbft.Messages;
 
 namespace CretoAkka.Pbft.Store;
 
-/// <summary>What the key-value store does.</summary>
+/// <summary>An operation on the key-value store.</summary>
 public abstract record KeyValueOperation
 {
     private const byte PutTag = 1;
@@ -20,10 +20,10 @@ public abstract record KeyValueOperation
         Key = key;
     }
 
-    /// <summary>What it is about: 1 to <see cref="KeyValueLimits.Key"/> bytes of UTF-8.</summary>
+    /// <summary>The key: 1 to <see cref="KeyValueLimits.Key"/> bytes of UTF-8.</summary>
     public string Key { get; }
 
-    /// <summary>Stores a value under a key, whatever was there.</summary>
+    /// <summary>Stores a value under a key, replacing any existing value.</summary>
     public sealed record Put : KeyValueOperation
     {
         /// <summary>Stores <paramref name="value"/>, at most <see cref="KeyValueLimits.Value"/> bytes.</summary>
@@ -32,7 +32,7 @@ public abstract record KeyValueOperation
             ? value
             : throw new ArgumentException($"a value has at most {KeyValueLimits.Value} bytes", nameof(value));
 
-        /// <summary>What is stored.</summary>
+        /// <summary>The value to store.</summary>
         public Bytes Value { get; }
     }
 
@@ -44,7 +44,7 @@ public abstract record KeyValueOperation
         public Get(string key) : base(key) { }
     }
 
-    /// <summary>The operation of a request: a tag, the key's length in 2 bytes, the key, the value.</summary>
+    /// <summary>Encodes the operation for a request: tag, key length (2 bytes), key, value.</summary>
     public Bytes Encode()
     {
         var key = StrictUtf8.GetBytes(Key);
@@ -53,7 +53,7 @@ public abstract record KeyValueOperation
         return Bytes.Of([tag, (byte)(key.Length >> 8), (byte)key.Length, .. key, .. value.Span]);
     }
 
-    /// <summary>The operation that the bytes name, or null: any client may send any bytes.</summary>
+    /// <summary>Decodes an operation from a client's untrusted bytes; null if they are invalid.</summary>
     public static KeyValueOperation? TryDecode(ReadOnlySpan<byte> operation)
     {
         if (operation is not [var tag, var high, var low, .. var rest])
@@ -73,10 +73,10 @@ public abstract record KeyValueOperation
     }
 }
 
-/// <summary>How an operation of the key-value store ended. The values are on the wire.</summary>
+/// <summary>The status of a key-value operation. The values are part of the wire format.</summary>
 public enum KeyValueStatus : byte
 {
-    /// <summary>The bytes were no operation; nothing changed.</summary>
+    /// <summary>The operation could not be decoded; nothing changed.</summary>
     Invalid = 0,
 
     /// <summary>The value is stored.</summary>
@@ -85,22 +85,22 @@ public enum KeyValueStatus : byte
     /// <summary>The key has a value.</summary>
     Found = 2,
 
-    /// <summary>The key has none.</summary>
+    /// <summary>The key has no value.</summary>
     NotFound = 3,
 
     /// <summary>The store has no room for another key; nothing changed.</summary>
     Full = 4,
 }
 
-/// <summary>What came of an operation.</summary>
-/// <param name="Status">How it ended.</param>
+/// <summary>The result of an operation.</summary>
+/// <param name="Status">The status of the operation.</param>
 /// <param name="Value">The value that was found; empty otherwise.</param>
 public readonly record struct KeyValueResult(KeyValueStatus Status, Bytes Value = default)
 {
-    /// <summary>The result of a reply: the status, then the value.</summary>
+    /// <summary>Encodes the result for a reply: the status, then the value.</summary>
     public Bytes Encode() => Bytes.Of([(byte)Status, .. Value.Span]);
 
-    /// <summary>The result that the bytes name, or null.</summary>
+    /// <summary>Decodes a result; null if the bytes are invalid.</summary>
     public static KeyValueResult? TryDecode(ReadOnlySpan<byte> result) =>
         result is [var status, .. var value] && Enum.IsDefined((KeyValueStatus)status)
         && (value.IsEmpty || status == (byte)KeyValueStatus.Found)
@@ -117,6 +117,6 @@ public static class KeyValueLimits
     /// <summary>A value, in bytes.</summary>
     public const int Value = 8 * 1024;
 
-    /// <summary>Keys in a store, unless it is told otherwise.</summary>
+    /// <summary>The default maximum number of keys in a store.</summary>
     public const int Keys = 1_000_000;
 }

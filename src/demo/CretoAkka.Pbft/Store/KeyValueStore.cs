@@ -4,7 +4,9 @@ using CretoAkka.Pbft.Messages;
 namespace CretoAkka.Pbft.Store;
 
 /// <summary>A map of keys to values: the state machine that the demonstrator replicates. Not thread-safe.</summary>
-/// <param name="maxKeys">Keys it has room for. The same at every replica, for it decides results.</param>
+/// <param name="maxKeys">
+/// The maximum number of keys. Must be the same at every replica, because it affects results.
+/// </param>
 public sealed class KeyValueStore(int maxKeys = KeyValueLimits.Keys) : IStateMachine
 {
     private SortedDictionary<string, Bytes> _values = new(StringComparer.Ordinal);
@@ -21,13 +23,13 @@ public sealed class KeyValueStore(int maxKeys = KeyValueLimits.Keys) : IStateMac
         _ => new(KeyValueStatus.Invalid),
     }).Encode();
 
-    /// <summary>Of the snapshot. Computed when asked for; kept until the next write.</summary>
+    /// <summary>The digest of the snapshot. Computed on demand and cached until the next write.</summary>
     public Digest Digest() => _digest ??= Messages.Digest.Of(Snapshot().Span);
 
-    /// <summary>All keys in ordinal order with their values, each field after its length.</summary>
+    /// <summary>Encodes all keys in ordinal order with their values. Each field is length-prefixed.</summary>
     public Bytes Snapshot()
     {
-        // The exact size, so that a large store is copied once, and not again each time that a buffer grows.
+        // Allocate the exact size, so that a large store is not copied again each time the buffer grows.
         var writer = new ByteWriter(sizeof(long) + _values.Sum(
             pair => (2 * sizeof(ushort)) + Encoding.UTF8.GetByteCount(pair.Key) + pair.Value.Length));
         writer.Number(_values.Count);

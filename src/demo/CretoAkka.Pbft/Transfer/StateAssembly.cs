@@ -3,18 +3,18 @@ using CretoAkka.Pbft.Messages;
 namespace CretoAkka.Pbft.Transfer;
 
 /// <summary>
-/// Puts a state together from the parts of its <see cref="StateTree"/>, in any order and from any source. Takes the
-/// pieces that did not change from an earlier state.
+/// Assembles a state from the parts of its <see cref="StateTree"/>, received in any order and from any source. Reuses
+/// unchanged pieces of an earlier state.
 /// </summary>
 internal sealed class StateAssembly
 {
     private readonly EarlierState _earlier;
 
-    // The missing parts by their offset in the state, and the offsets of each: equal parts may be in several places.
+    // The missing parts by offset, and the offsets of each part. Identical parts may occur at several offsets.
     private readonly SortedDictionary<int, Digest> _missing = [];
     private readonly Dictionary<Digest, List<int>> _places = [];
 
-    // The offsets of the pieces that are here.
+    // The offsets of the pieces already assembled.
     private readonly Dictionary<Digest, int> _pieces = [];
     private byte[] _content = [];
     private int _length;
@@ -28,13 +28,12 @@ internal sealed class StateAssembly
 
     public bool IsComplete => _missing.Count == 0;
 
-    /// <summary>How many pieces the earlier state had.</summary>
+    /// <summary>The number of pieces reused from the earlier state.</summary>
     public int Found { get; private set; }
 
-    /// <summary>The parts that are known to be missing, in the order of the state.</summary>
+    /// <summary>The parts known to be missing, ordered by offset.</summary>
     public IEnumerable<Digest> Missing => _missing.Values;
 
-    /// <summary>Whether a part is missing.</summary>
     public bool Misses(Digest part) => _places.ContainsKey(part);
 
     /// <summary>
@@ -42,7 +41,7 @@ internal sealed class StateAssembly
     /// </summary>
     public Bytes Content => new(_content.AsMemory(0, _length));
 
-    /// <summary>Takes a part that is missing.</summary>
+    /// <summary>Adds a part, which must be one of the missing parts.</summary>
     public void Add(Digest digest, Bytes part)
     {
         _places.Remove(digest, out var places);
@@ -65,7 +64,7 @@ internal sealed class StateAssembly
         _earlier.Align(at, part.Span[1..]);
         for (var next = at + StateTree.PieceBytes; TryFind(next); next += StateTree.PieceBytes)
         {
-            // The pieces that follow, up to the next one that has changed.
+            // TryFind copies the following pieces from the earlier state, up to the next changed piece.
         }
     }
 
@@ -97,7 +96,7 @@ internal sealed class StateAssembly
             _places[part] = [at];
     }
 
-    // Does not look for a part that is missing in several places: that is rare, and it is asked for only once.
+    // Skips a part that is missing at several offsets. That is rare, and the part is requested only once.
     private bool TryFind(int at)
     {
         if (!_missing.TryGetValue(at, out var digest) || _places[digest].Count > 1
@@ -122,17 +121,17 @@ internal sealed class StateAssembly
 }
 
 /// <summary>
-/// Finds pieces of a later state in an earlier one. Most bytes of both are the same, but shifted by the length of what
-/// was written in between. It guesses where a piece is, and checks the piece's digest.
+/// Finds pieces of a later state in an earlier one. Most bytes are unchanged, but shifted by the writes in between.
+/// Guesses the offset of each piece and verifies the guess by digest.
 /// </summary>
 /// <param name="content">The earlier state. It may be incomplete.</param>
 internal sealed class EarlierState(Bytes content)
 {
-    // So many bytes are rarely in two places of a state, unless it repeats itself there.
+    // A run of this many bytes rarely occurs twice in a state, except in repetitive data.
     private const int AnchorBytes = 64;
     private const int MostAnchors = 4;
 
-    // The shift changes by at most so much from one piece to the next.
+    // The largest change in shift that is searched for between one piece and the next.
     private const int Reach = 1024 * 1024;
 
     // The offset in the earlier state minus the offset in the later one, as it was for the last piece.
@@ -149,7 +148,8 @@ internal sealed class EarlierState(Bytes content)
     }
 
     /// <summary>
-    /// Takes the shift from a piece that came: the next piece follows where this one ends in the earlier state.
+    /// Updates the shift by locating the end of a received piece in the earlier state. The next piece is expected
+    /// there.
     /// </summary>
     public void Align(int at, ReadOnlySpan<byte> piece)
     {
@@ -158,7 +158,7 @@ internal sealed class EarlierState(Bytes content)
         {
             var anchor = piece[(end - AnchorBytes)..end];
             if (piece.IndexOf(anchor) < end - AnchorBytes)
-                continue; // It repeats itself, and could be anywhere.
+                continue; // A repeated anchor does not identify an offset.
             tried++;
             if (ShiftOf(at + end - AnchorBytes, anchor) is not { } shift)
                 continue;

@@ -3,19 +3,20 @@ using CretoAkka.Pbft.Messages;
 namespace CretoAkka.Pbft.Transfer;
 
 /// <summary>
-/// Takes over the state of a stable checkpoint, part by part. It asks one source for the first part, and the next
-/// source if nothing came for a whole interval. It asks all sources at once for the other parts, except those that
-/// brought nothing of what they were asked for during a whole interval.
+/// Fetches the state of a stable checkpoint, part by part. Requests the root part from one source, and tries the next
+/// source if nothing arrives for a whole interval. Requests the other parts from all sources in parallel, skipping
+/// those that delivered none of their parts for a whole interval.
 /// </summary>
 /// <remarks>
-/// Halves of a part prove nothing until both are here. It keeps at most <see cref="MostOwed"/> of each sender.
+/// A half cannot be verified until the other half arrives, so at most <see cref="MostOwed"/> halves are kept per
+/// sender.
 /// </remarks>
 internal sealed class StateTransfer(int replicas, int self)
 {
-    /// <summary>Parts that one question names. The source has to send them all.</summary>
+    /// <summary>The maximum number of parts in one request. The source must send them all.</summary>
     public const int MostAsked = 8;
 
-    /// <summary>The size of such an answer in bytes, headers and signatures included.</summary>
+    /// <summary>The size of a full answer in bytes, including headers and signatures.</summary>
     public const int AnswerBytes = MostAsked * (MessageLimits.Chunk + 1024);
 
     private const int MostOwed = 2 * MostAsked;
@@ -35,10 +36,12 @@ internal sealed class StateTransfer(int replicas, int self)
     // Parts to ask for at once. It starts at one, because the earlier state may have the parts that follow.
     private int _pace;
 
-    /// <summary>What is taken over; null if nothing is.</summary>
+    /// <summary>The checkpoint being fetched; null if no transfer is in progress.</summary>
     public StableProof? Target { get; private set; }
 
-    /// <summary>Begins, or goes on with a later checkpoint: the sources may have dropped the earlier one.</summary>
+    /// <summary>
+    /// Starts a transfer, or switches to a later checkpoint because the sources may have discarded the earlier one.
+    /// </summary>
     /// <param name="target">The checkpoint.</param>
     /// <param name="own">This replica's last state. Parts that did not change are taken from it.</param>
     public void Begin(StableProof target, Bytes own)
@@ -60,7 +63,7 @@ internal sealed class StateTransfer(int replicas, int self)
         Forget();
     }
 
-    /// <summary>A status interval has passed: what did not come is asked of somebody else.</summary>
+    /// <summary>Called once per STATUS interval. Undelivered parts are then requested from other sources.</summary>
     public void Tick()
     {
         for (var source = 0; source < replicas; source++)
@@ -79,7 +82,7 @@ internal sealed class StateTransfer(int replicas, int self)
         Forget();
     }
 
-    /// <summary>Whom to ask for what, if it is time to ask.</summary>
+    /// <summary>The requests that are due, each with its source and parts.</summary>
     public IEnumerable<(int Source, ValueList<Digest> Parts)> Next()
     {
         if (_assembly is null || (!_isBegun && _asked.Count > 0))
@@ -93,7 +96,7 @@ internal sealed class StateTransfer(int replicas, int self)
         return [.. parts.Chunk(each).Zip(sources, Ask)];
     }
 
-    // Sources that have room for another question.
+    // The responsive sources that have capacity for another request.
     private IEnumerable<int> Willing() => Enumerable.Range(0, replicas)
         .Select(i => (_source + i) % replicas)
         .Where(source => source != self && !_silent.Contains(source) && _owes[source] <= MostOwed - MostAsked);
@@ -107,8 +110,7 @@ internal sealed class StateTransfer(int replicas, int self)
     }
 
     /// <summary>
-    /// Whether a part that a sender brings is still missing. It may have been found in the earlier state since it was
-    /// asked for.
+    /// Whether a delivered part is still missing. It may have been found in the earlier state after it was requested.
     /// </summary>
     public bool Awaits(Digest part, int sender)
     {
@@ -118,7 +120,7 @@ internal sealed class StateTransfer(int replicas, int self)
         return false;
     }
 
-    /// <summary>Takes a part; false if it is none that is missing.</summary>
+    /// <summary>Adds a part. Returns false if it is not one of the missing parts.</summary>
     public bool TryAdd(Bytes part, int sender)
     {
         var digest = Digest.Of(part.Span);
@@ -141,9 +143,9 @@ internal sealed class StateTransfer(int replicas, int self)
         return true;
     }
 
-    /// <summary>Takes half of a part that is missing, signed by its sender.</summary>
+    /// <summary>Adds half of a missing part. The caller must have verified the sender's signature.</summary>
     /// <returns>
-    /// Null until both halves are here; then the two together, which are the part unless their sender lied.
+    /// The joined halves, or null until both have arrived. The result is not yet verified against the digest.
     /// </returns>
     public Bytes? Join(StateHalf half, int sender)
     {
@@ -169,10 +171,12 @@ internal sealed class StateTransfer(int replicas, int self)
     private static Bytes Together(StateHalf first, StateHalf second) =>
         Bytes.Of([.. first.Content.Span, .. second.Content.Span]);
 
-    /// <summary>A source has lied. It is not asked again until it brings a correct part.</summary>
+    /// <summary>
+    /// Stops asking a source that sent invalid data, until it delivers a valid part or all sources are excluded.
+    /// </summary>
     public void Avoid(int source) => _silent.Add(source);
 
-    /// <summary>The whole state, once it is here.</summary>
+    /// <summary>The complete state; null until all parts have arrived.</summary>
     public Bytes? Result => _assembly is { IsComplete: true } ? _assembly.Content : null;
 
     private void Forget()

@@ -4,45 +4,44 @@ using CretoAkka.Pbft.Messages;
 namespace CretoAkka.Pbft.Transfer;
 
 /// <summary>
-/// A state cut into parts of at most <see cref="MessageLimits.Chunk"/> bytes, each known by its digest. A part is its
-/// level and then its content: at level 0 a piece of the state, above that the digests of the parts below. So the
-/// digest of the root proves every part on its own, and a source that lies is found out by the first part it sends.
+/// A Merkle tree over a state, with parts of at most <see cref="MessageLimits.Chunk"/> bytes, each identified by its
+/// digest. A part is a level byte followed by a piece of the state (level 0) or by the digests of its children. Each
+/// part can be verified separately, starting from the root digest, so a lying source is detected at its first bad part.
 /// </summary>
 internal sealed class StateTree
 {
-    /// <summary>Bytes of the state in a piece; the last one may have fewer.</summary>
+    /// <summary>The size of a piece in bytes. The last piece may be shorter.</summary>
     public const int PieceBytes = MessageLimits.Chunk - 1;
 
-    /// <summary>Digests in a part above level 0; the last of a level may have fewer.</summary>
+    /// <summary>The number of digests in an inner part. The last part of a level may have fewer.</summary>
     public const int Fan = PieceBytes / Digest.Size;
 
-    // The offset of each piece in the content. Parts above level 0 are small, so they are kept as they are sent.
+    // The offset of each piece in the content. Inner parts are small, so they are stored in encoded form.
     private readonly Dictionary<Digest, int> _pieces = [];
     private readonly Dictionary<Digest, Bytes> _above = [];
 
-    // The digest of each piece, in the order of the state.
+    // The digest of each piece, ordered by offset.
     private Digest[] _order = [];
 
     private StateTree(Bytes content) => Content = content;
 
-    /// <summary>The state.</summary>
     public Bytes Content { get; }
 
-    /// <summary>The digest of everything.</summary>
+    /// <summary>The root digest, which covers the whole state.</summary>
     public Digest Root { get; private set; }
 
-    /// <summary>Whether the state is a single part.</summary>
     public bool IsOnePart => _above.Count == 0;
 
-    /// <summary>The part that a digest names; null if there is none.</summary>
+    /// <summary>The part with this digest; null if there is none.</summary>
     public Bytes? Find(Digest digest) =>
         _pieces.TryGetValue(digest, out var at) ? Bytes.Of([0, .. PieceAt(Content.Span, at)])
         : _above.TryGetValue(digest, out var part) ? part
         : null;
 
-    /// <summary>Cuts a state.</summary>
+    /// <summary>Builds the tree for a state.</summary>
     /// <param name="content">The state.</param>
-    /// <param name="earlier">An earlier state. Its pieces that are equal are not hashed again: comparing is faster.
+    /// <param name="earlier">
+    /// An earlier tree. The digests of unchanged pieces are reused, because comparing is faster than hashing.
     /// </param>
     public static StateTree Of(Bytes content, StateTree? earlier = null)
     {

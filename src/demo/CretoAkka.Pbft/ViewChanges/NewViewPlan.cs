@@ -3,12 +3,12 @@ using CretoAkka.Pbft.Messages;
 namespace CretoAkka.Pbft.ViewChanges;
 
 /// <summary>
-/// What follows from the VIEW-CHANGEs of a NEW-VIEW: where the view begins and which batches it must propose again.
-/// Every replica computes it by itself, so that the new primary cannot leave out what may have committed.
+/// The starting checkpoint of a view and the batches that it must propose again, derived from the VIEW-CHANGEs of its
+/// NEW-VIEW. Every replica computes the plan itself, so the new primary cannot omit a batch that may have committed.
 /// </summary>
 internal sealed class NewViewPlan
 {
-    /// <summary>That of view 0: nothing comes before it.</summary>
+    /// <summary>The empty plan of view 0.</summary>
     public static readonly NewViewPlan First = new(StableProof.Beginning, []);
 
     private readonly Dictionary<long, Digest> _digests;
@@ -20,22 +20,21 @@ internal sealed class NewViewPlan
         Last = digests.Count == 0 ? stable.Sequence : digests.Keys.Max();
     }
 
-    /// <summary>The highest stable checkpoint among them: the view begins after it.</summary>
+    /// <summary>The highest stable checkpoint in the VIEW-CHANGEs. The view starts after it.</summary>
     public StableProof Stable { get; }
 
-    /// <summary>The last place that must be proposed again; the checkpoint if there is none.</summary>
+    /// <summary>The last sequence number to propose again, or that of the checkpoint if there is none.</summary>
     public long Last { get; }
 
     /// <summary>
-    /// The batch that must be proposed for a place: that prepared in the highest view, the null request where none was.
-    /// Null for a place that the view leaves open.
+    /// The digest of the batch required at a sequence number: the batch prepared in the highest view, or the null
+    /// request if none was prepared. Returns null outside the plan's range.
     /// </summary>
     public Digest? For(long sequence) =>
         sequence <= Stable.Sequence || sequence > Last ? null
         : _digests.TryGetValue(sequence, out var digest) ? digest
         : Batch.Null.Digest;
 
-    /// <summary>The plan of these VIEW-CHANGEs.</summary>
     public static NewViewPlan Of(IEnumerable<ViewChange> changes)
     {
         var all = changes.ToList();
@@ -48,9 +47,7 @@ internal sealed class NewViewPlan
     }
 }
 
-/// <summary>
-/// A NEW-VIEW, signed by its primary, of which not all VIEW-CHANGEs are here yet.
-/// </summary>
+/// <summary>A NEW-VIEW, signed by its primary, whose VIEW-CHANGEs have not all arrived yet.</summary>
 internal sealed class NewViewCandidate(SignedMessage signed)
 {
     private readonly Dictionary<Digest, SignedMessage> _found = [];
@@ -66,7 +63,7 @@ internal sealed class NewViewCandidate(SignedMessage signed)
     public IEnumerable<Digest> Missing =>
         Message.Votes.Select(vote => vote.ViewChange).Where(digest => !_found.ContainsKey(digest));
 
-    /// <summary>Whether this VIEW-CHANGE of a replica is one of those that are missing.</summary>
+    /// <summary>Whether the NEW-VIEW lists this VIEW-CHANGE and it is still missing.</summary>
     public bool Awaits(int replica, ViewChange change, Digest digest) =>
         change.View == Message.View && Message.Votes.Contains(new((byte)replica, digest))
         && !_found.ContainsKey(digest);

@@ -4,7 +4,7 @@ using CretoAkka.Pbft.Signing;
 
 namespace CretoAkka.Pbft.ViewChanges;
 
-/// <summary>The VIEW-CHANGEs that count: of each replica the one for its highest view.</summary>
+/// <summary>Keeps each replica's VIEW-CHANGE for its highest view. Earlier ones do not count.</summary>
 internal sealed class ViewChangeBook(ReplicaGroup group, int self)
 {
     private readonly SignedMessage?[] _highest = new SignedMessage?[group.Size];
@@ -22,7 +22,8 @@ internal sealed class ViewChangeBook(ReplicaGroup group, int self)
         Enumerable.Range(0, group.Size).Count(replica => ViewOf(replica) >= view) >= group.Quorum;
 
     /// <summary>
-    /// The view to join: f + 1 others have moved beyond ours, so a correct one has; the smallest view of theirs.
+    /// If f + 1 others, and thus a correct replica, have moved beyond our view, returns the lowest of their views.
+    /// Otherwise returns null.
     /// </summary>
     public long? ViewToJoin(long own)
     {
@@ -31,7 +32,10 @@ internal sealed class ViewChangeBook(ReplicaGroup group, int self)
         return higher.Count > group.MaxFaulty ? higher.Min() : null;
     }
 
-    /// <summary>The first quorum of them for exactly this view, our own among them; null if there is none.</summary>
+    /// <summary>
+    /// A quorum of VIEW-CHANGEs for exactly this view: our own and the first others in group order. Null if there is no
+    /// such quorum.
+    /// </summary>
     public IReadOnlyList<SignedMessage>? QuorumFor(long view)
     {
         if (ViewOf(self) != view)
@@ -49,12 +53,12 @@ internal sealed class ViewChangeBook(ReplicaGroup group, int self)
     private long ViewOf(int replica) => _highest[replica]?.Message is ViewChange change ? change.View : -1;
 }
 
-/// <summary>Whether a VIEW-CHANGE or NEW-VIEW is one that a correct replica sends.</summary>
+/// <summary>Validates VIEW-CHANGE and NEW-VIEW messages.</summary>
 internal static class ViewChangeRules
 {
     /// <summary>
-    /// Whether what a VIEW-CHANGE claims is proven: its checkpoint is stable and each place between its watermarks that
-    /// it calls prepared was. The signature of the message itself is not looked at.
+    /// Whether a VIEW-CHANGE has valid certificates for its checkpoint and for all its prepared slots, which must lie
+    /// between its watermarks. Does not verify the signature of the message itself.
     /// </summary>
     public static bool IsProven(ViewChange change, ReplicaGroup group, Watermarks marks, IVerifier verifier) =>
         marks.IsStableAt(change.Stable.Sequence)

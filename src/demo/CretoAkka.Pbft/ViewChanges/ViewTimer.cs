@@ -1,26 +1,24 @@
 namespace CretoAkka.Pbft.ViewChanges;
 
 /// <summary>
-/// How long to wait before the primary is given up: T, doubled for each one given up since a view last committed.
-/// Never capped, for whatever the bound, a network slower than it would see view after view and no progress; only the
-/// arithmetic saturates.
+/// The view-change timer. The timeout is T, doubled for each view change since a view last committed a request. There
+/// is no cap, because a network slower than the cap would change views forever without progress. The arithmetic
+/// saturates instead of overflowing.
 /// </summary>
 internal sealed class ViewTimer
 {
     private readonly TimeSpan _first;
     private TimeSpan? _deadline;
 
-    /// <summary>A timer that does not run.</summary>
-    /// <param name="first">T. Above zero.</param>
+    /// <summary>Creates a stopped timer.</summary>
+    /// <param name="first">The initial timeout T. Above zero.</param>
     public ViewTimer(TimeSpan first) => Timeout = _first = first;
 
-    /// <summary>Whether it runs.</summary>
     public bool IsRunning => _deadline is not null;
 
-    /// <summary>How long it runs.</summary>
     public TimeSpan Timeout { get; private set; }
 
-    /// <summary>Starts anew.</summary>
+    /// <summary>Starts or restarts the timer.</summary>
     public void Start(TimeSpan now) =>
         _deadline = Timeout > TimeSpan.MaxValue - now ? TimeSpan.MaxValue : now + Timeout;
 
@@ -28,12 +26,12 @@ internal sealed class ViewTimer
 
     public bool HasExpired(TimeSpan now) => now >= _deadline;
 
-    /// <summary>A primary was given up.</summary>
+    /// <summary>Doubles the timeout at a view change.</summary>
     public void Double() =>
         Timeout = Timeout > TimeSpan.MaxValue / 2 ? TimeSpan.MaxValue : Timeout * 2;
 
-    /// <summary>A view has committed a request, so the primaries before it no longer lengthen the timeout.</summary>
-    /// <param name="viewsSince">How many views this replica has moved on since. Each still doubles it.</param>
+    /// <summary>Resets the back-off after a view commits a request. Earlier view changes no longer count.</summary>
+    /// <param name="viewsSince">How many views this replica has advanced since. Each still doubles the timeout.</param>
     public void Reset(long viewsSince = 0)
     {
         var longest = Timeout;
