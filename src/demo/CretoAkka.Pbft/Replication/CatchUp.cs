@@ -24,8 +24,11 @@ internal sealed class CatchUp(int replicas, int batch, int answerBytes)
     public bool Awaits(long sequence) => _range is var (first, last) && sequence >= first && sequence <= last;
 
     /// <summary>Records the size of a fetched slot.</summary>
-    public void Brought(int bytes) =>
-        (_answered, _largest) = (_answered + bytes, Math.Max(bytes, _largest - (_largest / 8)));
+    public void Brought(int bytes)
+    {
+        _answered += bytes;
+        _largest = Math.Max(bytes, _largest - (_largest / 8));
+    }
 
     // With large slots, an answer reaches its size limit before the range ends. The rest needs another FETCH.
     private bool IsAnswerFull => _answered > 0 && _answered + _largest > answerBytes;

@@ -66,7 +66,9 @@ public sealed class Replica
             throw new ArgumentException($"{signer.Id} is not a member of the group", nameof(signer));
 
         (_group, _settings, _signer, _verifier) = (group, settings, signer, verifier);
-        (_marks, _state, Mode) = (new(group, settings), new(store), settings.Mode);
+        _marks = new(group, settings);
+        _state = new(store);
+        Mode = settings.Mode;
         _log = new(group, _marks.Window);
         _pending = new(settings.MaxPendingRequests);
         _catchUp = new(group.Size, settings.FetchBatch, settings.MaxAnswerBytes);
@@ -1012,7 +1014,9 @@ public sealed class Replica
 
     private void LeaveFor(long view)
     {
-        (View, InView, _awaited) = (view, false, null);
+        View = view;
+        InView = false;
+        _awaited = null;
         _timer.Stop();
     }
 
@@ -1178,7 +1182,11 @@ public sealed class Replica
     private void Adopt(SignedMessage newView, IReadOnlyList<SignedMessage> changes)
     {
         var view = ((NewView)newView.Message).View;
-        (View, InView, _newView, _opened, _awaited) = (view, true, newView, changes, null);
+        View = view;
+        InView = true;
+        _newView = newView;
+        _opened = changes;
+        _awaited = null;
         _timer.Stop();
         _plan = NewViewPlan.Of(changes.Select(change => (ViewChange)change.Message));
         KeepBatches();

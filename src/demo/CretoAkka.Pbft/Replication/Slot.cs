@@ -100,7 +100,10 @@ internal sealed class Slot
     /// <summary>Discards the earlier view's proposal and votes, but keeps the certificates.</summary>
     public void EnterView(long view, Digest? filledWith)
     {
-        (View, Fixed, Batch, PrePrepare) = (view, filledWith, null, null);
+        View = view;
+        Fixed = filledWith;
+        Batch = null;
+        PrePrepare = null;
         (Prepares, Commits) = (new(_group.Size), new(_group.Size));
     }
 

@@ -60,7 +60,8 @@ public sealed class KeyValueStore(int maxKeys = KeyValueLimits.Keys) : IStateMac
         reader.End();
         if (reader.Failed)
             return false;
-        (_values, _digest) = (values, null);
+        _values = values;
+        _digest = null;
         return true;
     }
 

@@ -50,7 +50,8 @@ internal sealed class StateTransfer(int replicas, int self)
             return;
         Target = target;
         _assembly = new(target.State, _isBegun ? _assembly!.Content : own);
-        (_isBegun, _pace) = (false, 1);
+        _isBegun = false;
+        _pace = 1;
         _silent.Clear();
         Forget();
         if (_source < 0)
@@ -59,7 +60,9 @@ internal sealed class StateTransfer(int replicas, int self)
 
     public void End()
     {
-        (Target, _assembly, _isBegun) = (null, null, false);
+        Target = null;
+        _assembly = null;
+        _isBegun = false;
         Forget();
     }
 
