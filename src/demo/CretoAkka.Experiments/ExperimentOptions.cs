@@ -2,15 +2,14 @@ using System.Collections.Immutable;
 
 namespace CretoAkka.Experiments;
 
-/// <summary>What experiment was asked for.</summary>
-/// <param name="Kind">Which.</param>
-/// <param name="Quick">Whether its faults are short.</param>
-/// <param name="Out">Where its files go; null: nowhere.</param>
-/// <param name="Seed">For what is random in it.</param>
+/// <summary>The command-line options of an experiment.</summary>
+/// <param name="Kind">The experiment to run.</param>
+/// <param name="Quick">Whether to shorten the faults.</param>
+/// <param name="Out">The output directory, or null to write no files.</param>
+/// <param name="Seed">The random seed.</param>
 internal sealed record ExperimentOptions(
     ExperimentKind Kind, bool Quick = false, DirectoryInfo? Out = null, int Seed = 1);
 
-/// <summary>The experiments.</summary>
 internal enum ExperimentKind
 {
     /// <summary>A peer's process is stopped for a while.</summary>
@@ -19,7 +18,7 @@ internal enum ExperimentKind
     /// <summary>A peer's process is killed.</summary>
     KilledPeer,
 
-    /// <summary>A peer's process is killed, and another one follows it.</summary>
+    /// <summary>A peer's process is killed and restarted.</summary>
     RestartedPeer,
 
     /// <summary>The link to a peer is slow.</summary>
@@ -28,7 +27,7 @@ internal enum ExperimentKind
     /// <summary>The link to a peer freezes and thaws.</summary>
     FlappingPeer,
 
-    /// <summary>The link to a peer loses everything, the link back nothing.</summary>
+    /// <summary>The link to a peer drops all frames, while the reverse direction works.</summary>
     OneWayCut,
 
     /// <summary>An operator cuts a healthy replica off while another one is silent.</summary>
@@ -37,7 +36,7 @@ internal enum ExperimentKind
     /// <summary>The process of a group's primary is stopped for a while.</summary>
     HungPrimary,
 
-    /// <summary>The link to a healthy peer is long, and is filled.</summary>
+    /// <summary>A high-latency link to a healthy peer is saturated.</summary>
     LongLink,
 
     /// <summary>The link between two healthy members is cut, and a third reaches both.</summary>
@@ -47,7 +46,7 @@ internal enum ExperimentKind
 /// <summary>The names of the experiments on the command line, and of their files.</summary>
 internal static class ExperimentNames
 {
-    /// <summary>All of them, in the order in which help lists them.</summary>
+    /// <summary>All experiments, in the order in which the help lists them.</summary>
     public static readonly ImmutableArray<(string Name, ExperimentKind Kind)> All =
     [
         ("hung-peer", ExperimentKind.HungPeer),
@@ -62,6 +61,5 @@ internal static class ExperimentNames
         ("cut-link", ExperimentKind.CutLink),
     ];
 
-    /// <summary>The name of one.</summary>
     public static string Of(ExperimentKind kind) => All.Single(pair => pair.Kind == kind).Name;
 }

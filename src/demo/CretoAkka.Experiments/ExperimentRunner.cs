@@ -12,8 +12,8 @@ using Spectre.Console;
 
 namespace CretoAkka.Experiments;
 
-/// <summary>Runs experiments, and is the processes that they start.</summary>
-/// <param name="terminal">Shows how far they are; null: there is none.</param>
+/// <summary>Runs experiments, and provides the entry point of their worker processes.</summary>
+/// <param name="terminal">The terminal for the progress bar, or null if there is none.</param>
 internal sealed class ExperimentRunner(IAnsiConsole? terminal = null) : IExperimentCommands
 {
     /// <inheritdoc/>
@@ -50,7 +50,7 @@ internal sealed class ExperimentRunner(IAnsiConsole? terminal = null) : IExperim
     /// <inheritdoc/>
     public async Task<int> WorkAsync(string spec, TextWriter output, TextWriter error)
     {
-        // Ctrl-C reaches the whole group: the process that started this one ends it.
+        // Ctrl-C reaches the whole process group. Ignore it here, because the parent stops this process.
         Console.CancelKeyPress += static (_, pressed) => pressed.Cancel = true;
         try
         {
@@ -101,16 +101,16 @@ internal sealed class ExperimentRunner(IAnsiConsole? terminal = null) : IExperim
         };
 }
 
-/// <summary>What <c>experiment</c> does, and the processes that it starts. Each returns the exit status.</summary>
+/// <summary>The <c>experiment</c> command and its worker command. Each returns the exit status.</summary>
 internal interface IExperimentCommands
 {
     /// <summary>Runs an experiment and prints its table.</summary>
     Task<int> RunAsync(
         ExperimentOptions options, TextWriter output, TextWriter error, CancellationToken cancellation);
 
-    /// <summary>Is one process of an experiment.</summary>
-    /// <param name="spec">Which, as text.</param>
-    /// <param name="output">Where it answers.</param>
-    /// <param name="error">Where it complains.</param>
+    /// <summary>Runs as a worker process of an experiment.</summary>
+    /// <param name="spec">The worker's specification, as JSON.</param>
+    /// <param name="output">Receives the replies.</param>
+    /// <param name="error">Receives error messages.</param>
     Task<int> WorkAsync(string spec, TextWriter output, TextWriter error);
 }

@@ -5,10 +5,9 @@ using CretoAkka.Experiments.Workers;
 
 namespace CretoAkka.Experiments.Agreement;
 
-/// <summary>A backup isolated by an operator while another is silent, three ways, one after the other.</summary>
+/// <summary>An operator isolates one backup while another is silent. Runs once for each sending method.</summary>
 internal sealed class AgreementExperiment(FaultPlan plan, RunProgress progress)
 {
-    /// <summary>Goes through it.</summary>
     public async Task<ExperimentResult> RunAsync(CancellationToken cancellation)
     {
         var runs = new List<AgreementRun>();
@@ -43,24 +42,23 @@ internal sealed class AgreementExperiment(FaultPlan plan, RunProgress progress)
 /// <summary>Four replicas, of which one may be faulty.</summary>
 internal static class AgreementGroup
 {
-    /// <summary>The primary, which serves the users and whose operator cuts a backup off.</summary>
+    /// <summary>The primary. It serves the clients, and its operator isolates a backup.</summary>
     public const string Primary = "node-a";
 
-    /// <summary>The backup that is cut off, though nothing is wrong with it.</summary>
+    /// <summary>The backup that is isolated although it is healthy.</summary>
     public const string CutOff = "node-b";
 
     /// <summary>A healthy backup.</summary>
     public const string Backup = "node-d";
 
-    /// <summary>The backup that is silent: without it, all the others are needed.</summary>
+    /// <summary>The silent backup. Without it, a quorum needs all other replicas.</summary>
     public const string Silent = "node-s";
 
-    /// <summary>All of them, in the order in which they take the primary's office.</summary>
+    /// <summary>All replicas, in the order in which they become primary.</summary>
     public static readonly IReadOnlyList<string> Names = [Primary, CutOff, Backup, Silent];
 
-    /// <summary>Those that go on.</summary>
+    /// <summary>All replicas except the silent backup.</summary>
     public static readonly IReadOnlyList<string> Speaking = [Primary, CutOff, Backup];
 
-    /// <summary>The primary of a view.</summary>
     public static string PrimaryOf(long view) => Names[(int)(view % Names.Count)];
 }

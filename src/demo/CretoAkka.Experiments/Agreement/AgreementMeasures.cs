@@ -7,34 +7,35 @@ using CretoAkka.Experiments.Workers;
 
 namespace CretoAkka.Experiments.Agreement;
 
-/// <summary>What one way's run comes down to.</summary>
+/// <summary>The metrics of one run.</summary>
 internal sealed record AgreementMeasures
 {
-    /// <summary>A request of so late in the fault need not be executed within it.</summary>
+    /// <summary>Requests sent this close to the end of the fault need not be executed before it ends.</summary>
     public static readonly TimeSpan Grace = TimeSpan.FromSeconds(1);
 
-    /// <summary>Requests of the fault, but for those of its last moment.</summary>
+    /// <summary>The number of requests sent during the fault, excluding the grace period.</summary>
     public required int Requests { get; init; }
 
-    /// <summary>How many of them each of <see cref="AgreementGroup.Speaking"/> executed within the fault.</summary>
+    /// <summary>
+    /// How many of these requests each of <see cref="AgreementGroup.Speaking"/> executed during the fault.
+    /// </summary>
     public required ImmutableArray<int> Executed { get; init; }
 
-    /// <summary>From request to execution, the 99th percentile at the slowest of them; null: nothing was.</summary>
+    /// <summary>The p99 time from request to execution on the slowest replica. Null if nothing was executed.</summary>
     public required TimeSpan? Lag { get; init; }
 
-    /// <summary>The same before the fault.</summary>
+    /// <summary>The lag before the fault.</summary>
     public required TimeSpan? UsualLag { get; init; }
 
-    /// <summary>The longest time of the fault in which the slowest of them executed nothing.</summary>
+    /// <summary>The longest time that a running replica executed nothing during the fault.</summary>
     public required TimeSpan Standstill { get; init; }
 
-    /// <summary>Requests on which nobody agreed in time.</summary>
+    /// <summary>The number of requests that timed out without agreement.</summary>
     public required long GivenUp { get; init; }
 
-    /// <summary>There and back between the primary and the healthy backup in the fault, the 99th percentile.</summary>
+    /// <summary>The p99 round-trip time between the primary and the healthy backup during the fault.</summary>
     public required TimeSpan RoundTrip { get; init; }
 
-    /// <summary>Measures a run.</summary>
     public static AgreementMeasures Of(AgreementRun run)
     {
         var asked = new Measures.Span(run.Fault.From, run.Fault.To - Grace);
@@ -64,7 +65,7 @@ internal sealed record AgreementMeasures
     }
 }
 
-/// <summary>Asks one peer ten times a second, past every circuit, how long an answer takes.</summary>
+/// <summary>Measures the round-trip time to one peer ten times a second, bypassing the circuits.</summary>
 internal sealed class RoundTrips(ActorSystem system, PeerAddress peer) : IAsyncDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
@@ -75,10 +76,8 @@ internal sealed class RoundTrips(ActorSystem system, PeerAddress peer) : IAsyncD
     private readonly ConcurrentQueue<RoundTrip> _trips = new();
     private Task _asking = Task.CompletedTask;
 
-    /// <summary>Those so far.</summary>
     public ImmutableArray<RoundTrip> All => [.. _trips];
 
-    /// <summary>Begins.</summary>
     public void Start() => _asking = AskAsync();
 
     /// <inheritdoc/>
@@ -113,7 +112,7 @@ internal sealed class RoundTrips(ActorSystem system, PeerAddress peer) : IAsyncD
         }
         catch (AskTimeoutException)
         {
-            // No answer is no round trip.
+            // An unanswered ping gives no sample.
         }
     }
 }

@@ -10,25 +10,22 @@ using CretoAkka.Experiments.Workers;
 
 namespace CretoAkka.Experiments.Agreement;
 
-/// <summary>What one way went through while a backup was silent and another one isolated by an operator.</summary>
+/// <summary>The raw data of a run in which one backup is silent and an operator isolates another.</summary>
 internal sealed record AgreementRun
 {
-    /// <summary>The way.</summary>
     public required Way Way { get; init; }
 
-    /// <summary>Requests before it.</summary>
+    /// <summary>The baseline period before the fault.</summary>
     public required Measures.Span Usual { get; init; }
 
-    /// <summary>While it lasted.</summary>
     public required Measures.Span Fault { get; init; }
 
-    /// <summary>What the primary has to say.</summary>
+    /// <summary>The primary's report.</summary>
     public required ReplicaReport Report { get; init; }
 
-    /// <summary>What each of <see cref="AgreementGroup.Speaking"/> executed.</summary>
+    /// <summary>The requests that each of <see cref="AgreementGroup.Speaking"/> executed.</summary>
     public required ImmutableArray<IReadOnlyList<Arrival>> Executed { get; init; }
 
-    /// <summary>Goes through it.</summary>
     public static async Task<AgreementRun> GoAsync(Way way, FaultPlan plan, CancellationToken cancellation)
     {
         await using var fleet = await ReplicaFleet.StartAsync(
@@ -72,18 +69,17 @@ internal sealed class ReplicaFleet : IAsyncDisposable
     {
     }
 
-    /// <summary>A replica.</summary>
     public WorkerProcess this[string name] => _replicas[name];
 
     /// <summary>Starts the replicas, and makes them known to each other.</summary>
-    /// <param name="like">What all of them are, but for their names, their group and its secret.</param>
-    /// <param name="cancellation">Ends everything.</param>
+    /// <param name="like">The template for all replicas. Its name, group and secret are replaced.</param>
+    /// <param name="cancellation">Cancels the startup.</param>
     public static async Task<ReplicaFleet> StartAsync(WorkerSpec like, CancellationToken cancellation)
     {
         var fleet = new ReplicaFleet();
         try
         {
-            // Whoever can read it can sign as any replica: it is worth as much as the run, and ends with it.
+            // Anyone who can read the secret can sign as any replica, but it is valid only for this run.
             var secret = Convert.ToHexString(RandomNumberGenerator.GetBytes(32));
             await Task.WhenAll(AgreementGroup.Names.Select(async name =>
                 fleet._replicas[name] = await WorkerProcess.StartAsync(SpecOf(name, like, secret), cancellation)));

@@ -4,18 +4,17 @@ using CretoAkka.Experiments.Runs;
 
 namespace CretoAkka.Experiments.Agreement;
 
-/// <summary>A backup isolated by an operator: three ways side by side, and what each must show.</summary>
+/// <summary>The result table and pass criteria for a backup that an operator has isolated.</summary>
 internal static class ForcedOpenTable
 {
-    /// <summary>The least share of requests that each replica must execute.</summary>
+    /// <summary>The minimum share of requests that each replica must execute.</summary>
     public const double MinExecuted = 0.95;
 
-    /// <summary>How often something may trickle.</summary>
+    /// <summary>The refill interval of rate-limited sending.</summary>
     public static readonly TimeSpan Refill = TimeSpan.FromMilliseconds(250);
 
     private static readonly string[] Who = ["the primary", "the backup cut off", "the healthy backup"];
 
-    /// <summary>Makes it.</summary>
     public static ResultTable Of(FaultPlan plan, ThreeWays<AgreementMeasures> ways) => new(
         string.Create(
             CultureInfo.InvariantCulture,

@@ -11,16 +11,15 @@ namespace CretoAkka.Experiments.Agreement;
 /// </summary>
 internal sealed class HungPrimaryExperiment(HungPrimaryPlan plan, RunProgress progress)
 {
-    /// <summary>The default of a replica, which is as short as the circuits need to notice.</summary>
+    /// <summary>A replica's default view timeout, which is as short as the circuits' detection time.</summary>
     public static readonly TimeSpan ShortTimer = TimeSpan.FromSeconds(1);
 
-    /// <summary>As blockchain nodes have it.</summary>
+    /// <summary>A view timeout typical of blockchain nodes.</summary>
     public static readonly TimeSpan MiddleTimer = TimeSpan.FromSeconds(5);
 
-    /// <summary>As long as a call to a peer may take by default.</summary>
+    /// <summary>The default timeout of a call to a peer.</summary>
     public static readonly TimeSpan LongTimer = TimeSpan.FromSeconds(10);
 
-    /// <summary>Runs it.</summary>
     public async Task<ExperimentResult> RunAsync(CancellationToken cancellation)
     {
         var ways = new HungPrimaryWays(
@@ -59,9 +58,9 @@ internal sealed class HungPrimaryExperiment(HungPrimaryPlan plan, RunProgress pr
         [new(0, "hangs")]);
 }
 
-/// <summary>How long the parts of each run last.</summary>
+/// <summary>The duration of each phase of a run.</summary>
 /// <param name="Healthy">
-/// Traffic before the primary hangs. After 8 s no slow answer of the start counts for the timeouts of the circuits.
+/// Traffic before the primary hangs. After 8 s, slow replies during startup no longer affect the circuits' timeouts.
 /// </param>
 /// <param name="AfterTimer">
 /// How much longer than the view timer the primary hangs. With a short timer it hangs as long as with the middle one.
@@ -70,11 +69,9 @@ internal sealed class HungPrimaryExperiment(HungPrimaryPlan plan, RunProgress pr
 /// <param name="Slow">Traffic while the next primary is slow.</param>
 internal sealed record HungPrimaryPlan(TimeSpan Healthy, TimeSpan AfterTimer, TimeSpan Settle, TimeSpan Slow)
 {
-    /// <summary>The usual one.</summary>
     public static readonly HungPrimaryPlan Full = new(
         TimeSpan.FromSeconds(20), TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(5), TimeSpan.FromSeconds(20));
 
-    /// <summary>For those in a hurry.</summary>
     public static readonly HungPrimaryPlan Quick = new(
         TimeSpan.FromSeconds(9), TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(5));
 

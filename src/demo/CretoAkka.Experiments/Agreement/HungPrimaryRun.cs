@@ -7,19 +7,19 @@ using CretoAkka.Experiments.Workers;
 
 namespace CretoAkka.Experiments.Agreement;
 
-/// <summary>What replicas went through while their primary hung, and while the next one was slow.</summary>
+/// <summary>The raw data of a run in which the primary hangs and the next primary is slow.</summary>
 internal sealed record HungPrimaryRun
 {
-    /// <summary>Writes a second, through all backups together.</summary>
+    /// <summary>The total writes per second through all backups.</summary>
     public static readonly int Rate = RequestStream.Rate * (AgreementGroup.Names.Count - 1);
 
-    /// <summary>A slow primary sends each message so late.</summary>
+    /// <summary>The delay that a slow primary adds to each message.</summary>
     public static readonly TimeSpan SlowDelay = TimeSpan.FromMilliseconds(1200);
 
-    /// <summary>A slow primary stops for so long, again and again. The circuits tolerate pauses below 500 ms.</summary>
+    /// <summary>The length of each pause of a slow primary. The circuits tolerate pauses below 500 ms.</summary>
     public static readonly TimeSpan SlowStop = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>A slow primary runs for so long between its stops.</summary>
+    /// <summary>How long a slow primary runs between pauses.</summary>
     public static readonly TimeSpan SlowRun = TimeSpan.FromMilliseconds(200);
 
     private static readonly TimeSpan Before = TimeSpan.FromSeconds(1);
@@ -38,23 +38,24 @@ internal sealed record HungPrimaryRun
     public TimeSpan LongestStop { get; init; }
 
     /// <summary>
-    /// When the circuit of each backup to the primary opened, or would have; null: it did not while the primary hung.
+    /// When each backup's circuit to the primary opened, or was refused isolation. Null if neither happened during the
+    /// hang.
     /// </summary>
     public required ImmutableArray<TimeSpan?> Noticed { get; init; }
 
-    /// <summary>When the first backup was advised; null: none was.</summary>
+    /// <summary>The time from the start of the hang to the first advice. Null if there was no advice.</summary>
     public TimeSpan? Advised { get; init; }
 
-    /// <summary>The changes of view of all replicas.</summary>
+    /// <summary>The view changes of all replicas.</summary>
     public required ImmutableArray<ViewChangeNote> Views { get; init; }
 
     /// <summary>The writes that a backup executed.</summary>
     public required IReadOnlyList<Arrival> Executed { get; init; }
 
-    /// <summary>After what time the last backup had noticed; null: one did not.</summary>
+    /// <summary>The time until all backups had detected the hang. Null if any backup missed it.</summary>
     public TimeSpan? NoticedByAll => Noticed.Contains(null) ? null : Noticed.Max() - Hung.From;
 
-    /// <summary>After what time the next view began; null: none did.</summary>
+    /// <summary>The time from the start of the hang until the next view began. Null if none began.</summary>
     public TimeSpan? NextView => Views
         .Where(note => note.HasBegun && Hung.Holds(note.At))
         .Select(note => (TimeSpan?)(note.At - Hung.From))
@@ -71,11 +72,11 @@ internal sealed record HungPrimaryRun
         }
     }
 
-    /// <summary>How many commits are missing in a time, compared with a healthy primary.</summary>
+    /// <summary>Counts the commits missing in a period, compared with a healthy primary.</summary>
     public int Lost(Measures.Span time) => Math.Max(
         0, (int)(time.Length.TotalSeconds * Rate) - Executed.Count(write => time.Holds(write.At)));
 
-    /// <summary>How many times the replicas, or one of them, voted for another primary in a time.</summary>
+    /// <summary>Counts the new views that received their first vote in a period.</summary>
     public int ViewChanges(Measures.Span time) => Views
         .Where(note => !note.HasBegun && note.View > 0)
         .GroupBy(note => note.View, (_, notes) => notes.Min(note => note.At))
@@ -93,11 +94,11 @@ internal sealed record HungPrimaryRun
         return points.ToImmutable();
     }
 
-    /// <summary>Runs one group.</summary>
-    /// <param name="replicas">What all replicas are.</param>
+    /// <summary>Runs the scenario on a new replica group.</summary>
+    /// <param name="replicas">The template for all replicas.</param>
     /// <param name="hang">How long the primary hangs.</param>
-    /// <param name="plan">How long everything else lasts.</param>
-    /// <param name="cancellation">Ends everything.</param>
+    /// <param name="plan">The durations of the other phases.</param>
+    /// <param name="cancellation">Cancels the run.</param>
     public static async Task<HungPrimaryRun> GoAsync(
         WorkerSpec replicas, TimeSpan hang, HungPrimaryPlan plan, CancellationToken cancellation)
     {
@@ -148,7 +149,7 @@ internal sealed record HungPrimaryRun
     {
         await primary.OrderAsync(
             string.Create(CultureInfo.InvariantCulture, $"slow {SlowDelay.TotalMilliseconds:0}"), cancellation);
-        // A thread of its own, because a busy thread pool would turn a short stop into a hang.
+        // Use a dedicated thread, because a busy thread pool would turn a short pause into a hang.
         var longestStop = await Task.Factory.StartNew(
             () => StopRepeatedly(primary, length, cancellation),
             cancellation, TaskCreationOptions.LongRunning, TaskScheduler.Default);

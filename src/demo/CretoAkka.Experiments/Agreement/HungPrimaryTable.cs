@@ -3,17 +3,15 @@ using CretoAkka.Experiments.Reports;
 
 namespace CretoAkka.Experiments.Agreement;
 
-/// <summary>A primary that hangs and one that is slow: three view timers side by side, and what advice must reach.
-/// </summary>
+/// <summary>The result table and pass criteria for a hung and a slow primary, with three view timeouts.</summary>
 internal static class HungPrimaryTable
 {
-    /// <summary>Commits may pause for so much longer than the circuits need to notice.</summary>
+    /// <summary>The maximum time by which the gap in commits may exceed the circuits' detection time.</summary>
     public static readonly TimeSpan MostAfterNotice = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>With a timer of several seconds, advice makes the pause so many times shorter at least.</summary>
+    /// <summary>The minimum factor by which advice must shorten the gap if the timer is several seconds long.</summary>
     public const int LeastGain = 4;
 
-    /// <summary>Makes it.</summary>
     public static ResultTable Of(HungPrimaryWays ways) => new(
         "The primary of four replicas hangs, and later the next one is slow. Each column has another view timer.",
         [

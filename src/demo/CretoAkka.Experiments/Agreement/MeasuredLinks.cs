@@ -10,7 +10,7 @@ using CretoAkka.Replicas.Actors;
 namespace CretoAkka.Experiments.Agreement;
 
 /// <summary>
-/// Sends a replica's messages over other links, notes when it changes its view, and can make it slow. Thread-safe.
+/// Wraps a replica's links to record its view changes and optionally delay its messages. Thread-safe.
 /// </summary>
 internal sealed class MeasuredLinks(IPeerLinks links) : IPeerLinks
 {
@@ -18,7 +18,7 @@ internal sealed class MeasuredLinks(IPeerLinks links) : IPeerLinks
     private long _delay;
     private long _view;
 
-    /// <summary>How long each message waits before it is sent; zero: none waits.</summary>
+    /// <summary>The delay before each message is sent.</summary>
     public TimeSpan Delay
     {
         get => TimeSpan.FromTicks(Interlocked.Read(ref _delay));
@@ -28,7 +28,7 @@ internal sealed class MeasuredLinks(IPeerLinks links) : IPeerLinks
     /// <summary>The view that the replica is in or has moved to.</summary>
     public long View => Interlocked.Read(ref _view);
 
-    /// <summary>The changes of view so far.</summary>
+    /// <summary>The replica's view changes.</summary>
     public ImmutableArray<ViewChangeNote> Notes => [.. _notes];
 
     /// <inheritdoc/>

@@ -19,8 +19,8 @@ using CretoAkka.Replicas.Signing;
 namespace CretoAkka.Experiments.Agreement;
 
 /// <summary>
-/// A process of an experiment that is a replica. It obeys lines on its standard input, one answer a line, and ends
-/// with its input.
+/// A worker process that runs a replica. It reads one command per line from standard input, replies to each, and exits
+/// when the input ends.
 /// </summary>
 internal sealed class ReplicaWorker(WorkerSpec spec, TextReader input, TextWriter output) : IAsyncDisposable
 {
@@ -80,7 +80,7 @@ internal sealed class ReplicaWorker(WorkerSpec spec, TextReader input, TextWrite
                 _roundTrips!.Start();
                 break;
             case ["force-open", var peer]:
-                // One peer is silent: another one is beyond what the protocol tolerates, and the operator insists.
+                // One peer is already silent. Isolating a second exceeds the fault tolerance, so override the budget.
                 circuits.ForceOpen(peer, overrideBudget: true);
                 break;
             case ["reset", var peer]:
@@ -180,10 +180,10 @@ internal sealed class ReplicaWorker(WorkerSpec spec, TextReader input, TextWrite
     }
 }
 
-/// <summary>Tells a replica's messages to the others, or where a condition says no, refuses them.</summary>
-/// <param name="system">This node's.</param>
-/// <param name="peers">The others.</param>
-/// <param name="mayTell">Whether a peer is told anything now.</param>
+/// <summary>Sends a replica's messages with plain Tell, and drops those that a predicate rejects.</summary>
+/// <param name="system">The local actor system.</param>
+/// <param name="peers">The other replicas.</param>
+/// <param name="mayTell">Returns whether a message may be sent to a peer now.</param>
 internal sealed class PlainLinks(ActorSystem system, IEnumerable<PeerAddress> peers, Func<string, bool> mayTell)
     : IPeerLinks
 {
@@ -207,7 +207,7 @@ internal sealed class PlainLinks(ActorSystem system, IEnumerable<PeerAddress> pe
     /// <inheritdoc/>
     public void Charge(string replica, EvidenceKind kind, object proof)
     {
-        // Nobody is cut off here.
+        // Plain links do not isolate peers on evidence.
     }
 
     /// <inheritdoc/>
@@ -216,12 +216,14 @@ internal sealed class PlainLinks(ActorSystem system, IEnumerable<PeerAddress> pe
     /// <inheritdoc/>
     public void AdvanceWatermark(string lane, long instance)
     {
-        // Nothing waits here.
+        // Plain links have no queues to prune.
     }
 }
 
-/// <summary>The key-value store, and beside it when each request of an experiment was executed.</summary>
-/// <remarks>The log is no part of the state: the digests of replicas agree though their clocks do not.</remarks>
+/// <summary>A key-value store that also logs when each request was executed.</summary>
+/// <remarks>
+/// The log is not part of the state, so the replicas' digests agree although their timestamps differ.
+/// </remarks>
 internal sealed class StampedStore(ArrivalLog executed) : IStateMachine
 {
     private readonly KeyValueStore _store = new();

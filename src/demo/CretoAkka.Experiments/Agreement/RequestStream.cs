@@ -6,14 +6,14 @@ using CretoAkka.Replicas.Actors;
 namespace CretoAkka.Experiments.Agreement;
 
 /// <summary>Writes at a steady rate through one node.</summary>
-/// <param name="gateway">The node.</param>
+/// <param name="gateway">The node's gateway.</param>
 /// <param name="oneByOne">
-/// Whether each write waits until the one before has ended. Then a pause costs writes, which are not sent later. False:
-/// they are sent whether or not the writes before are agreed on.
+/// If true, each write waits for the previous one, and writes missed during a pause are not sent later. If false,
+/// writes are sent without waiting for agreement on earlier ones.
 /// </param>
 internal sealed class RequestStream(Gateway gateway, bool oneByOne) : IAsyncDisposable
 {
-    /// <summary>Requests a second.</summary>
+    /// <summary>Requests per second.</summary>
     public const int Rate = 20;
 
     private readonly CancellationTokenSource _stopped = new();
@@ -22,10 +22,9 @@ internal sealed class RequestStream(Gateway gateway, bool oneByOne) : IAsyncDisp
     private long _sent;
     private long _givenUp;
 
-    /// <summary>Begins.</summary>
     public void Start() => _sending = SendAsync();
 
-    /// <summary>Ends, and waits for what is under way.</summary>
+    /// <summary>Stops sending and waits for pending requests.</summary>
     public async Task<ReplicaReport> StopAsync()
     {
         await _stopped.CancelAsync();

@@ -20,7 +20,7 @@ internal sealed class CutLinkExperiment(bool isQuick, RunProgress progress)
         ("profile raft", "raft", TimeSpan.FromMilliseconds(700)),
     ];
 
-    // Twenty seconds include the end of the silent connection, which Akka.Remote gives up after fifteen.
+    // Twenty seconds is long enough for Akka.Remote to drop the silent connection, which it does after fifteen.
     private TimeSpan CutFor => TimeSpan.FromSeconds(isQuick ? 3 : 20);
 
     public async Task<ExperimentResult> RunAsync(CancellationToken cancellation)
@@ -68,7 +68,7 @@ internal sealed class CutLinkExperiment(bool isQuick, RunProgress progress)
             await triangle.JoinAsync();
         await triangle.StartAsync(new(method, MessageBytes, MessagesPerSecond) { IsStamped = true });
         await Task.Delay(WarmUp, cancellation);
-        await triangle.ReadReceiverAsync(); // The gaps of the start do not count.
+        await triangle.ReadReceiverAsync(); // Discard the gaps measured during startup.
         triangle.Cut();
         await Task.Delay(CutFor, cancellation);
         var gap = (await triangle.ReadReceiverAsync()).LongestGap;

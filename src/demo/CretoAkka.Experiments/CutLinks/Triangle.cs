@@ -40,7 +40,7 @@ internal sealed class Triangle : IAsyncDisposable
         }
     }
 
-    /// <summary>Makes the three members, with a session between each two.</summary>
+    /// <summary>Declares all three nodes as members, with a session between each pair.</summary>
     public Task JoinAsync() => Task.WhenAll(_processes.Select(process => AskAsync(process, LoadWorker.Join)));
 
     public Task StartAsync(Load load) => AskAsync(_processes[0], JsonSerializer.Serialize(load));

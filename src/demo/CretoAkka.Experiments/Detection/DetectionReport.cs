@@ -13,9 +13,9 @@ internal static class DetectionReport
     private static readonly ResultCell None = new("");
 
     /// <summary>Runs all situations, busy and idle.</summary>
-    /// <param name="isQuick">Whether they are shortened.</param>
+    /// <param name="isQuick">Whether to shorten the runs.</param>
     /// <param name="progress">Gets a line for each run.</param>
-    /// <param name="cancellation">Ends the runs.</param>
+    /// <param name="cancellation">Cancels the runs.</param>
     public static ExperimentResult Run(bool isQuick, TextWriter progress, CancellationToken cancellation)
     {
         List<ResultRow> rows = [];
@@ -57,7 +57,7 @@ internal static class DetectionReport
             new($"{name}: {measure}", cell(phi), cell(deadline), cell(own));
 
         yield return Row("detected after", s => Seconds(s.Detection) ?? ResultCell.Never);
-        yield return situation.Fault == Fault.SilentConnection // Only the circuit has the connection replaced.
+        yield return situation.Fault == Fault.SilentConnection // Only the circuit triggers a reconnect.
             ? new($"{name}: trusted again after", None, None, Seconds(own.Recovery) ?? None)
             : Row("trusted again after", s => Seconds(s.Recovery) ?? None);
         if (situation.Duration == TimeSpan.Zero)

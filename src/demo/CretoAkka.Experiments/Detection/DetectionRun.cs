@@ -64,11 +64,11 @@ internal sealed class DetectionRun : IDisposable
             Disconnect();
         if (_situation.Fault == Fault.StuckActor)
         {
-            // The second message waits, also if the nodes are idle.
+            // The second message ensures a backlog even if the nodes are idle.
             _b.System.ActorSelection(Target).Tell(disk.Task);
             _b.System.ActorSelection(Target).Tell(Task.CompletedTask);
         }
-        // A new connection would work at once, so the fault of a forgotten one has no length.
+        // A new connection would work at once, so a silent connection counts as a fault of zero duration.
         Pass(_situation.Fault == Fault.SilentConnection ? TimeSpan.Zero : FaultLength);
         _trace.Faults.Add((start, _network.Now));
         _hangs = false;
@@ -159,7 +159,7 @@ internal sealed class DetectionRun : IDisposable
         public long Count { get; set; }
     }
 
-    // Counts messages, and is stuck for as long as a task runs that it is told.
+    // Counts messages. When it receives a task, it is stuck until the task completes.
     private sealed class Counter : ReceiveActor
     {
         public Counter(Tally tally)

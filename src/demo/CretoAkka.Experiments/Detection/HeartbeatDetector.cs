@@ -9,7 +9,7 @@ internal sealed record HeartbeatDetector(string Name, Func<TimeSpan, TimeSpan, C
 {
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>With the threshold and the smallest deviation of Akka.Cluster.</summary>
+    /// <summary>Uses the threshold and minimum standard deviation of Akka.Cluster.</summary>
     public static readonly HeartbeatDetector PhiAccrual = new(
         "Phi accrual",
         static (pause, interval, clock) => new PhiAccrualFailureDetector(
@@ -20,11 +20,12 @@ internal sealed record HeartbeatDetector(string Name, Func<TimeSpan, TimeSpan, C
         static (pause, interval, clock) => new DeadlineFailureDetector(pause + Step, interval, clock));
 
     /// <summary>
-    /// Returns the score with the pause that gives a detection time in seconds, or with none if that is too slow.
+    /// Tunes the acceptable pause to a detection time in seconds, and returns the score. Uses a pause of zero if the
+    /// detector cannot be that fast.
     /// </summary>
     public Score TunedTo(double detection, Trace trace)
     {
-        // The detection time grows as the pause does. Mistakes that run into a fault make a second round necessary.
+        // Detection time grows with the pause. False suspicions that overlap a fault make a second round necessary.
         var (pause, score) = (0.0, ScoreOf(trace, TimeSpan.Zero));
         for (var round = 0; round < 2 && score.Detection is { } measured; round++)
         {

@@ -10,7 +10,7 @@ internal sealed class ModelledLink(VirtualNetwork network, Situation situation, 
 {
     private const int HeaderBytes = 60;
 
-    // A lost packet is sent again after the round trip and this time. Each further loss doubles the wait.
+    // A lost packet is resent after one round trip plus MinRetransmissionTimeout. Each further loss doubles the wait.
     private const double RepeatedLoss = 0.25;
     private const int MaxRetransmissions = 3;
     private static readonly TimeSpan MinRetransmissionTimeout = TimeSpan.FromMilliseconds(200);
@@ -21,7 +21,7 @@ internal sealed class ModelledLink(VirtualNetwork network, Situation situation, 
     private TimeSpan? _nextStall;
     private TimeSpan _stalledUntil;
 
-    /// <summary>Whether all frames vanish.</summary>
+    /// <summary>Whether all frames are dropped.</summary>
     public bool IsDead { get; set; }
 
     public bool IsCloseRequested { get; private set; }

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace CretoAkka.Experiments.Detection;
 
 /// <summary>
-/// A modelled situation of two nodes. It lasts for a while, in which every trip is a mistake. Then the peer gets a real
-/// fault several times.
+/// A modelled scenario for two nodes. It begins with a period in which every trip is a false positive. Then a real
+/// fault is injected into the peer several times.
 /// </summary>
 internal sealed record Situation(string Name)
 {
@@ -78,7 +78,7 @@ internal sealed record Situation(string Name)
 
     public Fault Fault { get; init; }
 
-    /// <summary>How often the peer gets the fault.</summary>
+    /// <summary>How many times the fault is injected.</summary>
     public int Faults { get; init; } = 5;
 
     /// <summary>Whether each node sends 20 votes a second. If not, they send only the bursts.</summary>

@@ -1,8 +1,8 @@
 namespace CretoAkka.Experiments.Detection;
 
-/// <summary>What happened in one run of a situation.</summary>
-/// <param name="from">When mistakes begin to count.</param>
-/// <param name="to">When they end to count.</param>
+/// <summary>The record of one run of a situation.</summary>
+/// <param name="from">The start of the period in which false suspicions are counted.</param>
+/// <param name="to">The end of that period.</param>
 /// <param name="heartbeatInterval">How often the peer is asked for a heartbeat for the other detectors.</param>
 internal sealed class Trace(TimeSpan from, TimeSpan to, TimeSpan heartbeatInterval)
 {
@@ -20,7 +20,7 @@ internal sealed class Trace(TimeSpan from, TimeSpan to, TimeSpan heartbeatInterv
 
     public List<(TimeSpan From, TimeSpan To)> Faults { get; } = [];
 
-    /// <summary>The messages that never arrived, of those that were sent before the first fault.</summary>
+    /// <summary>The number of messages sent before the first fault that never arrived.</summary>
     public long Lost { get; set; }
 
     /// <summary>The score of the circuit to the peer.</summary>
@@ -68,11 +68,11 @@ internal sealed class Trace(TimeSpan from, TimeSpan to, TimeSpan heartbeatInterv
 }
 
 /// <summary>How well a detector did. Times are means in seconds.</summary>
-/// <param name="Detection">From a fault until it was suspected; null: one was missed.</param>
+/// <param name="Detection">The time from a fault until it was suspected. Null if any fault was missed.</param>
 /// <param name="Recovery">From the end of a fault until the peer was trusted again.</param>
 /// <param name="Mistakes">The number of false suspicions.</param>
 /// <param name="SecondsWrong">Their total length.</param>
-/// <param name="Duration">The time in which they counted.</param>
+/// <param name="Duration">The length of the period in which they were counted.</param>
 internal sealed record Score(double? Detection, double? Recovery, int Mistakes, double SecondsWrong, TimeSpan Duration)
 {
     public double MistakesPerHour => Mistakes / Duration.TotalHours;

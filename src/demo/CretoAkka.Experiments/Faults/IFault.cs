@@ -2,30 +2,29 @@ using CretoAkka.Experiments.Processes;
 
 namespace CretoAkka.Experiments.Faults;
 
-/// <summary>What befalls the victim of a fleet.</summary>
+/// <summary>A fault that is injected into the victim of a fleet.</summary>
 internal interface IFault
 {
-    /// <summary>What happens at its beginning, in a word.</summary>
+    /// <summary>A short label for the start of the fault.</summary>
     string Begins { get; }
 
-    /// <summary>What happens at its end, in a word or two; null: it never ends.</summary>
+    /// <summary>A short label for the end of the fault. Null if the fault is permanent.</summary>
     string? Ends { get; }
 
-    /// <summary>Whether it can begin again after it ended, to the same processes.</summary>
+    /// <summary>Whether the fault can be injected again into the same processes.</summary>
     bool CanRepeat => false;
 
-    /// <summary>Whether the links between the processes must be in our hands.</summary>
+    /// <summary>Whether the links between the processes must go through proxies.</summary>
     bool NeedsNetwork => false;
 
-    /// <summary>Begins it.</summary>
     Task BeginAsync(Fleet fleet, CancellationToken cancellation);
 
-    /// <summary>Ends it; the victim can be reached again.</summary>
+    /// <summary>Ends the fault, so that the victim is reachable again.</summary>
     Task EndAsync(Fleet fleet, CancellationToken cancellation);
 }
 
-/// <summary>The victim's process is killed; with a successor another one starts later on the same port.</summary>
-/// <param name="hasSuccessor">Whether it does.</param>
+/// <summary>Kills the victim's process.</summary>
+/// <param name="hasSuccessor">Whether a new process starts on the same port when the fault ends.</param>
 internal sealed class Death(bool hasSuccessor) : IFault
 {
     /// <inheritdoc/>
@@ -43,8 +42,8 @@ internal sealed class Death(bool hasSuccessor) : IFault
 }
 
 /// <summary>
-/// The victim's process is stopped, as by a long pause or a machine that swaps. Its sockets stay open, and nothing
-/// tells the sender.
+/// Suspends the victim's process, like a long pause or a swapping machine. Its sockets stay open, so the sender is not
+/// notified.
 /// </summary>
 internal sealed class Hang : IFault
 {

@@ -3,15 +3,15 @@ using CretoAkka.Experiments.Proxies;
 
 namespace CretoAkka.Experiments.Faults;
 
-/// <summary>The link to the victim, and not the one back, is in another condition for a while.</summary>
-/// <param name="begins">What happens at its beginning, in a word.</param>
-/// <param name="condition">The condition.</param>
+/// <summary>Temporarily impairs the link to the victim. The reverse direction is unaffected.</summary>
+/// <param name="begins">A short label for the start of the fault.</param>
+/// <param name="condition">The impairment to apply.</param>
 internal sealed class WorseLink(string begins, LinkImpairment condition) : IFault
 {
-    /// <summary>A tenth of what is sent gets through in time.</summary>
+    /// <summary>Limits the bandwidth to about a tenth of the offered load.</summary>
     public static WorseLink Slow => new("slow", new LinkImpairment { BytesPerSecond = 100_000 });
 
-    /// <summary>Nothing arrives, and what the victim sends does.</summary>
+    /// <summary>Drops all frames to the victim. Frames from the victim still arrive.</summary>
     public static WorseLink Cut => new("cut off one way", new LinkImpairment { Loss = 1 });
 
     /// <inheritdoc/>

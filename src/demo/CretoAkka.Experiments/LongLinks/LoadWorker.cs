@@ -10,8 +10,8 @@ using CretoAkka.Experiments.Workers;
 namespace CretoAkka.Experiments.LongLinks;
 
 /// <summary>
-/// A process at one end of a link. It starts a <see cref="Load"/> for each line of its input that describes one,
-/// answers every line with a <see cref="LoadReading"/>, and ends with its input.
+/// A process at one end of a link. It starts a <see cref="Load"/> for each input line that describes one, answers every
+/// line with a <see cref="LoadReading"/>, and exits when the input ends.
 /// </summary>
 internal sealed class LoadWorker(WorkerSpec spec, TextReader input, TextWriter output)
 {

@@ -18,7 +18,7 @@ internal sealed class LongLink : IAsyncDisposable
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan MaxDrain = TimeSpan.FromMinutes(2);
 
-    // The link itself holds what is on its way. Its queue is as long as the senders make it.
+    // The link buffers all frames in flight, so its queue is unbounded.
     private readonly LinkNetwork _network = new([SenderName, ReceiverName], seed: 1, maxFrames: int.MaxValue);
     private readonly CancellationToken _cancellation;
     private WorkerProcess? _sender;
@@ -26,7 +26,7 @@ internal sealed class LongLink : IAsyncDisposable
 
     private LongLink(CancellationToken cancellation) => _cancellation = cancellation;
 
-    /// <summary>Starts both processes with a profile; empty: with the default settings.</summary>
+    /// <summary>Starts both processes with a profile, which is empty for the default settings.</summary>
     public static async Task<LongLink> StartAsync(string profile, TimeSpan roundTrip, CancellationToken cancellation)
     {
         var link = new LongLink(cancellation);

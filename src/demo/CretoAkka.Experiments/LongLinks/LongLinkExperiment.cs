@@ -42,7 +42,7 @@ internal sealed class LongLinkExperiment(LongLinkPlan plan, RunProgress progress
     {
         await using var link = await LongLink.StartAsync(profile, roundTrip, cancellation);
         List<Goodput> told = [], sent = [];
-        foreach (var bytes in plan.Sizes) // Before there is a session, whose pings would wait behind these.
+        foreach (var bytes in plan.Sizes) // Run Tell first: a session's pings would queue behind this load.
             told.Add(await MeasureAsync(link, new(SendMethod.Tell, bytes, TellLoad * LongLink.BytesPerSecond / bytes)));
         foreach (var bytes in plan.Sizes)
             sent.Add(await MeasureAsync(link, new(SendMethod.SendAsync, bytes, int.MaxValue)));
@@ -145,5 +145,5 @@ internal sealed record Goodput(int Bytes, double BytesPerSecond, long Trips, Imm
 /// <summary>How long a transfer took, and the 99th percentile of how long the votes took meanwhile.</summary>
 internal sealed record TransferResult(TimeSpan Duration, TimeSpan? VoteLatency);
 
-/// <summary>What a longer route dropped, and the 99th percentile of the latency some time after the change.</summary>
+/// <summary>The messages dropped after a change to a longer route, and the p99 latency some time later.</summary>
 internal sealed record DetourResult(long Dropped, TimeSpan? Latency);

@@ -1,19 +1,18 @@
 namespace CretoAkka.Experiments.Measures;
 
-/// <summary>What one target handled, in order. Thread-safe.</summary>
+/// <summary>The messages that one target handled, in order. Thread-safe.</summary>
 internal sealed class ArrivalLog
 {
     private readonly Lock _lock = new();
     private readonly List<Arrival> _arrivals = [];
 
-    /// <summary>Takes one.</summary>
     public void Add(Arrival arrival)
     {
         lock (_lock)
             _arrivals.Add(arrival);
     }
 
-    /// <summary>Writes all of them to a file; how many there are.</summary>
+    /// <summary>Writes all arrivals to a file and returns their count.</summary>
     public long Write(string file)
     {
         lock (_lock)
@@ -48,12 +47,11 @@ internal sealed class ArrivalLog
 }
 
 /// <summary>A message was handled by its target.</summary>
-/// <param name="Key">What it voted on.</param>
-/// <param name="Version">Which vote on that.</param>
+/// <param name="Key">The key that is voted on.</param>
+/// <param name="Version">The version of the vote for its key. Higher is newer.</param>
 /// <param name="Stamp">When it was sent.</param>
 /// <param name="At">When it was handled.</param>
 internal readonly record struct Arrival(int Key, long Version, TimeSpan Stamp, TimeSpan At)
 {
-    /// <summary>How long it took.</summary>
     public TimeSpan Latency => At - Stamp;
 }

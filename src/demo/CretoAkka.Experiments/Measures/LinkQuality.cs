@@ -1,15 +1,12 @@
 namespace CretoAkka.Experiments.Measures;
 
-/// <summary>How well a healthy link did over a while.</summary>
-/// <param name="Goodput">Messages handled a second.</param>
-/// <param name="P99">The 99th percentile of their latency: the median over seconds of each second's own.</param>
-/// <remarks>
-/// The median over seconds, because one hiccup of a shared machine, in whichever second it falls, is no property of a
-/// way to send.
-/// </remarks>
+/// <summary>The goodput and latency of a healthy link over a period.</summary>
+/// <param name="Goodput">Messages handled per second.</param>
+/// <param name="P99">The median of the per-second p99 latencies.</param>
+/// <remarks>The median keeps a single stall of a shared machine from being attributed to the sending method.</remarks>
 internal readonly record struct LinkQuality(double Goodput, TimeSpan P99)
 {
-    /// <summary>Measures the seconds of some spans; what was sent in a second counts in it.</summary>
+    /// <summary>Measures each whole second of the spans. A message counts in the second in which it was sent.</summary>
     public static LinkQuality Of(IEnumerable<IReadOnlyList<Arrival>> links, IEnumerable<Span> spans)
     {
         var seconds = spans.SelectMany(span => span.Seconds()).ToList();
@@ -26,17 +23,17 @@ internal readonly record struct LinkQuality(double Goodput, TimeSpan P99)
     private static TimeSpan? P99Of(List<Arrival> slice) => Quantiles.P99(slice.Select(arrival => arrival.Latency));
 }
 
-/// <summary>Percentiles by the nearest rank, and medians.</summary>
+/// <summary>Nearest-rank percentiles and medians.</summary>
 internal static class Quantiles
 {
-    /// <summary>The 99th percentile; null: there is nothing.</summary>
+    /// <summary>Returns the 99th percentile, or null if there are no values.</summary>
     public static TimeSpan? P99(IEnumerable<TimeSpan> values)
     {
         var sorted = values.Order().ToList();
         return sorted.Count == 0 ? null : sorted[(int)Math.Ceiling(0.99 * sorted.Count) - 1];
     }
 
-    /// <summary>The median, the smaller of two in the middle; null: there is nothing.</summary>
+    /// <summary>Returns the lower median, or null if there are no values.</summary>
     public static TimeSpan? Median(IEnumerable<TimeSpan> values)
     {
         var sorted = values.Order().ToList();
@@ -44,18 +41,17 @@ internal static class Quantiles
     }
 }
 
-/// <summary>A length of time between two moments of the machine's clock.</summary>
-/// <param name="From">Its first moment.</param>
-/// <param name="To">The first moment after it.</param>
+/// <summary>An interval on the machine's clock.</summary>
+/// <param name="From">The start, inclusive.</param>
+/// <param name="To">The end, exclusive.</param>
 internal readonly record struct Span(TimeSpan From, TimeSpan To)
 {
-    /// <summary>How long it is.</summary>
     public TimeSpan Length => To - From;
 
-    /// <summary>Whether a moment lies in it.</summary>
+    /// <summary>Whether the interval contains a given time.</summary>
     public bool Holds(TimeSpan moment) => From <= moment && moment < To;
 
-    /// <summary>The whole seconds in it, from its beginning.</summary>
+    /// <summary>Splits the interval into whole seconds, counted from its start.</summary>
     public IEnumerable<Span> Seconds()
     {
         var second = TimeSpan.FromSeconds(1);

@@ -2,7 +2,7 @@ using CretoAkka.Experiments.Traffic;
 
 namespace CretoAkka.Experiments.Measures;
 
-/// <summary>What a target was still told after a fault, though it was of no use any more.</summary>
+/// <summary>Counts a target's stale and missing messages after a fault.</summary>
 internal static class Staleness
 {
     /// <summary>A message is stale at the end of a fault if it was sent longer ago than this.</summary>
@@ -13,13 +13,13 @@ internal static class Staleness
         arrivals.Count(arrival => arrival.At >= resumed && arrival.Stamp < resumed - Bound);
 
     /// <summary>
-    /// Votes and critical messages of a fault that the target needs and never got: of each key nothing that was sent
-    /// after <paramref name="fault"/> began, or a critical message of that time.
+    /// Counts the messages sent during <paramref name="fault"/> that the target still needs: each missing critical
+    /// message, and each key's newest vote if neither it nor a later version arrived.
     /// </summary>
-    /// <param name="arrivals">What the target handled, in the fault and until <paramref name="until"/>.</param>
-    /// <param name="reference">What a healthy peer, which was sent the same, handled.</param>
-    /// <param name="fault">When the target was away.</param>
-    /// <param name="until">When it must have caught up.</param>
+    /// <param name="arrivals">The target's arrivals. Only those before <paramref name="until"/> count.</param>
+    /// <param name="reference">The arrivals of a healthy peer that was sent the same messages.</param>
+    /// <param name="fault">The period of the fault.</param>
+    /// <param name="until">The deadline for catching up.</param>
     public static int Missing(
         IReadOnlyCollection<Arrival> arrivals, IReadOnlyCollection<Arrival> reference, Span fault, TimeSpan until)
     {

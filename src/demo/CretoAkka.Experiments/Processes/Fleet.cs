@@ -20,19 +20,18 @@ internal sealed class Fleet : IAsyncDisposable
 
     private Fleet(LinkNetwork? network) => _network = network;
 
-    /// <summary>Who sends.</summary>
     public WorkerProcess Sender => _sender!;
 
-    /// <summary>The link from the sender to the victim, where the links are in our hands.</summary>
+    /// <summary>The link from the sender to the victim. Available only if the fleet uses proxies.</summary>
     public DirectedLink ToVictim => _network![SenderName, Victim];
 
-    /// <summary>A receiver.</summary>
+    /// <summary>Gets a receiver by name.</summary>
     public WorkerProcess this[string name] => _receivers[name];
 
     /// <summary>Starts the processes; the sender does not send yet.</summary>
-    /// <param name="way">How it will.</param>
-    /// <param name="seed">For the links; null: they are not in our hands.</param>
-    /// <param name="cancellation">Ends everything.</param>
+    /// <param name="way">The sending method.</param>
+    /// <param name="seed">The random seed of the proxies, or null to connect without proxies.</param>
+    /// <param name="cancellation">Cancels the startup.</param>
     public static async Task<Fleet> StartAsync(Way way, int? seed, CancellationToken cancellation)
     {
         var fleet = new Fleet(seed is { } s ? new LinkNetwork([SenderName, Victim, .. Healthy], s) : null);
@@ -55,7 +54,7 @@ internal sealed class Fleet : IAsyncDisposable
         }
     }
 
-    /// <summary>Starts the victim anew, on its port; it must be gone.</summary>
+    /// <summary>Restarts the victim on the same port. The old process must have exited.</summary>
     public async Task RestartVictimAsync(CancellationToken cancellation)
     {
         var port = _receivers[Victim].Address.Port;
@@ -77,7 +76,7 @@ internal sealed class Fleet : IAsyncDisposable
     {
         var starting = Healthy.Prepend(Victim)
             .ToDictionary(name => name, name => WorkerProcess.StartAsync(SpecOf(name), cancellation));
-        // One that fails must not leave the others unknown, and so alive.
+        // Record every process that started even if another fails, so that none is left running.
         await Task.WhenAll(starting.Values).ContinueWith(
             static _ => { }, CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
         foreach (var (name, start) in starting.Where(pair => pair.Value.IsCompletedSuccessfully))

@@ -6,13 +6,13 @@ using CretoAkka.Experiments.Workers;
 
 namespace CretoAkka.Experiments.Processes;
 
-/// <summary>This executable in another process, as a part of an experiment. For one caller at a time.</summary>
+/// <summary>A child process that runs this executable as a worker of an experiment. Not thread-safe.</summary>
 internal sealed class WorkerProcess : IAsyncDisposable
 {
     /// <summary>The command by which an experiment starts its own processes.</summary>
     public const string Command = "experiment-worker";
 
-    // The assembly of the tool, which has that command. It lies beside this one.
+    // The assembly that implements the command. It is in the same directory as this assembly.
     private const string Tool = "CretoAkka.Node";
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
@@ -28,10 +28,9 @@ internal sealed class WorkerProcess : IAsyncDisposable
             ?? throw new ExperimentException("A process of the experiment does not start.");
     }
 
-    /// <summary>Where it is reached.</summary>
     public PeerAddress Address { get; private set; } = new("", 0);
 
-    /// <summary>Starts one, and waits until it can be reached.</summary>
+    /// <summary>Starts a worker and waits until it is reachable.</summary>
     public static async Task<WorkerProcess> StartAsync(WorkerSpec spec, CancellationToken cancellation)
     {
         var worker = new WorkerProcess(spec);
@@ -51,17 +50,17 @@ internal sealed class WorkerProcess : IAsyncDisposable
     /// <summary>Begins the traffic.</summary>
     public Task GoAsync(CancellationToken cancellation) => AskAsync<WorkerReady>("go", cancellation);
 
-    /// <summary>The sender after a forced collection.</summary>
+    /// <summary>Samples the sender's state after a forced garbage collection.</summary>
     public Task<SenderSample> SampleAsync(CancellationToken cancellation) =>
         AskAsync<SenderSample>("sample", cancellation);
 
     /// <summary>Ends the traffic.</summary>
     public Task<SenderReport> StopAsync(CancellationToken cancellation) => AskAsync<SenderReport>("stop", cancellation);
 
-    /// <summary>Tells it something that has no answer but that it is done.</summary>
+    /// <summary>Sends a command whose only reply is an acknowledgement.</summary>
     public Task OrderAsync(string line, CancellationToken cancellation) => AskAsync<WorkerReady>(line, cancellation);
 
-    /// <summary>Ends the requests.</summary>
+    /// <summary>Stops a replica's request stream and returns its report.</summary>
     public Task<ReplicaReport> StopReplicaAsync(CancellationToken cancellation) =>
         AskAsync<ReplicaReport>("stop", cancellation);
 
@@ -69,7 +68,7 @@ internal sealed class WorkerProcess : IAsyncDisposable
     public async Task<long> ViewAsync(CancellationToken cancellation) =>
         (await AskAsync<ViewReport>("view", cancellation)).View;
 
-    /// <summary>What it received, or as a replica executed.</summary>
+    /// <summary>Returns the messages that a receiver handled, or the requests that a replica executed.</summary>
     public async Task<IReadOnlyList<Arrival>> ArrivalsAsync(CancellationToken cancellation)
     {
         var file = Path.GetTempFileName();
@@ -84,20 +83,19 @@ internal sealed class WorkerProcess : IAsyncDisposable
         }
     }
 
-    /// <summary>Stops it as it stands.</summary>
+    /// <summary>Suspends the process.</summary>
     public void Hang() => ProcessSignals.Stop(_process.Id);
 
-    /// <summary>Lets it go on.</summary>
     public void Resume() => ProcessSignals.Continue(_process.Id);
 
-    /// <summary>Kills it: no farewell to anybody.</summary>
+    /// <summary>Kills the process without a graceful shutdown.</summary>
     public async Task KillAsync()
     {
         _process.Kill();
         await _process.WaitForExitAsync();
     }
 
-    /// <summary>Lets it end by itself, and kills it if it does not.</summary>
+    /// <summary>Closes the process's input, and kills the process if it does not exit in time.</summary>
     public async ValueTask DisposeAsync()
     {
         if (!_process.HasExited)
@@ -140,7 +138,7 @@ internal sealed class WorkerProcess : IAsyncDisposable
         throw new ExperimentException($"The process {_spec.Name} of the experiment ended unexpectedly.");
     }
 
-    // Started as an executable, or by dotnet from a library: then dotnet is this process's path.
+    // Reuse this process's path only if it is the tool's executable. Otherwise run the tool's DLL with dotnet.
     private static ProcessStartInfo StartInfo(WorkerSpec spec)
     {
         var self = Environment.ProcessPath;
@@ -160,23 +158,21 @@ internal sealed class WorkerProcess : IAsyncDisposable
     }
 }
 
-/// <summary>Stops a process as it stands, and lets it go on. Where there are signals.</summary>
+/// <summary>Suspends and resumes processes on systems that have POSIX signals.</summary>
 internal static class ProcessSignals
 {
-    /// <summary>What is said where there are none.</summary>
+    /// <summary>The error message for systems without signals.</summary>
     public const string Unsupported = "experiments need signals to stop processes, which this system lacks.";
 
-    /// <summary>Whether there are any.</summary>
     public static bool AreSupported => OperatingSystem.IsLinux() || OperatingSystem.IsMacOS();
 
     private static int StopSignal => OperatingSystem.IsMacOS() ? 17 : 19;
 
     private static int ContinueSignal => OperatingSystem.IsMacOS() ? 19 : 18;
 
-    /// <summary>Stops it: it neither runs nor answers, and its sockets stay open.</summary>
+    /// <summary>Suspends a process. Its sockets stay open.</summary>
     public static void Stop(int process) => Send(process, StopSignal);
 
-    /// <summary>Lets it go on.</summary>
     public static void Continue(int process) => Send(process, ContinueSignal);
 
     private static void Send(int process, int signal)

@@ -4,7 +4,7 @@ using Google.Protobuf;
 namespace CretoAkka.Experiments.Proxies;
 
 /// <summary>
-/// Reads who opens a connection from the first frame that Akka.Remote sends on it: the association handshake.
+/// Identifies the initiator of a connection from Akka.Remote's first frame, the association handshake.
 /// </summary>
 /// <remarks>
 /// The frame is a length of four bytes, little-endian, and a protobuf message in which
@@ -13,14 +13,14 @@ namespace CretoAkka.Experiments.Proxies;
 /// </remarks>
 internal static class AssociationOrigin
 {
-    /// <summary>A longer first frame is no handshake.</summary>
+    /// <summary>The maximum length of a handshake frame.</summary>
     public const int MaxFrame = 4096;
 
     private const int LengthPrefix = 4;
     private static readonly int[] PathToSystem = [2, 2, 1, 1];
 
     /// <summary>
-    /// How many bytes must be read before <see cref="Find"/> can say anything; 0: this is no handshake.
+    /// Returns the number of bytes that <see cref="Find"/> needs, or 0 if the data is not a handshake.
     /// </summary>
     public static int BytesNeeded(ReadOnlySpan<byte> start)
     {
@@ -30,7 +30,9 @@ internal static class AssociationOrigin
         return frame is 0 or > MaxFrame ? 0 : LengthPrefix + (int)frame;
     }
 
-    /// <summary>The name of the actor system that speaks, or null where these bytes are no whole handshake.</summary>
+    /// <summary>
+    /// Returns the name of the sending actor system, or null if the bytes are not a complete handshake.
+    /// </summary>
     public static string? Find(byte[] bytes, int count)
     {
         var needed = BytesNeeded(bytes.AsSpan(0, count));

@@ -1,7 +1,7 @@
 namespace CretoAkka.Experiments.Proxies;
 
 /// <summary>One direction between two nodes, over all its connections. Thread-safe.</summary>
-/// <param name="seed">Which frames vanish where only some do.</param>
+/// <param name="seed">The seed for random frame loss.</param>
 internal sealed class DirectedLink(int seed)
 {
     /// <summary>The default of <see cref="MaxFrames"/>.</summary>
@@ -13,17 +13,16 @@ internal sealed class DirectedLink(int seed)
     private volatile LinkImpairment _condition = LinkImpairment.Perfect;
     private int _held;
 
-    /// <summary>How many frames can be on their way. The next one waits, and its sender feels that.</summary>
+    /// <summary>The maximum number of frames in flight. Further frames cause backpressure on the sender.</summary>
     public int MaxFrames { get; init; } = UsualFrames;
 
-    /// <summary>How it is now.</summary>
     public LinkImpairment Condition
     {
         get => _condition;
         set => _condition = value;
     }
 
-    /// <summary>Frames that vanished so far.</summary>
+    /// <summary>The number of frames dropped so far.</summary>
     public long Lost
     {
         get
@@ -37,13 +36,13 @@ internal sealed class DirectedLink(int seed)
     /// <summary>How many connections hold a frame because the link is frozen.</summary>
     public int Held => Volatile.Read(ref _held);
 
-    /// <summary>Stops all frames; nothing is closed, and nothing vanishes.</summary>
+    /// <summary>Holds back all frames, without dropping them or closing connections.</summary>
     public void Freeze() => _gate.Shut();
 
-    /// <summary>Lets frames go on.</summary>
+    /// <summary>Resumes forwarding.</summary>
     public void Thaw() => _gate.Open();
 
-    /// <summary>Ends once frames may pass.</summary>
+    /// <summary>Waits until the link is not frozen.</summary>
     public async Task PassAsync(CancellationToken cancellation)
     {
         var open = _gate.WaitAsync(cancellation);
@@ -60,7 +59,7 @@ internal sealed class DirectedLink(int seed)
         }
     }
 
-    /// <summary>Whether the next frame vanishes.</summary>
+    /// <summary>Decides whether to drop the next frame, and counts the drop.</summary>
     public bool Drops()
     {
         var loss = _condition.Loss;
@@ -75,40 +74,41 @@ internal sealed class DirectedLink(int seed)
     }
 }
 
-/// <summary>How one direction between two nodes is. Immutable; the default is a perfect link.</summary>
+/// <summary>
+/// The delay, bandwidth and loss of one direction of a link. Immutable; the default is a perfect link.
+/// </summary>
 internal sealed record LinkImpairment
 {
-    /// <summary>Nothing is wrong.</summary>
     public static readonly LinkImpairment Perfect = new();
 
-    /// <summary>How much longer every frame takes. At least zero.</summary>
+    /// <summary>The delay added to each frame. Must not be negative.</summary>
     public TimeSpan Delay { get; init; }
 
-    /// <summary>Bytes that pass in a second; null: as many as come.</summary>
+    /// <summary>The bandwidth limit, or null for no limit.</summary>
     public double? BytesPerSecond { get; init; }
 
-    /// <summary>The share of frames that vanish, 0 to 1. The connection stays: nobody is told.</summary>
+    /// <summary>The share of frames that are silently dropped, from 0 to 1. The connection stays open.</summary>
     public double Loss { get; init; }
 
-    /// <summary>How long a frame of so many bytes keeps the next one waiting.</summary>
+    /// <summary>Returns the transmission time of a frame of the given size.</summary>
     public TimeSpan TimeFor(int bytes) =>
         BytesPerSecond is { } rate ? TimeSpan.FromSeconds(bytes / rate) : TimeSpan.Zero;
 }
 
-/// <summary>Open or shut; who comes while it is shut waits. Thread-safe.</summary>
+/// <summary>An asynchronous gate that makes callers wait while it is shut. Thread-safe.</summary>
 internal sealed class FreezeGate
 {
     private readonly Lock _lock = new();
     private TaskCompletionSource? _shut;
 
-    /// <summary>Lets nobody pass from now on. Shutting a shut gate changes nothing.</summary>
+    /// <summary>Shuts the gate. Idempotent.</summary>
     public void Shut()
     {
         lock (_lock)
             _shut ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 
-    /// <summary>Lets all pass who wait, and all who come.</summary>
+    /// <summary>Opens the gate and releases all waiters.</summary>
     public void Open()
     {
         TaskCompletionSource? shut;
@@ -120,7 +120,7 @@ internal sealed class FreezeGate
         shut?.SetResult();
     }
 
-    /// <summary>Ends once the gate is open.</summary>
+    /// <summary>Waits until the gate is open.</summary>
     public Task WaitAsync(CancellationToken cancellation)
     {
         lock (_lock)

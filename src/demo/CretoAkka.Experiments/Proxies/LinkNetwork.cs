@@ -5,9 +5,9 @@ using System.Net.Sockets;
 namespace CretoAkka.Experiments.Proxies;
 
 /// <summary>
-/// A proxy in front of every node, and a link of its own for each direction between two of them. A proxy for each
-/// link would not do: an actor system has one address, and takes no message for another. So callers are told apart by
-/// what they say first. Thread-safe.
+/// Puts a proxy in front of every node, with a separate link for each direction between two nodes. A proxy per link
+/// would not work, because an actor system has one address and rejects messages for any other. Callers are therefore
+/// identified by their handshake. Thread-safe.
 /// </summary>
 internal sealed class LinkNetwork : IAsyncDisposable
 {
@@ -18,7 +18,7 @@ internal sealed class LinkNetwork : IAsyncDisposable
 
     /// <summary>Opens the proxies; every link is perfect.</summary>
     /// <param name="nodes">The names of the nodes' actor systems.</param>
-    /// <param name="seed">Which frames vanish where only some do.</param>
+    /// <param name="seed">The seed for random frame loss.</param>
     /// <param name="maxFrames">How many frames each direction holds.</param>
     public LinkNetwork(IReadOnlyList<string> nodes, int seed, int maxFrames = DirectedLink.UsualFrames)
     {
@@ -34,10 +34,10 @@ internal sealed class LinkNetwork : IAsyncDisposable
     /// <summary>One direction between two nodes.</summary>
     public DirectedLink this[string from, string to] => _links[(from, to)];
 
-    /// <summary>Where others reach a node.</summary>
+    /// <summary>The proxy's port, which other nodes connect to.</summary>
     public int PublicPort(string node) => _proxies[node].Port;
 
-    /// <summary>Where a node is to listen.</summary>
+    /// <summary>The port on which a node must listen.</summary>
     public int Port(string node) => _proxies[node].TargetPort;
 
     /// <summary>Resets the connections between two nodes, whoever opened them.</summary>
@@ -75,7 +75,7 @@ internal sealed class LinkNetwork : IAsyncDisposable
         }
     }
 
-    /// <summary>Resets every connection to and from a node, and refuses new ones to it: its process is gone.</summary>
+    /// <summary>Simulates a dead process: resets all connections of a node, and refuses new ones to it.</summary>
     /// <remarks>
     /// The kernel does this for a real process. The sockets of an aborted actor system may linger, and their peers
     /// would wait for an answer.
@@ -87,7 +87,7 @@ internal sealed class LinkNetwork : IAsyncDisposable
             proxy.ResetFrom(node);
     }
 
-    /// <summary>Accepts connections to a node again, and leads them to the port where it listens now.</summary>
+    /// <summary>Accepts connections to a node again, and forwards them to its new port.</summary>
     public void Restore(string node, int port)
     {
         _proxies[node].MoveTo(port);
@@ -100,7 +100,7 @@ internal sealed class LinkNetwork : IAsyncDisposable
             await proxy.DisposeAsync();
     }
 
-    // A caller without a known name is no node of ours: its link is perfect, and nobody rules it.
+    // An unknown caller is not part of this network, so it gets perfect links that cannot be impaired.
     private (DirectedLink There, DirectedLink Back) LinksOf(string? caller, string node) =>
         caller is not null && _links.TryGetValue((caller, node), out var there)
             ? (there, _links[(node, caller)])

@@ -8,7 +8,7 @@ using System.Threading.Channels;
 
 namespace CretoAkka.Experiments.Proxies;
 
-/// <summary>Stands in front of one node's Akka port. Thread-safe.</summary>
+/// <summary>A TCP proxy in front of one node's Akka port. Thread-safe.</summary>
 internal sealed class LinkProxy : IAsyncDisposable
 {
     private readonly Socket _listener = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
@@ -21,7 +21,7 @@ internal sealed class LinkProxy : IAsyncDisposable
 
     /// <summary>Listens on any free port of 127.0.0.1.</summary>
     /// <param name="targetPort">Where the node itself listens, on 127.0.0.1.</param>
-    /// <param name="linksOf">By the caller's name, null where it has none: the link to the node, and back.</param>
+    /// <param name="linksOf">Maps the caller's name (null if unknown) to the links to and from the node.</param>
     public LinkProxy(int targetPort, Func<string?, (DirectedLink There, DirectedLink Back)> linksOf)
     {
         (_targetPort, _linksOf) = (targetPort, linksOf);
@@ -31,13 +31,13 @@ internal sealed class LinkProxy : IAsyncDisposable
         _accepting = AcceptAsync();
     }
 
-    /// <summary>Where others reach the node.</summary>
+    /// <summary>The proxy's port, which other nodes connect to.</summary>
     public int Port { get; }
 
     /// <summary>Where the node itself listens.</summary>
     public int TargetPort => _targetPort;
 
-    /// <summary>Leads new connections to another port.</summary>
+    /// <summary>Forwards new connections to another port.</summary>
     public void MoveTo(int targetPort) => _targetPort = targetPort;
 
     /// <summary>Resets every connection, and each new one, as the kernel does for a process that is gone.</summary>
@@ -83,7 +83,7 @@ internal sealed class LinkProxy : IAsyncDisposable
         }
         catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException or SocketException)
         {
-            // The end of the proxy.
+            // The proxy is shutting down.
         }
     }
 
@@ -97,7 +97,7 @@ internal sealed class LinkProxy : IAsyncDisposable
     }
 }
 
-/// <summary>One connection between two nodes, each direction as its link is.</summary>
+/// <summary>A proxied connection between two nodes. Each direction applies the impairment of its link.</summary>
 internal sealed class ShapedConnection : IDisposable
 {
     private const int BufferBytes = 64 * 1024;
@@ -112,12 +112,12 @@ internal sealed class ShapedConnection : IDisposable
         _caller.NoDelay = _target.NoDelay = true;
     }
 
-    /// <summary>The name of the actor system that called; null: not known yet.</summary>
+    /// <summary>The name of the actor system that opened the connection, or null if not yet known.</summary>
     public string? Caller { get; private set; }
 
-    /// <summary>Moves frames until an end closes, fails, or <see cref="Reset"/>.</summary>
-    /// <param name="targetPort">Where they go.</param>
-    /// <param name="linksOf">By the caller's name: the link to the target, and back.</param>
+    /// <summary>Forwards frames until the connection closes or fails, or <see cref="Reset"/> is called.</summary>
+    /// <param name="targetPort">The port of the target node.</param>
+    /// <param name="linksOf">Maps the caller's name (null if unknown) to the links to and from the node.</param>
     public async Task RunAsync(int targetPort, Func<string?, (DirectedLink There, DirectedLink Back)> linksOf)
     {
         try
@@ -134,7 +134,7 @@ internal sealed class ShapedConnection : IDisposable
         }
         catch (Exception e) when (e is SocketException or OperationCanceledException or ObjectDisposedException)
         {
-            // The end of a connection is no error of the proxy: both ends see it as a reset.
+            // A broken connection is not a proxy error. Both ends see a reset.
         }
         finally
         {
@@ -164,7 +164,7 @@ internal sealed class ShapedConnection : IDisposable
         _reset.Dispose();
     }
 
-    // Otherwise the other end would keep a connection that leads nowhere.
+    // Without the reset, the other end would keep a dead connection open.
     private async Task ResetOnFailureAsync(Task transfer)
     {
         try
@@ -229,10 +229,10 @@ internal sealed class ShapedConnection : IDisposable
     }
 }
 
-/// <summary>Cuts what Akka.Remote sends into frames: a length in four bytes, little-endian, and so many.</summary>
+/// <summary>Splits an Akka.Remote stream into frames, each with a four-byte little-endian length prefix.</summary>
 internal sealed class FrameReader(Socket socket)
 {
-    /// <summary>A longer frame is none.</summary>
+    /// <summary>Longer frames are rejected as invalid.</summary>
     public const int MaxFrame = 1024 * 1024;
 
     private const int LengthPrefix = 4;
@@ -240,8 +240,8 @@ internal sealed class FrameReader(Socket socket)
     private readonly byte[] _buffer = new byte[16 * 1024];
     private Memory<byte> _unread;
 
-    /// <summary>The next frame with its length; null: there are no more.</summary>
-    /// <exception cref="SocketException">The connection broke, or carries no frames.</exception>
+    /// <summary>Reads the next frame, including its length prefix. Returns null at the end of the stream.</summary>
+    /// <exception cref="SocketException">The connection failed, or the frame length is invalid.</exception>
     public async Task<byte[]?> ReadAsync(CancellationToken cancellation)
     {
         var length = new byte[LengthPrefix];

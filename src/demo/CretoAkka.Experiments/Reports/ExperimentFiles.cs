@@ -1,9 +1,8 @@
 namespace CretoAkka.Experiments.Reports;
 
-/// <summary>The files of an experiment.</summary>
 internal static class ExperimentFiles
 {
-    /// <summary>Writes <c>name.csv</c>, and a <c>name-plot.svg</c> for each plot, over what is there.</summary>
+    /// <summary>Writes <c>name.csv</c>, and a <c>name-plot.svg</c> for each plot. Overwrites existing files.</summary>
     /// <exception cref="IOException">The directory cannot be written to.</exception>
     public static void Write(DirectoryInfo directory, string name, ExperimentResult outcome)
     {

@@ -7,12 +7,12 @@ using OxyPlot.Series;
 
 namespace CretoAkka.Experiments.Reports;
 
-/// <summary>Something over time, a line for each way.</summary>
-/// <param name="Name">A part of its file's name.</param>
-/// <param name="Title">What it shows.</param>
-/// <param name="Unit">Of what is shown.</param>
-/// <param name="Lines">The lines.</param>
-/// <param name="Marks">Moments, in seconds, with what happened then.</param>
+/// <summary>A line chart with seconds on the x-axis.</summary>
+/// <param name="Name">The suffix of the file name.</param>
+/// <param name="Title">The chart's title.</param>
+/// <param name="Unit">The unit of the y-axis.</param>
+/// <param name="Lines">One line for each compared variant.</param>
+/// <param name="Marks">The events to mark on the x-axis.</param>
 internal sealed record Plot(
     string Name, string Title, string Unit, ImmutableArray<PlotLine> Lines, ImmutableArray<PlotMark> Marks)
 {
@@ -21,7 +21,6 @@ internal sealed record Plot(
 
     private static readonly OxyColor[] Colours = [OxyColors.Firebrick, OxyColors.DarkOrange, OxyColors.SteelBlue];
 
-    /// <summary>As SVG.</summary>
     public string ToSvg()
     {
         var model = new PlotModel { Title = Title, Background = OxyColors.White, DefaultFont = "Arial" };
@@ -61,11 +60,11 @@ internal sealed record Plot(
 }
 
 /// <summary>One line of a plot.</summary>
-/// <param name="Title">Whose.</param>
-/// <param name="Points">Seconds, and the value then.</param>
+/// <param name="Title">The label in the legend.</param>
+/// <param name="Points">Pairs of a time in seconds and a value.</param>
 internal sealed record PlotLine(string Title, ImmutableArray<(double X, double Y)> Points);
 
-/// <summary>A moment in a plot.</summary>
-/// <param name="At">When, in seconds.</param>
-/// <param name="What">What happened.</param>
+/// <summary>A labelled vertical line in a plot.</summary>
+/// <param name="At">The time in seconds.</param>
+/// <param name="What">The label.</param>
 internal sealed record PlotMark(double At, string What);

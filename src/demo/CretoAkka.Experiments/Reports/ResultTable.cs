@@ -5,19 +5,19 @@ using CretoAkka.Experiments.Workers;
 
 namespace CretoAkka.Experiments.Reports;
 
-/// <summary>What one experiment found, three ways side by side.</summary>
-/// <param name="Title">What it is about.</param>
-/// <param name="Notes">How it was measured, a sentence each.</param>
-/// <param name="Rows">The measures.</param>
+/// <summary>The results of one experiment, with three variants side by side.</summary>
+/// <param name="Title">The table's title.</param>
+/// <param name="Notes">Notes on the measurement method, one sentence each.</param>
+/// <param name="Rows">One row per metric.</param>
 internal sealed record ResultTable(string Title, ImmutableArray<string> Notes, ImmutableArray<ResultRow> Rows)
 {
-    /// <summary>The names of the three ways.</summary>
+    /// <summary>The column headings of the three variants.</summary>
     public ImmutableArray<string> Ways { get; init; } = [.. Enum.GetValues<Way>().Select(WayNames.Of)];
 
     /// <summary>The names of their columns in CSV.</summary>
     public ImmutableArray<string> Columns { get; init; } = ["bare", "naive", "creto"];
 
-    /// <summary>What was to be reached, or to be shown, and was not: sentences.</summary>
+    /// <summary>Returns a message for each failed check.</summary>
     public IEnumerable<string> Faults() =>
         from row in Rows
         from check in row.Checks
@@ -25,69 +25,64 @@ internal sealed record ResultTable(string Title, ImmutableArray<string> Notes, I
         select $"{row.Measure}: {check.Sentence}";
 }
 
-/// <summary>One measure.</summary>
-/// <param name="Measure">What it is.</param>
-/// <param name="Bare">By Akka.Remote alone.</param>
-/// <param name="Naive">By a circuit that refuses.</param>
-/// <param name="Creto">By the library.</param>
+/// <summary>The values of one metric.</summary>
+/// <param name="Measure">The metric's name.</param>
+/// <param name="Bare">The result with plain Akka.Remote.</param>
+/// <param name="Naive">The result with a circuit that refuses messages.</param>
+/// <param name="Creto">The result with the library.</param>
 internal sealed record ResultRow(string Measure, ResultCell Bare, ResultCell Naive, ResultCell Creto)
 {
-    /// <summary>What the library is to reach, in words; empty: nothing.</summary>
+    /// <summary>A description of the library's target. Empty if there is none.</summary>
     public string Bound { get; init; } = "";
 
-    /// <summary>What must hold for the experiment to have shown what it claims.</summary>
+    /// <summary>The checks that must pass for the experiment to support its claim.</summary>
     public ImmutableArray<ResultCheck> Checks { get; init; } = [];
 
-    /// <summary>In a word whether everything holds; empty: nothing was claimed.</summary>
+    /// <summary>Whether all checks passed, as text. Empty if there are no checks.</summary>
     public string Reached => Checks.IsEmpty ? "" : Checks.All(check => check.Holds) ? "yes" : "NO";
 }
 
-/// <summary>Something that must hold.</summary>
-/// <param name="Holds">Whether it does.</param>
-/// <param name="Sentence">What is said if it does not.</param>
+/// <summary>The result of checking one pass criterion.</summary>
+/// <param name="Holds">Whether the check passed.</param>
+/// <param name="Sentence">The failure message.</param>
 internal sealed record ResultCheck(bool Holds, string Sentence);
 
-/// <summary>One value.</summary>
-/// <param name="Text">As people read it.</param>
-/// <param name="Number">As programs do; null: there is none.</param>
+/// <summary>One value in a result table.</summary>
+/// <param name="Text">The display text.</param>
+/// <param name="Number">The numeric value for CSV, or null if there is none.</param>
 internal sealed record ResultCell(string Text, double? Number = null)
 {
-    /// <summary>Something that did not come to pass.</summary>
+    /// <summary>The cell for an event that never occurred.</summary>
     public static readonly ResultCell Never = new("never");
 
-    /// <summary>A number of things.</summary>
     public static ResultCell Count(long count) => new(count.ToString("N0", CultureInfo.InvariantCulture), count);
 
-    /// <summary>Bytes, as megabytes.</summary>
     public static ResultCell Megabytes(long bytes)
     {
         var megabytes = bytes / 1e6;
         return new(string.Create(CultureInfo.InvariantCulture, $"{megabytes:0.00} MB"), megabytes);
     }
 
-    /// <summary>A length of time, as milliseconds; null: it never ended.</summary>
+    /// <summary>Formats a duration in milliseconds, or as "never" if it is null.</summary>
     public static ResultCell Milliseconds(TimeSpan? time) => time is { TotalMilliseconds: var milliseconds }
         ? new(string.Create(CultureInfo.InvariantCulture, $"{milliseconds:0.0} ms"), milliseconds)
         : Never;
 
-    /// <summary>A share of what it was without a fault, and the value itself beside it.</summary>
+    /// <summary>Formats a percentage of the fault-free baseline, followed by the absolute value.</summary>
     public static ResultCell Share(double share, string value) =>
         new(string.Create(CultureInfo.InvariantCulture, $"{share * 100:0}% ({value})"), share);
 
-    /// <summary>A multiple of what it was without a fault, and the value itself beside it.</summary>
+    /// <summary>Formats a multiple of the fault-free baseline, followed by the absolute value.</summary>
     public static ResultCell Multiple(double multiple, string value) =>
         new(string.Create(CultureInfo.InvariantCulture, $"{multiple:0.00}x ({value})"), multiple);
 }
 
-/// <summary>All that an experiment leaves behind.</summary>
-/// <param name="Table">What it found.</param>
-/// <param name="Plots">What it saw over time.</param>
 internal sealed record ExperimentResult(ResultTable Table, ImmutableArray<Plot> Plots);
 
-/// <summary>A table as CSV: numbers as they were measured, an empty field where there is none.</summary>
+/// <summary>Formats a table as CSV, with unrounded numbers and empty fields for missing values.</summary>
 internal static class TableCsv
 {
-    /// <summary>Writes it, a line for each measure below a line of heads.</summary>
+    /// <summary>Returns a header line, followed by one line per metric.</summary>
     public static string Of(ResultTable table)
     {
         var text = new StringBuilder($"measure,{string.Join(',', table.Columns)},bound,reached\n");
@@ -106,10 +101,9 @@ internal static class TableCsv
         : $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
 }
 
-/// <summary>A table as lines, its columns aligned.</summary>
+/// <summary>Formats a table as text with aligned columns.</summary>
 internal static class TableText
 {
-    /// <summary>Writes it.</summary>
     public static string Of(ResultTable table)
     {
         string[] heads = ["Measure", .. table.Ways, "To reach", "Reached"];

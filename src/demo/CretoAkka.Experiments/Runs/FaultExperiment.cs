@@ -4,12 +4,12 @@ using CretoAkka.Experiments.Workers;
 
 namespace CretoAkka.Experiments.Runs;
 
-/// <summary>One fault, three ways, one after the other, and the table of what they show.</summary>
-/// <param name="fault">Makes what befalls the victim, for each way anew.</param>
-/// <param name="plan">How long everything lasts.</param>
-/// <param name="table">Makes the table: of the bare, the naive and the library's way.</param>
-/// <param name="seed">For what is random in the fault.</param>
-/// <param name="progress">Shows what is being done.</param>
+/// <summary>Runs the same fault with each of the three sending methods, and tabulates the results.</summary>
+/// <param name="fault">Creates a new fault for each run.</param>
+/// <param name="plan">The duration of each phase.</param>
+/// <param name="table">Builds the table from the metrics of the three runs.</param>
+/// <param name="seed">The random seed.</param>
+/// <param name="progress">Displays the progress.</param>
 internal sealed class FaultExperiment(
     Func<IFault> fault,
     FaultPlan plan,
@@ -17,7 +17,6 @@ internal sealed class FaultExperiment(
     int seed,
     RunProgress progress)
 {
-    /// <summary>Goes through it.</summary>
     public async Task<ExperimentResult> RunAsync(CancellationToken cancellation)
     {
         var runs = new List<FaultRun>();
@@ -37,33 +36,32 @@ internal sealed class FaultExperiment(
 }
 
 /// <summary>
-/// How long the parts of an experiment last: traffic without a fault and with it by turns, so that what drifts on a
-/// machine is in both.
+/// The duration of each phase of an experiment. Baseline and fault periods alternate, so that drift in the machine's
+/// performance affects both.
 /// </summary>
 /// <param name="WarmUp">Traffic that is not measured.</param>
 /// <param name="Usual">Traffic without a fault, before each fault and after the last.</param>
-/// <param name="Fault">The first fault, which is what most measures are of.</param>
-/// <param name="Again">The next ones, where a fault can come again.</param>
-/// <param name="Settle">After each, before the links are measured again.</param>
-/// <param name="Faults">How many there are then. At least 1.</param>
+/// <param name="Fault">The first fault, from which most metrics are taken.</param>
+/// <param name="Again">Each later fault, if the fault can be repeated.</param>
+/// <param name="Settle">The wait after each fault, before the links are measured again.</param>
+/// <param name="Faults">The number of faults, if the fault can be repeated. At least 1.</param>
 internal sealed record FaultPlan(
     TimeSpan WarmUp, TimeSpan Usual, TimeSpan Fault, TimeSpan Again, TimeSpan Settle, int Faults)
 {
-    /// <summary>About how long all of it lasts, the start of the processes not counted.</summary>
+    /// <summary>The approximate duration of a run, excluding process startup.</summary>
     public TimeSpan Length => WarmUp + ((Faults + 1) * Usual) + Fault + ((Faults - 1) * Again) + (Faults * Settle);
 
-    /// <summary>As the results are published.</summary>
+    /// <summary>The plan used for the published results.</summary>
     public static readonly FaultPlan Full = new(
         TimeSpan.FromSeconds(4), TimeSpan.FromSeconds(5), TimeSpan.FromSeconds(30),
         TimeSpan.FromSeconds(5), TimeSpan.FromSeconds(3), 3);
 
     /// <summary>
-    /// A peer that is back before an open period of 30 s is over. Where it comes back just as that ends, a probe may
-    /// fail that left too early, and the next ping comes later than a probe interval.
+    /// Brings the peer back before an open period of 30 s ends. If the peer returned just as that period ended, a probe
+    /// sent too early could fail, and the next ping would come more than a probe interval later.
     /// </summary>
     public static readonly FaultPlan FullButBackInTime = Full with { Fault = TimeSpan.FromSeconds(20) };
 
-    /// <summary>For those in a hurry.</summary>
     public static readonly FaultPlan Quick = new(
         TimeSpan.FromSeconds(3), TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(10),
         TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(1.5), 3);

@@ -7,18 +7,19 @@ using CretoAkka.Experiments.Reports;
 
 namespace CretoAkka.Experiments.Runs;
 
-/// <summary>What one way's run comes down to.</summary>
+/// <summary>The metrics of one run.</summary>
 internal sealed record FaultMeasures
 {
     /// <summary>
-    /// How soon a peer that is back has what it needs: the probe interval, the gate of a failed association, a second.
+    /// The time that a recovered peer has to catch up: the probe interval, plus the time for which a failed association
+    /// is gated, plus one second.
     /// </summary>
     public static readonly TimeSpan CatchUp = TimeSpan.FromSeconds(1 + 1 + 1);
 
-    /// <summary>Bytes of managed objects that the sender gained in the fault.</summary>
+    /// <summary>The growth of the sender's managed heap during the fault, in bytes.</summary>
     public required long HeapGrowth { get; init; }
 
-    /// <summary>Bytes that the sender's process gained in the fault.</summary>
+    /// <summary>The growth of the sender's working set during the fault, in bytes.</summary>
     public required long WorkingSetGrowth { get; init; }
 
     /// <summary>Stale messages that the victim still handled.</summary>
@@ -30,19 +31,19 @@ internal sealed record FaultMeasures
     /// <summary>Messages that were sent and not acknowledged when the fault ended.</summary>
     public required int Window { get; init; }
 
-    /// <summary>From the beginning of the fault until the sender knew; null: it never did.</summary>
+    /// <summary>The time until the sender detected the fault. Null if it never did.</summary>
     public required TimeSpan? KnownAfter { get; init; }
 
-    /// <summary>The timeout in force for the victim when the fault began; null: there is none.</summary>
+    /// <summary>The victim's effective timeout when the fault began. Null if there is none.</summary>
     public required TimeSpan? Timeout { get; init; }
 
-    /// <summary>Messages to the victim that were refused, for good, since the fault began.</summary>
+    /// <summary>Messages to the victim that were permanently refused since the fault began.</summary>
     public required long Refused { get; init; }
 
-    /// <summary>What the victim needed of the time of the fault and never got.</summary>
+    /// <summary>Messages sent during the fault that the victim needed but never received.</summary>
     public required int Missing { get; init; }
 
-    /// <summary>What of that it had not got <see cref="CatchUp"/> after the fault.</summary>
+    /// <summary>Needed messages that are still missing <see cref="CatchUp"/> after the fault.</summary>
     public required int MissingSoon { get; init; }
 
     /// <summary>Messages that the victim handled after the fault.</summary>
@@ -58,14 +59,13 @@ internal sealed record FaultMeasures
     public double GoodputShare => Usual.Goodput > 0 ? Faulty.Goodput / Usual.Goodput : 0;
 
     /// <summary>
-    /// For each fault, how much of the 99th percentile just before and just after it the healthy links had in it.
+    /// For each fault, the p99 latency of the healthy links as a multiple of their p99 just before and after it.
     /// </summary>
     public required ImmutableArray<double> P99Multiples { get; init; }
 
-    /// <summary>The median of these: a machine that is busier in one of the faults says nothing of a way.</summary>
+    /// <summary>The median multiple, so that machine load during a single fault does not skew the result.</summary>
     public double P99Multiple => P99Multiples.Order().ElementAt((P99Multiples.Length - 1) / 2);
 
-    /// <summary>Measures a run.</summary>
     public static FaultMeasures Of(FaultRun run)
     {
         var known = run.Sender.Changes.FirstOrDefault(change =>
@@ -100,17 +100,17 @@ internal sealed record FaultMeasures
     }
 }
 
-/// <summary>The same fault, three ways.</summary>
-/// <param name="Bare">Akka.Remote alone.</param>
-/// <param name="Naive">A circuit that refuses.</param>
-/// <param name="Creto">The library.</param>
+/// <summary>The metrics of the three sending methods under the same fault.</summary>
+/// <param name="Bare">The result with plain Akka.Remote.</param>
+/// <param name="Naive">The result with a circuit that refuses messages.</param>
+/// <param name="Creto">The result with the library.</param>
 internal record ThreeWays<TMeasures>(TMeasures Bare, TMeasures Naive, TMeasures Creto)
 {
-    /// <summary>A measure of each.</summary>
+    /// <summary>Builds a row that compares one metric across the three methods.</summary>
     public ResultRow Row(string measure, Func<TMeasures, ResultCell> cell) =>
         new(measure, cell(Bare), cell(Naive), cell(Creto));
 }
 
-/// <summary>The same fault of one peer, three ways.</summary>
+/// <summary>The metrics of the three sending methods under the same fault of one peer.</summary>
 internal sealed record ThreeWays(FaultMeasures Bare, FaultMeasures Naive, FaultMeasures Creto)
     : ThreeWays<FaultMeasures>(Bare, Naive, Creto);

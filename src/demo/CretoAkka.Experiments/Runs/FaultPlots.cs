@@ -5,10 +5,9 @@ using CretoAkka.Experiments.Workers;
 
 namespace CretoAkka.Experiments.Runs;
 
-/// <summary>A fault over time. Second 0 is its beginning.</summary>
+/// <summary>Plots the runs over time. The first fault begins at second 0.</summary>
 internal static class FaultPlots
 {
-    /// <summary>Draws the runs.</summary>
     public static ImmutableArray<Plot> Of(IFault fault, IReadOnlyCollection<FaultRun> runs)
     {
         ImmutableArray<PlotMark> marks = [.. Marks(fault, runs.First())];
@@ -21,7 +20,7 @@ internal static class FaultPlots
         ];
     }
 
-    // Of one run: in the others it is the same, but for some milliseconds.
+    // The marks come from one run. The other runs differ only by a few milliseconds.
     private static IEnumerable<PlotMark> Marks(IFault fault, FaultRun run)
     {
         foreach (var span in run.Faults)

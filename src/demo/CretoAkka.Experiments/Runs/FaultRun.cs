@@ -7,40 +7,35 @@ using CretoAkka.Experiments.Workers;
 
 namespace CretoAkka.Experiments.Runs;
 
-/// <summary>What one way went through: the raw material of the table.</summary>
+/// <summary>The raw data of a run with one sending method.</summary>
 internal sealed record FaultRun
 {
-    /// <summary>The way.</summary>
     public required Way Way { get; init; }
 
-    /// <summary>Times without a fault: the first lies before the first fault.</summary>
+    /// <summary>The fault-free baseline periods. The first precedes the first fault.</summary>
     public required ImmutableArray<Measures.Span> Usual { get; init; }
 
-    /// <summary>The faults.</summary>
     public required ImmutableArray<Measures.Span> Faults { get; init; }
 
-    /// <summary>The first of them.</summary>
     public Measures.Span Fault => Faults[0];
 
-    /// <summary>By when the victim must have caught up: the next fault comes after it.</summary>
+    /// <summary>The victim's deadline for catching up, which is before the next fault.</summary>
     public TimeSpan CaughtUpBy => Usual.Length > 1 ? Usual[1].To : Fault.To;
 
-    /// <summary>The sender just before the first fault.</summary>
+    /// <summary>The sender's state just before the first fault.</summary>
     public required SenderSample AtStart { get; init; }
 
-    /// <summary>The sender just before its end.</summary>
+    /// <summary>The sender's state just before the first fault ends.</summary>
     public required SenderSample AtEnd { get; init; }
 
-    /// <summary>What the sender did.</summary>
     public required SenderReport Sender { get; init; }
 
-    /// <summary>What the victim handled; of one that was killed, what its successor did.</summary>
+    /// <summary>The messages handled by the victim or, if it was killed, by its successor.</summary>
     public required IReadOnlyList<Arrival> Victim { get; init; }
 
-    /// <summary>What each healthy peer handled.</summary>
+    /// <summary>The messages handled by each healthy peer.</summary>
     public required ImmutableArray<IReadOnlyList<Arrival>> Healthy { get; init; }
 
-    /// <summary>Goes through it.</summary>
     public static async Task<FaultRun> GoAsync(
         Way way, IFault fault, FaultPlan plan, int seed, CancellationToken cancellation)
     {
@@ -63,19 +58,17 @@ internal sealed record FaultRun
     }
 }
 
-/// <summary>Leads a fleet through traffic without a fault and with it by turns, and remembers when was what.</summary>
+/// <summary>Runs a fleet through alternating baseline and fault periods, and records their times.</summary>
 internal sealed class FaultCourse(Fleet fleet, IFault fault, FaultPlan plan)
 {
-    /// <summary>Times without a fault: the first lies before the first fault.</summary>
+    /// <summary>The fault-free baseline periods. The first precedes the first fault.</summary>
     public List<Measures.Span> Usual { get; } = [];
 
-    /// <summary>The faults.</summary>
     public List<Measures.Span> Faults { get; } = [];
 
-    /// <summary>The sender just before each fault and just before its end, by turns.</summary>
+    /// <summary>Two samples of the sender per fault: just before it begins and just before it ends.</summary>
     public List<SenderSample> Samples { get; } = [];
 
-    /// <summary>Goes through it.</summary>
     public async Task RunAsync(CancellationToken cancellation)
     {
         await Task.Delay(plan.WarmUp, cancellation);

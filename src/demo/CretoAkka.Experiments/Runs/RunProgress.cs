@@ -5,16 +5,16 @@ using Spectre.Console;
 
 namespace CretoAkka.Experiments.Runs;
 
-/// <summary>How far a part of an experiment is: a bar on a terminal, otherwise a line now and then.</summary>
-/// <param name="terminal">Null: there is none.</param>
-/// <param name="output">Takes lines.</param>
-/// <param name="interval">Between two showings; null: 1 s on a terminal, 10 s between lines.</param>
+/// <summary>Shows the progress of a run as a bar on a terminal, or otherwise as periodic lines.</summary>
+/// <param name="terminal">The terminal for the progress bar, or null if there is none.</param>
+/// <param name="output">Receives the progress lines.</param>
+/// <param name="interval">The time between updates. Defaults to 1 s on a terminal, and 10 s otherwise.</param>
 internal sealed class RunProgress(IAnsiConsole? terminal, TextWriter output, TimeSpan? interval = null)
 {
-    /// <summary>Says what is done, does it, and shows meanwhile how much of its time has passed.</summary>
-    /// <param name="what">What is done.</param>
-    /// <param name="length">About how long it takes.</param>
-    /// <param name="run">Does it.</param>
+    /// <summary>Prints a description, then runs an operation while showing the elapsed time.</summary>
+    /// <param name="what">The description.</param>
+    /// <param name="length">The estimated duration.</param>
+    /// <param name="run">The operation.</param>
     public async Task<T> ShowAsync<T>(string what, TimeSpan length, Func<Task<T>> run)
     {
         await output.WriteLineAsync($"{what} ...");

@@ -4,10 +4,9 @@ using CretoAkka.Experiments.Runs;
 
 namespace CretoAkka.Experiments.Tables;
 
-/// <summary>A killed peer, and one that another process follows.</summary>
+/// <summary>The result tables for a killed peer and a restarted peer.</summary>
 internal static class DeadPeerTables
 {
-    /// <summary>It stays dead.</summary>
     public static ResultTable Killed(FaultPlan plan, ThreeWays ways) => new(
         "A peer's process is killed, and stays dead.",
         [TableNotes.Traffic, TableNotes.Heap, TableNotes.Healthy],
@@ -20,7 +19,6 @@ internal static class DeadPeerTables
             FaultRows.P99(ways),
         ]);
 
-    /// <summary>Another starts on its port.</summary>
     public static ResultTable Restarted(FaultPlan plan, ThreeWays ways) => new(
         string.Create(
             CultureInfo.InvariantCulture,

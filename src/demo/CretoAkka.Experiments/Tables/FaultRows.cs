@@ -6,19 +6,18 @@ using CretoAkka.Experiments.Traffic;
 
 namespace CretoAkka.Experiments.Tables;
 
-/// <summary>Measures that several experiments share, and what each way must show.</summary>
+/// <summary>The rows and pass criteria that several experiments share.</summary>
 internal static class FaultRows
 {
-    /// <summary>What the sender's heap may gain in a fault of 30 s; in a shorter one as much less.</summary>
+    /// <summary>The sender's maximum heap growth in a fault of 30 s. Scaled down for shorter faults.</summary>
     public const double MaxHeapGrowth = 2_000_000;
 
-    /// <summary>The least share of goodput that healthy links keep.</summary>
+    /// <summary>The minimum share of their baseline goodput that healthy links must keep.</summary>
     public const double MinGoodput = 0.95;
 
-    /// <summary>The largest multiple of their usual 99th percentile that healthy links have.</summary>
+    /// <summary>The maximum p99 latency of healthy links, as a multiple of their baseline.</summary>
     public const double MaxP99 = 1.2;
 
-    /// <summary>The sender's memory.</summary>
     public static ResultRow Heap(FaultPlan plan, ThreeWays ways)
     {
         var most = MaxHeapGrowth * (plan.Fault / FaultPlan.Full.Fault);
@@ -29,11 +28,11 @@ internal static class FaultRows
         };
     }
 
-    /// <summary>The sender's memory, as the machine sees it. Nothing is claimed of it.</summary>
+    /// <summary>The growth of the sender's working set. This row has no pass criterion.</summary>
     public static ResultRow WorkingSet(ThreeWays ways) =>
         ways.Row("Sender's working set growth", m => ResultCell.Megabytes(m.WorkingSetGrowth));
 
-    /// <summary>When the sender knew.</summary>
+    /// <summary>The time until the sender detected the fault.</summary>
     public static ResultRow Known(ThreeWays ways)
     {
         var most = 2 * ways.Creto.Timeout;
@@ -44,7 +43,6 @@ internal static class FaultRows
         };
     }
 
-    /// <summary>What was refused.</summary>
     public static ResultRow Refused(ThreeWays ways) =>
         ways.Row("Messages refused for good", m => ResultCell.Count(m.Refused)) with
         {
@@ -56,7 +54,6 @@ internal static class FaultRows
             ],
         };
 
-    /// <summary>What the victim never got.</summary>
     public static ResultRow Missing(ThreeWays ways) =>
         ways.Row("Critical or newest never delivered", m => ResultCell.Count(m.Missing)) with
         {
@@ -64,7 +61,6 @@ internal static class FaultRows
             Checks = [new(ways.Creto.Missing == 0, "with the library the faulty peer misses some.")],
         };
 
-    /// <summary>What healthy links carry.</summary>
     public static ResultRow Goodput(ThreeWays ways) =>
         ways.Row("Healthy links: goodput", m => ResultCell.Share(
             m.GoodputShare, string.Create(CultureInfo.InvariantCulture, $"{m.Faulty.Goodput:0}/s"))) with
@@ -73,7 +69,6 @@ internal static class FaultRows
             Checks = [new(ways.Creto.GoodputShare >= MinGoodput, "it is lower with the library.")],
         };
 
-    /// <summary>How long healthy links take.</summary>
     public static ResultRow P99(ThreeWays ways) =>
         ways.Row("Healthy links: p99", m => ResultCell.Multiple(
             m.P99Multiple, ResultCell.Milliseconds(m.Faulty.P99).Text)) with
@@ -83,23 +78,19 @@ internal static class FaultRows
         };
 }
 
-/// <summary>How the measures are made, a sentence each.</summary>
+/// <summary>Table footnotes that explain how the metrics are measured.</summary>
 internal static class TableNotes
 {
-    /// <summary>What is sent.</summary>
     public static readonly string Traffic = string.Create(
         CultureInfo.InvariantCulture,
         $"Traffic: {VoteStream.Rate} messages/s of 1 KB to each of three peers, votes of {VoteStream.Keys} keys.");
 
-    /// <summary>The sender's memory.</summary>
     public const string Heap = "Heap: after a forced collection, just before the fault and just before its end.";
 
-    /// <summary>Stale messages.</summary>
     public static readonly string Stale = string.Create(
         CultureInfo.InvariantCulture,
         $"Stale: handled after the fault, sent more than {Staleness.Bound.TotalSeconds:0} s before its end.");
 
-    /// <summary>The other links.</summary>
     public const string Healthy =
         "Healthy links: the peers without a fault. Each fault is compared with just before and after.\n"
         + "p99: the median of the values of each second; its multiple is the median over the faults.";

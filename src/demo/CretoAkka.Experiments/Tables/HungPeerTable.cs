@@ -4,16 +4,15 @@ using CretoAkka.Experiments.Runs;
 
 namespace CretoAkka.Experiments.Tables;
 
-/// <summary>A hung peer: three ways side by side, and what each must show.</summary>
+/// <summary>The result table and pass criteria for a hung peer.</summary>
 internal static class HungPeerTable
 {
-    /// <summary>Stale messages that the victim may still handle, beyond what was on its way already.</summary>
+    /// <summary>The number of stale messages that the victim may handle beyond those already in flight.</summary>
     public const int MaxStaleBeyondWindow = 200;
 
-    /// <summary>How much worse the bare way must be for the experiment to show anything.</summary>
+    /// <summary>The factor by which plain Akka.Remote must be worse for the experiment to be conclusive.</summary>
     public const int Harm = 10;
 
-    /// <summary>Makes it.</summary>
     public static ResultTable Of(FaultPlan plan, ThreeWays ways) => new(
         string.Create(
             CultureInfo.InvariantCulture, $"A peer's process is stopped for {plan.Fault.TotalSeconds:0.#} s."),

@@ -5,21 +5,18 @@ using CretoAkka.Experiments.Runs;
 
 namespace CretoAkka.Experiments.Tables;
 
-/// <summary>A link that is slow, that flaps, or that carries nothing one way.</summary>
+/// <summary>The result tables for a slow link, a flapping link and a one-way cut.</summary>
 internal static class LinkTables
 {
     private static readonly string Late = string.Create(
         CultureInfo.InvariantCulture, $"Late: handled more than {Staleness.Bound.TotalSeconds:0} s after it was sent.");
 
-    /// <summary>A tenth of the traffic gets through in time.</summary>
     public static ResultTable Slow(FaultPlan plan, ThreeWays ways) =>
         Delayed("The link to a peer carries 100 kB/s", plan, ways);
 
-    /// <summary>Two seconds frozen, one not.</summary>
     public static ResultTable Flapping(FaultPlan plan, ThreeWays ways) =>
         Delayed("The link to a peer is frozen for 2 s, free for 1 s, and so on", plan, ways);
 
-    /// <summary>Nothing arrives, and nobody is told.</summary>
     public static ResultTable Cut(FaultPlan plan, ThreeWays ways)
     {
         var missing = FaultRows.Missing(ways);

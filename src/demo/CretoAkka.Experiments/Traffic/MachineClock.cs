@@ -2,11 +2,9 @@ using System.Diagnostics;
 
 namespace CretoAkka.Experiments.Traffic;
 
-/// <summary>
-/// A clock that all processes of one machine share, and nobody sets: so a stamp of one can be compared in another.
-/// </summary>
+/// <summary>A monotonic clock that all processes of a machine share, so that their timestamps are comparable.</summary>
 internal static class MachineClock
 {
-    /// <summary>Now. The origin means nothing.</summary>
+    /// <summary>The current time, from an arbitrary origin.</summary>
     public static TimeSpan Now => Stopwatch.GetElapsedTime(0);
 }

@@ -5,11 +5,11 @@ using Akka.Serialization;
 
 namespace CretoAkka.Experiments.Traffic;
 
-/// <summary>One message of an experiment: what it is at the front, and bytes that make it as long as a vote.</summary>
-/// <param name="Bytes">Never changed after this.</param>
+/// <summary>A message of an experiment: a header, padded to the size of a vote.</summary>
+/// <param name="Bytes">The encoded message. Must not be modified afterwards.</param>
 internal sealed record Vote(byte[] Bytes)
 {
-    /// <summary>Bytes of every vote.</summary>
+    /// <summary>The size of every vote, in bytes.</summary>
     public const int Size = 1024;
 
     /// <summary>The key of a critical message, which supersedes nothing.</summary>
@@ -21,9 +21,9 @@ internal sealed record Vote(byte[] Bytes)
     private const int VersionAt = sizeof(int);
     private const int StampAt = VersionAt + sizeof(long);
 
-    /// <summary>Makes one.</summary>
-    /// <param name="key">What it votes on, or one of the two keys above.</param>
-    /// <param name="version">Which vote on that; higher is newer.</param>
+    /// <summary>Encodes a vote.</summary>
+    /// <param name="key">The key that is voted on, or CriticalKey or PingKey.</param>
+    /// <param name="version">The version of the vote for its key. Higher is newer.</param>
     /// <param name="stamp">When it was sent, on the machine's clock: see <see cref="MachineClock"/>.</param>
     public Vote(int key, long version, TimeSpan stamp) : this(new byte[Size])
     {
@@ -32,17 +32,19 @@ internal sealed record Vote(byte[] Bytes)
         BinaryPrimitives.WriteInt64LittleEndian(Bytes.AsSpan(StampAt), stamp.Ticks);
     }
 
-    /// <summary>What it votes on.</summary>
+    /// <summary>The key that is voted on.</summary>
     public int Key => BinaryPrimitives.ReadInt32LittleEndian(Bytes);
 
-    /// <summary>Which vote on that.</summary>
+    /// <summary>The version of the vote for its key. Higher is newer.</summary>
     public long Version => BinaryPrimitives.ReadInt64LittleEndian(Bytes.AsSpan(VersionAt));
 
     /// <summary>When it was sent.</summary>
     public TimeSpan Stamp => TimeSpan.FromTicks(BinaryPrimitives.ReadInt64LittleEndian(Bytes.AsSpan(StampAt)));
 }
 
-/// <summary>Hands a <see cref="Vote"/>'s bytes over as they are: no way is to win by its serializer.</summary>
+/// <summary>
+/// Passes a <see cref="Vote"/>'s bytes through unchanged, so that serialization favours no sending method.
+/// </summary>
 internal sealed class VoteSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     private const string VoteManifest = "1";
@@ -63,16 +65,16 @@ internal sealed class VoteSerializer(ExtendedActorSystem system) : SerializerWit
     private static SerializationException Unknown(string what) => new($"no vote of an experiment: {what}");
 }
 
-/// <summary>The votes of one sender, in order: 64 keys by turns, and now and then a critical message.</summary>
+/// <summary>Generates one sender's votes, cycling through 64 keys, with a periodic critical message.</summary>
 internal sealed class VoteStream
 {
-    /// <summary>Messages a second to each peer.</summary>
+    /// <summary>Messages per second to each peer.</summary>
     public const double Rate = 830;
 
-    /// <summary>Keys of votes.</summary>
+    /// <summary>The number of distinct vote keys.</summary>
     public const int Keys = 64;
 
-    /// <summary>One message of so many is critical: two a second.</summary>
+    /// <summary>Every nth message is critical, which gives two per second.</summary>
     public const int CriticalEvery = 415;
 
     /// <summary>Messages so far.</summary>
@@ -81,7 +83,6 @@ internal sealed class VoteStream
     /// <summary>How many messages should have been sent after <paramref name="elapsed"/>.</summary>
     public static long DueAfter(TimeSpan elapsed) => (long)(elapsed.TotalSeconds * Rate);
 
-    /// <summary>The next one.</summary>
     public Vote Next(TimeSpan now)
     {
         var number = ++Count;

@@ -3,7 +3,7 @@ using CretoAkka.Experiments.Traffic;
 
 namespace CretoAkka.Experiments.Workers;
 
-/// <summary>The library: each message says what it is, and goes through its peer's session.</summary>
+/// <summary>Sends each message with its traits through the library's session with the peer.</summary>
 internal sealed class CretoWay : ISendingWay
 {
     private static readonly MessageTraits Critical = new() { Class = MessageClass.Critical };
@@ -17,10 +17,10 @@ internal sealed class CretoWay : ISendingWay
 
     private readonly PeerCircuits _circuits;
 
-    /// <summary>Adds the peers; they and this node are the members.</summary>
-    /// <param name="circuits">The node's.</param>
-    /// <param name="self">The node.</param>
-    /// <param name="peers">The others.</param>
+    /// <summary>Adds the peers, and declares them and this node as members.</summary>
+    /// <param name="circuits">This node's circuits.</param>
+    /// <param name="self">This node's name.</param>
+    /// <param name="peers">The other nodes.</param>
     public CretoWay(PeerCircuits circuits, string self, IReadOnlyCollection<PeerAddress> peers)
     {
         _circuits = circuits;

@@ -6,12 +6,12 @@ using CretoAkka.Experiments.Traffic;
 namespace CretoAkka.Experiments.Workers;
 
 /// <summary>
-/// A circuit as remote calls have it: pings that are answered or not open and close it, and while it is not closed a
-/// message is refused. Selections, not references: a peer that restarted is found again.
+/// A conventional RPC-style circuit breaker. Ping outcomes open and close it, and messages are refused unless it is
+/// closed. It uses actor selections instead of references, so that a restarted peer is found again.
 /// </summary>
 internal sealed class NaiveWay : ISendingWay, IAsyncDisposable
 {
-    /// <summary>Its settings: without sessions, and quick enough to be a fair match.</summary>
+    /// <summary>Disables sessions, and sets timeouts short enough for a fair comparison.</summary>
     public const string Settings = """
         creto {
           session.enabled = off
@@ -27,7 +27,7 @@ internal sealed class NaiveWay : ISendingWay, IAsyncDisposable
     private readonly CancellationTokenSource _ended = new();
     private readonly Task _pinging;
 
-    /// <summary>Begins to ping.</summary>
+    /// <summary>Starts pinging the peers.</summary>
     public NaiveWay(ActorSystem system, PeerCircuits circuits, IEnumerable<PeerAddress> peers)
     {
         _circuits = circuits;
@@ -44,7 +44,7 @@ internal sealed class NaiveWay : ISendingWay, IAsyncDisposable
         return true;
     }
 
-    /// <summary>Whether a message to the peer would not be refused now.</summary>
+    /// <summary>Whether a message may be sent to the peer now.</summary>
     public bool MayTell(string peer) => _circuits.GetState(peer) == CircuitState.Closed;
 
     /// <inheritdoc/>
@@ -84,7 +84,7 @@ internal sealed class NaiveWay : ISendingWay, IAsyncDisposable
         }
         catch (Exception e) when (e is CircuitOpenException or CircuitTimeoutException or OperationCanceledException)
         {
-            // The circuit has counted it.
+            // The circuit has already accounted for this outcome.
         }
     }
 }

@@ -19,10 +19,9 @@ internal sealed class Sender(ISendingWay way, IEnumerable<string> peers) : IAsyn
     private readonly CancellationTokenSource _stopped = new();
     private Task _sending = Task.CompletedTask;
 
-    /// <summary>Begins.</summary>
     public void Start() => _sending = SendAsync();
 
-    /// <summary>Collects garbage, and says what is left.</summary>
+    /// <summary>Forces a garbage collection, then samples memory use and the state of each peer.</summary>
     public SenderSample Sample()
     {
         GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: true);
@@ -33,8 +32,8 @@ internal sealed class Sender(ISendingWay way, IEnumerable<string> peers) : IAsyn
             _counts.ToImmutableDictionary());
     }
 
-    /// <summary>Ends, and says what was done.</summary>
-    /// <param name="changes">What the circuits did.</param>
+    /// <summary>Stops sending and returns the final report.</summary>
+    /// <param name="changes">The circuit events to include in the report.</param>
     public async Task<SenderReport> StopAsync(IEnumerable<CircuitChange> changes)
     {
         await _stopped.CancelAsync();

@@ -4,23 +4,22 @@ using CretoAkka.Experiments.Traffic;
 
 namespace CretoAkka.Experiments.Workers;
 
-/// <summary>How a sender's messages go to its peers.</summary>
+/// <summary>The sending methods that the experiments compare.</summary>
 internal enum Way
 {
-    /// <summary>Told to remote references, and nothing beside them.</summary>
+    /// <summary>Plain Tell to remote actor references.</summary>
     Bare = 0,
 
-    /// <summary>Told while a circuit, fed by pings of its own, is closed; refused while it is not.</summary>
+    /// <summary>Tell, guarded by a ping-driven circuit that refuses messages unless it is closed.</summary>
     Naive,
 
     /// <summary>Sent through the library's sessions.</summary>
     Creto,
 }
 
-/// <summary>What people call the ways.</summary>
+/// <summary>The display names of the sending methods.</summary>
 internal static class WayNames
 {
-    /// <summary>The name of one.</summary>
     public static string Of(Way way) => way switch
     {
         Way.Bare => "Bare Akka.Remote",
@@ -29,17 +28,17 @@ internal static class WayNames
     };
 }
 
-/// <summary>One way to send, as the sender's traffic uses it: from one thread.</summary>
+/// <summary>A sending method. The sender's traffic uses it from one thread.</summary>
 internal interface ISendingWay
 {
-    /// <summary>Sends to one peer; false where the message is refused, and so lost to it.</summary>
+    /// <summary>Sends to one peer. Returns false if the message is refused, and therefore lost.</summary>
     bool TrySend(string peer, Vote vote);
 
-    /// <summary>What the sender knows of the peer, and what it holds for it.</summary>
+    /// <summary>Returns the peer's timeout and its counts of pending messages.</summary>
     PeerView View(string peer);
 }
 
-/// <summary>Akka.Remote alone: references that were looked up once, and messages Told to them.</summary>
+/// <summary>Plain Akka.Remote: resolves each actor reference once, and sends with Tell.</summary>
 internal sealed class BareWay : ISendingWay
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);

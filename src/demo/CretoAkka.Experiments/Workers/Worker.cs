@@ -9,8 +9,8 @@ using CretoAkka.Replicas.Actors;
 namespace CretoAkka.Experiments.Workers;
 
 /// <summary>
-/// A process of an experiment. It obeys lines on its standard input, one answer a line, and ends with its input: so
-/// no process outlives the one that started it.
+/// A worker process of an experiment. It reads one command per line from standard input and replies to each. It exits
+/// when the input ends, so that it does not outlive its parent.
 /// </summary>
 internal sealed class Worker(WorkerSpec spec, TextReader input, TextWriter output)
 {
@@ -23,7 +23,7 @@ internal sealed class Worker(WorkerSpec spec, TextReader input, TextWriter outpu
         var system = ActorSystem.Create(spec.Name, WorkerConfig.Of(spec));
         try
         {
-            // On a receiver too: it is what acknowledges. The bare and the naive way send nothing that it would see.
+            // Receivers also need the extension, because it sends the acks. Bare and naive traffic bypasses it.
             var circuits = PeerCircuits.Get(system);
             system.ActorOf(SinkActor.Props(_arrivals), SinkActor.Name);
             system.ActorOf(Props.Create(() => new CircuitWatcher(NoteCircuit)), "watcher");
@@ -89,10 +89,11 @@ internal sealed class Worker(WorkerSpec spec, TextReader input, TextWriter outpu
     }
 }
 
-/// <summary>Hands Akka.Remote's own news of lost peers to a function: all that a bare sender could know.</summary>
+/// <summary>
+/// Passes Akka.Remote's disassociation events to a callback. They are a bare sender's only sign of a failure.
+/// </summary>
 internal sealed class AssociationWatcher : ReceiveActor
 {
-    /// <summary>Subscribes, until it is stopped.</summary>
     public AssociationWatcher(Action<DisassociatedEvent> onEvent) => Receive(onEvent);
 
     /// <inheritdoc/>
@@ -102,13 +103,12 @@ internal sealed class AssociationWatcher : ReceiveActor
     protected override void PostStop() => Context.System.EventStream.Unsubscribe(Self);
 }
 
-/// <summary>Takes votes and remembers when; sends pings back.</summary>
+/// <summary>Records the arrival of votes, and echoes pings.</summary>
 internal sealed class SinkActor : ReceiveActor
 {
     /// <summary>Its name, below /user.</summary>
     public const string Name = "sink";
 
-    /// <summary>Makes one.</summary>
     public SinkActor(ArrivalLog log) => Receive<Vote>(vote =>
     {
         if (vote.Key == Vote.PingKey)
@@ -117,6 +117,5 @@ internal sealed class SinkActor : ReceiveActor
             log.Add(new Arrival(vote.Key, vote.Version, vote.Stamp, MachineClock.Now));
     });
 
-    /// <summary>How to make one.</summary>
     public static Props Props(ArrivalLog log) => Akka.Actor.Props.Create(() => new SinkActor(log));
 }

@@ -5,10 +5,9 @@ using CretoAkka.Replicas.Actors;
 
 namespace CretoAkka.Experiments.Workers;
 
-/// <summary>The settings of a process of an experiment: the library's own defaults, and how it is reached.</summary>
+/// <summary>The configuration of a worker process: the library's defaults plus the remoting settings.</summary>
 internal static class WorkerConfig
 {
-    /// <summary>Makes them.</summary>
     public static Config Of(WorkerSpec spec)
     {
         var config = ConfigurationFactory.ParseString(string.Create(

@@ -3,37 +3,37 @@ using System.Text.Json;
 
 namespace CretoAkka.Experiments.Workers;
 
-/// <summary>What one process of an experiment is to be; it comes on its command line.</summary>
+/// <summary>The specification of a worker process, which is passed on its command line.</summary>
 internal sealed record WorkerSpec
 {
-    /// <summary>The node and its actor system.</summary>
+    /// <summary>The name of the node and its actor system.</summary>
     public required string Name { get; init; }
 
-    /// <summary>How it sends; null: it only receives.</summary>
+    /// <summary>The sending method, or null if the worker only receives.</summary>
     public Way? Way { get; init; }
 
-    /// <summary>Where Akka.Remote listens on 127.0.0.1; 0: any free port.</summary>
+    /// <summary>The Akka.Remote port on 127.0.0.1, or 0 for any free port.</summary>
     public int Port { get; init; }
 
-    /// <summary>Where others reach it; null: where it listens.</summary>
+    /// <summary>The port that other nodes connect to, or null to use the listening port.</summary>
     public int? PublicPort { get; init; }
 
-    /// <summary>Whom it sends to.</summary>
+    /// <summary>The nodes that the worker sends to.</summary>
     public ImmutableArray<PeerAddress> Peers { get; init; } = [];
 
-    /// <summary>The replicas of a group that it belongs to, in order; empty: it is no replica.</summary>
+    /// <summary>The members of the worker's replica group, in order. Empty if the worker is not a replica.</summary>
     public ImmutableArray<string> Group { get; init; } = [];
 
-    /// <summary>What the keys of that group are made of.</summary>
+    /// <summary>The secret from which the group's keys are derived.</summary>
     public string Secret { get; init; } = "";
 
-    /// <summary>How long a replica waits before it gives its primary up.</summary>
+    /// <summary>How long a replica waits before it starts a view change.</summary>
     public TimeSpan ViewTimeout { get; init; } = TimeSpan.FromHours(1);
 
     /// <summary>Whether the circuits of replicas advise them that their primary has failed.</summary>
     public bool IsAdvised { get; init; }
 
-    /// <summary>Whether its users send a write only after the one before has ended.</summary>
+    /// <summary>Whether each write waits for the previous one to complete.</summary>
     public bool WritesOneByOne { get; init; }
 
     /// <summary>The profile of a process that sends or receives loads. Empty means the defaults.</summary>
@@ -42,11 +42,10 @@ internal sealed record WorkerSpec
     /// <summary>Whether such a process uses detours.</summary>
     public bool Detours { get; init; }
 
-    /// <summary>As text.</summary>
     public string ToText() => JsonSerializer.Serialize(this);
 
-    /// <summary>From text.</summary>
-    /// <exception cref="ExperimentException">It is none.</exception>
+    /// <summary>Parses a specification from JSON.</summary>
+    /// <exception cref="ExperimentException">The text is not a valid specification.</exception>
     public static WorkerSpec Parse(string text)
     {
         try
@@ -61,22 +60,22 @@ internal sealed record WorkerSpec
 }
 
 /// <summary>A node that messages are sent to.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Port">Where it is reached on 127.0.0.1.</param>
+/// <param name="Name">The node's name.</param>
+/// <param name="Port">The node's port on 127.0.0.1.</param>
 internal sealed record PeerAddress(string Name, int Port)
 {
     /// <summary>The name of a replica's actor, below /user.</summary>
     public const string ReplicaName = "replica";
 
-    /// <summary>The actor that takes the messages.</summary>
+    /// <summary>The path of the actor that receives the messages.</summary>
     public string Path => PathOf(SinkActor.Name);
 
-    /// <summary>The replica, where there is one.</summary>
+    /// <summary>The path of the replica actor, if the node has one.</summary>
     public string ReplicaPath => PathOf(ReplicaName);
 
     private string PathOf(string actor) => string.Create(
         System.Globalization.CultureInfo.InvariantCulture, $"akka.tcp://{Name}@127.0.0.1:{Port}/user/{actor}");
 }
 
-/// <summary>An experiment cannot be run, or went wrong by itself. The message is a sentence, fit to be shown.</summary>
+/// <summary>An experiment cannot run, or its own machinery failed. The message is suitable for users.</summary>
 internal sealed class ExperimentException(string message) : Exception(message);
