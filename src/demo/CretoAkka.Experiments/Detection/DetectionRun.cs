@@ -45,7 +45,8 @@ internal sealed class DetectionRun : IDisposable
         run.Pass(WarmUp + situation.Duration);
         run._isSending = false;
         run.Pass(FaultLength);
-        (run._trace.Lost, run._isSending) = (run._sent - run._tally.Count, true);
+        run._trace.Lost = run._sent - run._tally.Count;
+        run._isSending = true;
         for (var i = 0; i < situation.Faults; i++)
             run.Fail();
         return run._trace;

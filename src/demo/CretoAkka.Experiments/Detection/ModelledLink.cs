@@ -48,7 +48,7 @@ internal sealed class ModelledLink(VirtualNetwork network, Situation situation, 
         lock (_lock)
         {
             var now = network.Now;
-            if (situation.MeanTimeBetweenStalls is { } mean && !(now < _nextStall))
+            if (situation.MeanTimeBetweenStalls is { } mean && (_nextStall is null || now >= _nextStall))
                 Stall(mean, now);
             if (IsDead)
                 _inTransit.Clear();
