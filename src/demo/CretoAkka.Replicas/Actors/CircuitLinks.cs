@@ -6,8 +6,8 @@ using CretoAkka.Quorums;
 namespace CretoAkka.Replicas.Actors;
 
 /// <summary>
-/// Sends through the library: each message to a peer is numbered, acknowledged and subject to its circuit, and so is
-/// each call.
+/// Sends through the library. Messages to a peer are numbered and acknowledged, and both messages and calls pass
+/// through the peer's circuit.
 /// </summary>
 internal sealed class CircuitLinks(ExtendedActorSystem system, PeerCircuits circuits) : IPeerLinks
 {
@@ -17,8 +17,8 @@ internal sealed class CircuitLinks(ExtendedActorSystem system, PeerCircuits circ
     private NamedPrimary? _primary;
 
     /// <summary>
-    /// Adds the peers. What was sent before is gone: while the nodes of a process start one after the other, silence
-    /// says nothing about a peer, and must not count against it.
+    /// Adds the peers. Messages sent before this call are dropped: the nodes of a process start one after the other, so
+    /// silence during startup must not count against a peer.
     /// </summary>
     /// <param name="addresses">The path of each peer's replica.</param>
     public void Join(IEnumerable<(string Peer, string Address)> addresses)
@@ -75,7 +75,8 @@ internal sealed class CircuitLinks(ExtendedActorSystem system, PeerCircuits circ
 
     /// <inheritdoc/>
     /// <remarks>
-    /// Before the peers are added, the circuits know no members, and would warn that no report counts.
+    /// Deferred until the peers are added. Before that, the circuits have no members and would warn that no report
+    /// counts.
     /// </remarks>
     public void SetPrimary(string replica, long view)
     {
@@ -90,21 +91,21 @@ internal sealed class CircuitLinks(ExtendedActorSystem system, PeerCircuits circ
     private sealed record NamedPrimary(string Replica, long View);
 }
 
-/// <summary>Asks an actor, and takes the answer where nobody but who is asked knows of.</summary>
+/// <summary>Asks an actor and receives the reply at a random path that only that actor learns.</summary>
 /// <remarks>
-/// Akka's own <c>Ask</c> numbers the places where answers come. Other nodes can tell the next number, and answer for a
-/// peer, for or against it.
+/// Akka's own <c>Ask</c> numbers its temporary reply actors sequentially. Another node could predict the next number
+/// and forge a peer's reply, to make the peer look healthy or faulty.
 /// </remarks>
 internal static class PrivateQuestion
 {
     private const int NameBytes = 16;
 
-    /// <summary>Asks, and waits until the answer comes or nobody waits for it any more.</summary>
-    /// <param name="system">Who asks.</param>
-    /// <param name="asked">Who is asked.</param>
-    /// <param name="question">What.</param>
-    /// <param name="given">Ends the waiting.</param>
-    /// <exception cref="ArgumentException">The answer is none.</exception>
+    /// <summary>Sends a message and waits for the reply or for cancellation.</summary>
+    /// <param name="system">The caller's actor system.</param>
+    /// <param name="asked">The recipient.</param>
+    /// <param name="question">The message to send.</param>
+    /// <param name="given">Cancels the wait.</param>
+    /// <exception cref="ArgumentException">The reply has the wrong type.</exception>
     public static async Task<TAnswer> AskAsync<TAnswer>(
         ExtendedActorSystem system, ICanTell asked, object question, CancellationToken given)
     {

@@ -7,10 +7,10 @@ namespace CretoAkka.Replicas.Actors;
 /// <summary>Hands the events of one actor system's circuits and quorum to a function, in order.</summary>
 internal sealed class CircuitWatcher : ReceiveActor
 {
-    /// <summary>Subscribes, until it is stopped.</summary>
     public CircuitWatcher(Action<object> onEvent)
     {
-        // Lambdas: an Action<object> for a narrower type spoils Akka's cache of handlers for every other actor.
+        // Keep the lambdas. Passing an Action<object> for a narrower message type corrupts Akka's handler cache for
+        // every other actor.
         Receive<CircuitProtocol.IEvent>(happened => onEvent(happened));
         Receive<QuorumProtocol.IEvent>(happened => onEvent(happened));
     }

@@ -6,7 +6,7 @@ using CretoAkka.Replicas.Storage;
 
 namespace CretoAkka.Replicas.Actors;
 
-/// <summary>Begins the lives of a replica from its disk. For one caller at a time.</summary>
+/// <summary>Restores each incarnation of a replica from its store. Not thread-safe.</summary>
 internal sealed class DurableReplica : IDisposable
 {
     private readonly ReplicaGroup _group;
@@ -27,15 +27,15 @@ internal sealed class DurableReplica : IDisposable
         _first = Begin();
     }
 
-    /// <summary>Opens the store, and reads it: what cannot be trusted is set aside.</summary>
-    /// <param name="opening">How it is opened.</param>
-    /// <param name="group">Who replicates.</param>
-    /// <param name="settings">The bounds of the replica.</param>
-    /// <param name="signer">Signs as it.</param>
-    /// <param name="verifier">Knows everybody's key.</param>
-    /// <param name="onFailure">Hears that the disk takes no more, or cannot be read again.</param>
-    /// <param name="onRecovered">Hears that the replica votes again.</param>
-    /// <param name="whyLost">In one sentence why earlier votes are not known; null: they are.</param>
+    /// <summary>Opens and reads the store. A damaged store is moved aside.</summary>
+    /// <param name="opening">Opens or replaces the store.</param>
+    /// <param name="group">The replica group.</param>
+    /// <param name="settings">The replica's settings.</param>
+    /// <param name="signer">Signs the replica's messages.</param>
+    /// <param name="verifier">Verifies the signatures of replicas and clients.</param>
+    /// <param name="onFailure">Called when the store can no longer be written or read.</param>
+    /// <param name="onRecovered">Called when the replica resumes voting.</param>
+    /// <param name="whyLost">One sentence that explains why earlier votes were lost, or null if none were.</param>
     /// <exception cref="DiskException">The store cannot be used.</exception>
     public static DurableReplica Open(
         DiskOpening opening, ReplicaGroup group, ReplicaSettings settings, ISigner signer, IVerifier verifier,
@@ -53,7 +53,7 @@ internal sealed class DurableReplica : IDisposable
         }
     }
 
-    /// <summary>Begins the next life; the one before must be over.</summary>
+    /// <summary>Starts the next incarnation. The previous incarnation must have stopped.</summary>
     public ReplicaLife Next()
     {
         try
@@ -67,7 +67,7 @@ internal sealed class DurableReplica : IDisposable
         }
     }
 
-    /// <summary>Closes the store; a life that goes on cannot write any more.</summary>
+    /// <summary>Closes the store. An incarnation that is still running can no longer write.</summary>
     public void Dispose() => _disk.Dispose();
 
     private ReplicaLife Begin()
@@ -83,16 +83,14 @@ internal sealed class DurableReplica : IDisposable
     }
 }
 
-/// <summary>A replica as it begins, and the disk it writes to.</summary>
-/// <param name="Replica">Used by its actor alone.</param>
-/// <param name="Disk">
-/// Null: it has none. What is to be kept is not, so it must start again as one that lost its log.
-/// </param>
+/// <summary>One incarnation of a replica, and the store that it writes to.</summary>
+/// <param name="Replica">The replica. Only its actor may use it.</param>
+/// <param name="Disk">The store. If null, nothing is persisted, so the replica must restart in recovery mode.</param>
 internal sealed record ReplicaLife(Replica Replica, DiskLife? Disk = null)
 {
-    /// <summary>Hears that the disk takes no more: the replica has stopped and must not go on.</summary>
+    /// <summary>Called when a write fails. The replica has stopped and must not continue.</summary>
     public Action<Exception> OnFailure { get; init; } = static _ => { };
 
-    /// <summary>Hears that a replica that had lost its log votes again.</summary>
+    /// <summary>Called when a replica that lost its log resumes voting.</summary>
     public Action OnRecovered { get; init; } = static () => { };
 }

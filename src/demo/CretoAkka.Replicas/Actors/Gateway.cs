@@ -6,16 +6,16 @@ namespace CretoAkka.Replicas.Actors;
 
 /// <summary>The replicated key-value store as a user of one node sees it. Thread-safe.</summary>
 /// <param name="actor">The node's <see cref="GatewayActor"/>.</param>
-/// <param name="limit">How long to wait at most, should the actor be gone.</param>
+/// <param name="limit">The maximum wait, in case the actor has stopped.</param>
 internal sealed class Gateway(IActorRef actor, TimeSpan limit)
 {
-    /// <summary>Writes; ends once f + 1 replicas have.</summary>
+    /// <summary>Writes a value. Completes once f + 1 replicas have executed the write.</summary>
     /// <exception cref="ArgumentException">The key or the value is out of bounds.</exception>
     /// <exception cref="TimeoutException">No agreement in time; whether the write took effect is not known.</exception>
     public Task<KeyValueResult> PutAsync(string key, ReadOnlyMemory<byte> value, CancellationToken cancellation) =>
         RunAsync(new KeyValueOperation.Put(key, Bytes.Of(value.Span)), cancellation);
 
-    /// <summary>Reads, in order with all writes; ends once f + 1 replicas agree.</summary>
+    /// <summary>Reads a value, ordered with all writes. Completes once f + 1 replicas agree.</summary>
     /// <exception cref="ArgumentException">The key is out of bounds.</exception>
     /// <exception cref="TimeoutException">No agreement in time.</exception>
     public Task<KeyValueResult> GetAsync(string key, CancellationToken cancellation) =>
@@ -31,17 +31,15 @@ internal sealed class Gateway(IActorRef actor, TimeSpan limit)
     }
 }
 
-/// <summary>How patient a gateway is.</summary>
+/// <summary>The timeouts and the queue limit of a gateway.</summary>
 internal sealed record GatewaySettings
 {
-    /// <summary>
-    /// After this long without agreement a request goes to all replicas, and again each time it passes.
-    /// </summary>
+    /// <summary>The interval at which a request without an agreed result is resent to all replicas.</summary>
     public TimeSpan RetryInterval { get; init; } = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>A request without agreement for this long is given up.</summary>
+    /// <summary>The time after which a request without an agreed result fails.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Requests that wait for a free client at most.</summary>
+    /// <summary>The maximum number of requests that may wait for a free client.</summary>
     public int MaxWaiting { get; init; } = 256;
 }

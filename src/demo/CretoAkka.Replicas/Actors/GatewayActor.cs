@@ -8,8 +8,8 @@ using CretoAkka.Pbft.Signing;
 namespace CretoAkka.Replicas.Actors;
 
 /// <summary>
-/// Speaks for the users of one node as clients of the replicated service: gives each request a client and a timestamp,
-/// signs it, and waits until f + 1 replicas agree on its result.
+/// Acts as the PBFT client for the users of one node. Assigns each request a client and a timestamp, signs it, and
+/// waits until f + 1 replicas agree on its result.
 /// </summary>
 internal sealed class GatewayActor : ReceiveActor, IWithTimers
 {
@@ -23,7 +23,7 @@ internal sealed class GatewayActor : ReceiveActor, IWithTimers
     private readonly ActorSelection _replica;
     private long _lastTimestamp;
 
-    /// <summary>Speaks as <paramref name="clients"/> towards the replica at <c>/user/replica</c>.</summary>
+    /// <summary>Submits requests as <paramref name="clients"/> to the replica at <c>/user/replica</c>.</summary>
     public GatewayActor(
         GatewaySettings settings,
         IEnumerable<ISigner> clients,
@@ -43,7 +43,6 @@ internal sealed class GatewayActor : ReceiveActor, IWithTimers
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <summary>How to make the actor.</summary>
     public static Props Props(
         GatewaySettings settings,
         IEnumerable<ISigner> clients,
@@ -87,8 +86,8 @@ internal sealed class GatewayActor : ReceiveActor, IWithTimers
         Release(done);
     }
 
-    // An earlier life of this node had a clock that was ahead. Replicas execute only what is later than the last
-    // request of a client, so time stamps go on from that one.
+    // This node's clock was ahead in an earlier incarnation. Replicas only execute a request that is newer than the
+    // client's last request, so timestamps continue from that request's timestamp.
     private void OnOvertaken(ReplicaProtocol.Overtaken overtaken)
     {
         var request = (Request)overtaken.Request.Message;
@@ -149,8 +148,9 @@ internal sealed class GatewayActor : ReceiveActor, IWithTimers
     }
 
     /// <summary>
-    /// Grows over restarts of the node and of its machine too: a replica remembers the last one of each client. Where
-    /// the clock was set back, the replica says so (<see cref="ReplicaProtocol.Overtaken"/>).
+    /// Returns a timestamp that increases even across restarts of the node or machine, because replicas remember each
+    /// client's last timestamp. If the clock was set back, the replica replies with
+    /// <see cref="ReplicaProtocol.Overtaken"/>.
     /// </summary>
     private long NextTimestamp() => _lastTimestamp = Math.Max(_lastTimestamp + 1, _time.GetUtcNow().UtcTicks);
 
@@ -172,11 +172,13 @@ internal sealed class GatewayActor : ReceiveActor, IWithTimers
     }
 }
 
-/// <summary>What the gateway's actor, which signs for clients, is told from inside its node alone.</summary>
+/// <summary>The gateway actor's messages. The actor signs for clients, so only its own node may send them.</summary>
 internal static class GatewayProtocol
 {
     /// <summary>Runs an operation.</summary>
-    /// <param name="Operation">What the state machine shall do.</param>
-    /// <param name="Done">Takes the result that f + 1 replicas agree on, or a <see cref="TimeoutException"/>.</param>
+    /// <param name="Operation">The encoded state machine operation.</param>
+    /// <param name="Done">
+    /// Completes with the result that f + 1 replicas agree on, or with a <see cref="TimeoutException"/>.
+    /// </param>
     public sealed record Run(Bytes Operation, TaskCompletionSource<Bytes> Done) : IPossiblyHarmful;
 }

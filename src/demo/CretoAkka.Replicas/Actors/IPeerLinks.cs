@@ -3,16 +3,19 @@ using CretoAkka.Quorums;
 
 namespace CretoAkka.Replicas.Actors;
 
-/// <summary>How a replica's messages leave its node. But for calls nothing says whether they arrive.</summary>
+/// <summary>Sends a replica's messages to other nodes. Only calls report whether they were delivered.</summary>
 internal interface IPeerLinks
 {
     /// <summary>Sends to one other replica.</summary>
     void Send(string replica, ProtocolFrame frame, MessageTraits traits);
 
     /// <summary>
-    /// Calls one other replica with a client's request. Where links know of no calls it is sent, and that is success.
+    /// Calls another replica with a client request. The default, for links without calls, sends the request as a
+    /// message and reports success.
     /// </summary>
-    /// <returns>Whether it took it in. Not if its circuit refuses, or no answer comes in time.</returns>
+    /// <returns>
+    /// True if the replica acknowledged the request. False if its circuit rejects the call or the call times out.
+    /// </returns>
     Task<bool> CallAsync(string replica, ProtocolFrame request)
     {
         Send(replica, request, MessageTraits.Default);
@@ -22,18 +25,19 @@ internal interface IPeerLinks
     /// <summary>Sends to every other replica.</summary>
     void Broadcast(ProtocolFrame frame, MessageTraits traits);
 
-    /// <summary>A replica is proven faulty.</summary>
+    /// <summary>Reports proof that a replica is faulty.</summary>
     void Charge(string replica, EvidenceKind kind, object proof);
 
-    /// <summary>The replica that has proven that a message came from it; null: none has.</summary>
+    /// <summary>Returns the authenticated sender of a message, or null if the sender is not authenticated.</summary>
     /// <param name="sender">The message's sender, as its target sees it.</param>
     string? ProvenSender(IActorRef? sender);
 
-    /// <summary>Nobody needs what waits of a lane up to an instance.</summary>
+    /// <summary>Marks the queued messages of a lane as obsolete, up to the given instance.</summary>
     void AdvanceWatermark(string lane, long instance);
 
     /// <summary>
-    /// The replica is in a view or on its way to it. Links that can tell whether its primary has failed publish that.
+    /// Sets the primary of the view that the replica is in or is changing to. Links that can detect a failure of the
+    /// primary publish it as an event.
     /// </summary>
     void SetPrimary(string replica, long view)
     {

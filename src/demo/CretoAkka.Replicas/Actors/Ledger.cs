@@ -1,8 +1,8 @@
 namespace CretoAkka.Replicas.Actors;
 
 /// <summary>
-/// An account of its own of what was executed and what was acknowledged, kept beside the replicas, so that they are not
-/// their own judges. Thread-safe.
+/// An independent record of executed and acknowledged requests, so that the replicas do not check themselves.
+/// Thread-safe.
 /// </summary>
 /// <remarks>
 /// A client has one request outstanding at a time, so the last timestamp per client and replica is enough to know
@@ -24,14 +24,14 @@ internal sealed class Ledger
         }
     }
 
-    /// <summary>A replica starts empty.</summary>
+    /// <summary>Clears the record of a replica that is starting.</summary>
     public void Started(string replica)
     {
         lock (_lock)
             _executed[replica] = [];
     }
 
-    /// <summary>A replica executed a request. Called before its reply leaves.</summary>
+    /// <summary>Records that a replica executed a request. Called before the reply is sent.</summary>
     public void Executed(string replica, string client, long timestamp)
     {
         lock (_lock)
@@ -48,7 +48,9 @@ internal sealed class Ledger
             return _executed.TryGetValue(replica, out var clients) && clients.GetValueOrDefault(client) >= timestamp;
     }
 
-    /// <summary>A request was acknowledged to its user. Called before the user hears of it.</summary>
+    /// <summary>
+    /// Counts an acknowledged request as lost if no replica executed it. Called before the user gets the result.
+    /// </summary>
     public void Acknowledged(string client, long timestamp)
     {
         lock (_lock)

@@ -5,19 +5,18 @@ using CretoAkka.Pbft.Signing;
 namespace CretoAkka.Replicas.Actors;
 
 /// <summary>
-/// Says to the other replicas, now and then, what one of a version to come might: messages of a kind, and in a form,
-/// that this version has no name for.
+/// Simulates a replica of a future version by periodically broadcasting messages with an unknown kind or format
+/// version.
 /// </summary>
 internal sealed class NextKinds : ReceiveActor, IWithTimers
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
-    // Where version and kind are in a signed message: after two bytes that tell its length.
+    // Offsets in a signed message. The version and the kind follow a two-byte length.
     private const int VersionAt = sizeof(ushort);
     private const int KindAt = VersionAt + 1;
     private const byte Unknown = 0xFE;
 
-    /// <summary>Speaks as a replica, with its key.</summary>
     public NextKinds(ISigner signer, IPeerLinks links)
     {
         var known = SignedMessage.Sign(new Fetch(signer.Id, 1, 1), signer).Encoded.Span.ToArray();
@@ -32,7 +31,6 @@ internal sealed class NextKinds : ReceiveActor, IWithTimers
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <summary>How to make the actor.</summary>
     public static Props Props(ISigner signer, IPeerLinks links) =>
         Akka.Actor.Props.Create(() => new NextKinds(signer, links));
 

@@ -5,8 +5,8 @@ using Akka.Serialization;
 namespace CretoAkka.Replicas.Actors;
 
 /// <summary>
-/// Hands a signed message's bytes to the transport as they are, told or called, and what answers a call, which has
-/// none. The manifest names the version.
+/// Passes the bytes of a signed message to the transport unchanged, for both frames and calls. The reply to a call has
+/// an empty payload. The manifest contains the version.
 /// </summary>
 internal sealed class ProtocolFrameSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
@@ -47,19 +47,16 @@ internal sealed class ProtocolFrameSerializer(ExtendedActorSystem system) : Seri
     private static SerializationException Unknown(string what) => new($"not a frame of the consensus protocol: {what}");
 }
 
-/// <summary>
-/// One signed message of the consensus protocol, as it goes over the wire: its own bytes and nothing around them.
-/// </summary>
-/// <param name="Bytes">Never changed after this.</param>
+/// <summary>One signed consensus message in its wire format, without an envelope.</summary>
+/// <param name="Bytes">The signed message. Must not be modified.</param>
 internal sealed record ProtocolFrame(byte[] Bytes);
 
-/// <summary>A client's request as a call: who gets it answers with <see cref="RequestTaken"/>.</summary>
-/// <param name="Bytes">The signed message. Never changed after this.</param>
+/// <summary>A client request sent as a call. The recipient replies with <see cref="RequestTaken"/>.</summary>
+/// <param name="Bytes">The signed message. Must not be modified.</param>
 internal sealed record RequestCall(byte[] Bytes);
 
-/// <summary>The replica has what it was called with; what becomes of it the client is told by replies.</summary>
+/// <summary>Acknowledges receipt of a call. The client gets the result separately, in PBFT replies.</summary>
 internal sealed record RequestTaken
 {
-    /// <summary>The only one needed.</summary>
     public static readonly RequestTaken Instance = new();
 }

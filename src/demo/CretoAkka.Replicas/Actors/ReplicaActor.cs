@@ -13,13 +13,12 @@ using static CretoAkka.Replicas.Actors.ReplicaProtocol;
 namespace CretoAkka.Replicas.Actors;
 
 /// <summary>
-/// The shell around one replica of the protocol: bytes and time go in, what it wants is carried out in order, and what
-/// it votes is on its disk, if it has one, before it leaves. Every message to another replica leaves through
-/// <see cref="IPeerLinks"/>; a message to ourselves stays here.
+/// Hosts one PBFT replica: feeds it messages and the time, and executes its outputs in order. If the replica has a
+/// store, votes are persisted before they are sent. Messages to other replicas go through <see cref="IPeerLinks"/>;
+/// messages to this replica stay local.
 /// </summary>
 internal sealed class ReplicaActor : ReceiveActor, IWithTimers
 {
-    /// <summary>How often the replica hears of time.</summary>
     public static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly ReplicaLife _life;
@@ -34,13 +33,13 @@ internal sealed class ReplicaActor : ReceiveActor, IWithTimers
     private readonly FrameTraits _traits = new();
     private readonly HashSet<(string Peer, string Reason)> _refused = [];
 
-    // The last view whose primary the links know.
+    // The last view whose primary was reported to the links.
     private long? _namedView;
 
-    // Who has proven to have sent what is being handled.
+    // The authenticated sender of the current message, if any.
     private string? _sender;
 
-    /// <summary>Takes over a replica that begins; nobody else may use it.</summary>
+    /// <summary>Takes exclusive ownership of a newly started replica.</summary>
     public ReplicaActor(
         ReplicaLife life, IPeerLinks links, Ledger ledger, IActorRef gateway, ReplyDesk desk, TimeProvider time)
     {
@@ -67,9 +66,8 @@ internal sealed class ReplicaActor : ReceiveActor, IWithTimers
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <summary>How to make the actor.</summary>
-    /// <remarks>The replica goes in as a function: an actor that failed must not be restarted over a state half
-    /// changed.</remarks>
+    /// <summary>Creates the actor's props.</summary>
+    /// <remarks>Takes a factory, so that a failed actor does not restart with a partly updated replica.</remarks>
     public static Props Props(
         Func<ReplicaLife> life, IPeerLinks links, Ledger ledger, IActorRef gateway, ReplyDesk desk, TimeProvider time)
         => Akka.Actor.Props.Create(() => new ReplicaActor(life(), links, ledger, gateway, desk, time));
@@ -117,7 +115,8 @@ internal sealed class ReplicaActor : ReceiveActor, IWithTimers
         _links.SetPrimary(_replica.Primary, _replica.View);
     }
 
-    // On another thread: meanwhile the replica goes on, and what it wants to keep shares the next write.
+    // Writes on another thread, so the replica keeps running. Records produced meanwhile are batched into the next
+    // write.
     private void Write(IReadOnlyList<DurableRecord>? records)
     {
         if (records is null)
@@ -127,7 +126,7 @@ internal sealed class ReplicaActor : ReceiveActor, IWithTimers
             Self, success: () => new Written(life), failure: e => new NotWritten(life, e));
     }
 
-    // What it wanted is neither kept nor sent, so it must not go on as if it had been.
+    // The outputs were neither persisted nor sent, so the replica must not continue as if they had been.
     private void OnNotWritten(NotWritten failed)
     {
         Become(static () => { });
@@ -158,7 +157,7 @@ internal sealed class ReplicaActor : ReceiveActor, IWithTimers
             case ReplicaOutput.ViewEntered entered:
                 _links.AdvanceWatermark(SendingLabels.Views, entered.View - 1);
                 break;
-            // Only what a replica's own signature proves: the rest may be anybody's.
+            // Report only faults that the replica's own signature proves. Anyone could have forged other messages.
             case ReplicaOutput.Rejected { Authenticated: true, Verdict: Verdict.Reject, Signer: { } liar } lie:
                 _links.Charge(liar, KindOf(lie.Reason), lie);
                 break;
@@ -187,7 +186,7 @@ internal sealed class ReplicaActor : ReceiveActor, IWithTimers
 
     private void Broadcast(SignedMessage message) => _links.Broadcast(Frame(message), _traits.Of(message.Message));
 
-    // Once for each peer and reason. A reason may name a message's size, so digits are ignored.
+    // Logs once per peer and reason. A reason may contain a message size, so digits are ignored.
     private void OnRefused(CircuitProtocol.MessageRefused refused)
     {
         if (refused.Payload is not ProtocolFrame frame || !SignedMessage.TryDecode(frame.Bytes, out var message, out _))
@@ -220,12 +219,13 @@ internal sealed class ReplicaActor : ReceiveActor, IWithTimers
         public static readonly Tick Instance = new();
     }
 
-    // What a message that was not used says of somebody: evidence, an alarm, or nothing.
+    // Rejected messages: each results in evidence against a peer, raises an alarm, or is ignored.
 
     private readonly HashSet<string> _differing = new(StringComparer.Ordinal);
 
-    // Votes and checkpoints a correct replica sends of its own only. Requests it takes from clients; what proves a view
-    // it passes on, and may know a key of its signer that this one does not know yet.
+    // A correct replica sends only its own votes and checkpoints, so a bad signature on those is the sender's fault.
+    // That does not hold for client requests and view proofs: the sender relays them, and may know a signer's key that
+    // this replica does not know yet.
     private void ChargeSender(IReadOnlyList<ReplicaOutput> outputs)
     {
         if (_sender is not { } sender)
@@ -238,11 +238,12 @@ internal sealed class ReplicaActor : ReceiveActor, IWithTimers
         }
     }
 
-    // What else it can be charged with is that it vouched for others' signatures, which are not valid.
+    // Apart from equivocation, the only provable fault is vouching for invalid signatures of others.
     private static EvidenceKind KindOf(RejectReason reason) =>
         reason == RejectReason.Equivocation ? EvidenceKind.Equivocation : EvidenceKind.BadSignature;
 
-    // Either may be the one that is wrong, in good faith. Once of each, so that nobody can fill the log.
+    // Either replica may have the wrong state without being malicious. Logs once per peer, so that no peer can flood
+    // the log.
     private void Alarm(string other)
     {
         if (_differing.Add(other))
@@ -253,9 +254,10 @@ internal sealed class ReplicaActor : ReceiveActor, IWithTimers
                 _replica.Id);
     }
 
-    // Requests of this node's own clients: the primary is called, and where that does not succeed all are told.
+    // Requests of local clients: call the primary, and broadcast the request if the call fails.
 
-    // The last of each of our clients that the primary was called with. They count their requests.
+    // For each local client, the timestamp of the last request sent to the primary as a call. A client's timestamps
+    // only increase.
     private readonly Dictionary<string, long> _called = [];
 
     private void OnSubmit(Submit submit)
@@ -268,7 +270,8 @@ internal sealed class ReplicaActor : ReceiveActor, IWithTimers
             _desk.Overtake(request.Sender, request.Timestamp);
             return;
         }
-        // A replica relays nothing while it is between two views. If it has left the last one alone, the others go on.
+        // A replica does not relay requests during a view change, so broadcast them. If only this replica left the
+        // view, the others are still executing requests.
         if (submit.ToAll || !_replica.InView)
             Broadcast(submit.Request);
         Step(new ReplicaInput.Receive(submit.Request));
@@ -277,12 +280,14 @@ internal sealed class ReplicaActor : ReceiveActor, IWithTimers
     private void OnCall(RequestCall call)
     {
         Sender.Tell(RequestTaken.Instance);
-        // A client signs its requests, whoever brings them; another message may tell who it is from by its session.
+        // Accept only requests: the client signs them, so it does not matter who delivers them. Other messages may rely
+        // on the session to identify their sender.
         if (SignedMessage.TryDecode(call.Bytes, out var message, out _) && message.Message is Request)
             Step(new ReplicaInput.Receive(message));
     }
 
-    // Once for each of our own: who is told by all of them relays it too, and must not tell all again.
+    // Uses a call only once per request, and only for local clients. Replicas that receive a broadcast request relay it
+    // too, and must not broadcast it again.
     private void Relay(string primary, SignedMessage signed)
     {
         var request = (Request)signed.Message;
@@ -296,7 +301,7 @@ internal sealed class ReplicaActor : ReceiveActor, IWithTimers
         Call(primary, signed);
     }
 
-    // Through the primary's circuit: a dead primary costs the first calls their deadline, and later ones nothing.
+    // Goes through the primary's circuit. If the primary is dead, the first calls time out and later calls fail fast.
     private void Call(string primary, SignedMessage request) => _ = _links.CallAsync(primary, Frame(request)).PipeTo(
         Self,
         success: taken => new Called(request, taken),
@@ -312,18 +317,20 @@ internal sealed class ReplicaActor : ReceiveActor, IWithTimers
 }
 
 /// <summary>
-/// What a replica wants, in its order: what follows a record waits until that is on disk. Records that come while
-/// others are written share the next write. For one actor.
+/// Executes a replica's outputs in order. Outputs that follow a record wait until the record is on disk. Records that
+/// arrive during a write are batched into the next write. Not thread-safe.
 /// </summary>
-/// <param name="isDurable">Whether there is a disk; without one records are passed over.</param>
-/// <param name="carryOut">Does one thing, at once.</param>
+/// <param name="isDurable">Whether the replica has a store. If not, records are skipped.</param>
+/// <param name="carryOut">Executes one output synchronously.</param>
 internal sealed class OutputQueue(bool isDurable, Action<ReplicaOutput> carryOut)
 {
     private List<ReplicaOutput> _written = [];
     private List<ReplicaOutput> _waiting = [];
 
-    /// <summary>Takes what one step wants.</summary>
-    /// <returns>Records to be written now, with a call of <see cref="Written"/> to follow; null: none.</returns>
+    /// <summary>Adds the outputs of one step.</summary>
+    /// <returns>
+    /// The records to write now, or null if there are none. Call <see cref="Written"/> after the write.
+    /// </returns>
     public IReadOnlyList<DurableRecord>? Add(IReadOnlyList<ReplicaOutput> outputs)
     {
         foreach (var output in outputs)
@@ -336,8 +343,8 @@ internal sealed class OutputQueue(bool isDurable, Action<ReplicaOutput> carryOut
         return Next();
     }
 
-    /// <summary>The records given out last are on disk.</summary>
-    /// <returns>As of <see cref="Add"/>.</returns>
+    /// <summary>Reports that the last returned records are on disk.</summary>
+    /// <returns>The next records to write, as for <see cref="Add"/>.</returns>
     public IReadOnlyList<DurableRecord>? Written()
     {
         CarryOutWritten();

@@ -4,64 +4,66 @@ using CretoAkka.Pbft.Messages;
 
 namespace CretoAkka.Replicas.Actors;
 
-/// <summary>What the replica's actor is told from inside its node, and what it answers.</summary>
-/// <remarks>Untrusted mode lets none of it in from another node, whatever serializer makes it.</remarks>
+/// <summary>The node-local messages and replies of the replica actor.</summary>
+/// <remarks>
+/// Akka's untrusted mode drops these messages if they come from another node, whichever serializer is used.
+/// </remarks>
 internal static class ReplicaProtocol
 {
     /// <summary>A request of a local client.</summary>
     /// <param name="Request">Signed by the client.</param>
-    /// <param name="ToAll">Also to the backups: the primary alone did not bring an answer in time.</param>
+    /// <param name="ToAll">
+    /// Whether to send to the backups too, because sending to the primary gave no result in time.
+    /// </param>
     public sealed record Submit(SignedMessage Request, bool ToAll) : IPossiblyHarmful;
 
-    /// <summary>A reply to a local client, of any replica. Its signature is not believed.</summary>
+    /// <summary>A reply from any replica to a local client. Its signature is not verified yet.</summary>
     public sealed record Replied(SignedMessage Reply) : IPossiblyHarmful;
 
     /// <summary>
-    /// Says that a local client's request is not executed any more: a later one of the client was, in an earlier life
-    /// of this node, whose clock was ahead.
+    /// Reports that a local client's request can no longer be executed. A request with a later timestamp was executed
+    /// during an earlier incarnation of this node, whose clock was ahead.
     /// </summary>
     /// <param name="Request">The request.</param>
-    /// <param name="Last">The time stamp of the later one.</param>
-    /// <param name="IsNew">Whether no replica has heard of the request. If one has, it may have been executed.</param>
+    /// <param name="Last">The timestamp of the later request.</param>
+    /// <param name="IsNew">True if no replica has received the request. Otherwise it may have been executed.</param>
     public sealed record Overtaken(SignedMessage Request, long Last, bool IsNew) : IPossiblyHarmful;
 
-    /// <summary>Asks for <see cref="ReplicaProgress"/>, which costs the replica nothing.</summary>
+    /// <summary>Asks for <see cref="ReplicaProgress"/>, which is cheap to compute.</summary>
     public sealed record GetProgress : IPossiblyHarmful
     {
-        /// <summary>The only one needed.</summary>
         public static readonly GetProgress Instance = new();
     }
 
-    /// <summary>Whether a replica votes, and how far it is.</summary>
+    /// <summary>A replica's mode and execution progress.</summary>
     /// <param name="Mode">Whether it votes.</param>
-    /// <param name="Executed">Places it has executed.</param>
-    /// <param name="ExecutedElsewhere">Places that another correct replica has executed.</param>
+    /// <param name="Executed">The last sequence number that it executed.</param>
+    /// <param name="ExecutedElsewhere">A sequence number that another correct replica has reached.</param>
     public sealed record ReplicaProgress(ReplicaMode Mode, long Executed, long ExecutedElsewhere) : IPossiblyHarmful;
 
-    /// <summary>Asks for <see cref="ReplicaStatus"/>, for which the replica digests its whole store.</summary>
+    /// <summary>Asks for <see cref="ReplicaStatus"/>, which requires hashing the whole store.</summary>
     public sealed record GetStatus : IPossiblyHarmful
     {
-        /// <summary>The only one needed.</summary>
         public static readonly GetStatus Instance = new();
     }
 
-    /// <summary>Where a replica is.</summary>
-    /// <param name="Replica">Which replica.</param>
+    /// <summary>A snapshot of a replica's protocol state.</summary>
+    /// <param name="Replica">The replica's name.</param>
     /// <param name="Mode">Whether it votes.</param>
     /// <param name="View">Its view.</param>
-    /// <param name="Executed">Places it has executed.</param>
+    /// <param name="Executed">The last sequence number that it executed.</param>
     /// <param name="State">The digest of its state.</param>
-    /// <param name="History">A digest of all that it executed, in order.</param>
-    /// <param name="HasDiverged">Whether its state was not the quorum's once, though it may be again.</param>
+    /// <param name="History">The digest of its execution history.</param>
+    /// <param name="HasDiverged">Whether its state has ever differed from the quorum's, even if it matches now.</param>
     public sealed record ReplicaStatus(
         string Replica, ReplicaMode Mode, long View, long Executed, Digest State, Digest History,
         bool HasDiverged = false)
         : IPossiblyHarmful
     {
-        /// <summary>Whether it is in the view; otherwise it moves to it.</summary>
+        /// <summary>False while the replica is still changing to the view.</summary>
         public bool InView { get; init; } = true;
 
-        /// <summary>Its last stable checkpoint.</summary>
+        /// <summary>The sequence number of the last stable checkpoint.</summary>
         public long StableCheckpoint { get; init; }
     }
 }

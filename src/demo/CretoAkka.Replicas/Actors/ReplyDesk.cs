@@ -4,20 +4,20 @@ using CretoAkka.Pbft.Messages;
 namespace CretoAkka.Replicas.Actors;
 
 /// <summary>
-/// Where clients that are not of this group's nodes fetch a replica's replies. A client has one request outstanding, so
-/// of each only the last reply is kept and only its last question waits. Thread-safe.
+/// Holds a replica's replies for external clients to fetch. A client has one outstanding request, so only its latest
+/// reply and its latest pending fetch are kept. Thread-safe.
 /// </summary>
-/// <param name="clients">Who may ask.</param>
+/// <param name="clients">The clients that may fetch replies.</param>
 internal sealed class ReplyDesk(IEnumerable<string> clients)
 {
     private readonly FrozenDictionary<string, Place> _places =
         clients.ToFrozenDictionary(client => client, _ => new Place(), StringComparer.Ordinal);
 
-    /// <summary>A desk that nobody comes to.</summary>
+    /// <summary>An instance without any clients.</summary>
     public static ReplyDesk Closed { get; } = new([]);
 
-    /// <summary>Takes what this replica replies.</summary>
-    /// <returns>Whether it is for a client of this desk.</returns>
+    /// <summary>Stores a reply of this replica.</summary>
+    /// <returns>Whether the reply is for one of the external clients.</returns>
     public bool TryTake(SignedMessage message)
     {
         if (message.Message is not Reply reply || !_places.TryGetValue(reply.Client, out var place))
@@ -26,7 +26,7 @@ internal sealed class ReplyDesk(IEnumerable<string> clients)
         return true;
     }
 
-    /// <summary>Says that a request gets no reply: a later one of its client was executed.</summary>
+    /// <summary>Ends the wait for a reply, because a later request of the same client was executed.</summary>
     public void Overtake(string client, long timestamp)
     {
         if (_places.TryGetValue(client, out var place))
@@ -34,12 +34,12 @@ internal sealed class ReplyDesk(IEnumerable<string> clients)
     }
 
     /// <summary>
-    /// The reply to a request, once it is there; null where a later one of the client was asked or executed.
+    /// Waits for the reply to a request. Returns null if a later request of the same client is awaited or was executed.
     /// </summary>
     /// <exception cref="KeyNotFoundException">The client is unknown.</exception>
     public Task<SignedMessage?> ReplyAsync(string client, long timestamp) => _places[client].Ask(timestamp);
 
-    /// <summary>Whether a client may ask.</summary>
+    /// <summary>Whether a client may fetch replies.</summary>
     public bool Knows(string client) => _places.ContainsKey(client);
 
     private sealed class Place
@@ -78,7 +78,7 @@ internal sealed class ReplyDesk(IEnumerable<string> clients)
                 if (timestamp <= _lastTimestamp)
                     return Task.FromResult(timestamp == _lastTimestamp ? _last : null);
                 if (timestamp < _awaited)
-                    return Task.FromResult<SignedMessage?>(null); // It came late, or again.
+                    return Task.FromResult<SignedMessage?>(null); // A late or duplicate request.
                 if (timestamp != _awaited || _waiting is null)
                 {
                     _waiting?.TrySetResult(null);

@@ -6,12 +6,12 @@ using System.Net.Sockets;
 namespace CretoAkka.Replicas.Http;
 
 /// <summary>
-/// Sockets on consecutive ports, bound and listening before anything else starts: between the check that a
-/// port is free and its use nobody can take it. Whoever connects early waits in the backlog.
+/// Sockets on consecutive ports. They listen before anything else starts, so no other process can take a port between
+/// the check and its use. Early connections wait in the backlog.
 /// </summary>
 internal sealed class HttpPorts : IDisposable
 {
-    /// <summary>Where the search for a free run starts.</summary>
+    /// <summary>The port at which the search for a free range starts.</summary>
     public const int DefaultFirst = 5080;
 
     private const int Backlog = 128;
@@ -23,18 +23,19 @@ internal sealed class HttpPorts : IDisposable
         _sockets = sockets;
     }
 
-    /// <summary>The first port.</summary>
     public int First { get; }
 
     /// <summary>The socket of the replica with this index, from 0.</summary>
     public Socket this[int index] => _sockets[index];
 
-    /// <summary>Takes <paramref name="count"/> ports from <paramref name="first"/> on; all of them, or none.</summary>
-    /// <exception cref="PortTakenException">One of them is taken; the first of those is named.</exception>
+    /// <summary>
+    /// Binds <paramref name="count"/> loopback ports starting at <paramref name="first"/>, either all or none.
+    /// </summary>
+    /// <exception cref="PortTakenException">A port is in use. The first such port is reported.</exception>
     public static HttpPorts Take(int first, int count) => Take(new IPEndPoint(IPAddress.Loopback, first), count);
 
-    /// <summary>The same on any address of this machine.</summary>
-    /// <exception cref="PortTakenException">One of them is taken; the first of those is named.</exception>
+    /// <summary>Binds consecutive ports on the given local address, either all or none.</summary>
+    /// <exception cref="PortTakenException">A port is in use. The first such port is reported.</exception>
     public static HttpPorts Take(IPEndPoint endpoint, int count)
     {
         var first = endpoint.Port;
@@ -54,9 +55,9 @@ internal sealed class HttpPorts : IDisposable
     }
 
     /// <summary>
-    /// Takes the first run of <paramref name="count"/> free ports at or after <paramref name="from"/>.
+    /// Binds the first range of <paramref name="count"/> free ports at or after <paramref name="from"/>.
     /// </summary>
-    /// <exception cref="PortTakenException">There is none up to 65535.</exception>
+    /// <exception cref="PortTakenException">There is no free range up to port 65535.</exception>
     public static HttpPorts TakeFree(int count, int from = DefaultFirst)
     {
         while (true)
@@ -95,11 +96,10 @@ internal sealed class HttpPorts : IDisposable
     }
 }
 
-/// <summary>A port that was asked for cannot be listened on. The message is one sentence, fit to be shown.</summary>
+/// <summary>A requested port cannot be bound. The message is one sentence, suitable for users.</summary>
 internal sealed class PortTakenException(int port, Exception? inner = null, IPAddress? address = null)
     : Exception(
         string.Create(CultureInfo.InvariantCulture, $"port {port} is taken on {address ?? IPAddress.Loopback}"), inner)
 {
-    /// <summary>Which.</summary>
     public int Port { get; } = port;
 }

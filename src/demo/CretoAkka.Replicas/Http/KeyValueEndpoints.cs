@@ -11,7 +11,6 @@ namespace CretoAkka.Replicas.Http;
 /// <summary><c>PUT /kv/{key}</c> and <c>GET /kv/{key}</c>: answered once f + 1 replicas agree.</summary>
 internal static class KeyValueEndpoints
 {
-    /// <summary>Adds them.</summary>
     public static void Map(IEndpointRouteBuilder routes, ReplicaNode node)
     {
         routes.MapPut("/kv/{key}", context => RunAsync(context, key => PutAsync(context, node, key)));
@@ -36,7 +35,7 @@ internal static class KeyValueEndpoints
         }
         catch (OperationCanceledException) when (context.RequestAborted.IsCancellationRequested)
         {
-            // Nobody listens any more.
+            // The client has disconnected.
         }
     }
 
@@ -59,14 +58,14 @@ internal static class KeyValueEndpoints
             await SayAsync(context, StatusCodes.Status404NotFound, "the key has no value.");
             return;
         }
-        // A browser must not take what any client stored for a page.
+        // Browsers must not interpret a client-supplied value as a web page.
         context.Response.Headers.XContentTypeOptions = "nosniff";
         context.Response.ContentType = Utf8.IsValid(value) ? "text/plain; charset=utf-8" : "application/octet-stream";
         context.Response.ContentLength = value.Length;
         await context.Response.Body.WriteAsync(value, context.RequestAborted);
     }
 
-    /// <summary>The body; null if it is longer than a value may be.</summary>
+    /// <summary>Reads the body. Returns null if it exceeds the size limit for values.</summary>
     private static async Task<ReadOnlyMemory<byte>?> ReadAsync(HttpContext context)
     {
         if (context.Request.ContentLength > KeyValueLimits.Value)

@@ -14,7 +14,9 @@ using Prometheus;
 
 namespace CretoAkka.Replicas.Http;
 
-/// <summary>One node's HTTP endpoint. It outlives the node's actor system, and says so where that matters.</summary>
+/// <summary>
+/// One node's HTTP server. It outlives the node's actor system, and then reports that the node is down.
+/// </summary>
 internal sealed class NodeHttp : IAsyncDisposable
 {
     /// <summary>The path of the page that shows the node's circuits.</summary>
@@ -28,18 +30,19 @@ internal sealed class NodeHttp : IAsyncDisposable
         Url = string.Create(CultureInfo.InvariantCulture, $"http://{endpoint}");
     }
 
-    /// <summary>Where it is.</summary>
     public string Url { get; }
 
-    /// <summary>Serves on a socket that listens already.</summary>
+    /// <summary>Starts the server on a socket that is already listening.</summary>
     /// <remarks>
-    /// The empty builder reads no environment, no file and no command line, so that <c>ASPNETCORE_URLS</c> and
-    /// <c>appsettings.json</c> of whoever starts the demo change nothing.
+    /// The empty builder reads no environment variables, files or command line, so the user's <c>ASPNETCORE_URLS</c>
+    /// and <c>appsettings.json</c> have no effect.
     /// </remarks>
-    /// <param name="node">Whose endpoint it is.</param>
-    /// <param name="socket">Where.</param>
-    /// <param name="page">Who may do what by the page; null: as the settings of the circuits say, also later.</param>
-    /// <param name="panel">What else may be done by it; null: nothing.</param>
+    /// <param name="node">The node to serve.</param>
+    /// <param name="socket">The listening socket.</param>
+    /// <param name="page">
+    /// The dashboard's access settings, or null to follow the circuits' settings, including later changes.
+    /// </param>
+    /// <param name="panel">Additional dashboard controls, or null for none.</param>
     public static async Task<NodeHttp> StartAsync(
         ReplicaNode node, Socket socket, DashboardSettings? page, DashboardPanel? panel)
     {
@@ -85,7 +88,6 @@ internal sealed class NodeHttp : IAsyncDisposable
 /// </summary>
 internal static class HealthEndpoints
 {
-    /// <summary>Adds them.</summary>
     public static void Map(IEndpointRouteBuilder routes, ReplicaNode node)
     {
         routes.MapGet("/health/live", context => AnswerAsync(context, WhyNotLive(node), "live"));
@@ -101,8 +103,8 @@ internal static class HealthEndpoints
 
     /// <summary>Null if the node reaches Q - 1 others: with itself, that is a quorum.</summary>
     /// <remarks>
-    /// A closed circuit alone does not show it: of many silent peers a node cuts off no more than its budget allows and
-    /// suspects the others, and if most are silent it takes itself for the one that is cut off.
+    /// Closed circuits do not prove reachability. A node isolates only as many silent peers as its budget allows, and
+    /// merely suspects the rest. If most peers are silent, the node assumes that it is isolated itself.
     /// </remarks>
     internal static string? WhyNotReady(ReplicaNode node)
     {
@@ -127,10 +129,9 @@ internal static class HealthEndpoints
     }
 }
 
-/// <summary><c>GET /replica</c>: where the replica is in the protocol.</summary>
+/// <summary><c>GET /replica</c>: the replica's protocol state.</summary>
 internal static class ReplicaEndpoint
 {
-    /// <summary>Adds it.</summary>
     public static void Map(IEndpointRouteBuilder routes, ReplicaNode node) =>
         routes.MapGet("/replica", context => AnswerAsync(context, node));
 

@@ -8,18 +8,16 @@ using Microsoft.AspNetCore.Routing;
 namespace CretoAkka.Replicas.Http;
 
 /// <summary>
-/// <c>POST /requests</c>: a client that signs its own requests asks this replica alone, and gets what it alone replies,
-/// signed. It believes what f + 1 replicas reply. With <c>?submit=false</c> the replica is not told of the request: who
-/// tells the primary asks the others so.
+/// <c>POST /requests</c>: accepts a request that the client signed, and returns this replica's signed reply. The client
+/// needs f + 1 matching replies. With <c>?submit=false</c> the endpoint only waits for the reply; a client that submits
+/// to the primary uses this for the backups.
 /// </summary>
 internal static class RequestEndpoint
 {
-    /// <summary>Where it is.</summary>
     public const string Path = "/requests";
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
-    /// <summary>Adds it.</summary>
     public static void Map(IEndpointRouteBuilder routes, ReplicaNode node) =>
         routes.MapPost(Path, context => AnswerAsync(context, node));
 
@@ -33,7 +31,7 @@ internal static class RequestEndpoint
             return;
         }
         var reply = node.Spec.Desk.ReplyAsync(request.Sender, request.Timestamp);
-        // What the desk has a word on already costs the replica nothing, however often it comes.
+        // If the outcome is already known, do not submit the request, so that repeats put no load on the replica.
         if (!reply.IsCompleted && context.Request.Query["submit"] != "false")
             node.System?.Submit(signed);
         try
@@ -46,7 +44,7 @@ internal static class RequestEndpoint
         }
         catch (OperationCanceledException) when (context.RequestAborted.IsCancellationRequested)
         {
-            // Nobody listens any more.
+            // The client has disconnected.
         }
     }
 
@@ -64,7 +62,7 @@ internal static class RequestEndpoint
     private static async Task<SignedMessage?> ReadAsync(HttpContext context)
     {
         const int most = MessageLimits.Frame + 1;
-        var buffer = ArrayPool<byte>.Shared.Rent(most); // Nearly all requests are far smaller than what may come.
+        var buffer = ArrayPool<byte>.Shared.Rent(most); // Pooled: nearly all requests are far below the limit.
         try
         {
             var length = await context.Request.Body.ReadAtLeastAsync(

@@ -12,9 +12,9 @@ using CretoAkka.Simulation.Checks;
 namespace CretoAkka.Replicas.Loads;
 
 /// <summary>
-/// A client of the protocol: it signs a request, tells the primary, asks the others for their replies, and believes
-/// what f + 1 of them sign. What is not answered in time it tells all of them, and again, as long as it takes: each
-/// request is executed once. Every value that it writes is written once.
+/// A PBFT client. It signs a request, submits it to the primary, asks the backups for their replies, and accepts a
+/// result that f + 1 replicas have signed. After each timeout it resubmits the request to all replicas, which execute
+/// it only once. Every value that it writes is unique.
 /// </summary>
 internal sealed class LoadClient : IAsyncDisposable
 {
@@ -30,7 +30,6 @@ internal sealed class LoadClient : IAsyncDisposable
     private long _timestamp;
     private long _written;
 
-    /// <summary>Makes the client of a number.</summary>
     public LoadClient(LoadTarget target, LoadMeter meter, int number)
     {
         (_target, _meter) = (target, meter);
@@ -39,10 +38,10 @@ internal sealed class LoadClient : IAsyncDisposable
         _lanes = [.. target.Urls.Select((_, url) => new ReplyLane(target, url, _replies.Writer))];
     }
 
-    /// <summary>Asks for one thing after the other, until no more is to be begun.</summary>
-    /// <param name="keys">The registers.</param>
-    /// <param name="begin">Cancelled: nothing more is begun.</param>
-    /// <param name="end">Cancelled: nothing more is waited for.</param>
+    /// <summary>Runs random reads and writes, one at a time, until cancelled.</summary>
+    /// <param name="keys">The keys to read and write.</param>
+    /// <param name="begin">Stops the client from starting new operations.</param>
+    /// <param name="end">Abandons the pending operation.</param>
     public async Task RunAsync(IReadOnlyList<string> keys, CancellationToken begin, CancellationToken end)
     {
         while (!begin.IsCancellationRequested && !end.IsCancellationRequested)
@@ -52,14 +51,14 @@ internal sealed class LoadClient : IAsyncDisposable
         }
     }
 
-    /// <summary>Gives up what is under way.</summary>
+    /// <summary>Abandons pending requests.</summary>
     public async ValueTask DisposeAsync()
     {
         foreach (var lane in _lanes)
             await lane.DisposeAsync();
     }
 
-    /// <summary>Reads a register.</summary>
+    /// <summary>Reads a key.</summary>
     /// <returns>Whether it was answered.</returns>
     public Task<bool> ReadAsync(string key, CancellationToken end) =>
         RunAsync(new KeyValueOperation.Get(key), null, end);
@@ -86,7 +85,7 @@ internal sealed class LoadClient : IAsyncDisposable
         return answered is not null;
     }
 
-    // Null if it was not answered by the end.
+    // Returns null if cancelled before a result is agreed.
     private async Task<KeyValueResult?> AnswerAsync(SignedMessage request, CancellationToken end)
     {
         for (var tries = 0; !end.IsCancellationRequested; tries++)
@@ -123,7 +122,8 @@ internal sealed class LoadClient : IAsyncDisposable
         var toAll = isRetry || !_lanes[primary].IsFree;
         for (var url = 0; url < _lanes.Length; url++)
         {
-            // Who still owes an older reply is slow: the others are enough, and if not, it is asked again.
+            // Skip a slow replica that still owes an earlier reply. If the others are not enough, the retry includes
+            // it.
             if (isRetry || _lanes[url].IsFree)
                 _lanes[url].Ask(request, submit: toAll || url == primary);
         }
@@ -131,12 +131,12 @@ internal sealed class LoadClient : IAsyncDisposable
 }
 
 /// <summary>
-/// One client's way to one replica: at most one request is under way, so that a replica that hangs costs one connection
-/// a client. For one caller at a time.
+/// One client's connection to one replica. At most one request is in flight, so a hung replica ties up only one
+/// connection per client. Not thread-safe.
 /// </summary>
 /// <param name="target">The group.</param>
-/// <param name="url">Which replica.</param>
-/// <param name="replies">Takes what it replies.</param>
+/// <param name="url">The index of the replica's URL.</param>
+/// <param name="replies">Receives the replica's replies.</param>
 internal sealed class ReplyLane(LoadTarget target, int url, ChannelWriter<(int Url, SignedMessage Reply)> replies)
     : IAsyncDisposable
 {
@@ -145,12 +145,12 @@ internal sealed class ReplyLane(LoadTarget target, int url, ChannelWriter<(int U
     private CancellationTokenSource? _under;
     private Task _call = Task.CompletedTask;
 
-    /// <summary>Whether nothing is under way.</summary>
+    /// <summary>Whether no request is in flight.</summary>
     public bool IsFree => _call.IsCompleted;
 
-    /// <summary>Asks for a reply; gives up what is under way.</summary>
-    /// <param name="request">To what.</param>
-    /// <param name="submit">Whether the replica is to be told of the request, not only asked for its reply.</param>
+    /// <summary>Cancels any pending request and asks the replica for a reply.</summary>
+    /// <param name="request">The signed request.</param>
+    /// <param name="submit">True to submit the request, false to only wait for its reply.</param>
     public void Ask(SignedMessage request, bool submit)
     {
         _under?.Cancel();
@@ -159,7 +159,7 @@ internal sealed class ReplyLane(LoadTarget target, int url, ChannelWriter<(int U
         _call = AskAsync(request, submit ? _all : _quiet, _under.Token);
     }
 
-    /// <summary>Gives up what is under way.</summary>
+    /// <summary>Cancels any pending request.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_under is { } under)
@@ -184,7 +184,7 @@ internal sealed class ReplyLane(LoadTarget target, int url, ChannelWriter<(int U
         }
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException or IOException)
         {
-            // It is down, or slow: others answer, or it is asked again.
+            // The replica is down or slow. Either the others reply, or the client retries.
         }
     }
 }

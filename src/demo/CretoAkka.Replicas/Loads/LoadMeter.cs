@@ -4,7 +4,7 @@ using CretoAkka.Simulation.Engine;
 
 namespace CretoAkka.Replicas.Loads;
 
-/// <summary>What the clients asked and were told, and when. Thread-safe.</summary>
+/// <summary>Records the clients' operations with their results and times. Thread-safe.</summary>
 internal sealed class LoadMeter
 {
     private readonly Lock _lock = new();
@@ -24,17 +24,17 @@ internal sealed class LoadMeter
     /// <summary>How often a client had to ask all replicas.</summary>
     public long Retries => Interlocked.Read(ref _retries);
 
-    /// <summary>The longest time in which nobody was answered, up to a moment.</summary>
+    /// <summary>Returns the longest period in which no operation completed, up to the given time.</summary>
     public TimeSpan LongestPauseUntil(TimeSpan end)
     {
         lock (_lock)
             return end - _lastAnswer > _longestPause ? end - _lastAnswer : _longestPause;
     }
 
-    /// <summary>A client asks again.</summary>
+    /// <summary>Counts a retry.</summary>
     public void Retry() => Interlocked.Increment(ref _retries);
 
-    /// <summary>An operation ended, or will not.</summary>
+    /// <summary>Records a completed or abandoned operation.</summary>
     public void Add(Operation operation)
     {
         lock (_lock)
@@ -50,14 +50,14 @@ internal sealed class LoadMeter
         }
     }
 
-    /// <summary>All so far.</summary>
+    /// <summary>Returns a copy of the operations recorded so far.</summary>
     public IReadOnlyList<Operation> Snapshot()
     {
         lock (_lock)
             return [.. _operations];
     }
 
-    /// <summary>Why no order explains what was told; null: one does.</summary>
+    /// <summary>Returns why the history is not linearizable, or null if it is.</summary>
     public string? WhyNotLinearizable()
     {
         var history = new History();

@@ -7,16 +7,16 @@ using Spectre.Console;
 
 namespace CretoAkka.Replicas.Loads;
 
-/// <summary>A load, from its options to its exit status.</summary>
+/// <summary>Runs a load test and reports its result.</summary>
 internal sealed class LoadRun(LoadOptions options, IAnsiConsole? terminal, TextWriter output, TextWriter error)
 {
-    // A view change takes seconds where one primary after the other is faulty.
+    // A view change takes seconds if several consecutive primaries are faulty.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
 
     private readonly LoadMeter _meter = new();
 
-    /// <summary>Runs until its time is over, or it is cancelled.</summary>
-    /// <returns>0: as it should be. 1: not. 2: it could not start, and one sentence said why.</returns>
+    /// <summary>Runs for the configured duration, or until cancelled.</summary>
+    /// <returns>0 on success, 1 on failure, or 2 with an error message if the test could not start.</returns>
     public async Task<int> RunAsync(CancellationToken cancellation)
     {
         try
@@ -60,7 +60,7 @@ internal sealed class LoadRun(LoadOptions options, IAnsiConsole? terminal, TextW
         var took = _meter.Now;
         end.CancelAfter(Patience);
         await running;
-        // What was acknowledged must still be there.
+        // Read every key once more, to check that no acknowledged write was lost.
         var unread = 0;
         using var last = new CancellationTokenSource(Patience);
         foreach (var key in options.Check ? keys : [])
@@ -72,7 +72,7 @@ internal sealed class LoadRun(LoadOptions options, IAnsiConsole? terminal, TextW
         return (took, unread);
     }
 
-    // Of this run alone: the checker knows that they begin without a value.
+    // The keys are unique to this run, because the checker assumes that they start without a value.
     private IReadOnlyList<string> Keys()
     {
         var run = Random.Shared.NextInt64().ToString("x16", CultureInfo.InvariantCulture);
@@ -81,32 +81,34 @@ internal sealed class LoadRun(LoadOptions options, IAnsiConsole? terminal, TextW
     }
 }
 
-/// <summary>What load was asked for.</summary>
+/// <summary>The options of a load test.</summary>
 /// <param name="Urls">Where the replicas serve HTTP.</param>
 /// <param name="Keys">The directory of keys.</param>
-/// <param name="Clients">How many clients ask at once, each one request after the other.</param>
-/// <param name="Duration">For how long.</param>
-/// <param name="Check">Whether all that was answered is checked in the end.</param>
+/// <param name="Clients">The number of concurrent clients. Each sends one request at a time.</param>
+/// <param name="Duration">The duration of the test.</param>
+/// <param name="Check">Whether to check the history for linearizability at the end.</param>
 internal sealed record LoadOptions(
     IReadOnlyList<Uri> Urls, DirectoryInfo Keys, int Clients, TimeSpan Duration, bool Check);
 
-/// <summary>What came of a load.</summary>
-/// <param name="Operations">All.</param>
-/// <param name="Took">How long new ones were begun.</param>
+/// <summary>The result of a load test.</summary>
+/// <param name="Operations">All operations, including unanswered ones.</param>
+/// <param name="Took">The period during which new operations were started.</param>
 /// <param name="Retries">How often all replicas were asked.</param>
 /// <param name="LongestPause">The longest time without an answer.</param>
-/// <param name="IsLinearizable">Whether some order explains all answers; null: nobody asked.</param>
+/// <param name="IsLinearizable">Whether the history is linearizable, or null if it was not checked.</param>
 internal sealed record LoadSummary(
     IReadOnlyList<Operation> Operations, TimeSpan Took, long Retries, TimeSpan LongestPause, bool? IsLinearizable)
 {
-    /// <summary>Keys whose last value could not be read in the end.</summary>
+    /// <summary>The number of keys whose final value could not be read.</summary>
     public int Unread { get; init; }
 
-    /// <summary>0: as it should be. 1: nothing was answered, it contradicts itself, or the end is not known.</summary>
+    /// <summary>
+    /// 1 if no operation completed, the history is not linearizable, or a final read failed. Otherwise 0.
+    /// </summary>
     public int ExitStatus =>
         IsLinearizable == false || Unread > 0 || !Operations.Any(o => o.Answered is not null) ? 1 : 0;
 
-    /// <summary>One line.</summary>
+    /// <summary>Formats the summary as one line of JSON.</summary>
     public string ToJson()
     {
         var latencies = Operations.Where(o => o.Answered is not null)
@@ -129,22 +131,22 @@ internal sealed record LoadSummary(
         });
     }
 
-    // Nearest rank.
+    // Computes a percentile by the nearest-rank method.
     private static double? Rank(double[] sorted, double share) => sorted.Length == 0
         ? null
         : Math.Round(sorted[Math.Max(0, (int)Math.Ceiling(share * sorted.Length) - 1)], 1);
 }
 
-/// <summary>How far a load is, every second: a bar on a terminal, otherwise a line.</summary>
-/// <param name="terminal">Null: there is none.</param>
-/// <param name="output">Takes lines.</param>
-/// <param name="meter">What is shown.</param>
-/// <param name="length">How long new operations are begun.</param>
+/// <summary>Shows a load test's progress every second: as a bar on a terminal, otherwise as a line.</summary>
+/// <param name="terminal">The terminal, or null if there is none.</param>
+/// <param name="output">Receives the lines if there is no terminal.</param>
+/// <param name="meter">The measurements to show.</param>
+/// <param name="length">The period during which new operations are started.</param>
 internal sealed class LoadProgress(IAnsiConsole? terminal, TextWriter output, LoadMeter meter, TimeSpan length)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    /// <summary>Shows until it is cancelled.</summary>
+    /// <summary>Shows progress until cancelled.</summary>
     public async Task RunAsync(CancellationToken end)
     {
         using var timer = new PeriodicTimer(Interval);

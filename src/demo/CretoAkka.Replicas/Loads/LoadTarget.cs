@@ -5,7 +5,7 @@ using CretoAkka.Replicas.Signing;
 
 namespace CretoAkka.Replicas.Loads;
 
-/// <summary>The group that load is put on, and what its clients have learned of it. Thread-safe.</summary>
+/// <summary>The replica group under test, and what the clients have learned about it. Thread-safe.</summary>
 internal sealed class LoadTarget : IDisposable
 {
     private readonly HttpClient _http = new(new SocketsHttpHandler { ConnectTimeout = TimeSpan.FromSeconds(1) })
@@ -18,7 +18,7 @@ internal sealed class LoadTarget : IDisposable
     private long _view;
 
     /// <summary>Reads the keys.</summary>
-    /// <exception cref="KeyFileException">One is missing, or they are too few; so are the URLs.</exception>
+    /// <exception cref="KeyFileException">A key is missing, or there are too few keys or URLs.</exception>
     public LoadTarget(KeyDirectory keys, IReadOnlyList<Uri> urls)
     {
         var names = keys.Names().Where(name => name != ClientNames.Outside).ToImmutableArray();
@@ -36,26 +36,24 @@ internal sealed class LoadTarget : IDisposable
         Keys = new FileKeys(keys, ClientNames.Outside, names);
     }
 
-    /// <summary>Who replicates.</summary>
     public ReplicaGroup Group { get; }
 
-    /// <summary>Their keys, and the clients' own.</summary>
+    /// <summary>The replicas' public keys and the clients' key pair.</summary>
     public FileKeys Keys { get; }
 
-    /// <summary>Where they are.</summary>
+    /// <summary>The replicas' HTTP addresses.</summary>
     public IReadOnlyList<Uri> Urls { get; }
 
-    /// <summary>Asks them.</summary>
     public HttpClient Http => _http;
 
-    /// <summary>Where the primary is, as far as it is known; the first URL otherwise.</summary>
+    /// <summary>The index of the primary's URL, or 0 if it is not known.</summary>
     public int PrimaryAt =>
         Math.Max(0, Array.IndexOf(_replicaAt, Group.PrimaryOf(Interlocked.Read(ref _view))));
 
-    /// <summary>A replica answered there, by its signature. It is who is asked first.</summary>
+    /// <summary>Records which replica signed a reply from a URL, so that clients can find the primary.</summary>
     public void Met(int url, string replica) => Volatile.Write(ref _replicaAt[url], replica);
 
-    /// <summary>f + 1 replies came, the last one from this view.</summary>
+    /// <summary>Records the view of the last of f + 1 matching replies.</summary>
     public void Saw(long view) => Interlocked.Exchange(ref _view, view);
 
     public void Dispose()

@@ -4,15 +4,14 @@ using System.Net.Sockets;
 namespace CretoAkka.Replicas.Nodes;
 
 /// <summary>
-/// Ports of 127.0.0.1 that are free now. Nothing keeps them so until they are used: whoever does must be ready to find
-/// one taken, and try another.
+/// Finds ports on 127.0.0.1 that are currently free. They are not reserved, so the caller must be prepared to retry
+/// with another port.
 /// </summary>
 internal static class FreePorts
 {
-    /// <summary>One.</summary>
     public static int One() => Find(1)[0];
 
-    /// <summary>This many, each another.</summary>
+    /// <summary>Returns the given number of distinct free ports.</summary>
     public static int[] Find(int count)
     {
         var sockets = Enumerable.Range(0, count)
@@ -26,7 +25,7 @@ internal static class FreePorts
         return ports;
     }
 
-    /// <summary>Whether something failed because a port was taken, however deep that is said.</summary>
+    /// <summary>Whether an exception, or any of its inner exceptions, means that a port is in use.</summary>
     public static bool WasTaken(Exception failure) => failure switch
     {
         SocketException { SocketErrorCode: SocketError.AddressAlreadyInUse or SocketError.AccessDenied } => true,

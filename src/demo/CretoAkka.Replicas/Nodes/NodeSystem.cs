@@ -12,12 +12,12 @@ using CretoAkka.Sessions;
 
 namespace CretoAkka.Replicas.Nodes;
 
-/// <summary>One life of a node: an actor system with its circuits, its replica and its gateway. Thread-safe.</summary>
+/// <summary>One incarnation of a node: an actor system with its circuits, replica and gateway. Thread-safe.</summary>
 internal sealed class NodeSystem : IAsyncDisposable
 {
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(5);
 
-    // Who asks whether a node is ready gives up after a second, as Kubernetes does.
+    // Readiness probes, such as those of Kubernetes, time out after one second.
     private static readonly TimeSpan ProgressTimeout = TimeSpan.FromMilliseconds(800);
 
     private readonly ExtendedActorSystem _system;
@@ -41,21 +41,20 @@ internal sealed class NodeSystem : IAsyncDisposable
         Gateway = new Gateway(gateway, spec.Gateway.Timeout + TimeSpan.FromSeconds(1));
     }
 
-    /// <summary>The node's circuits.</summary>
     public PeerCircuits Circuits { get; }
 
     /// <summary>The store, for users of this node.</summary>
     public Gateway Gateway { get; }
 
-    /// <summary>Ends once the actor system has.</summary>
+    /// <summary>Completes when the actor system has terminated.</summary>
     public Task Terminated => _system.WhenTerminated;
 
-    /// <summary>Ends with the name of the replica's or the gateway's actor, once one of them has ended.</summary>
+    /// <summary>Completes with the actor's name when the replica actor or the gateway actor stops.</summary>
     public Task<string> ActorEnded { get; }
 
     /// <summary>Starts a node.</summary>
-    /// <param name="spec">What it is made of.</param>
-    /// <param name="mode">Recovering, unless it has a disk or never voted before.</param>
+    /// <param name="spec">The node's settings and dependencies.</param>
+    /// <param name="mode">Must be Recovering, unless the replica has a store or has never voted.</param>
     public static NodeSystem Start(NodeSpec spec, ReplicaMode mode)
     {
         var config = spec.Overlay
@@ -66,12 +65,12 @@ internal sealed class NodeSystem : IAsyncDisposable
             {
                 Authenticator = spec.Keys.AuthenticatorOf(spec.Name, spec.Peers),
                 RehearsesUpgrade = spec.RehearsesUpgrade,
-                Application = null, // Replicas have a serializer; what a node tells its own is not for peers to send.
+                Application = null, // Replicas have their own serializer, and peers must not send local messages.
             });
         return Over(ActorSystem.Create(spec.SystemName, setup), spec, mode);
     }
 
-    // What cannot begin leaves nothing behind: neither a system that listens, nor metrics that nobody fills.
+    // Cleans up if startup fails, so that no listening actor system or stale metrics remain.
     private static NodeSystem Over(ActorSystem system, NodeSpec spec, ReplicaMode mode)
     {
         PrometheusCircuitMetrics? metrics = null;
@@ -88,24 +87,23 @@ internal sealed class NodeSystem : IAsyncDisposable
         }
     }
 
-    /// <summary>Begins to talk to the other nodes.</summary>
+    /// <summary>Declares the membership and adds the other nodes as peers.</summary>
     public void Join()
     {
         Circuits.SetMembership(epoch: 1, _spec.Peers.Append(_spec.Name).Select(name => (PeerId)name));
         _links.Join(_spec.Peers.Select(peer => (peer, _spec.AddressOf(peer))));
     }
 
-    /// <summary>The node's actor system.</summary>
     public ActorSystem Actors => _system;
 
     /// <summary>Hands the replica a request of a client that fetches the reply itself.</summary>
     public void Submit(SignedMessage request) => _replica.Tell(new ReplicaProtocol.Submit(request, ToAll: false));
 
-    /// <summary>Where the replica is; null if the node is down.</summary>
+    /// <summary>Returns the replica's status, or null if the node is down.</summary>
     public Task<ReplicaProtocol.ReplicaStatus?> StatusAsync() =>
         AskAsync<ReplicaProtocol.ReplicaStatus>(ReplicaProtocol.GetStatus.Instance, StatusTimeout);
 
-    /// <summary>Whether the replica votes, and how far it is; null if it does not answer.</summary>
+    /// <summary>Returns the replica's mode and progress, or null if it does not respond.</summary>
     public Task<ReplicaProtocol.ReplicaProgress?> ProgressAsync() =>
         AskAsync<ReplicaProtocol.ReplicaProgress>(ReplicaProtocol.GetProgress.Instance, ProgressTimeout);
 
@@ -126,10 +124,10 @@ internal sealed class NodeSystem : IAsyncDisposable
     }
 
     /// <summary>
-    /// Breaks the protocol as a Byzantine replica may: votes for two things at one place, under its own key.
+    /// Simulates a Byzantine replica: signs and broadcasts two conflicting votes for one sequence number.
     /// </summary>
-    /// <param name="view">The view it votes in.</param>
-    /// <param name="place">The place it votes for.</param>
+    /// <param name="view">The view of the votes.</param>
+    /// <param name="place">The sequence number of the votes.</param>
     public void Equivocate(long view, long place)
     {
         var signer = _spec.Keys.SignerOf(_spec.Name);
@@ -140,14 +138,14 @@ internal sealed class NodeSystem : IAsyncDisposable
         }
     }
 
-    /// <summary>Dies: no farewell to anybody, unlike a shutdown.</summary>
+    /// <summary>Simulates a crash. Unlike a shutdown, this does not notify the peers.</summary>
     public async Task AbortAsync()
     {
         _system.Abort();
         await Terminated;
     }
 
-    /// <summary>Ends the node; its metrics leave the registry.</summary>
+    /// <summary>Shuts the node down and removes its metrics from the registry.</summary>
     public async ValueTask DisposeAsync()
     {
         await _system.Terminate();
@@ -183,12 +181,10 @@ internal sealed class NodeSystem : IAsyncDisposable
         TimeProvider.System);
 }
 
-/// <summary>What the node's actor system needs to be reached, and nothing a user would set.</summary>
+/// <summary>The node's Akka.Remote configuration. Contains no settings that a user would change.</summary>
 internal static class RemoteConfig
 {
-    /// <summary>
-    /// Listens at <paramref name="listen"/>; others are told to come to <paramref name="reached"/>.
-    /// </summary>
+    /// <summary>Binds to <paramref name="listen"/> and advertises <paramref name="reached"/>.</summary>
     public static Config Of(NodeAddress listen, NodeAddress reached) => ConfigurationFactory.ParseString(string.Create(
         CultureInfo.InvariantCulture,
         $$"""

@@ -6,7 +6,7 @@ using CretoAkka.Replicas.Actors;
 namespace CretoAkka.Replicas.Nodes;
 
 /// <summary>
-/// A node through its lives: what stays (name, HTTP, metrics) when its actor system dies. Thread-safe.
+/// The parts of a node that survive a restart of its actor system: name, HTTP and metrics. Thread-safe.
 /// </summary>
 internal sealed class ReplicaNode(NodeSpec spec, RunCounters counters) : IAsyncDisposable
 {
@@ -15,23 +15,20 @@ internal sealed class ReplicaNode(NodeSpec spec, RunCounters counters) : IAsyncD
     private volatile NodeSystem? _system;
     private NodeSystem? _dead;
 
-    /// <summary>Its name.</summary>
     public string Name => spec.Name;
 
-    /// <summary>What it is made of.</summary>
     public NodeSpec Spec => spec;
 
-    /// <summary>Its life; null while it is down.</summary>
+    /// <summary>The current incarnation, or null while the node is down.</summary>
     public NodeSystem? System => _system;
 
-    /// <summary>Starts it for the first time; it talks to nobody before <see cref="NodeSystem.Join"/>.</summary>
-    /// <returns>Where it listens: another port than its own where that one is taken.</returns>
+    /// <summary>Starts the node for the first time. It sends nothing before <see cref="NodeSystem.Join"/>.</summary>
+    /// <returns>The listening port. It differs from the configured port if that port is in use.</returns>
     public int Start() => Start(spec.Listen.Port, ReplicaMode.Voting);
 
-    /// <summary>Starts it for the first time where the others look for it, and nowhere else.</summary>
+    /// <summary>Starts the node for the first time, without falling back to another port.</summary>
     public void StartWhereKnown() => _system = NodeSystem.Start(spec, ReplicaMode.Voting);
 
-    /// <summary>Kills it.</summary>
     public async Task KillAsync()
     {
         _dead = _system;
@@ -41,9 +38,10 @@ internal sealed class ReplicaNode(NodeSpec spec, RunCounters counters) : IAsyncD
     }
 
     /// <summary>
-    /// Starts it again, empty: it votes again once that is safe. Like the first time it talks to nobody yet.
+    /// Restarts the node with an empty state. It resumes voting once that is safe. As after the first start, it sends
+    /// nothing until it joins.
     /// </summary>
-    /// <returns>Where it listens: a new port, for anybody may have taken the one that it left.</returns>
+    /// <returns>The listening port. A new port is chosen, because the previous one may be in use by now.</returns>
     public async Task<int> RestartAsync()
     {
         await DisposeDeadAsync();
@@ -60,7 +58,7 @@ internal sealed class ReplicaNode(NodeSpec spec, RunCounters counters) : IAsyncD
         counters.Commit();
     }
 
-    /// <summary>Reads through this node; null: absent.</summary>
+    /// <summary>Reads through this node. Returns null if the key has no value.</summary>
     /// <exception cref="TimeoutException">No agreement in time, or the node is down.</exception>
     public async Task<byte[]?> GetAsync(string key, CancellationToken cancellation)
     {
@@ -88,7 +86,7 @@ internal sealed class ReplicaNode(NodeSpec spec, RunCounters counters) : IAsyncD
             }
             catch (Exception e) when (left > 1 && FreePorts.WasTaken(e))
             {
-                // Somebody was faster.
+                // The port is in use. Retry with another.
             }
         }
     }
@@ -104,7 +102,7 @@ internal sealed class ReplicaNode(NodeSpec spec, RunCounters counters) : IAsyncD
 }
 
 /// <summary>
-/// What the users of all nodes were told, whoever they are: built-in client, input or HTTP. Thread-safe.
+/// Counts results across all nodes and all users: the built-in client, standard input and HTTP. Thread-safe.
 /// </summary>
 internal sealed class RunCounters
 {
@@ -119,10 +117,10 @@ internal sealed class RunCounters
     /// <summary>Reads that were answered.</summary>
     public long Reads => Interlocked.Read(ref _reads);
 
-    /// <summary>Circuits of healthy observers that closed.</summary>
+    /// <summary>The number of times that a circuit of a healthy observer closed.</summary>
     public long Recovered => Interlocked.Read(ref _recovered);
 
-    /// <summary>Quarantines at healthy observers, each of a peer once.</summary>
+    /// <summary>The number of quarantines, counted once per healthy observer and peer.</summary>
     public long Quarantined => _quarantined.Count;
 
     /// <summary>A write was acknowledged.</summary>

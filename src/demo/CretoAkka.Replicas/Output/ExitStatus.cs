@@ -1,18 +1,18 @@
 namespace CretoAkka.Replicas.Output;
 
-/// <summary>What a command ends with. <c>docs/commands.md</c> says the same.</summary>
+/// <summary>The exit codes of the commands, as documented in <c>docs/commands.md</c>.</summary>
 internal static class ExitStatus
 {
-    /// <summary>Done, or ended by Ctrl-C where it would go on.</summary>
+    /// <summary>The command completed, or a long-running command was stopped with Ctrl-C.</summary>
     public const int Done = 0;
 
-    /// <summary>It ran, and its result is bad: a node that refuses, a rule that was broken.</summary>
+    /// <summary>The command ran but failed, for example because a node refused it or a rule was violated.</summary>
     public const int Failed = 1;
 
-    /// <summary>The command line or the settings are wrong: nothing was begun.</summary>
+    /// <summary>The command line or the settings are invalid. Nothing was started.</summary>
     public const int Misuse = 2;
 
-    /// <summary>What help says of them.</summary>
+    /// <summary>The help text for the exit codes.</summary>
     public const string Help =
         "Exit status: 0 done; 1 it ran, and the result is bad; 2 wrong command line or settings, nothing was started.";
 }

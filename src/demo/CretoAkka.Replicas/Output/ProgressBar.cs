@@ -2,15 +2,15 @@ using Spectre.Console;
 
 namespace CretoAkka.Replicas.Output;
 
-/// <summary>How far something is: a bar that is drawn over the one before.</summary>
+/// <summary>A progress bar that is redrawn in place.</summary>
 internal static class ProgressBar
 {
     private const int Width = 30;
 
-    /// <summary>Draws it, and words behind it.</summary>
-    /// <param name="terminal">Where.</param>
-    /// <param name="share">How much is done, from 0; above 1 is as 1.</param>
-    /// <param name="text">The words.</param>
+    /// <summary>Draws the bar, followed by a text.</summary>
+    /// <param name="terminal">The terminal to draw on.</param>
+    /// <param name="share">The completed fraction, from 0 to 1. Larger values count as 1.</param>
+    /// <param name="text">The text after the bar.</param>
     public static void Draw(IAnsiConsole terminal, double share, string text)
     {
         var filled = (int)Math.Min(Width, Width * share);

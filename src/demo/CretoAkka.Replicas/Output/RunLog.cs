@@ -6,8 +6,8 @@ using Serilog.Events;
 namespace CretoAkka.Replicas.Output;
 
 /// <summary>
-/// The log of all actor systems of a run: warnings and errors on standard error, or nowhere while the table owns the
-/// terminal. It leaves out what the views show already, and that a node that hangs or is dead takes no connections.
+/// The log of all actor systems of a run. Writes warnings and errors to standard error, or nothing while the table
+/// occupies the terminal. Omits events that are already displayed, and failures to connect to hung or dead nodes.
 /// </summary>
 internal sealed class RunLog : IDisposable
 {
@@ -15,10 +15,10 @@ internal sealed class RunLog : IDisposable
     {
     }
 
-    /// <summary>Takes Serilog's static logger for the length of a run.</summary>
+    /// <summary>Replaces Serilog's static logger for the duration of a run.</summary>
     /// <param name="visible">Whether anything is written.</param>
     /// <param name="faulty">
-    /// A node that the run hangs and kills on purpose, so that its own complaints say nothing new; null: none.
+    /// The node that the run deliberately hangs and kills, or null. Its log messages are expected, so they are omitted.
     /// </param>
     public static RunLog Open(bool visible, string? faulty = null)
     {

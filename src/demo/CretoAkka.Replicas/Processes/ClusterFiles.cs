@@ -4,23 +4,22 @@ using CretoAkka.Replicas.Signing;
 
 namespace CretoAkka.Replicas.Processes;
 
-/// <summary>The files of a group of replicas on one machine: one of settings for each.</summary>
-/// <param name="replicas">How many; at least 4.</param>
-/// <param name="firstPort">Of Akka.Remote; the others follow.</param>
-/// <param name="firstHttpPort">Of HTTP; the others follow.</param>
+/// <summary>Generates one configuration file for each replica of a group on a single machine.</summary>
+/// <param name="replicas">The number of replicas, at least 4.</param>
+/// <param name="firstPort">The first of the consecutive Akka.Remote ports.</param>
+/// <param name="firstHttpPort">The first of the consecutive HTTP ports.</param>
 internal sealed class ClusterFiles(int replicas, int firstPort, int firstHttpPort)
 {
-    /// <summary>Where Akka.Remote listens, unless told otherwise.</summary>
+    /// <summary>The default first Akka.Remote port.</summary>
     public const int DefaultPort = 4711;
 
-    /// <summary>Where HTTP listens, unless told otherwise.</summary>
     public const int DefaultHttpPort = HttpPorts.DefaultFirst;
 
     /// <summary>The names of the replicas.</summary>
     public IReadOnlyList<string> Names => [.. Enumerable.Range(0, replicas).Select(NameOf)];
 
     /// <summary>Writes settings and keys into a directory in which there are none yet.</summary>
-    /// <exception cref="IOException">There are some, or they cannot be written.</exception>
+    /// <exception cref="IOException">A file already exists or cannot be written.</exception>
     public void Write(string directory)
     {
         var files = Names.Select(name => Path.Combine(directory, $"{name}.conf")).ToArray();
@@ -33,9 +32,9 @@ internal sealed class ClusterFiles(int replicas, int firstPort, int firstHttpPor
     }
 
     /// <summary>The settings of one replica.</summary>
-    /// <param name="index">Which, from 0.</param>
-    /// <param name="keys">The directory of keys, from the file on.</param>
-    /// <param name="data">The directory of data, from the file on; empty: one in the temporary folder.</param>
+    /// <param name="index">The zero-based index of the replica.</param>
+    /// <param name="keys">The key directory, relative to the file.</param>
+    /// <param name="data">The data directory, relative to the file. If empty, a temporary directory is used.</param>
     public string TextOf(int index, string keys, string data)
     {
         var members = Enumerable.Range(0, replicas).Select(member => string.Create(

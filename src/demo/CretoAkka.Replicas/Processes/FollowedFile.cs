@@ -7,8 +7,8 @@ using CretoAkka.Configuration;
 namespace CretoAkka.Replicas.Processes;
 
 /// <summary>
-/// Applies changes of a replica's file to its running circuits, whole or not at all. The log says what has changed, or
-/// why nothing has. Sections beside <c>creto</c> wait for the next start.
+/// Applies changes in a replica's configuration file to its running circuits, either all or none. Logs what changed, or
+/// why the file was rejected. Sections other than <c>creto</c> take effect at the next start.
 /// </summary>
 internal sealed class FollowedFile : IDisposable
 {
@@ -61,7 +61,7 @@ internal sealed class FollowedFile : IDisposable
             {
                 var configuration = ProcessConfiguration.Load(_file);
                 _watch.Watch(configuration.Files);
-                // A file with which the replica could not start again is refused as a whole.
+                // Reject the whole file if the replica could not restart with it.
                 var replica = ProcessSettings.From(configuration.ToConfig(), _file.ToString());
                 Apply(configuration, replica.Members.Keys);
                 _watch.Refuse("");
@@ -76,7 +76,7 @@ internal sealed class FollowedFile : IDisposable
     private void Apply(CretoConfiguration configuration, IEnumerable<string> members)
     {
         var settings = configuration.ToSettings();
-        // What an operator has changed since stays, unless the file changes too.
+        // Keep an operator's runtime changes, unless the settings in the file have changed too.
         if (settings != _settings)
             _circuits.UpdateSettings(WithAll(members, settings));
         _settings = settings;
@@ -91,8 +91,8 @@ internal sealed class FollowedFile : IDisposable
         _others = others;
     }
 
-    // Circuits remove a peer whose section is gone, if the file named it before the replica added it. A replica of the
-    // group stays, with the settings of all.
+    // The circuits remove a peer when its section is deleted, if the file declared the peer before the replica added
+    // it. Group members must remain peers, so they get the default settings instead.
     private CretoSettings WithAll(IEnumerable<string> members, CretoSettings settings) => settings with
     {
         Peers = settings.Peers.AddRange(members

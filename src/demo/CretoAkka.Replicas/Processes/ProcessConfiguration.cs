@@ -6,18 +6,18 @@ using CretoAkka.Configuration;
 namespace CretoAkka.Replicas.Processes;
 
 /// <summary>
-/// The settings of a replica in a process of its own: the reference configuration, <c>replica.conf</c> over it, the
-/// replica's file over both.
+/// The configuration of a standalone replica process. The replica's file overrides <c>replica.conf</c>, which overrides
+/// the reference configuration.
 /// </summary>
 internal static class ProcessConfiguration
 {
-    /// <summary>The name of every actor system: a cluster wants one.</summary>
+    /// <summary>The name of every actor system. Akka.Cluster requires a shared name.</summary>
     public const string SystemName = "creto";
 
     private const string Name = "replica.conf";
 
-    /// <summary>Reads them.</summary>
-    /// <exception cref="ConfigurationException">The file cannot be read, or something is wrong in it.</exception>
+    /// <summary>Loads and validates the configuration.</summary>
+    /// <exception cref="ConfigurationException">The file is unreadable or invalid.</exception>
     public static CretoConfiguration Load(FileInfo file)
     {
         var configuration = CretoConfiguration.Reference.WithText(ReadBase(), Name).WithFile(file.ToString());
@@ -28,9 +28,10 @@ internal static class ProcessConfiguration
             : throw new ConfigurationException(string.Join('\n', problems.Select(problem => problem.Sentence)));
     }
 
-    /// <summary>What Akka.Cluster needs, where it is a sensor; otherwise nothing.</summary>
+    /// <summary>The Akka.Cluster configuration. Empty unless the cluster is used as a sensor.</summary>
     /// <remarks>
-    /// Nobody is downed: who is silent stays a member, for who takes part is not the cluster's to say.
+    /// Downing is disabled. A silent node stays a member, because Akka.Cluster does not control the membership of the
+    /// replica group.
     /// </remarks>
     public static Config ClusterOf(ProcessSettings settings) => settings.UsesCluster
         ? ConfigurationFactory.ParseString(string.Create(

@@ -5,8 +5,8 @@ using Spectre.Console;
 
 namespace CretoAkka.Replicas.Processes;
 
-/// <summary>Replicas in processes of their own: what makes them, one of them, and their users.</summary>
-/// <param name="terminal">Shows progress; null: there is none.</param>
+/// <summary>Implements the commands that set up, run and load-test standalone replicas.</summary>
+/// <param name="terminal">The terminal for progress output, or null if there is none.</param>
 internal sealed class ProcessRunner(IAnsiConsole? terminal) : IProcessCommands
 {
     /// <summary>The name of the program once it is installed.</summary>
@@ -56,25 +56,24 @@ internal sealed class ProcessRunner(IAnsiConsole? terminal) : IProcessCommands
     }
 }
 
-/// <summary>What is done with replicas in processes of their own. Each returns the exit status.</summary>
+/// <summary>The commands for standalone replica processes. Each returns the exit status.</summary>
 internal interface IProcessCommands
 {
-    /// <summary>Makes keys.</summary>
+    /// <summary>Generates the keys of the replicas and clients.</summary>
     int MakeKeys(DirectoryInfo directory, int replicas, TextWriter output, TextWriter error);
 
     /// <summary>Writes settings and keys of a group.</summary>
     int InitCluster(InitOptions options, TextWriter output, TextWriter error);
 
-    /// <summary>Is a replica.</summary>
     Task<int> RunReplicaAsync(FileInfo config, TextWriter output, TextWriter error, CancellationToken cancellation);
 
-    /// <summary>Is the users of a group.</summary>
+    /// <summary>Runs a load test against a group.</summary>
     Task<int> LoadAsync(LoadOptions options, TextWriter output, TextWriter error, CancellationToken cancellation);
 }
 
-/// <summary>What files of a group were asked for.</summary>
-/// <param name="Out">Where they go.</param>
-/// <param name="Replicas">How many replicas.</param>
+/// <summary>The options for generating a group's files.</summary>
+/// <param name="Out">The output directory.</param>
+/// <param name="Replicas">The number of replicas.</param>
 /// <param name="BasePort">The first port of Akka.Remote.</param>
 /// <param name="HttpPort">The first port of HTTP.</param>
 internal sealed record InitOptions(DirectoryInfo Out, int Replicas, int BasePort, int HttpPort);

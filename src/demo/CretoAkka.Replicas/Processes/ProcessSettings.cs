@@ -9,40 +9,40 @@ using CretoAkka.Replicas.Signing;
 
 namespace CretoAkka.Replicas.Processes;
 
-/// <summary>What a replica in a process of its own is told: the section <c>replica</c>. Immutable.</summary>
+/// <summary>The settings of a standalone replica process, from the <c>replica</c> section. Immutable.</summary>
 internal sealed partial record ProcessSettings
 {
-    /// <summary>Its name, of <see cref="Members"/>. Key <c>creto.node</c>.</summary>
+    /// <summary>This replica's name, one of <see cref="Members"/>. Read from <c>creto.node</c>.</summary>
     public required string Name { get; init; }
 
-    /// <summary>Every replica, in the order in which they take the primary's office: ordinal, by name.</summary>
+    /// <summary>All replicas, in the order in which they become primary: ordinal order by name.</summary>
     public required ImmutableSortedDictionary<string, NodeAddress> Members { get; init; }
 
     /// <summary>The directory of keys.</summary>
     public required string Keys { get; init; }
 
-    /// <summary>The directory of what must not be forgotten.</summary>
+    /// <summary>The directory for durable state.</summary>
     public required string Data { get; init; }
 
-    /// <summary>T of the protocol.</summary>
+    /// <summary>The view change timeout, called T in PBFT.</summary>
     public required TimeSpan ViewTimeout { get; init; }
 
-    /// <summary>Batches that a primary has under way at once.</summary>
+    /// <summary>The maximum number of batches that a primary has in flight.</summary>
     public required int MaxInFlight { get; init; }
 
-    /// <summary>Where users come to.</summary>
+    /// <summary>The address of the HTTP server.</summary>
     public required IPEndPoint Http { get; init; }
 
-    /// <summary>Whether Akka.Cluster is a sensor.</summary>
+    /// <summary>Whether Akka.Cluster is used as a sensor.</summary>
     public required bool UsesCluster { get; init; }
 
-    /// <summary>Whether it speaks as a replica of a version to come would.</summary>
+    /// <summary>Whether the replica simulates a future protocol version.</summary>
     public bool RehearsesUpgrade { get; init; }
 
     /// <summary>Reads the section.</summary>
     /// <param name="config">The whole configuration.</param>
-    /// <param name="file">Where it was written: what paths begin at, and what is blamed.</param>
-    /// <exception cref="ConfigurationException">Something is wrong; the message is one sentence.</exception>
+    /// <param name="file">The source file, used to resolve relative paths and named in error messages.</param>
+    /// <exception cref="ConfigurationException">A setting is invalid. The message is one sentence.</exception>
     public static ProcessSettings From(Config config, string file)
     {
         LogLevels.Check(config, file);
@@ -88,7 +88,7 @@ internal sealed partial record ProcessSettings
                     $"{file}: {all} has {members.Count} replicas; expected at least {ReplicaGroup.Least}."));
     }
 
-    // What one of them is sent the other would take.
+    // If two members shared an address, one would receive the other's messages.
     private static void RefuseShared(IEnumerable<KeyValuePair<string, NodeAddress>> members, string place)
     {
         var shared = members

@@ -7,14 +7,14 @@ using CretoAkka.Replicas.Storage;
 
 namespace CretoAkka.Replicas.Processes;
 
-/// <summary>One replica as a process, from its file to its exit status.</summary>
-/// <param name="file">Its settings.</param>
-/// <param name="output">Where it talks to.</param>
-/// <param name="error">Where it complains.</param>
+/// <summary>Runs one replica as a standalone process.</summary>
+/// <param name="file">The configuration file.</param>
+/// <param name="output">Standard output.</param>
+/// <param name="error">Standard error.</param>
 internal sealed class ReplicaProcess(FileInfo file, TextWriter output, TextWriter error)
 {
-    /// <summary>Runs until it is cancelled, or cannot go on.</summary>
-    /// <returns>0: it ended as it was told. 1: it could not go on. 2: it could not start.</returns>
+    /// <summary>Runs until cancelled, or until the replica fails.</summary>
+    /// <returns>0 after a clean requested shutdown, 1 after a failure, or 2 if the replica could not start.</returns>
     public async Task<int> RunAsync(CancellationToken cancellation)
     {
         try

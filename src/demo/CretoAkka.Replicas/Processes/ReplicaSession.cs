@@ -15,10 +15,10 @@ using Serilog;
 
 namespace CretoAkka.Replicas.Processes;
 
-/// <summary>The life of a replica's process once everything that was asked for turned out right.</summary>
+/// <summary>The lifecycle of a replica process after its settings have been validated.</summary>
 internal sealed class ReplicaSession : IAsyncDisposable
 {
-    // Of 5 s in all, of which HTTP may have taken one.
+    // Shutdown has 5 s in total, of which stopping the HTTP server may take 1 s.
     private static readonly TimeSpan LastWord = TimeSpan.FromSeconds(0.5);
     private static readonly TimeSpan Farewell = TimeSpan.FromSeconds(3);
 
@@ -28,7 +28,7 @@ internal sealed class ReplicaSession : IAsyncDisposable
     private readonly NodeSystem _system;
     private readonly TaskCompletionSource<string> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Opens the store and starts the node; it talks to nobody before <see cref="Join"/>.</summary>
+    /// <summary>Opens the store and starts the node, which sends nothing before <see cref="Join"/>.</summary>
     /// <exception cref="DiskException">The store cannot be used.</exception>
     public ReplicaSession(
         CretoConfiguration configuration, ProcessSettings settings, FileKeys keys, TextWriter output)
@@ -58,10 +58,9 @@ internal sealed class ReplicaSession : IAsyncDisposable
         };
     }
 
-    /// <summary>The node.</summary>
     public ReplicaNode Node { get; }
 
-    /// <summary>What is said first.</summary>
+    /// <summary>The lines to print at startup.</summary>
     public IEnumerable<string> Banner(string url) =>
     [
         $"{url}  ({_settings.Name}; the others: {string.Join(
@@ -71,7 +70,7 @@ internal sealed class ReplicaSession : IAsyncDisposable
         "ends:     with Ctrl-C or SIGTERM",
     ];
 
-    /// <summary>Begins to talk to the others.</summary>
+    /// <summary>Starts communicating with the other replicas.</summary>
     public void Join()
     {
         _system.Join();
@@ -84,8 +83,8 @@ internal sealed class ReplicaSession : IAsyncDisposable
             });
     }
 
-    /// <summary>Waits until it is to end.</summary>
-    /// <returns>In one sentence why it cannot go on; null: it was told to end.</returns>
+    /// <summary>Waits for cancellation or for a fatal failure.</summary>
+    /// <returns>One sentence that describes the failure, or null if cancelled.</returns>
     public async Task<string?> EndAsync(CancellationToken cancellation)
     {
         var ended = await Task.WhenAny(
@@ -97,7 +96,7 @@ internal sealed class ReplicaSession : IAsyncDisposable
             : "the actor system has stopped unexpectedly.";
     }
 
-    /// <summary>Ends the node: what waits for others is accounted for, and the store is closed.</summary>
+    /// <summary>Stops the node and accounts for the messages that were still queued for peers.</summary>
     public async Task<ReplicaSummary> StopAsync()
     {
         var (circuits, status) = (_system.Circuits, await LastStatusAsync());
@@ -115,7 +114,7 @@ internal sealed class ReplicaSession : IAsyncDisposable
         return new ReplicaSummary(_settings.Name, status?.Executed, messages);
     }
 
-    // A replica whose disk has failed says nothing any more.
+    // A replica whose disk has failed no longer responds.
     private async Task<ReplicaProtocol.ReplicaStatus?> LastStatusAsync()
     {
         try
@@ -190,15 +189,15 @@ internal sealed class ReplicaSession : IAsyncDisposable
 }
 
 /// <summary>How a replica's process ended.</summary>
-/// <param name="Node">Which.</param>
-/// <param name="Executed">Places it has executed; null: it did not say.</param>
-/// <param name="Messages">What became of every message to the others.</param>
+/// <param name="Node">The node's name.</param>
+/// <param name="Executed">The last executed sequence number, or null if the replica did not respond.</param>
+/// <param name="Messages">The outcomes of all messages sent to peers.</param>
 internal sealed record ReplicaSummary(string Node, long? Executed, PendingLedger Messages)
 {
-    /// <summary>Whether every message has ended, and is counted once.</summary>
+    /// <summary>Whether no message is pending and each message is counted exactly once.</summary>
     public bool IsAccounted => Messages.Balances && Messages.Pending == 0;
 
-    /// <summary>One line.</summary>
+    /// <summary>Formats the summary as one line of JSON.</summary>
     public string ToJson() => JsonSerializer.Serialize(new
     {
         node = Node,

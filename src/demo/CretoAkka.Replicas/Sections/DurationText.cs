@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace CretoAkka.Replicas.Sections;
 
-/// <summary>Reads a length of time: a number and a unit (ms, s, m, h), or <c>infinite</c>.</summary>
+/// <summary>Parses a duration: a number and a unit (ms, s, m, h), or <c>infinite</c>.</summary>
 internal static class DurationText
 {
     private static readonly (string Unit, TimeSpan Length)[] Units =
@@ -13,10 +13,10 @@ internal static class DurationText
         ("h", TimeSpan.FromHours(1)),
     ];
 
-    /// <summary>The longest length that is read; longer is <c>infinite</c>'s business.</summary>
+    /// <summary>The maximum finite duration. Use <c>infinite</c> for anything longer.</summary>
     public static readonly TimeSpan Longest = TimeSpan.FromDays(24);
 
-    /// <summary>Whether <paramref name="text"/> is a length longer than zero; null for <c>infinite</c>.</summary>
+    /// <summary>Parses <paramref name="text"/> as a positive duration. Yields null for <c>infinite</c>.</summary>
     public static bool TryParse(string text, out TimeSpan? duration)
     {
         duration = null;
@@ -37,7 +37,7 @@ internal static class DurationText
     private static bool TryNumber(string text, out double number)
     {
         const NumberStyles style = NumberStyles.AllowDecimalPoint | NumberStyles.AllowTrailingWhite;
-        // NaN and Infinity are read as numbers, with a sign too, whatever the style says.
+        // TryParse accepts NaN and Infinity, even with a sign, regardless of the style.
         return double.TryParse(text, style, CultureInfo.InvariantCulture, out number)
             && double.IsFinite(number)
             && number > 0;

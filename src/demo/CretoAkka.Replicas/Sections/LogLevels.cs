@@ -3,15 +3,15 @@ using Akka.Event;
 
 namespace CretoAkka.Replicas.Sections;
 
-/// <summary>The log levels of a file: no actor system starts with a wrong one.</summary>
+/// <summary>Validates log levels, because an actor system cannot start with an invalid level.</summary>
 internal static class LogLevels
 {
     private static readonly string[] Keys = ["akka.loglevel", "akka.stdout-loglevel"];
 
-    /// <summary>Refuses what Akka does not know.</summary>
+    /// <summary>Rejects log levels that Akka does not recognize.</summary>
     /// <param name="config">The whole configuration.</param>
-    /// <param name="source">What a wrong level is blamed on.</param>
-    /// <exception cref="ConfigurationException">A level is wrong; one sentence says which.</exception>
+    /// <param name="source">The source to name in the error message.</param>
+    /// <exception cref="ConfigurationException">A level is invalid. The message names it.</exception>
     public static void Check(Config config, string source)
     {
         foreach (var key in Keys)

@@ -6,17 +6,17 @@ using Akka.Configuration.Hocon;
 namespace CretoAkka.Replicas.Sections;
 
 /// <summary>
-/// Reads a section of the node's own key by key, and so knows which keys there are. Everything that it refuses costs
-/// one sentence. One reader reads once.
+/// Reads one of the node's configuration sections, and tracks the keys read in order to detect unknown keys. Each error
+/// message is one sentence. Use an instance only once.
 /// </summary>
 /// <param name="config">The whole configuration.</param>
-/// <param name="name">The section: its first word.</param>
-/// <param name="source">What is blamed.</param>
+/// <param name="name">The name of the top-level section.</param>
+/// <param name="source">The source to name in error messages.</param>
 internal sealed class NodeSection(Config config, string name, string source)
 {
     private readonly HashSet<string> _known = new(StringComparer.Ordinal);
 
-    /// <summary>What stands at a key; empty if nothing does.</summary>
+    /// <summary>Reads a string. Returns an empty string if the key is missing.</summary>
     public string Text(string key)
     {
         _known.Add(key);
@@ -24,26 +24,26 @@ internal sealed class NodeSection(Config config, string name, string source)
         return Value(key)?.GetString() ?? "";
     }
 
-    /// <summary>A port at a key.</summary>
+    /// <summary>Reads a port number.</summary>
     public int Port(string key) =>
         int.TryParse(Text(key), NumberStyles.None, CultureInfo.InvariantCulture, out var port)
         && port is > 0 and <= IPEndPoint.MaxPort
             ? port
             : throw Wrong(key, $"a port from 1 to {IPEndPoint.MaxPort}");
 
-    /// <summary>How many at a key, one at least.</summary>
+    /// <summary>Reads a positive integer.</summary>
     public int Count(string key) =>
         int.TryParse(Text(key), NumberStyles.None, CultureInfo.InvariantCulture, out var count) && count > 0
             ? count
             : throw Wrong(key, "a number above 0");
 
-    /// <summary>A length of time at a key, longer than zero.</summary>
+    /// <summary>Reads a positive, finite duration.</summary>
     public TimeSpan Time(string key) =>
         DurationText.TryParse(Text(key).Trim(), out var time) && time is { } length
             ? length
             : throw Wrong(key, "a duration such as 500ms, 5s or 1m");
 
-    /// <summary>Yes or no at a key.</summary>
+    /// <summary>Reads a Boolean.</summary>
     public bool Switch(string key) => Text(key) switch
     {
         "on" or "true" or "yes" => true,
@@ -51,15 +51,15 @@ internal sealed class NodeSection(Config config, string name, string source)
         _ => throw Wrong(key, "on or off"),
     };
 
-    /// <summary>The names of what stands below a key.</summary>
+    /// <summary>Returns the names of a key's children.</summary>
     public IReadOnlyList<string> NamesBelow(string key) =>
         Value(key) is { } value && value.IsObject() ? [.. value.GetObject().Items.Keys] : [];
 
-    /// <summary>That what stands at a key is not what it must be.</summary>
+    /// <summary>Creates the exception for an invalid value.</summary>
     public ConfigurationException Wrong(string key, string expected) => new(
         $"{source}: {key} is '{Value(key)?.GetString()}'; expected {expected}.");
 
-    /// <summary>Refuses what nobody has asked for: most likely it is misspelt, and would change nothing.</summary>
+    /// <summary>Rejects keys that were never read. They are probably misspelled, and would have no effect.</summary>
     public void RefuseOtherKeys()
     {
         var all = config.GetValue(name) is { } section ? Flatten(name, section) : [];
@@ -68,7 +68,7 @@ internal sealed class NodeSection(Config config, string name, string source)
                 $"{source}: {unknown} is not a known key; expected one of {string.Join(", ", _known)}.");
     }
 
-    // What stands where a section should hides all keys of that section.
+    // A plain value in place of a section would hide all keys of that section.
     private void RefuseNoSection(string key)
     {
         for (var dot = key.IndexOf('.', StringComparison.Ordinal); dot > 0; dot = key.IndexOf('.', dot + 1))
@@ -78,7 +78,7 @@ internal sealed class NodeSection(Config config, string name, string source)
         }
     }
 
-    // Names may hold dots, so no path is put together as text for Akka to take apart.
+    // Walks the tree instead of building a path string for Akka to parse, because names may contain dots.
     private HoconValue? Value(string key)
     {
         var value = config.Root;

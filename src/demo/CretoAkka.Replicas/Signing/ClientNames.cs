@@ -3,25 +3,25 @@ using System.Globalization;
 namespace CretoAkka.Replicas.Signing;
 
 /// <summary>
-/// Names of the clients that a node's gateway speaks for: <c>node-1/0</c>, <c>node-1/1</c> and so on. A client has one
-/// request outstanding, so their number is how many requests of one node are under way at once.
+/// The names of a gateway's clients: <c>node-1/0</c>, <c>node-1/1</c> and so on. Each client has one outstanding
+/// request, so the number of clients limits a node's concurrent requests.
 /// </summary>
 internal static class ClientNames
 {
     /// <summary>Clients per node.</summary>
     public const int PerNode = 16;
 
-    /// <summary>Who signs for clients that no node speaks for. No node has this name.</summary>
+    /// <summary>The identity that signs for external clients. No node has this name.</summary>
     public const string Outside = "client";
 
-    /// <summary>How many of those there may be.</summary>
+    /// <summary>The maximum number of external clients.</summary>
     public const int OutsideCount = 64;
 
-    /// <summary>The clients of a node, or those that no node speaks for.</summary>
+    /// <summary>Returns the names of a node's clients, or of the external clients.</summary>
     public static IEnumerable<string> Of(string node) => Enumerable
         .Range(0, node == Outside ? OutsideCount : PerNode)
         .Select(index => string.Create(CultureInfo.InvariantCulture, $"{node}/{index}"));
 
-    /// <summary>The node that replies to this client go to.</summary>
+    /// <summary>Returns the node that receives a client's replies.</summary>
     public static string HomeOf(string client) => client[..Math.Max(0, client.LastIndexOf('/'))];
 }

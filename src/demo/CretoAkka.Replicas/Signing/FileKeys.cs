@@ -6,19 +6,21 @@ using NSec.Cryptography;
 namespace CretoAkka.Replicas.Signing;
 
 /// <summary>
-/// One party's private key and everybody's public ones, from files. Who speaks for clients signs for them with its own
-/// key: it could lie in their name in any case. Thread-safe.
+/// One party's private key and all public keys, loaded from files. A party signs for its clients with its own key,
+/// because it could impersonate them anyway. Thread-safe.
 /// </summary>
 internal sealed class FileKeys : INodeKeys, IDisposable
 {
     private readonly Key _own;
     private readonly FrozenDictionary<string, PublicKey> _public;
 
-    /// <summary>Reads them.</summary>
-    /// <param name="directory">Where they are.</param>
-    /// <param name="self">Whose private key is read.</param>
+    /// <summary>Loads the keys.</summary>
+    /// <param name="directory">The key directory.</param>
+    /// <param name="self">The party whose private key is loaded.</param>
     /// <param name="members">The replicas.</param>
-    /// <exception cref="KeyFileException">One is missing, or none; or the pair of this party is none.</exception>
+    /// <exception cref="KeyFileException">
+    /// A key is missing or invalid, or this party's private and public keys do not match.
+    /// </exception>
     public FileKeys(KeyDirectory directory, string self, IEnumerable<string> members)
     {
         var owners = members.Append(ClientNames.Outside).Distinct(StringComparer.Ordinal)
@@ -38,7 +40,7 @@ internal sealed class FileKeys : INodeKeys, IDisposable
         RefuseTwins(directory, owners);
     }
 
-    // Who has one key as two replicas has two votes.
+    // If two replicas shared a key, its holder would have two votes.
     private void RefuseTwins(KeyDirectory directory, Dictionary<string, PublicKey> owners)
     {
         if (owners.GroupBy(owner => owner.Value).FirstOrDefault(same => same.Count() > 1) is not { } twins)

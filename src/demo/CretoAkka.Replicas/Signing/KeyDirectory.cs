@@ -4,26 +4,25 @@ using NSec.Cryptography;
 namespace CretoAkka.Replicas.Signing;
 
 /// <summary>
-/// A directory of Ed25519 keys: <c>NAME.key</c> is private, <c>NAME.pub</c> public, both as other tools read them (PEM
-/// of PKCS 8 and of SubjectPublicKeyInfo).
+/// A directory of Ed25519 keys in standard PEM formats: <c>NAME.key</c> is the private key (PKCS 8), and
+/// <c>NAME.pub</c> is the public key (SubjectPublicKeyInfo).
 /// </summary>
 internal sealed class KeyDirectory(string path)
 {
     private static readonly SignatureAlgorithm Algorithm = SignatureAlgorithm.Ed25519;
 
-    /// <summary>Where it is.</summary>
     public string Path => path;
 
-    /// <summary>Where a private key is.</summary>
+    /// <summary>The path of a private key.</summary>
     public string PrivateOf(string name) => System.IO.Path.Combine(path, name + ".key");
 
-    /// <summary>Where a public key is.</summary>
+    /// <summary>The path of a public key.</summary>
     public string PublicOf(string name) => System.IO.Path.Combine(path, name + ".pub");
 
-    /// <summary>Where it is said that a key has signed votes.</summary>
+    /// <summary>The path of the marker file that records that a key has signed votes.</summary>
     public string MarkOf(string name) => System.IO.Path.Combine(path, name + ".voted");
 
-    /// <summary>Whose public keys there are, in ordinal order.</summary>
+    /// <summary>Returns the names that have a public key, in ordinal order.</summary>
     /// <exception cref="KeyFileException">There is no such directory.</exception>
     public IReadOnlyList<string> Names()
     {
@@ -33,8 +32,8 @@ internal sealed class KeyDirectory(string path)
             .Order(StringComparer.Ordinal)];
     }
 
-    /// <summary>Makes a key pair for each name; all of them, or none if one is there.</summary>
-    /// <exception cref="KeyFileException">One is there.</exception>
+    /// <summary>Generates a key pair for each name. Writes nothing if any of their files exists.</summary>
+    /// <exception cref="KeyFileException">A key file or marker file already exists.</exception>
     public void Make(IReadOnlyCollection<string> names)
     {
         var taken = names.SelectMany(name => new[] { PrivateOf(name), PublicOf(name), MarkOf(name) })
@@ -47,7 +46,7 @@ internal sealed class KeyDirectory(string path)
     }
 
     /// <summary>Reads a private key.</summary>
-    /// <exception cref="KeyFileException">It is missing or none.</exception>
+    /// <exception cref="KeyFileException">The key is missing or invalid.</exception>
     public Key ReadPrivate(string name)
     {
         var blob = Read(PrivateOf(name));
@@ -64,7 +63,7 @@ internal sealed class KeyDirectory(string path)
     }
 
     /// <summary>Reads a public key.</summary>
-    /// <exception cref="KeyFileException">It is missing or none.</exception>
+    /// <exception cref="KeyFileException">The key is missing or invalid.</exception>
     public PublicKey ReadPublic(string name) =>
         PublicKey.TryImport(Algorithm, Read(PublicOf(name)), KeyBlobFormat.PkixPublicKeyText, out var key)
             ? key!
@@ -87,5 +86,5 @@ internal sealed class KeyDirectory(string path)
     private KeyFileException Missing(string what) => new($"{what} is missing. Create it with 'keys --out {path}'.");
 }
 
-/// <summary>A file of keys is missing, wrong, or in the way; the message says which, in one sentence.</summary>
+/// <summary>A key file is missing, is invalid, or already exists. The message is one sentence.</summary>
 internal sealed class KeyFileException(string message) : IOException(message);

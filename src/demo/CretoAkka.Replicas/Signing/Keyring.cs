@@ -18,7 +18,7 @@ internal sealed class Keyring : INodeKeys, IDisposable
     public Keyring(IEnumerable<string> ids) =>
         _keys = ids.ToFrozenDictionary(id => id, _ => Key.Create(SignatureAlgorithm.Ed25519));
 
-    /// <summary>The same keys in every process that has the secret.</summary>
+    /// <summary>Derives the keys from a secret, so that all processes with that secret get the same keys.</summary>
     public Keyring(IEnumerable<string> ids, string secret) => _keys = ids.ToFrozenDictionary(
         id => id,
         id => Key.Import(
@@ -56,12 +56,14 @@ internal sealed class Ed25519Signer(string id, Key key) : ISigner
     public byte[] Sign(ReadOnlySpan<byte> message) => SignatureAlgorithm.Ed25519.Sign(key, message);
 }
 
-/// <summary>The keys that a node signs with and checks by. Thread-safe.</summary>
+/// <summary>A node's signing and verification keys. Thread-safe.</summary>
 internal interface INodeKeys : IVerifier
 {
-    /// <summary>Who signs as <paramref name="id"/>: the node itself, or a client that it speaks for.</summary>
+    /// <summary>Returns the signer for <paramref name="id"/>, which is the node or one of its clients.</summary>
     ISigner SignerOf(string id);
 
-    /// <summary>Proves as <paramref name="id"/> who it is, and knows those of <paramref name="peers"/>.</summary>
+    /// <summary>
+    /// Returns an authenticator that proves the identity <paramref name="id"/> and verifies <paramref name="peers"/>.
+    /// </summary>
     IPeerAuthenticator AuthenticatorOf(string id, IEnumerable<string> peers);
 }

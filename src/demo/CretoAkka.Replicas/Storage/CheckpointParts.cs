@@ -5,30 +5,31 @@ using CretoAkka.Pbft.Messages;
 namespace CretoAkka.Replicas.Storage;
 
 /// <summary>
-/// The parts that a checkpoint is stored in. Says which of them the next checkpoint has to write. Immutable.
+/// The stored parts of a checkpoint. Determines which parts the next checkpoint must write. Immutable.
 /// </summary>
 /// <remarks>
-/// The content itself decides where it is cut. So inserted bytes move the parts behind them, but do not change them.
-/// Each part names the next one, because numbers in order would have to be written anew behind an insertion.
+/// Uses content-defined chunking, so an insertion shifts later parts without changing them. The parts form a linked
+/// list, because sequential numbers would have to be rewritten after an insertion.
 /// </remarks>
 /// <param name="parts">The parts in order. The first has id 0.</param>
 internal sealed class CheckpointParts(IReadOnlyList<CheckpointPart> parts)
 {
-    // A row of the longest part fits a page of SQLite.
+    // A row with a part of the maximum length fits in one SQLite page.
     private const int Shortest = 1024;
     private const int Longest = 4000;
 
-    // One place in 1,024 is a cut.
+    // On average, one position in 1,024 is a chunk boundary.
     private const int CutBits = 10;
 
-    // A random number for each byte. The sum over the last bytes, the older shifted further, tells where a cut is.
+    // A pseudorandom number for each byte value, for the rolling hash that finds chunk boundaries. The hash sums the
+    // numbers of the most recent bytes, shifting older ones further left.
     private static readonly ulong[] Noise =
         [.. Enumerable.Range(0, 256).Select(i => BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData([(byte)i])))];
 
     /// <summary>No checkpoint.</summary>
     public static readonly CheckpointParts None = new([]);
 
-    /// <summary>What is to be written so that these parts become those of another checkpoint.</summary>
+    /// <summary>Computes the writes and deletions that turn these parts into the given checkpoint.</summary>
     public CheckpointChange ChangeTo(ReadOnlySpan<byte> content)
     {
         var pieces = Cut(content);
@@ -76,7 +77,7 @@ internal sealed class CheckpointParts(IReadOnlyList<CheckpointPart> parts)
         return end;
     }
 
-    // For each piece the index of the part whose row it takes; -1: a new row.
+    // Returns, for each piece, the index of the part whose row it reuses, or -1 if it needs a new row.
     private int[] FindRows(List<Piece> pieces)
     {
         var rows = new int[pieces.Count];
@@ -86,7 +87,7 @@ internal sealed class CheckpointParts(IReadOnlyList<CheckpointPart> parts)
         var taken = new bool[parts.Count];
         (rows[0], taken[0]) = (0, true);
         TakeEqual(pieces, rows, taken);
-        // A changed piece takes the row that the piece before it names already.
+        // A changed piece reuses the row that its predecessor already links to.
         for (var i = 1; i < rows.Length; i++)
             if (rows[i] < 0 && rows[i - 1] + 1 is > 0 and var row && row < taken.Length && !taken[row])
                 (rows[i], taken[row]) = (row, true);
@@ -100,7 +101,7 @@ internal sealed class CheckpointParts(IReadOnlyList<CheckpointPart> parts)
             rowOf.TryAdd(parts[row].Digest, row);
         for (var (i, expected) = (1, 1); i < rows.Length; i++)
         {
-            // Equal pieces may be in several places: the one that follows keeps the order.
+            // Several rows may have the same content. Prefer the next row, which preserves the order.
             if (expected >= parts.Count || parts[expected].Digest != pieces[i].Digest)
                 expected = rowOf.GetValueOrDefault(pieces[i].Digest, expected);
             if (expected < parts.Count && !taken[expected] && parts[expected].Digest == pieces[i].Digest)
@@ -118,13 +119,13 @@ internal readonly record struct CheckpointPart(long Id, Digest Digest);
 
 /// <summary>A part to be written.</summary>
 /// <param name="Id">The key of its row.</param>
-/// <param name="Next">The part after it; 0: none.</param>
-/// <param name="At">Where its bytes are in the checkpoint.</param>
-/// <param name="Length">How many they are.</param>
+/// <param name="Next">The id of the next part, or 0 for the last part.</param>
+/// <param name="At">The part's offset in the checkpoint.</param>
+/// <param name="Length">The part's length in bytes.</param>
 internal readonly record struct WrittenPart(long Id, long Next, int At, int Length);
 
-/// <summary>What is to be written for a checkpoint.</summary>
-/// <param name="After">The parts once it is written.</param>
+/// <summary>The row changes needed to store a checkpoint.</summary>
+/// <param name="After">The parts after the change.</param>
 /// <param name="Written">Rows that are new or replaced.</param>
 /// <param name="Dropped">Rows that are deleted.</param>
 internal sealed record CheckpointChange(

@@ -3,7 +3,7 @@ using Microsoft.Data.Sqlite;
 
 namespace CretoAkka.Replicas.Storage;
 
-/// <summary>The statements on the parts of the checkpoint, prepared once. Not thread-safe.</summary>
+/// <summary>Prepared SQL statements for checkpoint parts. Not thread-safe.</summary>
 internal sealed class CheckpointStatements : IDisposable
 {
     private readonly SqliteCommand _write;
@@ -11,7 +11,7 @@ internal sealed class CheckpointStatements : IDisposable
     private readonly SqliteCommand _clear;
     private readonly SqliteCommand _all;
 
-    // Null: what is on the disk is not known.
+    // The parts on disk, or null if they are unknown.
     private CheckpointParts? _parts;
 
     public CheckpointStatements(SqliteConnection connection)
@@ -33,7 +33,7 @@ internal sealed class CheckpointStatements : IDisposable
                 rows[reader.GetInt64(0)] = (reader.GetInt64(1), reader.GetFieldValue<byte[]>(2));
 
         var (parts, content) = (new List<CheckpointPart>(rows.Count), new MemoryStream());
-        // Each row once: a damaged one may name an earlier one.
+        // Visit each row at most once, because a damaged link could form a cycle.
         for (var id = 0L; rows.Remove(id, out var row); id = row.Next)
         {
             parts.Add(new(id, Digest.Of(row.Content)));
@@ -65,7 +65,7 @@ internal sealed class CheckpointStatements : IDisposable
         _parts = change.After;
     }
 
-    /// <summary>The transaction was not committed: the next checkpoint is written as a whole.</summary>
+    /// <summary>Call after a failed transaction, so that the next checkpoint is written in full.</summary>
     public void Forget() => _parts = null;
 
     public void Dispose()

@@ -4,30 +4,29 @@ using SQLitePCL;
 
 namespace CretoAkka.Replicas.Storage;
 
-/// <summary>
-/// The file of a store as SQLite sees it: how it is opened, made and recognised.
-/// </summary>
+/// <summary>Opens, creates and validates the SQLite file of a store.</summary>
 /// <remarks>
-/// The write-ahead log with <c>synchronous = FULL</c>: a commit is one append and one fsync. The lock is held as long
-/// as the file is open, so that no other process votes from the same store.
+/// Uses a write-ahead log with <c>synchronous = FULL</c>, so a commit is one append and one fsync. The lock is held as
+/// long as the file is open, so that no other process votes from the same store.
 /// </remarks>
 internal static class DiskFile
 {
-    /// <summary>The format that is written and read.</summary>
+    /// <summary>The version of the storage format.</summary>
     public const int Version = 1;
 
-    /// <summary>Why a file is unreadable that nothing was ever committed to.</summary>
+    /// <summary>The reason reported for a file without any committed transaction.</summary>
     public const string Empty = "it is empty";
 
-    // "PBFT": the file is one of these.
+    // The SQLite application id that identifies a store: "PBFT" in ASCII.
     private const int Application = 0x50424654;
 
     // SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE
     private const int KeepsLogOnClose = 1006;
 
-    /// <summary>Opens the file and takes its lock. Until <see cref="PrepareForWrites"/>, closing it changes nothing.
+    /// <summary>
+    /// Opens and locks the file. Closing it does not modify it until <see cref="PrepareForWrites"/> has been called.
     /// </summary>
-    /// <exception cref="SqliteException">It cannot be opened, or is no database.</exception>
+    /// <exception cref="SqliteException">The file cannot be opened or is not a database.</exception>
     public static SqliteConnection Open(string path, bool create)
     {
         var hasLog = File.Exists(WriteAheadLog.Of(path));
@@ -52,7 +51,7 @@ internal static class DiskFile
         }
     }
 
-    /// <summary>Makes an empty store in an empty file; all of it or nothing.</summary>
+    /// <summary>Atomically creates an empty store in an empty file.</summary>
     public static void Make(SqliteConnection connection, DiskOwner owner, bool lostItsVotes)
     {
         using var transaction = connection.BeginTransaction();
@@ -68,7 +67,8 @@ internal static class DiskFile
         transaction.Commit();
     }
 
-    /// <summary>Makes commits of a store that is whole fast and lasting, and lets checkpoints be written in parts.
+    /// <summary>
+    /// Configures an intact store for fast, durable commits, and migrates its schema to store checkpoints in parts.
     /// </summary>
     public static void PrepareForWrites(SqliteConnection connection)
     {
@@ -78,11 +78,11 @@ internal static class DiskFile
         KeepLogOnClose(connection, false);
     }
 
-    /// <summary>The format of a store that a later version of this program made; null: it is none.</summary>
+    /// <summary>Returns the store's format version if it is newer than this program's, otherwise null.</summary>
     public static long? LaterVersion(SqliteConnection connection) =>
         IsStore(connection) && Ask(connection, "PRAGMA user_version") is long version and > Version ? version : null;
 
-    /// <summary>Why the file is no store of this version that is whole; null: it is one.</summary>
+    /// <summary>Returns why the file is not an intact store of this format version, or null if it is.</summary>
     public static string? WhyUnreadable(SqliteConnection connection)
     {
         if (WriteAheadLog.WhyDamaged(connection.DataSource) is { } damage)
@@ -95,7 +95,7 @@ internal static class DiskFile
         return Ask(connection, "PRAGMA quick_check") is "ok" ? null : "its pages are damaged";
     }
 
-    /// <summary>Whose it is, and whether it was made for a replica that had lost its votes.</summary>
+    /// <summary>Reads the store's owner, and whether the store was created after a loss of votes.</summary>
     public static (DiskOwner Owner, bool LostItsVotes) ReadOwner(SqliteConnection connection)
     {
         using var select = connection.CreateCommand();
@@ -109,7 +109,7 @@ internal static class DiskFile
     private static bool IsStore(SqliteConnection connection) =>
         Ask(connection, "PRAGMA application_id") is (long)Application;
 
-    // SQLite writes the log into the file when it closes it, and deletes the log.
+    // By default, SQLite merges the write-ahead log into the database on close, and deletes the log.
     private static void KeepLogOnClose(SqliteConnection connection, bool keep) =>
         raw.sqlite3_db_config(connection.Handle!, KeepsLogOnClose, keep ? 1 : 0, out _);
 

@@ -4,13 +4,11 @@ using Microsoft.Data.Sqlite;
 
 namespace CretoAkka.Replicas.Storage;
 
-/// <summary>
-/// Opens a replica's store, makes one where there is none, and sets one aside that cannot be trusted.
-/// </summary>
-/// <param name="path">The file; others beside it begin with its name.</param>
-/// <param name="owner">Whose it must be.</param>
+/// <summary>Opens a replica's store. Creates a missing store, and moves a damaged store aside.</summary>
+/// <param name="path">The database file. Its name is the prefix of its companion files.</param>
+/// <param name="owner">The expected owner.</param>
 /// <param name="mark">Whether the owner has ever voted.</param>
-/// <param name="clock">Names what is set aside.</param>
+/// <param name="clock">Provides the timestamp in the name of a store that is moved aside.</param>
 internal sealed class DiskOpening(string path, DiskOwner owner, VoteMark mark, TimeProvider clock)
 {
     private const int Unknown = 1;
@@ -23,9 +21,11 @@ internal sealed class DiskOpening(string path, DiskOwner owner, VoteMark mark, T
 
     private static readonly string[] Companions = ["", "-wal", "-shm", "-journal"];
 
-    /// <summary>Opens it.</summary>
-    /// <param name="whyLost">In one sentence why what was voted before is not known; null: it is.</param>
-    /// <exception cref="DiskException">Its file is another's, or cannot be used now; nothing was changed.</exception>
+    /// <summary>Opens or creates the store.</summary>
+    /// <param name="whyLost">One sentence that explains why earlier votes were lost, or null if none were.</param>
+    /// <exception cref="DiskException">
+    /// The store has another owner or cannot be used now. Nothing was changed.
+    /// </exception>
     public ReplicaDisk Open(out string? whyLost)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!);
@@ -40,7 +40,7 @@ internal sealed class DiskOpening(string path, DiskOwner owner, VoteMark mark, T
                     return whole;
                 }
                 var kept = SetAside();
-                // Cut short as it was made, before anything was voted.
+                // An empty file without a vote marker means that creation was interrupted before any vote.
                 if (mark.IsSet || reason != DiskFile.Empty)
                     whyLost = $"the store {path} of {owner.Replica} cannot be trusted: {reason}; it is kept as {kept}, "
                         + $"and {Consequence}";
@@ -59,7 +59,7 @@ internal sealed class DiskOpening(string path, DiskOwner owner, VoteMark mark, T
         }
     }
 
-    /// <summary>Sets aside what was open and turned out to be wrong later, and makes an empty store.</summary>
+    /// <summary>Moves aside a store that proved damaged after opening, and creates an empty store.</summary>
     public ReplicaDisk Replace(ReplicaDisk damaged, string reason, out string whyLost)
     {
         damaged.Dispose();
@@ -75,7 +75,7 @@ internal sealed class DiskOpening(string path, DiskOwner owner, VoteMark mark, T
         }
     }
 
-    // Null where the file cannot be trusted. What is wrong outside of it throws.
+    // Returns null if the file cannot be trusted. Throws for any other problem.
     private ReplicaDisk? TryOpen(out string? reason)
     {
         SqliteConnection? connection = null;
@@ -109,7 +109,8 @@ internal sealed class DiskOpening(string path, DiskOwner owner, VoteMark mark, T
         return null;
     }
 
-    // Not damaged: the votes in it count once the version that made it is back, as after a failed upgrade.
+    // A newer format, as after a failed upgrade, is not damage. The stored votes are valid once the newer program runs
+    // again.
     private void RefuseLater(long? version)
     {
         if (version is not null)
@@ -130,7 +131,8 @@ internal sealed class DiskOpening(string path, DiskOwner owner, VoteMark mark, T
                 + "with, or another data directory.");
     }
 
-    // The store before the mark: a crash between them leaves an empty store of a replica that has not voted.
+    // Create the store before the marker, so that a crash in between leaves an empty store of a replica that has not
+    // voted.
     private ReplicaDisk Make(bool lostItsVotes)
     {
         var connection = DiskFile.Open(path, create: true);
@@ -157,25 +159,25 @@ internal sealed class DiskOpening(string path, DiskOwner owner, VoteMark mark, T
     }
 }
 
-/// <summary>Whose votes are in a store.</summary>
+/// <summary>The replica whose votes a store holds.</summary>
 /// <param name="Replica">The replica's name.</param>
-/// <param name="PublicKey">The key that its votes were signed for: 32 bytes of Ed25519.</param>
+/// <param name="PublicKey">The 32-byte Ed25519 public key that verifies the votes.</param>
 internal sealed record DiskOwner(string Replica, byte[] PublicKey);
 
 /// <summary>
-/// A file beside a replica's private key that says that votes were signed with it. Without it a store that is gone
-/// looks like one that never was, and the replica would vote again where it has voted.
+/// A marker file next to a replica's private key, which records that the key has signed votes. Without the marker, a
+/// lost store would look like a first start, and the replica could vote twice for the same sequence number.
 /// </summary>
-/// <param name="path">Where it is.</param>
-/// <param name="replica">Whose it is.</param>
+/// <param name="path">The path of the marker file.</param>
+/// <param name="replica">The replica's name.</param>
 internal sealed class VoteMark(string path, string replica)
 {
     /// <summary>Whether votes may have been signed.</summary>
     public bool IsSet => File.Exists(path);
 
     /// <summary>
-    /// Says so from now on. When it returns its content is on the disk; the entry in its folder is as lasting as the
-    /// file system makes it.
+    /// Creates the marker and flushes its content to disk. The durability of its directory entry depends on the file
+    /// system.
     /// </summary>
     /// <exception cref="DiskException">It cannot be written.</exception>
     public void Set()

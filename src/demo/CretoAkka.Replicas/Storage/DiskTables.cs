@@ -2,13 +2,13 @@ namespace CretoAkka.Replicas.Storage;
 
 /// <summary>The tables of a store.</summary>
 /// <remarks>
-/// In the first release <c>record</c> is a table with a whole checkpoint in one row. Now a checkpoint is in parts, and
-/// <c>record</c> is a view with the same columns. So the first release still reads and writes the store, and the format
-/// keeps its version.
+/// In the first release's schema, <c>record</c> is a table that holds a whole checkpoint in one row. The current schema
+/// splits a checkpoint into parts, and <c>record</c> is a view with the same columns. The first release can therefore
+/// still read and write the store, and the format version is the same.
 /// </remarks>
 internal static class DiskTables
 {
-    /// <summary>As the first release makes them.</summary>
+    /// <summary>Creates the first release's schema.</summary>
     public const string OfFirstRelease = """
         CREATE TABLE owner (replica TEXT NOT NULL, public_key BLOB NOT NULL, lost_its_votes INTEGER NOT NULL);
         CREATE TABLE record (
@@ -20,10 +20,10 @@ internal static class DiskTables
     public const string IsOfFirstRelease =
         "SELECT count(*) FROM sqlite_master WHERE type = 'table' AND name = 'record'";
 
-    /// <summary>Changes the tables of the first release. No record is written anew.</summary>
+    /// <summary>Migrates the first release's schema without rewriting any record.</summary>
     /// <remarks>
-    /// Kind 4 is a checkpoint. Its first part has id 0, and each part names the next one; the last part names 0. Where
-    /// the first release wrote the checkpoint, it is in <c>stored_record</c> as a whole.
+    /// Kind 4 is a checkpoint. Its first part has id 0, each part links to the next, and the last part links to 0. A
+    /// checkpoint written by the first release is in a single row of <c>stored_record</c>.
     /// </remarks>
     public const string PutCheckpointsInParts = """
         ALTER TABLE record RENAME TO stored_record;

@@ -5,7 +5,7 @@ using Microsoft.Data.Sqlite;
 
 namespace CretoAkka.Replicas.Storage;
 
-/// <summary>The statements on the tables of records, prepared once. Not thread-safe.</summary>
+/// <summary>Prepared SQL statements for the record tables. Not thread-safe.</summary>
 internal sealed class RecordStatements : IDisposable
 {
     private readonly SqliteCommand _write;
@@ -18,7 +18,7 @@ internal sealed class RecordStatements : IDisposable
         _write = Make(
             connection, "INSERT OR REPLACE INTO stored_record VALUES ($kind, $place, $content, $digest)",
             "$kind", "$place", "$content", "$digest");
-        // What DurableRecord.Replaces says of a checkpoint; any other record replaces its own key alone.
+        // Mirrors DurableRecord.Replaces for a checkpoint. Any other record replaces only the row with the same key.
         _drop = Make(
             connection,
             string.Create(
@@ -42,7 +42,7 @@ internal sealed class RecordStatements : IDisposable
         return command;
     }
 
-    /// <summary>Every record, with the digest beside it.</summary>
+    /// <summary>Reads every record with its stored digest.</summary>
     public IEnumerable<(DurableRecord Record, byte[] Digest)> All()
     {
         using var rows = _all.ExecuteReader();
@@ -50,7 +50,7 @@ internal sealed class RecordStatements : IDisposable
         {
             var kind = (RecordKind)rows.GetByte(0);
             var content = Bytes.Of(rows.GetFieldValue<byte[]>(2));
-            // The first release wrote it in one row.
+            // A checkpoint is stored in parts, unless the first release wrote it into this row.
             if (kind == RecordKind.Checkpoint && content.Length == 0)
                 content = _checkpoint.Read();
             yield return (new DurableRecord(kind, rows.GetInt64(1), content), rows.GetFieldValue<byte[]>(3));
@@ -76,7 +76,7 @@ internal sealed class RecordStatements : IDisposable
         _write.ExecuteNonQuery();
     }
 
-    /// <summary>What was written last was not committed.</summary>
+    /// <summary>Discards cached state after a failed transaction.</summary>
     public void Forget() => _checkpoint.Forget();
 
     public void Dispose()

@@ -6,13 +6,13 @@ using Microsoft.Data.Sqlite;
 namespace CretoAkka.Replicas.Storage;
 
 /// <summary>
-/// The durable records of one replica in a database of SQLite: what they are about as the key, and beside the content
-/// its digest, for SQLite does not notice a flipped bit in it. Thread-safe.
+/// Stores one replica's durable records in SQLite, keyed by kind and sequence number. Each record has a digest, because
+/// SQLite does not detect flipped bits in the content. Thread-safe.
 /// </summary>
 /// <remarks>
-/// Not noticed: an older copy that is put back in its place, a write-ahead log that is cut off, for both are whole; nor
-/// damage to the last transaction of the log, which looks as if the power had failed before it was written.
-/// Whoever puts back a copy must take the store away instead: the replica then starts as one that has lost it.
+/// A restored older copy and a truncated write-ahead log go undetected, because both are consistent. So does damage to
+/// the log's last transaction, which looks like a power failure during the write. Never restore a backup. Remove the
+/// store instead, so that the replica starts in recovery mode.
 /// </remarks>
 internal sealed class ReplicaDisk : IDisposable
 {
@@ -23,15 +23,15 @@ internal sealed class ReplicaDisk : IDisposable
     private long _life;
     private bool _closed;
 
-    /// <summary>Takes over an open store that is whole.</summary>
+    /// <summary>Takes ownership of an open, intact store.</summary>
     internal ReplicaDisk(SqliteConnection connection, bool madeForLoss)
     {
         (_connection, _madeForLoss) = (connection, madeForLoss);
         _statements = new RecordStatements(connection);
     }
 
-    /// <summary>Begins the next life of the replica, and ends the one before.</summary>
-    /// <exception cref="InvalidDataException">A record is not what was written, or cannot be read.</exception>
+    /// <summary>Starts the replica's next incarnation and revokes the previous one's write access.</summary>
+    /// <exception cref="InvalidDataException">A record is corrupt or unreadable.</exception>
     public DiskLife Begin()
     {
         lock (_lock)
@@ -42,7 +42,7 @@ internal sealed class ReplicaDisk : IDisposable
         }
     }
 
-    /// <summary>Ends the last life and closes the file, its log taken up into it.</summary>
+    /// <summary>Revokes write access and closes the file, which merges the write-ahead log into it.</summary>
     public void Dispose()
     {
         lock (_lock)
@@ -109,13 +109,13 @@ internal sealed class ReplicaDisk : IDisposable
     }
 }
 
-/// <summary>A replica's store cannot be used as things are; the message says why, in one sentence.</summary>
+/// <summary>A replica's store cannot be used. The message gives the reason in one sentence.</summary>
 internal sealed class DiskException(string message, Exception? inner = null) : Exception(message, inner);
 
 /// <summary>
-/// What one life of a replica has of its disk: what earlier lives wrote, and the right to write. It ends when the next
-/// one begins: what it still had to write was never acted on, and would replace what the next one relies on.
-/// Thread-safe.
+/// One incarnation's access to the store: the records of earlier incarnations, and the right to write. That right ends
+/// when the next incarnation starts, because pending writes were never acted on and would overwrite records that the
+/// next incarnation relies on. Thread-safe.
 /// </summary>
 internal sealed class DiskLife
 {
@@ -124,18 +124,18 @@ internal sealed class DiskLife
     internal DiskLife(ReplicaDisk disk, long number, IReadOnlyCollection<DurableRecord> records, bool lostItsVotes) =>
         (_disk, Number, Records, HasLostItsVotes) = (disk, number, records, lostItsVotes);
 
-    /// <summary>What earlier lives wrote and did not replace.</summary>
+    /// <summary>The records that earlier incarnations wrote and did not replace.</summary>
     public IReadOnlyCollection<DurableRecord> Records { get; }
 
     /// <summary>
-    /// Whether votes may have been sent that are not among the records, and no record says so yet: then the replica
-    /// must start as one that recovers.
+    /// Whether sent votes may be missing from the records, and no recovery record exists yet. If so, the replica must
+    /// start in recovery mode.
     /// </summary>
     public bool HasLostItsVotes { get; }
 
     internal long Number { get; }
 
-    /// <summary>Writes records in one transaction. When it returns they outlive a loss of power.</summary>
-    /// <exception cref="DiskException">They are not written, or the life is over.</exception>
+    /// <summary>Writes records in one transaction. Once this method returns, they survive a power failure.</summary>
+    /// <exception cref="DiskException">The write failed, or this incarnation has ended.</exception>
     public void Write(IReadOnlyCollection<DurableRecord> records) => _disk.Write(this, records);
 }

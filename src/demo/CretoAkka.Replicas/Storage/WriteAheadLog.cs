@@ -3,31 +3,30 @@ using System.Buffers.Binary;
 namespace CretoAkka.Replicas.Storage;
 
 /// <summary>
-/// The write-ahead log of a store: tells damage from a last transaction that was cut off by a loss of power.
+/// Checks a store's write-ahead log, and distinguishes corruption from a last transaction torn by a power failure.
 /// </summary>
 /// <remarks>
-/// SQLite ignores everything from the first invalid frame on, and with it transactions that the replica has acted on.
-/// A transaction is written only after the one before is on the disk. So an invalid frame is damage where a later
-/// transaction of the same log follows. Without one it belongs to the last transaction: parts of that may be missing
-/// in any order, nobody has acted on it, and SQLite is right to drop it.
+/// SQLite ignores everything from the first invalid frame on, even transactions that the replica has acted on. A
+/// transaction is written only after the previous one is on disk, so an invalid frame means corruption if a later
+/// transaction of the same log follows. Otherwise the frame belongs to the last transaction. Any part of that
+/// transaction may be missing and the replica has not acted on it, so SQLite can safely drop it.
 /// </remarks>
 internal static class WriteAheadLog
 {
     private const int HeaderBytes = 32;
     private const int FrameHeaderBytes = 24;
 
-    // The least that a disk writes as a whole.
+    // The smallest unit that a disk writes atomically.
     private const int Sector = 512;
 
-    // The last bit says in which order the checksums take the bytes.
+    // The lowest bit gives the byte order of the checksums.
     private const uint Magic = 0x377f0682;
 
-    /// <summary>Where the log of a database is.</summary>
+    /// <summary>Returns the path of a database's log.</summary>
     public static string Of(string database) => database + "-wal";
 
-    /// <summary>Why the log of a database is damaged; null: it is whole, was cut off, or there is none.</summary>
-    /// <remarks>Afterwards all that is in the log is on the disk: a killed process may have left a commit that was not.
-    /// </remarks>
+    /// <summary>Describes the damage to the log. Returns null if the log is intact, truncated or absent.</summary>
+    /// <remarks>Also flushes the log to disk, because a killed process may have left an unflushed commit.</remarks>
     /// <exception cref="IOException">The log cannot be read.</exception>
     public static string? WhyDamaged(string database)
     {
@@ -60,7 +59,7 @@ internal static class WriteAheadLog
         {
             var next = Checksum.Read(frame.AsSpan(16));
             var own = sum.AddFrame(frame, isBigEndian);
-            // The stored checksum of the frame before may be what is damaged: then this one continues the right one.
+            // The previous frame's stored checksum may itself be damaged, so also try its computed checksum.
             var follows = own == next || (computed != sum && computed.AddFrame(frame, isBigEndian) == next);
             var isOfThisLog = frame.AsSpan(8, 8).SequenceEqual(header.AsSpan(16, 8));
             if (endsTransaction && follows && isOfThisLog)
@@ -68,7 +67,8 @@ internal static class WriteAheadLog
                     System.Globalization.CultureInfo.InvariantCulture,
                     $"its write-ahead log is damaged before frame {number}");
             isWhole &= follows && isOfThisLog;
-            // A header that lies in two sectors may be half of an older frame, unless its checksum is right.
+            // A header that spans two sectors may be torn, with half left from an older frame. Trust it only if its
+            // checksum is valid.
             endsTransaction = !isWhole && BinaryPrimitives.ReadUInt32BigEndian(frame.AsSpan(4)) != 0
                 && (follows || place % Sector <= Sector - FrameHeaderBytes);
             (sum, computed) = (next, own);
@@ -79,13 +79,13 @@ internal static class WriteAheadLog
     private static bool TryFill(Stream log, byte[] buffer) =>
         log.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false) == buffer.Length;
 
-    /// <summary>SQLite's checksum: each frame continues that of the frame before.</summary>
+    /// <summary>SQLite's cumulative checksum: each frame continues from the previous frame's checksum.</summary>
     private readonly record struct Checksum(uint First, uint Second)
     {
         public static Checksum Read(ReadOnlySpan<byte> bytes) =>
             new(BinaryPrimitives.ReadUInt32BigEndian(bytes), BinaryPrimitives.ReadUInt32BigEndian(bytes[4..]));
 
-        /// <summary>With the page's number, the transaction's end and the page; not with what marks the log.</summary>
+        /// <summary>Adds the frame's page number, commit field and page data, but not its salt.</summary>
         public Checksum AddFrame(ReadOnlySpan<byte> frame, bool isBigEndian) =>
             Add(frame[..8], isBigEndian).Add(frame[FrameHeaderBytes..], isBigEndian);
 
