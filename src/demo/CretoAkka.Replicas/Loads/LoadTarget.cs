@@ -26,7 +26,9 @@ internal sealed class LoadTarget : IDisposable
             throw new KeyFileException(FormattableString.Invariant(
                 $"{keys.Path} has public keys of {names.Length} replicas; expected those of a group, ")
                 + FormattableString.Invariant($"at least {ReplicaGroup.Least}."));
-        (Group, Urls, _replicaAt) = (new ReplicaGroup(names), urls, new string?[urls.Count]);
+        Group = new ReplicaGroup(names);
+        Urls = urls;
+        _replicaAt = new string?[urls.Count];
         if (urls.Count <= Group.MaxFaulty)
         {
             var needed = Group.MaxFaulty + 1;

@@ -25,7 +25,9 @@ internal sealed class FollowedFile : IDisposable
 
     private FollowedFile(FileInfo file, CretoConfiguration configuration, ActorSystem system)
     {
-        (_file, _circuits, _log) = (file, PeerCircuits.Get(system), system.Log);
+        _file = file;
+        _circuits = PeerCircuits.Get(system);
+        _log = system.Log;
         (_settings, _others) = (configuration.ToSettings(), OthersOf(configuration));
         _watch = new FileWatch(_log, Read);
     }
