@@ -5,8 +5,8 @@ using CretoAkka.Simulation.Engine;
 namespace CretoAkka.Simulation.Checks;
 
 /// <summary>
-/// Sees all that correct replicas execute, and ends the run on the first contradiction: of two replicas at one place,
-/// of the order of places, of a request that takes effect twice.
+/// Records everything that correct replicas execute. Ends the run if two replicas disagree at a sequence number, a
+/// replica executes out of order, or a request takes effect twice.
 /// </summary>
 internal sealed class AgreementLedger
 {
@@ -17,7 +17,7 @@ internal sealed class AgreementLedger
     /// <summary>Requests that took effect.</summary>
     public long Commits => _applied.Count;
 
-    /// <summary>The last place that any correct replica has executed.</summary>
+    /// <summary>The highest sequence number that any correct replica has executed.</summary>
     public long Last => _order.Count;
 
     /// <summary>Views that correct replicas entered.</summary>
@@ -26,10 +26,12 @@ internal sealed class AgreementLedger
     /// <summary>Checkpoints that became stable.</summary>
     public long Checkpoints => _states.Count;
 
-    /// <summary>States that were taken over from others.</summary>
+    /// <summary>The number of completed state transfers.</summary>
     public long Transfers { get; set; }
 
-    /// <summary>A correct replica executed a place, after another.</summary>
+    /// <summary>
+    /// Checks that a correct replica executed the next sequence number, with the same batch as the other replicas.
+    /// </summary>
     public void PlaceExecuted(string replica, long before, ReplicaOutput.PlaceExecuted what)
     {
         ViolationException.Unless(
@@ -42,10 +44,10 @@ internal sealed class AgreementLedger
             $"{replica} executed {what.Batch} at place {what.Sequence}, where another executed {first}");
     }
 
-    /// <summary>A correct replica executed one request of its last place.</summary>
-    /// <param name="replica">Which.</param>
-    /// <param name="index">The request's place in the batch, from 0.</param>
-    /// <param name="what">What it did.</param>
+    /// <summary>Records and checks one request of the batch that a correct replica executed last.</summary>
+    /// <param name="replica">The name of the replica.</param>
+    /// <param name="index">The zero-based index of the request in the batch.</param>
+    /// <param name="what">The replica's report of the execution.</param>
     public void Executed(string replica, int index, ReplicaOutput.Executed what)
     {
         var requests = _order[what.Sequence].Requests;
@@ -63,7 +65,7 @@ internal sealed class AgreementLedger
             $"request {what.Timestamp} of {what.Client} took effect twice, at place {what.Sequence} again");
     }
 
-    /// <summary>A checkpoint of a correct replica is stable.</summary>
+    /// <summary>Checks that correct replicas have the same state digest at a stable checkpoint.</summary>
     public void CheckpointStable(string replica, ReplicaOutput.CheckpointStable what)
     {
         if (_states.TryAdd(what.Sequence, what.State))

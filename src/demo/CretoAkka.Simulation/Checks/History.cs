@@ -2,27 +2,28 @@ using CretoAkka.Simulation.Engine;
 
 namespace CretoAkka.Simulation.Checks;
 
-/// <summary>An operation as its client saw it: a write of a value, or a read that gave one.</summary>
+/// <summary>A read or write, as observed by its client.</summary>
 /// <param name="Key">The register.</param>
-/// <param name="IsWrite">Whether it writes.</param>
-/// <param name="Value">What was written, or read; null: the register had no value.</param>
-/// <param name="Invoked">When it began.</param>
-/// <param name="Answered">When it ended; null: it has not.</param>
+/// <param name="IsWrite">True for a write, false for a read.</param>
+/// <param name="Value">The value written or read, or null if the register had no value.</param>
+/// <param name="Invoked">The invocation time.</param>
+/// <param name="Answered">The response time, or null if the operation is pending.</param>
 internal sealed record Operation(string Key, bool IsWrite, string? Value, TimeSpan Invoked, TimeSpan? Answered);
 
-/// <summary>What the clients did and saw. Knows nothing of replicas.</summary>
+/// <summary>The operations that the clients observed, independent of any replica state.</summary>
 internal sealed class History
 {
     private readonly List<Operation> _operations = [];
 
-    /// <summary>How many operations there are.</summary>
     public int Count => _operations.Count;
 
-    /// <summary>Adds an operation that ended, or never did.</summary>
+    /// <summary>Adds a completed or unanswered operation.</summary>
     public void Add(Operation operation) => _operations.Add(operation);
 
-    /// <summary>Each register by itself must be explained by one order (Herlihy and Wing 1990: locality).</summary>
-    /// <param name="unanswered">Further operations, for this check only: they may still end.</param>
+    /// <summary>
+    /// Checks each register separately, because linearizability is a local property (Herlihy and Wing 1990).
+    /// </summary>
+    /// <param name="unanswered">Pending operations. They may still complete, so they are not stored.</param>
     public void Check(params IEnumerable<Operation> unanswered)
     {
         foreach (var register in _operations.Concat(unanswered).GroupBy(o => o.Key, StringComparer.Ordinal))

@@ -3,13 +3,13 @@ using System.Numerics;
 namespace CretoAkka.Simulation.Checks;
 
 /// <summary>
-/// Whether the operations on one register are linearizable: the search of Wing and Gong (1993) with Lowe's memory of
-/// what was tried (2017).
+/// Checks whether the operations on one register are linearizable, using the search of Wing and Gong (1993) with Lowe's
+/// memoization (2017).
 /// </summary>
 /// <remarks>
-/// A state is what has taken effect and the value after it. Those that ended are in the order in which they began, so
-/// the set is a number, up to which all have, and bits beyond. Writes that never ended may have taken effect at any
-/// time since, or never; reads that never ended say nothing.
+/// A search state is the set of linearized operations and the resulting value. Completed operations are sorted by
+/// invocation time, so the set is stored as a prefix length plus a bit mask for later operations. A pending write may
+/// take effect at any time after its invocation, or never. Pending reads are ignored.
 /// </remarks>
 internal sealed class Linearizability
 {
@@ -25,7 +25,7 @@ internal sealed class Linearizability
         _pending = [.. all.Where(o => o.Answered is null && o.IsWrite)];
     }
 
-    /// <summary>Whether some order explains them all.</summary>
+    /// <summary>Whether the operations are linearizable.</summary>
     public static bool Holds(IEnumerable<Operation> operations) => new Linearizability(operations).Search();
 
     private bool Search()
@@ -40,7 +40,7 @@ internal sealed class Linearizability
         return false;
     }
 
-    // Only what began before the first that has not taken effect ended can be next.
+    // An operation can be linearized next only if no remaining operation completed before it was invoked.
     private void Extend(in State state)
     {
         var first = FirstEnd(state, out var end);
@@ -48,7 +48,7 @@ internal sealed class Linearizability
         {
             if (state.Has(i) || _ended[i].Invoked > first || _ended[i].IsWrite || _ended[i].Value != state.Value)
                 continue;
-            Try(Take(state, i)); // A read that fits changes nothing: it may as well be next.
+            Try(Take(state, i)); // A matching read changes nothing, so no other branch needs to be tried.
             return;
         }
         for (var i = state.Through; i < end; i++)

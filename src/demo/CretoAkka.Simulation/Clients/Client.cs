@@ -11,7 +11,7 @@ namespace CretoAkka.Simulation.Clients;
 /// <summary>A client that reads and writes a few registers, one request at a time. No value is written twice.</summary>
 internal sealed class Client(ISigner signer, Dice dice, ClientSettings settings)
 {
-    // Pads values to the size that the settings ask for. No value ends with this character by itself.
+    // Pads values to the configured size. No unpadded value ends with this character.
     private const char Padding = ' ';
 
     private string _key = "";
@@ -21,13 +21,12 @@ internal sealed class Client(ISigner signer, Dice dice, ClientSettings settings)
     /// <summary>The number of the last request.</summary>
     public long Timestamp { get; private set; }
 
-    /// <summary>The request that waits for its answer; null: none does.</summary>
+    /// <summary>The pending request, or null if there is none.</summary>
     public SignedMessage? Request { get; private set; }
 
     /// <summary>When the last request was made.</summary>
     public TimeSpan Invoked => _invoked;
 
-    /// <summary>The name of the client.</summary>
     public string Id => signer.Id;
 
     /// <summary>Creates the next request.</summary>
@@ -43,7 +42,7 @@ internal sealed class Client(ISigner signer, Dice dice, ClientSettings settings)
         return Request = SignedMessage.Sign(new Request(Id, Timestamp, operation.Encode()), signer);
     }
 
-    /// <summary>Takes the result of the request, and returns the operation for the history.</summary>
+    /// <summary>Checks the result of the pending request, and returns the operation for the history.</summary>
     public Operation Answer(Bytes result, TimeSpan now)
     {
         Request = null;
@@ -62,7 +61,7 @@ internal sealed class Client(ISigner signer, Dice dice, ClientSettings settings)
 
     private string Pad(string value) => value.PadRight(settings.ValueBytes, Padding);
 
-    /// <summary>The operation whose request was never answered; null: there is none.</summary>
+    /// <summary>Returns the pending operation, or null if there is none.</summary>
     public Operation? Unanswered() =>
         Request is null ? null : new Operation(_key, _written is not null, _written, _invoked, null);
 }
@@ -73,7 +72,8 @@ internal sealed class ClientPace(ClientSettings settings, Dice dice)
     private int _next;
 
     /// <summary>
-    /// When a client sends its next request that was answered at <paramref name="now"/>. That time must never go back.
+    /// Returns the time of the next request for a client that was answered at <paramref name="now"/>. The argument must
+    /// not decrease between calls.
     /// </summary>
     public TimeSpan NextAsk(TimeSpan now)
     {

@@ -1,11 +1,11 @@
 namespace CretoAkka.Simulation.Clients;
 
 /// <summary>How many clients a run has, and how often they send requests.</summary>
-/// <param name="Gateways">Processes with clients.</param>
+/// <param name="Gateways">The number of processes that host clients.</param>
 /// <param name="ClientsEach">Clients in each gateway.</param>
-/// <param name="Keys">Registers that they share.</param>
+/// <param name="Keys">The number of registers that the clients share.</param>
 /// <param name="Think">How long a busy client waits on average between an answer and its next request.</param>
-/// <param name="Rest">How long a client waits that is not busy. At least <paramref name="Think"/>.</param>
+/// <param name="Rest">The average wait outside busy periods. At least <paramref name="Think"/>.</param>
 internal sealed record ClientSettings(int Gateways, int ClientsEach, int Keys, TimeSpan Think, TimeSpan Rest)
 {
     private static readonly TimeSpan Usual = TimeSpan.FromMilliseconds(1200);
@@ -16,13 +16,11 @@ internal sealed record ClientSettings(int Gateways, int ClientsEach, int Keys, T
     /// <summary>The minimum size of a value in bytes. Large values make large results and a large state.</summary>
     public int ValueBytes { get; init; }
 
-    /// <summary>When clients are busy, in order and without overlap. The rest of the time they rest.</summary>
+    /// <summary>The periods in which clients are busy, sorted and without overlap.</summary>
     public IReadOnlyList<Stretch> Busy { get; init; } = [];
 }
 
 /// <summary>A period of a run.</summary>
-/// <param name="From">The beginning.</param>
-/// <param name="To">The end.</param>
 internal readonly record struct Stretch(TimeSpan From, TimeSpan To)
 {
     /// <summary>Merges periods that overlap or touch, and sorts them.</summary>

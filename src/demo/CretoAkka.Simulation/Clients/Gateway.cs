@@ -12,8 +12,8 @@ using CretoAkka.Simulation.Networks;
 namespace CretoAkka.Simulation.Clients;
 
 /// <summary>
-/// A process with some clients. It calls the replica that was last the primary, through that replica's circuit. If the
-/// circuit refuses the call, or no answer comes in time, it sends the request to all replicas.
+/// A process that hosts clients. It calls the last known primary through that replica's circuit. If the circuit rejects
+/// the call, or no reply arrives in time, the gateway sends the request to all replicas.
 /// </summary>
 internal sealed class Gateway : IEndpoint
 {
@@ -33,7 +33,6 @@ internal sealed class Gateway : IEndpoint
     private long _called;
     private long _view;
 
-    /// <summary>Creates a gateway with its clients.</summary>
     public Gateway(
         Agenda agenda, SimulatedNetwork network, ReplicaGroup group, int address,
         ClientSettings settings, LinkSettings links, History history, Dice dice)
@@ -50,7 +49,6 @@ internal sealed class Gateway : IEndpoint
     /// <summary>The circuits, one for each replica.</summary>
     public IReadOnlyList<CheckedGate> Circuits { get; }
 
-    /// <summary>The clients.</summary>
     public IReadOnlyList<Client> Clients { get; }
 
     /// <summary>When a client last received an answer.</summary>
@@ -119,7 +117,7 @@ internal sealed class Gateway : IEndpoint
 
     private void Later(Client client) => _agenda.At(_pace.NextAsk(_agenda.Now), () => Ask(client));
 
-    /// <summary>Sends the next request of a client that awaits no answer.</summary>
+    /// <summary>Sends the next request of a client that has no pending request.</summary>
     public void Ask(Client client)
     {
         var request = client.Ask(_agenda.Now);
@@ -164,13 +162,13 @@ internal sealed class Gateway : IEndpoint
         Check();
     }
 
-    // Events of this same moment may come later, so permits are checked for the moment before.
+    // Other events for the current time may still be queued, so check the permits as of one tick earlier.
     private void Check()
     {
         foreach (var circuit in Circuits)
         {
             circuit.Elapse(_agenda.Now);
-            circuit.Transitions.Clear(); // No message waits here for a circuit to close.
+            circuit.Transitions.Clear(); // A gateway queues no messages, so it can ignore transitions.
             circuit.Permits.Check(_agenda.Now - TimeSpan.FromTicks(1));
         }
     }

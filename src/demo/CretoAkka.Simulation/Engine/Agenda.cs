@@ -1,11 +1,11 @@
 namespace CretoAkka.Simulation.Engine;
 
 /// <summary>
-/// The virtual clock and its events. Events that are due at the same time happen in the order in which they were added.
+/// The virtual clock and its event queue. Events that are due at the same time run in insertion order.
 /// </summary>
 internal sealed class Agenda
 {
-    // An event that always adds another one for the same time would keep a real processor busy.
+    // Detects a busy loop: an event that keeps scheduling another event for the same time.
     private const int MostAtOnce = 10_000;
 
     private Entry[] _heap = new Entry[1024];
@@ -16,10 +16,10 @@ internal sealed class Agenda
     /// <summary>The virtual time, which starts at zero.</summary>
     public TimeSpan Now { get; private set; }
 
-    /// <summary>Events that have happened.</summary>
+    /// <summary>The number of events that have run.</summary>
     public long Happened { get; private set; }
 
-    /// <summary>Adds an event. If its time has passed, it happens as soon as possible.</summary>
+    /// <summary>Schedules an event. If its time has passed, it runs as soon as possible.</summary>
     public void At(TimeSpan due, Action action)
     {
         if (_count == _heap.Length)
@@ -27,7 +27,9 @@ internal sealed class Agenda
         Rise(_count++, new Entry(Math.Max(due.Ticks, Now.Ticks), _planned++, action));
     }
 
-    /// <summary>Runs the next event if it is due by then.</summary>
+    /// <summary>
+    /// Runs the next event if it is due by the given time. Otherwise moves the clock to that time and returns false.
+    /// </summary>
     public bool Advance(TimeSpan until)
     {
         if (_count == 0 || _heap[0].Due > until.Ticks)
@@ -61,7 +63,7 @@ internal sealed class Agenda
         _heap[at] = entry;
     }
 
-    // Four children a node: half the levels of a binary heap, and children share cache lines.
+    // A 4-ary heap has half the levels of a binary heap, and siblings share cache lines.
     private void Sink(in Entry entry)
     {
         var at = 0;

@@ -1,11 +1,11 @@
 namespace CretoAkka.Simulation.Engine;
 
-/// <summary>The only randomness of a run: SplitMix64 (Steele, Lea, Flood, OOPSLA 2014).</summary>
+/// <summary>The only random source of a run: SplitMix64 (Steele, Lea, Flood, OOPSLA 2014).</summary>
 internal sealed class Dice(ulong seed)
 {
     private ulong _state = seed;
 
-    /// <summary>Any 64 bits.</summary>
+    /// <summary>Returns 64 random bits.</summary>
     public ulong Next()
     {
         var mix = unchecked(_state += 0x9E3779B97F4A7C15);
@@ -14,26 +14,26 @@ internal sealed class Dice(ulong seed)
         return mix ^ (mix >> 31);
     }
 
-    /// <summary>Dice of their own, so that who throws more does not change what others throw.</summary>
+    /// <summary>Creates a separate generator, so that extra draws by one component do not affect the others.</summary>
     public Dice Fork() => new(Next());
 
-    /// <summary>From 0 to one less than <paramref name="end"/>.</summary>
+    /// <summary>Returns an integer from 0 inclusive to <paramref name="end"/> exclusive.</summary>
     public int Below(int end) => (int)(((UInt128)Next() * (uint)end) >> 64);
 
-    /// <summary>From <paramref name="least"/> to <paramref name="most"/>, both included.</summary>
+    /// <summary>Returns an integer from <paramref name="least"/> to <paramref name="most"/>, inclusive.</summary>
     public int Between(int least, int most) => least + Below(most - least + 1);
 
-    /// <summary>A span from one to another.</summary>
+    /// <summary>Returns a uniformly distributed duration between the bounds.</summary>
     public TimeSpan Between(TimeSpan least, TimeSpan most) =>
         least + TimeSpan.FromTicks((long)((most - least).Ticks * Unit()));
 
-    /// <summary>Whether something of a probability happens.</summary>
+    /// <summary>Returns true with the given probability.</summary>
     public bool Chance(double probability) => probability > 0 && Unit() < probability;
 
-    /// <summary>One of several.</summary>
+    /// <summary>Picks a random item.</summary>
     public T Of<T>(IReadOnlyList<T> items) => items[Below(items.Count)];
 
-    /// <summary>So many different numbers below an end, ascending.</summary>
+    /// <summary>Picks distinct random integers below the given bound, and returns them in ascending order.</summary>
     public int[] Choose(int count, int end)
     {
         var all = Enumerable.Range(0, end).ToArray();

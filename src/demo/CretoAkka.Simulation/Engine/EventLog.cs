@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace CretoAkka.Simulation.Engine;
 
-/// <summary>Hashes all events of a run, and keeps lines for readers if the settings ask for them.</summary>
+/// <summary>Hashes all events of a run, and optionally keeps a readable log.</summary>
 /// <remarks>Equal hashes mean equal runs: events that are not recorded must follow from those that are.</remarks>
 internal sealed class EventLog(Func<TimeSpan> now, bool keepsLines)
 {

@@ -4,8 +4,8 @@ using CretoAkka.Pbft.Signing;
 namespace CretoAkka.Simulation.Engine;
 
 /// <summary>
-/// Signatures that anybody could forge and nobody here does, unless its part in the run is to be caught at it: real
-/// ones would cost a hundred times as much as all the rest.
+/// Creates cheap, forgeable signatures. Real signatures would cost a hundred times as much as the rest of the
+/// simulation. Simulated nodes only make forgeries that are meant to be detected.
 /// </summary>
 internal sealed class FastSigner(string id) : ISigner
 {
@@ -13,7 +13,7 @@ internal sealed class FastSigner(string id) : ISigner
     public string Id => id;
 
     /// <summary>
-    /// The length of a signature: that of Ed25519, so that messages are as large as real ones. The last 56 are zero.
+    /// The signature length. It matches Ed25519, so that message sizes are realistic. The last 56 bytes are zero.
     /// </summary>
     internal const int Bytes = 64;
 
@@ -26,10 +26,9 @@ internal sealed class FastSigner(string id) : ISigner
     }
 }
 
-/// <summary>Checks what <see cref="FastSigner"/> signed.</summary>
+/// <summary>Verifies the signatures of <see cref="FastSigner"/>.</summary>
 internal sealed class FastVerifier : IVerifier
 {
-    /// <summary>The only one needed.</summary>
     public static readonly FastVerifier Instance = new();
 
     /// <inheritdoc/>
@@ -38,7 +37,7 @@ internal sealed class FastVerifier : IVerifier
         && !signature[sizeof(ulong)..].ContainsAnyExcept((byte)0)
         && BinaryPrimitives.ReadUInt64LittleEndian(signature) == Tag(signer, message);
 
-    // A multiply and a shift for each eight bytes: any change of one changes the tag.
+    // One multiplication and one shift per eight bytes. Changing any single byte changes the tag.
     internal static ulong Tag(string id, ReadOnlySpan<byte> message)
     {
         var tag = 0xCBF29CE484222325UL ^ (ulong)message.Length;

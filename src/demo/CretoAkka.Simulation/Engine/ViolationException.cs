@@ -3,15 +3,14 @@ using System.Runtime.CompilerServices;
 
 namespace CretoAkka.Simulation.Engine;
 
-/// <summary>Something happened that must never happen.</summary>
-/// <param name="rule">Which rule it breaks: I1 to I10, or a name.</param>
-/// <param name="what">What happened.</param>
+/// <summary>Thrown when a run violates an invariant.</summary>
+/// <param name="rule">The violated invariant: I1 to I10, or a name.</param>
+/// <param name="what">A description of the violation.</param>
 internal sealed class ViolationException(string rule, string what) : Exception($"{rule}: {what}")
 {
-    /// <summary>The rule.</summary>
     public string Rule { get; } = rule;
 
-    /// <summary>Ends the run unless a rule holds. The sentence is made only where it does not.</summary>
+    /// <summary>Ends the run unless the condition holds. The message is formatted only on failure.</summary>
     public static void Unless(
         bool holds, string rule, [InterpolatedStringHandlerArgument(nameof(holds))] ref Sentence what)
     {
@@ -20,13 +19,12 @@ internal sealed class ViolationException(string rule, string what) : Exception($
     }
 }
 
-/// <summary>A sentence that costs nothing where nobody reads it.</summary>
+/// <summary>An interpolated string handler that skips formatting when the condition holds.</summary>
 [InterpolatedStringHandler]
 internal ref struct Sentence
 {
     private DefaultInterpolatedStringHandler _text;
 
-    /// <summary>For the compiler.</summary>
     public Sentence(int literalLength, int formattedCount, bool holds, out bool isNeeded)
     {
         isNeeded = !holds;
@@ -34,10 +32,8 @@ internal ref struct Sentence
             _text = new(literalLength, formattedCount, CultureInfo.InvariantCulture);
     }
 
-    /// <summary>For the compiler.</summary>
     public void AppendLiteral(string text) => _text.AppendLiteral(text);
 
-    /// <summary>For the compiler.</summary>
     public void AppendFormatted<T>(T value) => _text.AppendFormatted(value);
 
     /// <inheritdoc/>

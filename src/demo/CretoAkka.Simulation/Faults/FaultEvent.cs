@@ -1,18 +1,19 @@
 namespace CretoAkka.Simulation.Faults;
 
-/// <summary>A fault with its beginning and its end.</summary>
-/// <param name="At">When it begins.</param>
-/// <param name="Duration">How long it lasts; null: to the end.</param>
+/// <summary>A scheduled fault.</summary>
+/// <param name="At">The start time.</param>
+/// <param name="Duration">The duration, or null if the fault lasts until the run ends.</param>
 /// <param name="Kind">The kind of the fault.</param>
 /// <param name="Nodes">
-/// The nodes that it affects, from 0. One node; or two, and then it affects messages in both directions, but a cut only
-/// those from the first to the second; or one side of a partition. Empty: every pair of nodes.
+/// The zero-based indexes of the affected nodes: one node, a pair, or one side of a partition. An empty list means
+/// every pair. A fault on a pair affects both directions, except that a cut only affects messages from the first node
+/// to the second.
 /// </param>
 /// <param name="Amount">Percent or milliseconds, where the kind has an amount.</param>
 internal sealed record FaultEvent(
     TimeSpan At, TimeSpan? Duration, FaultKind Kind, IReadOnlyList<int> Nodes, int Amount = 0)
 {
-    /// <summary>When it ends; null: never.</summary>
+    /// <summary>The end time, or null if the fault is permanent.</summary>
     public TimeSpan? End => At + Duration;
 
     /// <inheritdoc/>
@@ -22,13 +23,15 @@ internal sealed record FaultEvent(
 /// <summary>The kinds of faults. Schedules use the same names in lower case with hyphens.</summary>
 internal enum FaultKind
 {
-    /// <summary>The network loses a share of the messages between two nodes, in percent.</summary>
+    /// <summary>The network drops the given percentage of the messages between two nodes.</summary>
     Loss,
 
-    /// <summary>Messages between two nodes take up to so many milliseconds, so their order changes.</summary>
+    /// <summary>
+    /// Messages between two nodes take up to the given number of milliseconds, which can reorder them.
+    /// </summary>
     Delay,
 
-    /// <summary>The network duplicates a share of the messages between two nodes, in percent.</summary>
+    /// <summary>The network duplicates the given percentage of the messages between two nodes.</summary>
     Duplicate,
 
     /// <summary>The network loses all messages from one node to another, but none in the other direction.</summary>
@@ -38,11 +41,12 @@ internal enum FaultKind
     Partition,
 
     /// <summary>
-    /// The connection of two nodes fails and recovers again and again, each time for so many milliseconds.
+    /// The connection between two nodes alternates between down and up. Each phase lasts the given number of
+    /// milliseconds.
     /// </summary>
     Flap,
 
-    /// <summary>Messages from and to a node take at least so many milliseconds.</summary>
+    /// <summary>Messages from and to a node take at least the given number of milliseconds.</summary>
     Slow,
 
     /// <summary>The process of a node ends, and a new one starts with the same disk.</summary>
@@ -54,19 +58,19 @@ internal enum FaultKind
     /// <summary>The process of a node ends, and a new one starts with an empty disk.</summary>
     Wipe,
 
-    /// <summary>The process of a node stops, and later handles everything that has arrived since.</summary>
+    /// <summary>The process of a node is suspended, and handles its backlog when it resumes.</summary>
     Freeze,
 
     /// <summary>The clock of a node stops.</summary>
     PauseClock,
 
     /// <summary>
-    /// A replica is told again and again that its primary has failed, or has not, whatever is true. The time between is
-    /// so many milliseconds on average.
+    /// A replica is repeatedly told, at random, that its primary is suspected or not suspected. The amount is the mean
+    /// interval in milliseconds.
     /// </summary>
     Mislead,
 
-    /// <summary>Two copies of a node run with one key. Each communicates with a part of the other nodes.</summary>
+    /// <summary>Two copies of a node run with the same key. Each communicates with a subset of the nodes.</summary>
     Twins,
 
     /// <summary>A node sends contradicting messages to different nodes.</summary>
@@ -75,30 +79,32 @@ internal enum FaultKind
     /// <summary>A node acknowledges everything, and takes no part in the protocol.</summary>
     Silent,
 
-    /// <summary>A node sends everything as late as it can.</summary>
+    /// <summary>A node delays its protocol messages to peers by the given number of milliseconds.</summary>
     SlowWalk,
 
-    /// <summary>A node sends messages in the names of others, and wrong ones in its own.</summary>
+    /// <summary>A node impersonates other nodes, and sends invalid messages under its own name.</summary>
     Forge,
 
     /// <summary>A node repeats old messages of any node.</summary>
     Replay,
 
-    /// <summary>A node answers probes while its circuits are not closed, and ignores everything else.</summary>
+    /// <summary>
+    /// A node takes no part in the protocol, and alternates between answering its peers and ignoring everything but
+    /// hellos.
+    /// </summary>
     GameProbes,
 }
 
-/// <summary>Properties of the kinds of faults.</summary>
 internal static class FaultKinds
 {
     /// <summary>Whether a node with this fault is Byzantine, from the beginning of the run.</summary>
     public static bool IsByzantine(this FaultKind kind) => kind >= FaultKind.Twins;
 
-    /// <summary>Whether it affects a pair of nodes.</summary>
+    /// <summary>Whether the fault affects a pair of nodes.</summary>
     public static bool IsOfPair(this FaultKind kind) =>
         kind is FaultKind.Loss or FaultKind.Delay or FaultKind.Duplicate or FaultKind.Cut or FaultKind.Flap;
 
-    /// <summary>Whether it has an amount.</summary>
+    /// <summary>Whether the fault takes a percentage or a number of milliseconds.</summary>
     public static bool HasAmount(this FaultKind kind) => kind is FaultKind.Loss or FaultKind.Delay
         or FaultKind.Duplicate or FaultKind.Flap or FaultKind.Slow or FaultKind.SlowWalk or FaultKind.Mislead;
 }

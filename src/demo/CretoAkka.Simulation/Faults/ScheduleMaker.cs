@@ -2,7 +2,7 @@ using CretoAkka.Simulation.Engine;
 
 namespace CretoAkka.Simulation.Faults;
 
-/// <summary>Makes up what goes wrong in a run.</summary>
+/// <summary>Generates random fault schedules.</summary>
 internal static class ScheduleMaker
 {
     private static readonly FaultKind[] Passing =
@@ -18,13 +18,13 @@ internal static class ScheduleMaker
         FaultKind.SlowWalk, FaultKind.Forge, FaultKind.Replay, FaultKind.GameProbes,
     ];
 
-    // What one broken replica does for ever, or has done to it.
+    // The faults that a faulty replica can have in a liveness run. All but a wipe last until the run ends.
     private static readonly FaultKind[] Ends =
     [
         FaultKind.Crash, FaultKind.Freeze, FaultKind.Slow, FaultKind.Flap, FaultKind.Cut, FaultKind.Wipe, .. Lies,
     ];
 
-    /// <summary>Faults come and go, of any kind: at most f replicas lie or lose their disks.</summary>
+    /// <summary>Generates transient faults of any kind. At most f replicas are Byzantine or lose their disks.</summary>
     public static IReadOnlyList<FaultEvent> Safety(Dice dice, int replicas, TimeSpan duration)
     {
         var events = new List<FaultEvent>();
@@ -47,7 +47,10 @@ internal static class ScheduleMaker
         return Ordered(events);
     }
 
-    /// <summary>f replicas break for good; the network between the others is slow at worst.</summary>
+    /// <summary>
+    /// Generates a schedule with f faulty replicas. The other replicas stay connected, but their messages may be
+    /// delayed, duplicated or occasionally lost.
+    /// </summary>
     public static IReadOnlyList<FaultEvent> Liveness(Dice dice, int replicas, TimeSpan duration)
     {
         var events = new List<FaultEvent>();
@@ -63,7 +66,7 @@ internal static class ScheduleMaker
     }
 
     /// <summary>
-    /// Adds wrong advice about primaries to a schedule: each replica gets some, at its own times, until a given time.
+    /// Adds a period of random primary suspicions for each replica. All periods end by the given time.
     /// </summary>
     public static IReadOnlyList<FaultEvent> Misled(
         IReadOnlyList<FaultEvent> schedule, Dice dice, int replicas, TimeSpan until)

@@ -3,14 +3,14 @@ using System.Globalization;
 namespace CretoAkka.Simulation.Faults;
 
 /// <summary>
-/// Schedules as text: one event a line, such as <c>12.5s for 3s cut node-1 node-2</c>,
+/// Formats and parses schedules, one event per line, such as <c>12.5s for 3s cut node-1 node-2</c>,
 /// <c>0s for ever twins node-4</c> or <c>5s for 20s loss 30 all</c>.
 /// </summary>
 internal static class ScheduleText
 {
     private const string All = "all";
 
-    /// <summary>An event as its line.</summary>
+    /// <summary>Formats an event as one line.</summary>
     public static string Of(FaultEvent fault)
     {
         var length = fault.Duration is { } duration ? $"for {Seconds(duration)}" : "for ever";
@@ -19,11 +19,11 @@ internal static class ScheduleText
         return $"{Seconds(fault.At)} {length} {Name(fault.Kind)}{amount} {nodes}";
     }
 
-    /// <summary>The name of a node.</summary>
+    /// <summary>Returns the node name for a zero-based index, such as <c>node-1</c> for 0.</summary>
     public static string NameOf(int node) => string.Create(CultureInfo.InvariantCulture, $"node-{node + 1}");
 
-    /// <summary>The event of a line.</summary>
-    /// <exception cref="FormatException">It is none.</exception>
+    /// <summary>Parses one line as an event.</summary>
+    /// <exception cref="FormatException">The line is not a valid event.</exception>
     public static FaultEvent Parse(string line)
     {
         var words = line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
@@ -41,7 +41,7 @@ internal static class ScheduleText
             amount);
     }
 
-    /// <summary>The name of a kind.</summary>
+    /// <summary>Returns the name of a fault kind in lower case with hyphens.</summary>
     public static string Name(FaultKind kind) =>
         string.Concat(kind.ToString().Select((c, i) => char.IsUpper(c) && i > 0 ? $"-{c}" : $"{c}")).ToLowerInvariant();
 

@@ -4,20 +4,21 @@ using CretoAkka.Simulation.Engine;
 namespace CretoAkka.Simulation.Liars;
 
 /// <summary>
-/// How a Byzantine node behaves. It runs a correct replica, and changes the messages that this receives and sends.
+/// The behaviour of a Byzantine node. The node runs a correct replica and tampers with its incoming and outgoing
+/// messages.
 /// </summary>
 internal abstract class Behaviour
 {
     /// <summary>Whether the replica receives a message.</summary>
     public virtual bool Receives(SignedMessage message) => true;
 
-    /// <summary>The messages that go to a peer in place of one of the replica.</summary>
+    /// <summary>Returns the messages to send to a peer instead of the replica's message.</summary>
     public virtual IEnumerable<SignedMessage> Rewrite(int to, SignedMessage message) => [message];
 
-    /// <summary>Further messages, asked for at every tick.</summary>
+    /// <summary>Returns additional messages to send. Called at every tick.</summary>
     public virtual IEnumerable<(int To, SignedMessage Message)> Extra() => [];
 
-    /// <summary>How long it delays every message.</summary>
+    /// <summary>The delay added to each message that the replica sends to a peer.</summary>
     public virtual TimeSpan Lateness => TimeSpan.Zero;
 }
 
@@ -65,13 +66,12 @@ internal sealed class Parrot(Dice dice, int peers) : Behaviour
 }
 
 /// <summary>
-/// Answers its peers for a while, so that their circuits close, and then ignores everything but hellos, by turns.
+/// Alternates between answering its peers, so that their circuits close, and ignoring everything but hellos.
 /// </summary>
 internal sealed class ProbeGamer(Func<TimeSpan> now) : Behaviour
 {
     private static readonly TimeSpan Turn = TimeSpan.FromSeconds(7);
 
-    /// <summary>Whether it answers now.</summary>
     public bool IsAnswering => now().Ticks / Turn.Ticks % 2 == 0;
 
     /// <inheritdoc/>

@@ -5,9 +5,9 @@ using CretoAkka.Simulation.Engine;
 namespace CretoAkka.Simulation.Liars;
 
 /// <summary>
-/// Tells a part of the others one thing and the rest another: as a primary, two batches for one place, and votes for
-/// each of them. The second batch is sometimes another one, and sometimes only bears the digest of the first. As the
-/// primary of a new view it proposes for places that are prepared already what nobody prepared.
+/// Sends conflicting messages to different replicas. As primary, it proposes two batches for one sequence number and
+/// votes for both. The second batch carries either its own digest or the digest of the first. As primary of a new view,
+/// it proposes batches that no replica prepared for sequence numbers that are already prepared.
 /// </summary>
 internal sealed class Equivocator(ISigner signer, Dice dice) : Behaviour
 {

@@ -6,7 +6,7 @@ using CretoAkka.Simulation.Engine;
 namespace CretoAkka.Simulation.Liars;
 
 /// <summary>
-/// Says things in the names of others under signatures of its own making, and damaged and invented things in its own.
+/// Impersonates other replicas with forged signatures, and sends corrupt or fabricated messages under its own name.
 /// </summary>
 internal sealed class Forger(ReplicaGroup group, ISigner signer, Dice dice) : Behaviour
 {
@@ -42,7 +42,7 @@ internal sealed class Forger(ReplicaGroup group, ISigner signer, Dice dice) : Be
 
     private SignedMessage Own(ProtocolMessage message) => SignedMessage.Sign(message, signer);
 
-    // Signed by a key that is not the victim's: the last byte of the signature is another.
+    // Simulates signing with the wrong key by corrupting the last byte of the signature.
     private static SignedMessage? Forged(ProtocolMessage message)
     {
         var bytes = SignedMessage.Sign(message, new FastSigner(message.Sender)).Encoded.Span.ToArray();

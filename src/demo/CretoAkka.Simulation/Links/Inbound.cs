@@ -4,8 +4,8 @@ using CretoAkka.Core.Sessions;
 namespace CretoAkka.Simulation.Links;
 
 /// <summary>
-/// The receiving side of one peer's sessions. As in the library, a hello only proposes a session, because it may be
-/// old. The active session goes on until the first frame of the proposed session arrives.
+/// The receiving side of one peer's sessions. As in the library, a hello may be stale, so it only proposes a session.
+/// The active session continues until the first frame of the proposed session arrives.
 /// </summary>
 internal sealed class Inbound(ILinkHost host, int peer, SessionPolicy policy)
 {
@@ -15,7 +15,7 @@ internal sealed class Inbound(ILinkHost host, int peer, SessionPolicy policy)
     private SessionInbox? _active;
     private ulong? _proposed;
 
-    /// <summary>When the next acknowledgement must be sent; null: there is nothing to acknowledge.</summary>
+    /// <summary>When the next acknowledgement is due, or null if there is nothing to acknowledge.</summary>
     public TimeSpan? NextDue => _active?.AckDueAt;
 
     /// <summary>Handles a hello or a frame of the peer. Call <see cref="Advance"/> afterwards.</summary>

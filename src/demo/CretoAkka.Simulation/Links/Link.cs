@@ -8,8 +8,8 @@ using CretoAkka.Simulation.Engine;
 namespace CretoAkka.Simulation.Links;
 
 /// <summary>
-/// Sends the messages for one peer. It runs the <see cref="OutboundLink{TItem, TPermit}"/>, the queue and the drain
-/// rate that ship in virtual time, and checks what becomes of every message.
+/// Sends the messages for one peer. Runs the production <see cref="OutboundLink{TItem, TPermit}"/>, queue and drain
+/// rate limiter in virtual time, and checks the outcome of every message.
 /// </summary>
 internal sealed class Link : IPeerWay<Parcel>
 {
@@ -26,7 +26,6 @@ internal sealed class Link : IPeerWay<Parcel>
     // The sum of the marker and the sequence numbers that the peer has acknowledged in a session. It only grows.
     private (ulong Nonce, long Sum) _acknowledged;
 
-    /// <summary>Creates the link of one node to a peer.</summary>
     public Link(ILinkHost host, int peer, string name, LinkSettings settings, CheckedGate gate)
     {
         (_host, _peer, _name, _settings, _policy) = (host, peer, name, settings, settings.Agreed);
@@ -40,14 +39,14 @@ internal sealed class Link : IPeerWay<Parcel>
     /// <summary>The peer's circuit.</summary>
     public CheckedGate Gate { get; }
 
-    /// <summary>Checks what becomes of every message.</summary>
+    /// <summary>Checks the outcome of every message.</summary>
     public MessageBooks Books { get; }
 
     /// <summary>How often the circuit closed because probes succeeded.</summary>
     public long Recoveries { get; private set; }
 
     /// <summary>Queues a message; <see cref="Advance"/> sends it.</summary>
-    /// <returns>False if the message is too large. A node refuses the same messages.</returns>
+    /// <returns>False if the message is too large. A real node rejects the same messages.</returns>
     public bool TrySend(SignedMessage message, in MessageLabel label, TimeSpan now)
     {
         var parcel = new Parcel(message, ++_number);
@@ -59,7 +58,7 @@ internal sealed class Link : IPeerWay<Parcel>
         return !result.IsTooLarge;
     }
 
-    /// <summary>The protocol no longer needs messages of a lane up to an instance.</summary>
+    /// <summary>Drops a lane's messages up to the given instance, which the protocol no longer needs.</summary>
     public void AdvanceWatermark(string lane, long instance) => Books.Ended(_queue.AdvanceWatermark(lane, instance));
 
     /// <summary>Ends every pending message, and checks that none is missing.</summary>
@@ -69,7 +68,9 @@ internal sealed class Link : IPeerWay<Parcel>
         Books.CheckAllEnded();
     }
 
-    /// <summary>The peer itself sent something, so it runs. Its acknowledgements may wait behind new data.</summary>
+    /// <summary>
+    /// Records that the peer sent traffic and is therefore alive. Its acknowledgements may be queued behind new data.
+    /// </summary>
     public void OnPeerActivity(bool hasNewData, TimeSpan now)
     {
         _link.Hear(now);
@@ -79,7 +80,7 @@ internal sealed class Link : IPeerWay<Parcel>
         Gate.Permits.PostponeMarkers(_policy.MaxWaitBehindData);
     }
 
-    /// <summary>Enough other members report that the peer is back, or that it fails.</summary>
+    /// <summary>Called when enough other members report that the peer has recovered or is failing.</summary>
     public void HearOthers(bool isBack, TimeSpan now)
     {
         if (isBack)
@@ -114,7 +115,7 @@ internal sealed class Link : IPeerWay<Parcel>
         Gate.Permits.Check(now);
     }
 
-    /// <summary>When <see cref="Advance"/> must be called next; null: not before something happens.</summary>
+    /// <summary>When <see cref="Advance"/> must be called next, or null if nothing is scheduled.</summary>
     public TimeSpan? NextDue(TimeSpan now) => _link.NextDue(now, Gate.Circuit.Deadline);
 
     /// <summary>Handles an answer of the peer. Ignores answers that do not carry the nonce of this session.</summary>
@@ -136,7 +137,8 @@ internal sealed class Link : IPeerWay<Parcel>
         }
     }
 
-    // Decides apart from the link whether an acknowledgement says anything new. Only then may markers wait longer.
+    // Checks independently of the link whether an acknowledgement shows progress. Marker deadlines are extended here
+    // only if it does.
     private void RecordProgress(in Acknowledgement acknowledgement)
     {
         var sum = acknowledgement.Marker;
@@ -165,7 +167,7 @@ internal sealed class Link : IPeerWay<Parcel>
         return recovered;
     }
 
-    // The transport for the link, and its reports of messages that have ended.
+    // The link's transport, and its callbacks for message outcomes.
 
     TimeSpan IPeerWay<Parcel>.Turn => _host.TurnAt(_peer);
 
@@ -192,16 +194,16 @@ internal sealed class Link : IPeerWay<Parcel>
     void IPeerWay<Parcel>.Ended(IReadOnlyList<Ended<Parcel>> messages) => Books.Ended(messages);
 }
 
-/// <summary>The node of a link, as the link sees it.</summary>
+/// <summary>The services that a link needs from its node.</summary>
 internal interface ILinkHost
 {
     /// <summary>The time on this node's clock.</summary>
     TimeSpan Now { get; }
 
-    /// <summary>The number of this process.</summary>
+    /// <summary>Identifies this run of the node's process.</summary>
     long Incarnation { get; }
 
-    /// <summary>How long others go first when all ask a peer at the same time.</summary>
+    /// <summary>This node's delay before probing a peer, so that members do not all probe at once.</summary>
     TimeSpan TurnAt(int peer) => TimeSpan.Zero;
 
     /// <summary>Draws a random number for a new session.</summary>
@@ -210,7 +212,7 @@ internal interface ILinkHost
     /// <summary>Sends a message of the session to a peer.</summary>
     void Transmit(int peer, LinkMessage message);
 
-    /// <summary>Gives a message of a peer to its target.</summary>
+    /// <summary>Delivers a message from a peer to its target.</summary>
     void Deliver(int peer, Parcel parcel);
 }
 
@@ -250,16 +252,16 @@ internal sealed class Parcel(SignedMessage message, long number)
     public long Number => number;
 
     /// <summary>
-    /// Whether it replaced an older version in the queue, and so may leave before messages that came earlier.
+    /// Whether the message replaced an older version in the queue, and so may overtake messages queued earlier.
     /// </summary>
     public bool TookPlace { get; set; }
 
-    /// <summary>How often the target received it.</summary>
+    /// <summary>The number of times that the target received the message.</summary>
     public int Deliveries { get; set; }
 
-    /// <summary>The last session that delivered it. Another session may deliver it again.</summary>
+    /// <summary>The nonce of the last session that delivered the message. Another session may redeliver it.</summary>
     public ulong DeliveredIn { get; set; }
 
-    /// <summary>How it ended; null: it is pending.</summary>
+    /// <summary>The outcome, or null while the message is pending.</summary>
     public PendingOutcome? Outcome { get; set; }
 }

@@ -12,7 +12,6 @@ internal sealed record LinkSettings
     // The largest frame that two nodes with default settings agree on.
     private const int MaxFrameBytes = 76 * 1024;
 
-    /// <summary>The settings of the circuit.</summary>
     public CircuitPolicy Circuit { get; init; } = CircuitPolicy.Default with
     {
         FailureThreshold = 3,
@@ -20,7 +19,6 @@ internal sealed record LinkSettings
         Backoff = new BackoffPolicy(1.5, TimeSpan.FromSeconds(30), 0.2),
     };
 
-    /// <summary>The settings of the session.</summary>
     public SessionPolicy Session { get; init; } = SessionPolicy.Default with
     {
         MinTimeout = TimeSpan.FromSeconds(1),
@@ -53,15 +51,14 @@ internal sealed record LinkSettings
     };
 
     /// <summary>
-    /// The largest message that a link takes, in bytes: what a frame of Akka.Remote holds by default, less what a
-    /// session puts around it. Chunks could carry more, but a replica must also reach peers of older releases.
+    /// The maximum message size in bytes: Akka.Remote's default frame size minus the session overhead. Chunks could
+    /// carry more, but a replica must also reach peers that run older releases.
     /// </summary>
     public int LargestMessage { get; init; } = 128_000 - 4096;
 
     /// <summary>The largest bulk message: links of the first release refuse a larger one.</summary>
     public int LargestBulkMessage { get; init; } = 16 * 1024;
 
-    /// <summary>The settings of the adaptive timeout.</summary>
     public AdaptiveTimeoutPolicy Timeout { get; init; } = AdaptiveTimeoutPolicy.Default with
     {
         BaseTimeout = TimeSpan.FromSeconds(2),
@@ -73,16 +70,16 @@ internal sealed record LinkSettings
     /// <summary>The failure rate of pings and markers at which the circuit opens.</summary>
     public FailureRateRule SessionRate { get; init; } = new(0.5, 20, 0, TimeSpan.FromSeconds(30));
 
-    /// <summary>How many messages a second leave after the circuit has closed.</summary>
+    /// <summary>The send rate after the circuit has closed, in messages per second.</summary>
     public int DrainRate { get; init; } = 100;
 
-    /// <summary>How often the peer of an open circuit is pinged at first.</summary>
+    /// <summary>The initial interval between pings while a circuit is open.</summary>
     public TimeSpan ProbeInterval { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>How long members must be silent before a node suspects that it is cut off itself.</summary>
     public TimeSpan IsolationWindow { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>The settings in the form that a gate takes.</summary>
+    /// <summary>Converts these settings for use by a gate.</summary>
     public PeerSettings ToPeerSettings() => new()
     {
         Circuit = Circuit,

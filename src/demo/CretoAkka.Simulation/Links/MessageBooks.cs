@@ -5,7 +5,8 @@ using CretoAkka.Simulation.Engine;
 namespace CretoAkka.Simulation.Links;
 
 /// <summary>
-/// Counts the messages for a peer apart from the queue, and ends the run if one is lost, ends twice or was never sent.
+/// Counts the messages for a peer independently of the queue. Ends the run if a message is lost, gets two outcomes, or
+/// counts as delivered without having arrived.
 /// </summary>
 internal sealed class MessageBooks(string link, OutboundPolicy policy)
 {
@@ -21,7 +22,9 @@ internal sealed class MessageBooks(string link, OutboundPolicy policy)
     /// <summary>How many messages ended with an outcome.</summary>
     public long this[PendingOutcome outcome] => _ended[(int)outcome];
 
-    /// <summary>The queue accepted a message. Older ones, or the message itself, may have ended at once.</summary>
+    /// <summary>
+    /// Records an accepted message and any outcomes that enqueuing caused, for older messages or the message itself.
+    /// </summary>
     public void Accepted(Parcel parcel, in EnqueueResult<Parcel> result)
     {
         _accepted++;
@@ -33,14 +36,13 @@ internal sealed class MessageBooks(string link, OutboundPolicy policy)
         }
     }
 
-    /// <summary>Messages ended.</summary>
     public void Ended(IReadOnlyList<Ended<Parcel>> ended)
     {
         foreach (var (message, outcome) in ended)
             Ended(message, outcome);
     }
 
-    /// <summary>A message ended.</summary>
+    /// <summary>Records and checks the outcome of a message.</summary>
     public void Ended(Pending<Parcel> message, PendingOutcome outcome)
     {
         var parcel = message.Item;
@@ -54,9 +56,7 @@ internal sealed class MessageBooks(string link, OutboundPolicy policy)
             $"{Name(parcel)} counts as delivered, but its target never received it");
     }
 
-    /// <summary>
-    /// The link takes a message from the queue for the first time. Messages leave in the order in which they came.
-    /// </summary>
+    /// <summary>Checks that the messages of each class are first sent in the order in which they were queued.</summary>
     public void Taken(Pending<Parcel> message)
     {
         if (message.Retries > 0 || message.Item.TookPlace)
@@ -68,7 +68,7 @@ internal sealed class MessageBooks(string link, OutboundPolicy policy)
         last = message.Sequence;
     }
 
-    /// <summary>Checks that the counts of the queue agree with these, and that it is within its limits.</summary>
+    /// <summary>Checks that the queue's counters match these counts, and that the queue is within its limits.</summary>
     public void Check(OutboundQueue<Parcel> queue)
     {
         if (_checked == (queue.Steps, _accepted, _allEnded))

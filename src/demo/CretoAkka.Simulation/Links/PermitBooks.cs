@@ -9,26 +9,25 @@ using CretoAkka.Simulation.Engine;
 namespace CretoAkka.Simulation.Links;
 
 /// <summary>
-/// Checks the permits of one circuit from outside. All probes and calls pass through these books to the gate, so they
-/// know which permits are in use, and since when the circuit has been half-open. They end the run if a permit is used
-/// twice or outlives its deadline, if an outcome of an old generation changes the circuit, or if the circuit stays
-/// half-open.
+/// Checks the permits of one circuit independently of its gate. All probes and calls pass through this class, which
+/// tracks the outstanding permits and the half-open deadline. It ends the run if a permit is used twice or outlives its
+/// deadline, if an outcome of an old generation changes the circuit, or if the circuit is stuck half-open.
 /// </summary>
 /// <param name="gate">The circuit's gate.</param>
-/// <param name="probes">Takes the outcomes of pings and markers to the gate.</param>
+/// <param name="probes">Reports the outcomes of pings and markers to the gate.</param>
 internal sealed class PermitBooks(CircuitGate gate, ICircuitDoor<Admission> probes) : ICircuitDoor<CheckedPermit>
 {
-    // Few permits are in use at once, and a list finds one of a few faster than a hash table.
+    // Few permits are outstanding at once, so a list is faster than a hash table.
     private readonly List<CheckedPermit> _inUse = [];
     private long _generation = gate.Circuit.Generation;
     private TimeSpan? _halfOpenEnds;
     private CheckedPermit? _latest;
 
-    /// <summary>Asks for a permit for a call; null: refused.</summary>
+    /// <summary>Requests a permit for a call. Returns null if the gate rejects the call.</summary>
     public CheckedPermit? AdmitCall(TimeSpan timeout, TimeSpan now) =>
         gate.TryAdmit(now, timeout, out var admission) ? Add(admission, timeout, now) : null;
 
-    /// <summary>A call ended.</summary>
+    /// <summary>Reports the outcome of a call to the gate.</summary>
     public void CompleteCall(CheckedPermit permit, Outcome outcome, FailureCause cause)
     {
         var before = Settle(permit);
@@ -37,7 +36,7 @@ internal sealed class PermitBooks(CircuitGate gate, ICircuitDoor<Admission> prob
     }
 
     /// <summary>Records that the link has used its latest permit for a marker, and not for a ping.</summary>
-    /// <param name="mayBeDelayed">Whether the peer may delay its answer, which then has 25 ms more (D18).</param>
+    /// <param name="mayBeDelayed">Whether the peer may delay its ack, which adds 25 ms to the deadline (D18).</param>
     public void OnMarkerSent(bool mayBeDelayed)
     {
         _latest!.IsMarker = true;
@@ -93,7 +92,8 @@ internal sealed class PermitBooks(CircuitGate gate, ICircuitDoor<Admission> prob
         return permit;
     }
 
-    // Returns what the circuit has seen if the permit is of an old generation: its outcome must not change that.
+    // For a permit of an old generation, returns the circuit's statistics, so that the caller can check that the
+    // outcome is ignored. Otherwise returns null.
     private CircuitStats? Settle(CheckedPermit permit)
     {
         ViolationException.Unless(!permit.IsSettled, "I8", $"a permit of {gate.Peer.Id} was used twice");
@@ -183,21 +183,19 @@ internal sealed class PermitBooks(CircuitGate gate, ICircuitDoor<Admission> prob
     void ICircuitDoor<CheckedPermit>.Renew(bool isTrusted, TimeSpan now) => probes.Renew(isTrusted, now);
 }
 
-/// <summary>A permit that a gate granted, as <see cref="PermitBooks"/> knows it.</summary>
+/// <summary>A granted permit, as tracked by <see cref="PermitBooks"/>.</summary>
 internal sealed class CheckedPermit(Admission admission, TimeSpan grantedAt, TimeSpan timeout)
 {
-    /// <summary>What the gate granted.</summary>
     public Admission Admission => admission;
 
-    /// <summary>When the gate granted it.</summary>
     public TimeSpan GrantedAt { get; } = grantedAt;
 
-    /// <summary>When its use must have ended.</summary>
+    /// <summary>The time by which the outcome must be reported.</summary>
     public TimeSpan Deadline { get; set; } = grantedAt + timeout;
 
-    /// <summary>Whether it was used for a marker.</summary>
+    /// <summary>Whether the permit was used for a marker.</summary>
     public bool IsMarker { get; set; }
 
-    /// <summary>Whether its use has ended.</summary>
+    /// <summary>Whether the outcome has been reported.</summary>
     public bool IsSettled { get; set; }
 }

@@ -10,8 +10,8 @@ using CretoAkka.Simulation.Engine;
 namespace CretoAkka.Simulation.Links;
 
 /// <summary>
-/// The circuits of one simulated process: the gates, the budget and the timeouts that ship, in virtual time. The
-/// product notifies actors of changes. Here the notices wait until the process handles them.
+/// The circuits of one simulated process. Runs the production gates, isolation budget and timeouts in virtual time. The
+/// library notifies actors of changes, whereas this class holds the notices until the process handles them.
 /// </summary>
 internal sealed class ProcessCircuits
 {
@@ -28,7 +28,7 @@ internal sealed class ProcessCircuits
     /// <summary>Creates the circuits of a process that has no peers yet.</summary>
     /// <param name="settings">The settings of all links.</param>
     /// <param name="now">Reads the clock of the process.</param>
-    /// <param name="membership">Limits how many peers may be cut off; null: no limit.</param>
+    /// <param name="membership">Limits how many peers may be isolated. Null means no limit.</param>
     public ProcessCircuits(LinkSettings settings, Func<TimeSpan> now, Membership? membership)
     {
         (_settings, _peerSettings) = (settings, settings.ToPeerSettings());
@@ -45,7 +45,6 @@ internal sealed class ProcessCircuits
             _budget.Declare(membership);
     }
 
-    /// <summary>Adds a peer.</summary>
     public CheckedGate Add(PeerId peer)
     {
         var transitions = new Queue<CircuitTransition>();
@@ -56,7 +55,7 @@ internal sealed class ProcessCircuits
         return new(gate, new(gate, new ProbeReporter(gate, () => _timeouts.BeginIncarnation(peer))), transitions);
     }
 
-    /// <summary>A peer is proven faulty: cuts it off, or suspects it where the budget is spent.</summary>
+    /// <summary>Quarantines a peer that is proven faulty, or only suspects it if the budget is exhausted.</summary>
     public void Charge(PeerId peer)
     {
         _budget.Charge(peer.Value);
@@ -71,7 +70,7 @@ internal sealed class ProcessCircuits
     }
 
     /// <summary>
-    /// Does what the product's supervisor does when the budget, a gate or the isolation check notifies it.
+    /// Handles notices from the budget, the gates and the isolation check, as the library's supervisor does.
     /// </summary>
     /// <returns>Whether there was anything to do.</returns>
     public bool HandleNotices()
@@ -99,13 +98,12 @@ internal sealed class ProcessCircuits
 /// <summary>The gate of one peer. Calls, pings and markers ask <see cref="Permits"/> for admission.</summary>
 internal sealed class CheckedGate(CircuitGate gate, PermitBooks permits, Queue<CircuitTransition> transitions)
 {
-    /// <summary>The circuit now.</summary>
     public Circuit Circuit => gate.Circuit;
 
-    /// <summary>The peer's latencies, and the timeout that follows from them.</summary>
+    /// <summary>The peer's latencies, and the timeout derived from them.</summary>
     public LatencyRecorder Latency => gate.Latency;
 
-    /// <summary>Grants permits, and checks how they end.</summary>
+    /// <summary>Grants permits and checks their outcomes.</summary>
     public PermitBooks Permits => permits;
 
     /// <summary>Changes of state that the process has not handled yet, oldest first.</summary>
@@ -114,7 +112,7 @@ internal sealed class CheckedGate(CircuitGate gate, PermitBooks permits, Queue<C
     /// <summary>How often the circuit opened.</summary>
     public long Trips => gate.Stats().Trips;
 
-    /// <summary>Ends the circuit's present state if its time is over. In the product a timer does that.</summary>
+    /// <summary>Ticks the circuit if its deadline has passed. The library uses a timer for this.</summary>
     public void Elapse(TimeSpan now)
     {
         if (Circuit.Deadline <= now)

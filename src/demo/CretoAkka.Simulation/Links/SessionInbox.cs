@@ -7,7 +7,7 @@ using CretoAkka.Simulation.Engine;
 namespace CretoAkka.Simulation.Links;
 
 /// <summary>
-/// Receives the frames of one session with the <see cref="StreamReceiver"/> that ships, and delivers the messages of
+/// Receives the frames of one session with the production <see cref="StreamReceiver"/>, and delivers the messages of
 /// each class in order. Like the library's inbox, it discards every frame that arrives after a gap.
 /// </summary>
 /// <remarks>
@@ -22,10 +22,9 @@ internal sealed class SessionInbox(ILinkHost host, int peer, SessionPolicy polic
     // Set if the peer has announced another frame. The acknowledgement then waits, so that it covers both frames.
     private TimeSpan? _heldUntil;
 
-    /// <summary>The nonce of the session.</summary>
     public ulong Nonce => nonce;
 
-    /// <summary>When the next acknowledgement must be sent; null: there is nothing to acknowledge.</summary>
+    /// <summary>When the next acknowledgement is due, or null if there is nothing to acknowledge.</summary>
     public TimeSpan? AckDueAt => _heldUntil ?? _receiver.AckDueAt;
 
     /// <summary>Delivers the new messages of a frame, and schedules their acknowledgement.</summary>

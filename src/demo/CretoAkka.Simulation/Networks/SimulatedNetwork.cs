@@ -10,8 +10,8 @@ internal interface IEndpoint
 }
 
 /// <summary>
-/// Carries messages between addresses. Each direction of a connection has a condition of its own. An address may have
-/// two endpoints, which communicate with different parts of the others, so that two copies of a node look like one.
+/// Carries messages between addresses. Each direction of a connection has its own condition. An address may have two
+/// endpoints, each serving a different subset of the peers, so that two copies of a node look like one.
 /// </summary>
 internal sealed class SimulatedNetwork
 {
@@ -54,7 +54,7 @@ internal sealed class SimulatedNetwork
     /// <summary>Puts a second endpoint at an address.</summary>
     public void AttachTwin(int address, IEndpoint endpoint) => _twins[address] = endpoint;
 
-    /// <summary>Decides with which of the two endpoints at an address another address communicates.</summary>
+    /// <summary>Selects which of the two endpoints at an address communicates with the given peer.</summary>
     public void Divide(int address, int with, bool isTwin) => _usesTwin[address, with] = isTwin;
 
     /// <summary>Changes the condition of the connection from one address to another.</summary>
@@ -85,9 +85,9 @@ internal sealed class SimulatedNetwork
     private void Carry(in LinkCondition condition, int from, int to, object message) =>
         _agenda.At(NextArrival(condition), () => Deliver(from, to, message));
 
-    // Each message draws a time of arrival, and the oldest message in transit arrives at that time. This keeps the
-    // limits and the mean of the delay. Making each message wait for those before it would keep the order too, but
-    // would raise nearly every delay of a busy connection to the longest.
+    // Each send draws an arrival time, at which the oldest message in transit is delivered. This preserves the bounds
+    // and the mean of the delay. Making each message wait for its predecessors would also preserve order, but would
+    // push nearly every delay on a busy connection to the maximum.
     private void CarryInOrder(in LinkCondition condition, int from, int to, object message)
     {
         if (!_inTransit.TryGetValue((from, to), out var inTransit))
@@ -121,7 +121,7 @@ internal readonly record struct LinkCondition(
     public static readonly LinkCondition Healthy =
         new(false, 0, 0, TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(6));
 
-    /// <summary>Combines two conditions: the worse value of each.</summary>
+    /// <summary>Combines two conditions, taking the worse value of each field.</summary>
     public LinkCondition And(in LinkCondition other) => new(
         IsCut || other.IsCut,
         Math.Max(Loss, other.Loss),

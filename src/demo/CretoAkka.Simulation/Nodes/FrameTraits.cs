@@ -12,7 +12,6 @@ internal sealed class FrameTraits
 {
     private readonly SendingLabels _labels = new();
 
-    /// <summary>The traits of a message.</summary>
     public MessageTraits Of(ProtocolMessage message)
     {
         var label = _labels.Of(message);

@@ -17,7 +17,7 @@ using CretoAkka.Simulation.Networks;
 
 namespace CretoAkka.Simulation.Nodes;
 
-/// <summary>Gives an input to a replica, and returns the outputs for its node to carry out.</summary>
+/// <summary>Passes an input to a replica, and returns the outputs for its node to carry out.</summary>
 internal delegate IReadOnlyList<ReplicaOutput> ReplicaStep(Replica replica, ReplicaInput input, TimeSpan now);
 
 /// <summary>
@@ -52,15 +52,15 @@ internal sealed class Node : Process, ILinkHost, IEndpoint
     /// <summary>The name of the node.</summary>
     public string Id { get; }
 
-    /// <summary>The replica; null: the node does not run.</summary>
+    /// <summary>The replica, or null while the node is down.</summary>
     public Replica? Replica { get; private set; }
 
     /// <summary>The store of the latest replica.</summary>
     public KeyValueStore Store { get; private set; } = new();
 
     /// <summary>
-    /// Stands between the node and its replica, in every process. It may watch or change inputs and outputs, for
-    /// example to imitate another release. Unlike a <see cref="Behaviour"/>, it exempts the node from no check.
+    /// Intercepts every replica step, also after restarts. The hook may observe or change inputs and outputs, for
+    /// example to imitate another release. Unlike with a <see cref="Behaviour"/>, all checks still apply to the node.
     /// </summary>
     public ReplicaStep StepReplica { get; set; } = static (replica, input, now) => replica.Step(input, now);
 
@@ -122,7 +122,7 @@ internal sealed class Node : Process, ILinkHost, IEndpoint
 
     private TimeSpan TickInterval => _world.Replicas.StatusInterval / TicksPerStatus;
 
-    /// <summary>Starts a process with the records on the disk.</summary>
+    /// <summary>Starts a new process, restoring the replica from any records on disk.</summary>
     public void Start()
     {
         Start(_world.NextIncarnation());
@@ -196,7 +196,7 @@ internal sealed class Node : Process, ILinkHost, IEndpoint
     {
         while (SettleOnce())
         {
-            // What one link or the replica did may give another something to do.
+            // Repeat until idle, because the links and the replica can create work for each other.
         }
         CheckBudget();
         var due = _nextTick < _nextLook ? _nextTick : _nextLook;
@@ -257,7 +257,7 @@ internal sealed class Node : Process, ILinkHost, IEndpoint
         ViolationException.Unless(cutOff <= limit, "I5", $"{Id} cuts off {cutOff}, and may {limit}");
     }
 
-    // Outputs of the replica are carried out in order. Those after a record wait until it is on disk.
+    // Replica outputs are carried out in order. Outputs that follow a Persist wait until the record is on disk.
 
     private static readonly TimeSpan FastestWrite = TimeSpan.FromMicroseconds(200);
     private static readonly TimeSpan SlowestWrite = TimeSpan.FromMilliseconds(3);
@@ -290,7 +290,7 @@ internal sealed class Node : Process, ILinkHost, IEndpoint
         ViolationException.Unless(most <= _world.Window, "I4", $"{Id} has {most} open places");
     }
 
-    // One write takes all outputs that wait when it begins.
+    // One write covers all outputs that are queued by the time it completes.
     private void BeginWrite()
     {
         _isWriting = true;
@@ -426,7 +426,7 @@ internal sealed class Node : Process, ILinkHost, IEndpoint
             _dirty[peer] = true;
     }
 
-    // Messages that waited may be out of date. The replica sends its status, and asks for what it lacks.
+    // Queued messages may be stale, so the replica sends its status and requests anything it is missing.
     private void Recovered(int peer)
     {
         _world.Log.Record(Index, -2, peer);
@@ -438,24 +438,24 @@ internal sealed class Node : Process, ILinkHost, IEndpoint
     private Behaviour? _behaviour;
     private int _tearIn = -1;
 
-    /// <summary>How often circuits opened so far, also in the present process.</summary>
+    /// <summary>The total number of circuit trips, including those in the current process.</summary>
     public long AllTrips => Trips + (IsUp ? _links.Sum(l => l?.Gate.Trips ?? 0) : 0);
 
-    /// <summary>Starts a new process if none runs.</summary>
+    /// <summary>Starts a new process if the node is down.</summary>
     public void Restart()
     {
         if (!IsUp)
             Start();
     }
 
-    /// <summary>Tells the replica that the primary of its view has failed, or has not.</summary>
+    /// <summary>Tells the replica whether the primary of its current view is suspected.</summary>
     public void Advise(bool isPrimarySuspected) =>
         Run(() => Step(new ReplicaInput.PrimarySuspected(Replica!.View, isPrimarySuspected)));
 
     /// <summary>Erases the disk.</summary>
     public void LoseDisk() => _disk.Lose();
 
-    /// <summary>Ends the process in the middle of one of its next steps.</summary>
+    /// <summary>Crashes the process in the middle of one of its next steps.</summary>
     public void TearSoon() => _tearIn = _dice.Between(1, 20);
 
     /// <summary>Makes the node Byzantine.</summary>
@@ -470,7 +470,7 @@ internal sealed class Node : Process, ILinkHost, IEndpoint
         _ => null,
     };
 
-    // A process can end between two outputs of its replica.
+    // Simulates a crash between two outputs of the replica.
     private void Tear()
     {
         if (_tearIn >= 0 && _tearIn-- == 0)
@@ -510,16 +510,14 @@ internal sealed class Disk
     private readonly HashSet<long> _written = [];
     private DurableState _state = new();
 
-    /// <summary>Whether its records were lost and none was written since.</summary>
+    /// <summary>Whether the disk was erased and has not been written since.</summary>
     public bool IsLost { get; private set; }
 
-    /// <summary>The records on it.</summary>
     public IReadOnlyCollection<DurableRecord> Records => _state.Records;
 
-    /// <summary>Whether a record of a kind was written for a place.</summary>
+    /// <summary>Whether a record of the given kind was written for a sequence number.</summary>
     public bool Has(RecordKind kind, long place) => _written.Contains(Key(kind, place));
 
-    /// <summary>Writes a record.</summary>
     public void Write(DurableRecord record)
     {
         IsLost = false;
@@ -527,13 +525,13 @@ internal sealed class Disk
         _written.Add(Key(record.Kind, record.Place));
     }
 
-    /// <summary>Loses all records.</summary>
+    /// <summary>Erases all records.</summary>
     public void Lose()
     {
         (_state, IsLost) = (new(), true);
         _written.Clear();
     }
 
-    // A number is hashed faster than a pair.
+    // A long hashes faster than a tuple.
     private static long Key(RecordKind kind, long place) => (place << 8) | (byte)kind;
 }

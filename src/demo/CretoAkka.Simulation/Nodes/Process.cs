@@ -3,8 +3,8 @@ using CretoAkka.Simulation.Engine;
 namespace CretoAkka.Simulation.Nodes;
 
 /// <summary>
-/// A process with a clock of its own. It can be stopped and started, or frozen: then it does the work that arrives
-/// meanwhile when it thaws. Its clock can stop too.
+/// A simulated process with its own clock, which can be paused. The process can be stopped, started or frozen. A frozen
+/// process queues incoming work until it thaws.
 /// </summary>
 internal abstract class Process(Agenda agenda)
 {
@@ -15,13 +15,11 @@ internal abstract class Process(Agenda agenda)
     private long _arming;
     private int _freezes;
 
-    /// <summary>Whether it runs.</summary>
     public bool IsUp { get; private set; }
 
-    /// <summary>The number of the process. Every start has another.</summary>
+    /// <summary>Identifies this run of the process. Changes at every start.</summary>
     public long Incarnation { get; private set; }
 
-    /// <summary>Whether it is frozen.</summary>
     public bool IsFrozen => _freezes > 0;
 
     /// <summary>The time since the process started, on its own clock.</summary>
@@ -32,7 +30,7 @@ internal abstract class Process(Agenda agenda)
     /// </summary>
     protected void Run(Action work) => Run(static (_, work, _) => ((Action)work)(), work, 0);
 
-    /// <summary>The same for a function that captures nothing, which allocates nothing.</summary>
+    /// <summary>An overload for static delegates, which avoids allocating a closure.</summary>
     protected void Run(Action<Process, object, int> work, object what, int whom)
     {
         if (!IsUp)
@@ -53,20 +51,20 @@ internal abstract class Process(Agenda agenda)
         }
     }
 
-    // A method of its own: what captures arguments is made wherever they are, captured or not.
+    // A separate method, because a lambda in Run would allocate its closure on every call, even when not frozen.
     private void Postpone(Action<Process, object, int> work, object what, int whom) =>
         _backlog.Enqueue(() => Run(work, what, whom));
 
-    /// <summary>Called after all work.</summary>
+    /// <summary>Called after each work item.</summary>
     protected abstract void Settle();
 
-    /// <summary>Called when the time of <see cref="Arm"/> has come.</summary>
+    /// <summary>Called when the timer set by <see cref="Arm"/> fires.</summary>
     protected abstract void Wake();
 
     /// <summary>Called when the process has ended.</summary>
     protected abstract void Stopped();
 
-    /// <summary>Starts the process. Its clock begins at zero, as the clock of a node does.</summary>
+    /// <summary>Starts the process. Its clock begins at zero, like the clock of a real node.</summary>
     protected void Start(long incarnation)
     {
         (IsUp, Incarnation, _behind) = (true, incarnation, _stoodStillAt ?? agenda.Now);
@@ -84,10 +82,9 @@ internal abstract class Process(Agenda agenda)
         Stopped();
     }
 
-    /// <summary>Freezes the process.</summary>
     public void Freeze() => _freezes++;
 
-    /// <summary>Lets the process go on, first with the work that it has missed.</summary>
+    /// <summary>Undoes one freeze. If no freeze remains, the process resumes and runs its backlog.</summary>
     public void Thaw()
     {
         if (--_freezes > 0)
@@ -96,10 +93,9 @@ internal abstract class Process(Agenda agenda)
             work();
     }
 
-    /// <summary>Stops its clock.</summary>
     public void StopClock() => _stoodStillAt ??= agenda.Now;
 
-    /// <summary>Lets its clock go on from where it stopped.</summary>
+    /// <summary>Resumes the clock from the time at which it stopped.</summary>
     public void StartClock()
     {
         if (_stoodStillAt is not { } at)
@@ -109,7 +105,7 @@ internal abstract class Process(Agenda agenda)
         Run(Wake);
     }
 
-    /// <summary>Wakes the process at a time of its own clock, unless it is woken before.</summary>
+    /// <summary>Schedules a wake-up on the process's own clock, unless an earlier wake-up is scheduled.</summary>
     protected void Arm(TimeSpan due)
     {
         if (_armedFor <= due || _stoodStillAt is not null)
@@ -119,7 +115,7 @@ internal abstract class Process(Agenda agenda)
         agenda.At(due + _behind, () => Ring(arming));
     }
 
-    // If its clock stopped meanwhile, the time has not come yet, and it is armed again.
+    // If the clock was paused in the meantime, the timer fires early and is armed again.
     private void Ring(long arming)
     {
         if (arming != _arming || !IsUp)
@@ -129,5 +125,5 @@ internal abstract class Process(Agenda agenda)
     }
 }
 
-/// <summary>Ends a process in the middle of its work.</summary>
+/// <summary>Simulates a crash in the middle of a work item.</summary>
 internal sealed class TornException : Exception;

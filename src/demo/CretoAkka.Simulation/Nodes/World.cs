@@ -12,7 +12,7 @@ namespace CretoAkka.Simulation.Nodes;
 /// <param name="Group">The replicas.</param>
 /// <param name="Links">The settings of their links.</param>
 /// <param name="Replicas">The settings of the replicas.</param>
-/// <param name="Ledger">Checks that they agree.</param>
+/// <param name="Ledger">Checks that the correct replicas agree.</param>
 /// <param name="Log">Records the events.</param>
 internal sealed record World(
     Agenda Agenda,
@@ -23,21 +23,21 @@ internal sealed record World(
     AgreementLedger Ledger,
     EventLog Log)
 {
-    /// <summary>L: open places after the last stable checkpoint.</summary>
+    /// <summary>PBFT's L: how many sequence numbers may be in use after the last stable checkpoint.</summary>
     public int Window { get; } = new Watermarks(Group, Replicas).Window;
 
     private readonly HashSet<int> _liars = [];
     private long _incarnations;
 
-    /// <summary>Nodes that may do anything.</summary>
+    /// <summary>The indexes of the Byzantine nodes.</summary>
     public IReadOnlyCollection<int> Liars => _liars;
 
-    /// <summary>A number for a process that no other has.</summary>
+    /// <summary>Returns an incarnation number that is unique within the run.</summary>
     public long NextIncarnation() => ++_incarnations;
 
-    /// <summary>A node is no correct one from the beginning.</summary>
+    /// <summary>Marks a node as Byzantine for the whole run.</summary>
     public void AddLiar(int node) => _liars.Add(node);
 
-    /// <summary>Whether a node may do anything.</summary>
+    /// <summary>Whether a node is Byzantine.</summary>
     public bool IsLying(int node) => _liars.Contains(node);
 }

@@ -8,8 +8,8 @@ using CretoAkka.Simulation.Nodes;
 namespace CretoAkka.Simulation.Returns;
 
 /// <summary>
-/// A member of the protocol without the protocol: only the circuits, sessions and reports that ship. The first member
-/// has a session with each other one, and the others only report to each other.
+/// A member that runs only the production circuits, sessions and peer reports, without a consensus protocol. The first
+/// member has a session with every other member. The others exchange only reports among themselves.
 /// </summary>
 internal sealed class ReturnMember : Process, IEndpoint, ILinkHost
 {

@@ -2,16 +2,18 @@ using System.Globalization;
 
 namespace CretoAkka.Simulation.Returns;
 
-/// <summary>Measures how members ask one of them that comes back, with and without turns and reports (D24).</summary>
+/// <summary>
+/// Measures the probe load on a recovering member, with and without staggered probes and peer reports (D24).
+/// </summary>
 internal static class ReturnTable
 {
     private const int Runs = 5;
 
     private static readonly int[] Sizes = [4, 16, 64];
 
-    /// <summary>Runs the measurement and writes a table. The numbers are the same each time.</summary>
+    /// <summary>Runs the measurement and writes a table. The results are deterministic.</summary>
     /// <param name="output">Receives each row as soon as it is known.</param>
-    /// <param name="sizes">How many members there are; null: 4, 16 and 64.</param>
+    /// <param name="sizes">The member counts to measure. Defaults to 4, 16 and 64.</param>
     public static void Write(TextWriter output, IReadOnlyList<int>? sizes = null)
     {
         output.WriteLine(
@@ -36,10 +38,10 @@ internal static class ReturnTable
         }
     }
 
-    /// <summary>Returns the averages of some runs.</summary>
-    /// <param name="members">How many members there are.</param>
+    /// <summary>Returns the averages over several seeds.</summary>
+    /// <param name="members">The number of members.</param>
     /// <param name="restarts">Whether the lost member restarts. Otherwise only its network fails.</param>
-    /// <param name="areReportsUsed">Whether the members take turns and report to each other.</param>
+    /// <param name="areReportsUsed">Whether the members stagger their probes and exchange reports.</param>
     public static ReturnAverage Average(int members, bool restarts, bool areReportsUsed)
     {
         var runs = Enumerable.Range(1, Runs)
@@ -53,7 +55,7 @@ internal static class ReturnTable
 
 /// <summary>The averages of several <see cref="ReturnResult"/>.</summary>
 /// <param name="Probes">The probes in the first second.</param>
-/// <param name="Peak">The most of them within 100 ms.</param>
+/// <param name="Peak">The maximum number of those probes within 100 ms.</param>
 /// <param name="AllBack">The time until all circuits were closed, in seconds.</param>
 internal readonly record struct ReturnAverage(double Probes, double Peak, double AllBack)
 {

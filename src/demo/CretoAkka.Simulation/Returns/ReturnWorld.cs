@@ -8,8 +8,8 @@ using CretoAkka.Simulation.Networks;
 namespace CretoAkka.Simulation.Returns;
 
 /// <summary>
-/// Members that lose one of them until all their circuits to it are open, and then get it back. One number decides the
-/// whole run.
+/// Simulates a group in which one member is unreachable long enough for all circuits to it to open, and then recovers.
+/// The seed determines the whole run.
 /// </summary>
 internal sealed class ReturnWorld
 {
@@ -23,10 +23,10 @@ internal sealed class ReturnWorld
     private readonly List<TimeSpan> _probes = [];
     private readonly ReturnMember[] _members;
 
-    /// <summary>Creates members that have just started.</summary>
-    /// <param name="members">How many there are.</param>
-    /// <param name="seed">Decides all that is random.</param>
-    /// <param name="areReportsUsed">Whether they report to each other and take turns.</param>
+    /// <summary>Creates and starts the members.</summary>
+    /// <param name="members">The number of members.</param>
+    /// <param name="seed">The random seed.</param>
+    /// <param name="areReportsUsed">Whether the members stagger their probes and exchange reports.</param>
     public ReturnWorld(int members, ulong seed, bool areReportsUsed)
     {
         Names = [.. Enumerable.Range(1, members).Select(i => FormattableString.Invariant($"node-{i}"))];
@@ -40,19 +40,18 @@ internal sealed class ReturnWorld
         }
     }
 
-    /// <summary>The names of the members. The first one is lost.</summary>
+    /// <summary>The names of the members. The outage affects the first member.</summary>
     public string[] Names { get; }
 
-    /// <summary>The virtual time.</summary>
+    /// <summary>The virtual clock and event queue.</summary>
     public Agenda Agenda { get; } = new();
 
-    /// <summary>The randomness of the run.</summary>
+    /// <summary>The random source of the run.</summary>
     public Dice Dice { get; }
 
-    /// <summary>The network between the members.</summary>
     public SimulatedNetwork Network { get; }
 
-    /// <summary>Whether the members report to each other and take turns.</summary>
+    /// <summary>Whether the members stagger their probes and exchange reports.</summary>
     public bool AreReportsUsed { get; }
 
     /// <summary>The settings of all links: the defaults of the library.</summary>
@@ -63,7 +62,7 @@ internal sealed class ReturnWorld
         Timeout = AdaptiveTimeoutPolicy.Default,
     };
 
-    /// <summary>Sends a message of a session.</summary>
+    /// <summary>Sends a session message, and records it if it probes the first member.</summary>
     public void Send(IEndpoint sender, int from, int to, LinkMessage message)
     {
         if (to == 0 && message is LinkMessage.Hello or LinkMessage.Frame { Content.Marker: not 0 })
@@ -71,8 +70,8 @@ internal sealed class ReturnWorld
         Network.Send(sender, from, to, message);
     }
 
-    /// <summary>Runs until the lost member is back and all others have taken it back.</summary>
-    /// <param name="restarts">Whether its process ends and starts again. Otherwise only its network fails.</param>
+    /// <summary>Runs until the lost member has recovered and all circuits to it have closed.</summary>
+    /// <param name="restarts">Whether the lost member restarts. Otherwise only its network fails.</param>
     public ReturnResult Run(bool restarts)
     {
         Pass(Beginning);
@@ -91,7 +90,7 @@ internal sealed class ReturnWorld
         var back = Agenda.Now;
         while (!_members.Skip(1).All(m => m.HasTakenBack) && Agenda.Advance(back + LongestReturn))
         {
-            // One event after the other, to find the moment at which the last circuit closes.
+            // Advance one event at a time, to find the moment at which the last circuit closes.
         }
         var allBack = Agenda.Now - back;
         if (allBack < FirstSecond)
@@ -105,7 +104,7 @@ internal sealed class ReturnWorld
         var until = Agenda.Now + length;
         while (Agenda.Advance(until))
         {
-            // Until nothing else is due.
+            // Run all events that are due in this period.
         }
     }
 
@@ -119,8 +118,8 @@ internal sealed class ReturnWorld
     }
 }
 
-/// <summary>How a member was asked that came back.</summary>
-/// <param name="Probes">The pings and markers that it got in its first second. It must answer each.</param>
-/// <param name="Peak">The most of them within 100 ms.</param>
+/// <summary>The probe load on a recovering member, and its recovery time.</summary>
+/// <param name="Probes">The pings and markers that the member must answer in its first second back.</param>
+/// <param name="Peak">The maximum number of those probes within 100 ms.</param>
 /// <param name="AllBack">How long it took until the circuits of all other members were closed.</param>
 internal readonly record struct ReturnResult(int Probes, int Peak, TimeSpan AllBack);

@@ -7,11 +7,11 @@ namespace CretoAkka.Simulation.Runs;
 /// <summary>Reports a run that broke a rule, with the shortest schedule found that breaks the same rule.</summary>
 internal static class FailureReport
 {
-    /// <summary>The report on a run with the schedule of its seed, in several lines.</summary>
+    /// <summary>Formats a multi-line report for a run whose schedule was derived from its seed.</summary>
     public static string Of(RunSettings settings, RunResult failed) =>
         Of(settings, Simulator.ScheduleOf(settings), failed);
 
-    /// <summary>The report on a run with any schedule, in several lines.</summary>
+    /// <summary>Formats a multi-line report for a run with the given schedule.</summary>
     public static string Of(RunSettings settings, IReadOnlyList<FaultEvent> schedule, RunResult failed)
     {
         var shrunk = Shrinker.Shrink(settings, schedule, failed);
@@ -40,10 +40,10 @@ internal static class FailureReport
 /// <summary>Removes events from the schedule of a failed run as long as the same rule is still broken.</summary>
 internal static class Shrinker
 {
-    // Each try is a whole run. After this many, the schedule is short enough to read.
+    // Each attempt is a full run. After this many attempts, the schedule is short enough to read.
     private const int MostTries = 120;
 
-    /// <summary>The shortest schedule found.</summary>
+    /// <summary>Returns the shortest failing schedule found.</summary>
     /// <param name="settings">The settings of the run.</param>
     /// <param name="schedule">The schedule with which it failed.</param>
     /// <param name="failed">The result of the failed run.</param>

@@ -1,14 +1,14 @@
 namespace CretoAkka.Simulation.Runs;
 
-/// <summary>Looks for a run that breaks a rule.</summary>
+/// <summary>Searches for a run that violates an invariant.</summary>
 internal static class Hunt
 {
-    /// <summary>The first that does.</summary>
-    /// <param name="liveness">Whether the runs are to show liveness, and not safety.</param>
-    /// <param name="replicas">n.</param>
-    /// <param name="first">The number of the first run.</param>
+    /// <summary>Tries consecutive seeds until a run fails.</summary>
+    /// <param name="liveness">True for liveness runs, false for safety runs.</param>
+    /// <param name="replicas">The number of replicas.</param>
+    /// <param name="first">The first seed.</param>
     /// <param name="most">How many runs to try.</param>
-    /// <returns>Its number and what it broke; null: none did.</returns>
+    /// <returns>The seed and the violation, or null if all runs passed.</returns>
     public static string? First(bool liveness, int replicas, int first, int most)
     {
         for (var seed = first; seed < first + most; seed++)
@@ -20,8 +20,8 @@ internal static class Hunt
         return null;
     }
 
-    /// <summary>What a run that somebody wrote down breaks.</summary>
-    /// <param name="scenario">Its lines.</param>
-    /// <returns>Null: nothing.</returns>
+    /// <summary>Runs a scripted scenario.</summary>
+    /// <param name="scenario">The text of the scenario.</param>
+    /// <returns>The violation message, or null if the run passed.</returns>
     public static string? In(string scenario) => Scenario.Parse(scenario).Run().Violation?.Message;
 }

@@ -5,7 +5,7 @@ using CretoAkka.Simulation.Nodes;
 
 namespace CretoAkka.Simulation.Runs;
 
-/// <summary>Makes happen what a schedule says.</summary>
+/// <summary>Injects the faults of a schedule into a run.</summary>
 internal sealed class Injector(World world, IReadOnlyList<Node> nodes, Dice dice)
 {
     private readonly List<FaultEvent> _active = [];
@@ -15,7 +15,7 @@ internal sealed class Injector(World world, IReadOnlyList<Node> nodes, Dice dice
     /// <summary>Faults that began, by kind.</summary>
     public IReadOnlyDictionary<FaultKind, int> Counts => _counts;
 
-    /// <summary>Plans a schedule. Who lies does so from the beginning.</summary>
+    /// <summary>Schedules the faults. A node with a Byzantine fault counts as Byzantine for the whole run.</summary>
     public void Plan(IReadOnlyList<FaultEvent> schedule)
     {
         foreach (var fault in schedule)
@@ -135,7 +135,7 @@ internal sealed class Injector(World world, IReadOnlyList<Node> nodes, Dice dice
         return condition;
     }
 
-    // Clients are on nobody's side of a partition.
+    // Partitions do not affect clients.
     private bool Concerns(FaultEvent fault, int from, int to) => fault.Kind switch
     {
         FaultKind.Partition => from < nodes.Count && to < nodes.Count
@@ -169,7 +169,7 @@ internal sealed class Injector(World world, IReadOnlyList<Node> nodes, Dice dice
         Divide(node);
     }
 
-    // They divide the others between them, and now and then anew.
+    // Assigns each address to one of the twins at random, and reassigns them at random intervals.
     private void Divide(int node)
     {
         for (var with = 0; with < world.Network.Addresses; with++)

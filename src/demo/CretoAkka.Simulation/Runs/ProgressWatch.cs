@@ -4,16 +4,16 @@ using CretoAkka.Simulation.Engine;
 namespace CretoAkka.Simulation.Runs;
 
 /// <summary>
-/// Where a quorum is healthy, no request waits for ever: each is answered within a bound that leaves time for a few
-/// view changes in a row, each of which waits twice as long as the last.
+/// Checks liveness: with a healthy quorum, every request must be answered within a time limit. The limit allows for a
+/// few consecutive view changes, each with twice the previous timeout.
 /// </summary>
 /// <remarks>
-/// Where each message may take 5 s for the whole run, one client may meet more view changes than fit into the bound.
-/// Then it is enough that the group answers anybody within it.
+/// If messages can take 5 s throughout the run, one request may span more view changes than fit within the limit. In
+/// that case it is enough that any client gets a reply within the limit.
 /// </remarks>
-/// <param name="gateways">Their clients wait.</param>
-/// <param name="agenda">The time.</param>
-/// <param name="delay">How long a message may take during the whole run.</param>
+/// <param name="gateways">The gateways whose clients are watched.</param>
+/// <param name="agenda">The virtual clock.</param>
+/// <param name="delay">The maximum message delay that applies throughout the run.</param>
 internal sealed class ProgressWatch(IReadOnlyList<Gateway> gateways, Agenda agenda, TimeSpan delay)
 {
     private static readonly TimeSpan Slow = TimeSpan.FromSeconds(5);
@@ -24,7 +24,7 @@ internal sealed class ProgressWatch(IReadOnlyList<Gateway> gateways, Agenda agen
     private long _requests;
     private TimeSpan _lastRequest;
 
-    /// <summary>Looks, if it is time.</summary>
+    /// <summary>Checks for overdue requests, at most once per interval.</summary>
     public void Look()
     {
         if (agenda.Now < _next)

@@ -3,10 +3,9 @@ using CretoAkka.Simulation.Faults;
 
 namespace CretoAkka.Simulation.Runs;
 
-/// <summary>The result of a run.</summary>
 internal sealed record RunResult
 {
-    /// <summary>The rule that was broken; null: none was.</summary>
+    /// <summary>The invariant violation, or null if the run passed.</summary>
     public ViolationException? Violation { get; init; }
 
     /// <summary>A hash of all events. Equal hashes mean equal runs.</summary>
@@ -24,10 +23,10 @@ internal sealed record RunResult
     /// <summary>Views that correct replicas entered.</summary>
     public required long ViewChanges { get; init; }
 
-    /// <summary>Circuits that opened.</summary>
+    /// <summary>The number of times that a circuit opened.</summary>
     public required long Trips { get; init; }
 
-    /// <summary>Events of the virtual clock.</summary>
+    /// <summary>The number of simulation events that ran.</summary>
     public required long Events { get; init; }
 
     /// <summary>Faults that began, by kind.</summary>
@@ -57,16 +56,15 @@ internal sealed class Totals
     /// <summary>Views that correct replicas entered.</summary>
     public long ViewChanges { get; private set; }
 
-    /// <summary>Circuits that opened.</summary>
+    /// <summary>The number of times that a circuit opened.</summary>
     public long Trips { get; private set; }
 
-    /// <summary>Events of the virtual clock.</summary>
+    /// <summary>The number of simulation events that ran.</summary>
     public long Events { get; private set; }
 
     /// <summary>Faults that began, by kind.</summary>
     public IReadOnlyDictionary<FaultKind, long> Faults => _faults;
 
-    /// <summary>Adds a run.</summary>
     public void Add(RunResult run)
     {
         Runs++;

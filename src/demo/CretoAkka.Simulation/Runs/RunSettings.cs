@@ -9,14 +9,14 @@ namespace CretoAkka.Simulation.Runs;
 /// <summary>The property that a run checks.</summary>
 internal enum RunMode
 {
-    /// <summary>Safety: no fault makes correct replicas disagree. Faults begin and end.</summary>
+    /// <summary>Safety: no fault makes correct replicas disagree. Uses transient faults.</summary>
     Safety,
 
-    /// <summary>Liveness: as many replicas as tolerated fail for good, and the others must go on.</summary>
+    /// <summary>Liveness: f replicas fail permanently, and the others must keep making progress.</summary>
     Liveness,
 }
 
-/// <summary>The settings of a run. Together with the schedule of faults they decide all that happens.</summary>
+/// <summary>The settings of a run. Together with the fault schedule, they fully determine the run.</summary>
 internal sealed record RunSettings
 {
     /// <summary>The seed of all random numbers.</summary>
@@ -34,13 +34,11 @@ internal sealed record RunSettings
     /// <summary>Whether connections keep the order of their messages, as TCP does, or delays reorder them.</summary>
     public bool KeepsOrder { get; init; }
 
-    /// <summary>The settings of the clients.</summary>
     public ClientSettings Clients { get; init; } = ClientSettings.Default;
 
     /// <summary>The settings of links and circuits.</summary>
     public LinkSettings Links { get; init; } = new();
 
-    /// <summary>The settings of the replicas.</summary>
     public ReplicaSettings Replica { get; init; } = ReplicaSettings.Default with
     {
         Window = 16,
@@ -56,9 +54,9 @@ internal sealed record RunSettings
 }
 
 /// <summary>
-/// Derives the settings of a run from its seed. Most mistakes show when a fault begins or ends, so clients are busy at
-/// those times in every run. In one run of eight they are busy all the time. In one of eight, values are so large that
-/// a state takes several messages. Timeouts differ from run to run.
+/// Derives the settings of a run from its seed. Most bugs appear when a fault begins or ends, so clients are always
+/// busy at those times. In one run in eight, they are busy throughout. Also in one run in eight, values are so large
+/// that a state transfer needs several messages. Timeouts vary between runs.
 /// </summary>
 internal static class SeedSettings
 {
@@ -82,8 +80,8 @@ internal static class SeedSettings
         {
             Clients = dice.Chance(LargeValues) ? clients with { ValueBytes = LargeBytes } : clients,
             Replica = settings.Replica with { ViewTimeout = view, StatusInterval = view / 2 },
-            // Safety must hold in any order. But a session discards every frame that overtakes another, so the bound
-            // on the time of progress assumes a network that keeps the order.
+            // Safety must hold for any message order. The liveness time limit assumes in-order delivery, because a
+            // session discards every frame that overtakes another.
             KeepsOrder = mode == RunMode.Liveness,
         };
     }

@@ -4,15 +4,15 @@ using CretoAkka.Simulation.Faults;
 namespace CretoAkka.Simulation.Runs;
 
 /// <summary>
-/// A run that somebody wrote down: lines of <c>replicas 4</c>, <c>mode liveness</c>, <c>seconds 120</c>,
-/// <c>seed 3</c>, <c>value 8000</c> (bytes), then one event of the schedule a line. What follows a # is for readers.
+/// A scripted run. Each line is a fault event or a setting: <c>replicas 4</c>, <c>mode liveness</c>,
+/// <c>seconds 120</c>, <c>seed 3</c> or <c>value 8000</c> (bytes). A # starts a comment.
 /// </summary>
-/// <param name="Settings">The run's.</param>
-/// <param name="Schedule">What goes wrong.</param>
+/// <param name="Settings">The settings of the run.</param>
+/// <param name="Schedule">The faults to inject.</param>
 internal sealed record Scenario(RunSettings Settings, IReadOnlyList<FaultEvent> Schedule)
 {
-    /// <summary>Reads a scenario.</summary>
-    /// <exception cref="FormatException">A line is none of these.</exception>
+    /// <summary>Parses the text of a scenario.</summary>
+    /// <exception cref="FormatException">A line is neither a valid setting nor a valid event.</exception>
     public static Scenario Parse(string text)
     {
         var settings = new RunSettings { Seed = 1, KeepsLines = true };
@@ -27,7 +27,6 @@ internal sealed record Scenario(RunSettings Settings, IReadOnlyList<FaultEvent> 
         return new(settings, schedule);
     }
 
-    /// <summary>Runs it.</summary>
     public RunResult Run() => Simulator.Run(Settings, Schedule);
 
     private static RunSettings With(RunSettings settings, string line) => line.Split(' ') switch

@@ -8,7 +8,9 @@ using CretoAkka.Simulation.Nodes;
 
 namespace CretoAkka.Simulation.Runs;
 
-/// <summary>One run: replicas, circuits, clients, troubles in virtual time. The same settings, the same run.</summary>
+/// <summary>
+/// Runs replicas, circuits, clients and faults in virtual time. The same settings and schedule give the same run.
+/// </summary>
 internal sealed class Simulator
 {
     private readonly RunSettings _settings;
@@ -25,7 +27,7 @@ internal sealed class Simulator
     {
         _settings = settings;
         var dice = new Dice(settings.Seed);
-        dice.Fork(); // The schedule's.
+        dice.Fork(); // Skip the first fork, which ScheduleOf uses.
         _log = new EventLog(() => _agenda.Now, settings.KeepsLines);
         var group = new ReplicaGroup(Enumerable.Range(0, settings.Replicas).Select(ScheduleText.NameOf));
         var network = new SimulatedNetwork(_agenda, dice.Fork(), settings.Replicas + settings.Clients.Gateways)
@@ -48,7 +50,7 @@ internal sealed class Simulator
     /// <summary>The gateways with their clients.</summary>
     public IReadOnlyList<Gateway> Gateways => _gateways;
 
-    /// <summary>What goes wrong in a run, if nobody says otherwise.</summary>
+    /// <summary>Derives the default fault schedule from the seed.</summary>
     public static IReadOnlyList<FaultEvent> ScheduleOf(RunSettings settings)
     {
         var dice = new Dice(settings.Seed).Fork();
@@ -89,7 +91,7 @@ internal sealed class Simulator
     public void CheckHistory() =>
         _history.Check(_gateways.SelectMany(g => g.Clients).Select(c => c.Unanswered()).OfType<Operation>());
 
-    /// <summary>Plans the faults, and starts the nodes and the clients.</summary>
+    /// <summary>Schedules the faults, and starts the nodes and the clients.</summary>
     public void Start(IReadOnlyList<FaultEvent> schedule)
     {
         _injector.Plan(schedule);
