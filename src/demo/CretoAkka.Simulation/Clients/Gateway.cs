@@ -109,7 +109,8 @@ internal sealed class Gateway : IEndpoint
         var client = Clients.First(c => c.Id == reply.Client);
         if (client.Timestamp != reply.Timestamp || client.Request is null)
             return;
-        (_view, LastAnswer) = (outcome.View, _agenda.Now);
+        _view = outcome.View;
+        LastAnswer = _agenda.Now;
         Answered++;
         _history.Add(client.Answer(outcome.Result, _agenda.Now));
         Later(client);

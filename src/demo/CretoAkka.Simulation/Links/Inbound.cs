@@ -69,6 +69,7 @@ internal sealed class Inbound(ILinkHost host, int peer, SessionPolicy policy)
                 _past.Dequeue();
             _past.Enqueue(_active.Nonce);
         }
-        (_active, _proposed) = (new(host, peer, policy, nonce), null);
+        _active = new(host, peer, policy, nonce);
+        _proposed = null;
     }
 }

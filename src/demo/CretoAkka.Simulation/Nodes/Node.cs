@@ -218,7 +218,8 @@ internal sealed class Node : Process, ILinkHost, IEndpoint
         {
             if (_links[peer] is not { } link || !(_dirty[peer] || link.Gate.Transitions.Count > 0))
                 continue;
-            (isMoving, _dirty[peer]) = (true, false);
+            isMoving = true;
+            _dirty[peer] = false;
             Advance(peer, link);
         }
         return _circuits.HandleNotices() || isMoving;
@@ -528,7 +529,8 @@ internal sealed class Disk
     /// <summary>Erases all records.</summary>
     public void Lose()
     {
-        (_state, IsLost) = (new(), true);
+        _state = new();
+        IsLost = true;
         _written.Clear();
     }
 

@@ -67,7 +67,9 @@ internal abstract class Process(Agenda agenda)
     /// <summary>Starts the process. Its clock begins at zero, like the clock of a real node.</summary>
     protected void Start(long incarnation)
     {
-        (IsUp, Incarnation, _behind) = (true, incarnation, _stoodStillAt ?? agenda.Now);
+        IsUp = true;
+        Incarnation = incarnation;
+        _behind = _stoodStillAt ?? agenda.Now;
         _armedFor = null;
     }
 
@@ -100,7 +102,8 @@ internal abstract class Process(Agenda agenda)
     {
         if (_stoodStillAt is not { } at)
             return;
-        (_behind, _stoodStillAt) = (_behind + (agenda.Now - at), null);
+        _behind += agenda.Now - at;
+        _stoodStillAt = null;
         _armedFor = null;
         Run(Wake);
     }
