@@ -7,10 +7,9 @@ namespace CretoAkka.Node.Commands;
 /// <summary>Reads the section <c>Creto</c> of a file such as <c>appsettings.json</c>, as a host does.</summary>
 internal static class AppSettingsFile
 {
-    /// <summary>The name of the section.</summary>
     public const string Section = "Creto";
 
-    /// <summary>Returns whether a file is one of .NET's configuration. Other JSON is read as HOCON.</summary>
+    /// <summary>Returns whether a file is a .NET configuration file. Other JSON is read as HOCON.</summary>
     public static bool Is(FileInfo file) =>
         file.Exists
         && file.Extension.Equals(".json", StringComparison.OrdinalIgnoreCase)
@@ -22,7 +21,7 @@ internal static class AppSettingsFile
     public static CretoConfiguration Load(FileInfo file) =>
         SectionLayer.Over(CretoConfiguration.Reference, "creto", SectionOf(file));
 
-    /// <summary>Returns the section of a file, which may not exist.</summary>
+    /// <summary>Returns the file's <c>Creto</c> section, which may not exist.</summary>
     /// <exception cref="CretoConfigurationException">The file is not valid JSON.</exception>
     public static IConfigurationSection SectionOf(FileInfo file)
     {

@@ -6,7 +6,8 @@ using CretoAkka.Replicas.Output;
 namespace CretoAkka.Node.Commands;
 
 /// <summary>
-/// <c>config check</c> and <c>config show</c>: the section <c>creto</c> by the library, the demo's own by the demo.
+/// Implements <c>config check</c> and <c>config show</c>. The library validates the <c>creto</c> section, and the demo
+/// validates its own settings.
 /// </summary>
 internal sealed class ConfigCommands : IConfigCommands
 {
@@ -48,8 +49,8 @@ internal sealed class ConfigCommands : IConfigCommands
         }
     }
 
-    // Right for an application of one's own, but perhaps not what was meant, or nothing for --config. A file that names
-    // its node is for that node alone, and not for the demo, which has four.
+    // Warns about settings that are valid, but perhaps unintended or unusable with --config. A file that sets a node
+    // name is meant for that one node, so it is not checked against the four-node demo.
     private static void Warn(FileInfo file, TextWriter error)
     {
         var configuration = Load(file);
@@ -98,12 +99,12 @@ internal sealed class ConfigCommands : IConfigCommands
     }
 }
 
-/// <summary>What <c>config check</c> and <c>config show</c> do. Each returns the exit status.</summary>
+/// <summary>The handlers of <c>config check</c> and <c>config show</c>. Each returns the exit status.</summary>
 internal interface IConfigCommands
 {
-    /// <summary>Says whether <paramref name="file"/> holds right settings.</summary>
+    /// <summary>Reports whether the settings in <paramref name="file"/> are valid.</summary>
     int Check(FileInfo file, TextWriter output, TextWriter error);
 
-    /// <summary>Prints the settings that <paramref name="file"/>, or nothing, leads to.</summary>
+    /// <summary>Prints the effective settings of <paramref name="file"/>, or the defaults if it is null.</summary>
     int Show(FileInfo? file, TextWriter output, TextWriter error);
 }

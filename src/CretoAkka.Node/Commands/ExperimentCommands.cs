@@ -5,12 +5,11 @@ using CretoAkka.Experiments.Processes;
 
 namespace CretoAkka.Node.Commands;
 
-/// <summary>The command line of experiments.</summary>
+/// <summary>Defines the <c>experiment</c> command and the hidden command for its worker processes.</summary>
 internal static class ExperimentCommands
 {
     private static IEnumerable<string> Names => ExperimentNames.All.Select(pair => pair.Name);
 
-    /// <summary>The commands.</summary>
     public static IEnumerable<Command> Of(IExperimentCommands commands) => [Experiment(commands), Work(commands)];
 
     private static Command Experiment(IExperimentCommands commands)

@@ -8,9 +8,7 @@ using CretoAkka.Replicas.Processes;
 
 namespace CretoAkka.Node.Commands;
 
-/// <summary>
-/// The usual help, with examples and exit statuses below it, by the name that the program is installed under.
-/// </summary>
+/// <summary>Prints the standard help with the tool's installed name, followed by examples and exit statuses.</summary>
 internal sealed partial class HelpWithExamples(HelpAction help) : SynchronousCommandLineAction
 {
     /// <inheritdoc/>
@@ -33,7 +31,7 @@ internal sealed partial class HelpWithExamples(HelpAction help) : SynchronousCom
         return status;
     }
 
-    // What a description says of a default is how it is written; what follows it is how the program holds it.
+    // Matches a default that is printed twice: by the description in command-line syntax, then as the parsed value.
     [GeneratedRegex(
         @"(?<first>\[default: [^]]*\]) +\[default: [^]]*\]", RegexOptions.ExplicitCapture, 1000)]
     private static partial Regex SecondDefault();
@@ -136,6 +134,6 @@ internal static class CommandExamples
             """,
     };
 
-    /// <summary>The examples of a command, by the words that call it; null: it has none.</summary>
+    /// <summary>Returns the examples for a command such as <c>config check</c>, or null if it has none.</summary>
     public static string? Of(string words) => Texts.GetValueOrDefault(words);
 }

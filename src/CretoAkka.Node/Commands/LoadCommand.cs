@@ -7,10 +7,9 @@ using CretoAkka.Replicas.Signing;
 
 namespace CretoAkka.Node.Commands;
 
-/// <summary>The command line of load.</summary>
+/// <summary>Defines the <c>load</c> command.</summary>
 internal static class LoadCommand
 {
-    /// <summary>The command.</summary>
     public static Command Of(IProcessCommands commands)
     {
         var urls = new Option<Uri[]>("--url")

@@ -13,7 +13,7 @@ using CretoAkka.Replicas.Sections;
 
 namespace CretoAkka.Node.Commands;
 
-/// <summary>The command line: what can be asked for. What is done then comes in as functions.</summary>
+/// <summary>Defines the tool's commands and options. The handlers are passed to the constructor.</summary>
 internal sealed class NodeCommands
 {
     private readonly Option<bool> _verbose = new("--verbose")
@@ -68,7 +68,6 @@ internal sealed class NodeCommands
             + "restart nodes. Anybody who has the link can do so.",
     };
 
-    /// <summary>Builds the commands.</summary>
     public NodeCommands(
         Func<DemoOptions, CancellationToken, Task<int>> demo,
         IConfigCommands config,
@@ -104,7 +103,8 @@ internal sealed class NodeCommands
     public RootCommand Root { get; }
 
     /// <summary>
-    /// Runs what the arguments ask for; a wrong command line costs one sentence and <see cref="ExitStatus.Misuse"/>.
+    /// Parses the arguments and runs the command. Invalid arguments produce a one-line error and <see
+    /// cref="ExitStatus.Misuse"/>.
     /// </summary>
     public async Task<int> RunAsync(IReadOnlyList<string> arguments, TextWriter output, TextWriter error)
     {
@@ -115,7 +115,7 @@ internal sealed class NodeCommands
             await error.WriteLineAsync($"error: {parsed.Errors[0].Message}");
             return ExitStatus.Misuse;
         }
-        // Ctrl-C is asked for by the token: the demo ends with a last line, and a status that says how it went.
+        // Ctrl-C only cancels the token, so that the demo can still print its summary and set the exit status.
         var invocation = new InvocationConfiguration
         {
             ProcessTerminationTimeout = null,
@@ -199,7 +199,6 @@ internal static class TourText
     private const string None = "none";
     private const string Default = "default";
 
-    /// <summary>The tour of that name.</summary>
     public static TourKind Parse(ArgumentResult result)
     {
         if (result.Tokens[0].Value is not (None or Default))
@@ -207,7 +206,7 @@ internal static class TourText
         return result.Tokens[0].Value == None ? TourKind.None : TourKind.Default;
     }
 
-    /// <summary>Without <c>--tour</c> an input has none; who asks for one would wait in vain.</summary>
+    /// <summary>Rejects an explicit request for a tour together with <c>--input</c>, which disables the tour.</summary>
     public static void RefuseWithInput(CommandResult result, Option<string?> input, Option<TourKind> tour)
     {
         if (result.GetResult(input) is not null && result.GetResult(tour)?.Tokens is [{ Value: Default }])
@@ -215,13 +214,13 @@ internal static class TourText
     }
 }
 
-/// <summary>What a command could not do, in one sentence.</summary>
+/// <summary>Reports the failure of a command in one sentence.</summary>
 internal static class CommandFailure
 {
-    /// <summary>Runs a command; what it throws becomes a sentence and a status.</summary>
+    /// <summary>Runs a command, and converts an exception to an error message and an exit status.</summary>
     /// <param name="command">The command.</param>
-    /// <param name="verbose">Whether where it was thrown is said, too.</param>
-    /// <param name="error">Takes the sentence.</param>
+    /// <param name="verbose">Whether to print the stack trace too.</param>
+    /// <param name="error">Receives the error message.</param>
     public static async Task<int> CatchAsync(Func<Task<int>> command, bool verbose, TextWriter error)
     {
         try
@@ -240,7 +239,7 @@ internal static class CommandFailure
         }
     }
 
-    // A kind of exception that is not made for readers is named: alone its message may say little.
+    // Include the type of an unexpected exception, because its message alone may not explain much.
     private static string SentenceOf(Exception e)
     {
         var said = e.Message.ReplaceLineEndings(" ");

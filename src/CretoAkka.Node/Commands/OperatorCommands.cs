@@ -5,13 +5,11 @@ using CretoAkka.Node.Operators;
 
 namespace CretoAkka.Node.Commands;
 
-/// <summary>The commands of who looks at a node from outside: <c>watch</c> and <c>peers</c>.</summary>
+/// <summary>Defines the commands that inspect running nodes: <c>watch</c> and <c>peers</c>.</summary>
 internal static class OperatorCommands
 {
-    /// <summary>The commands.</summary>
     public static IEnumerable<Command> All => [Watch(), new PeersCommand().Command];
 
-    /// <summary>Where the nodes are.</summary>
     public static Argument<NodeUrl[]> Urls() => new("url")
     {
         Description = "The HTTP address of a node, such as http://127.0.0.1:5080, or the link to its live page.",
@@ -19,14 +17,13 @@ internal static class OperatorCommands
         CustomParser = result => [.. result.Tokens.Select(token => Parse(token.Value, result)).OfType<NodeUrl>()],
     };
 
-    /// <summary>Which circuits of the node.</summary>
     public static Option<string?> Instance() => new("--instance")
     {
         Description = "The name of the circuits, if the nodes have several instances. [default: the name in the link]",
         HelpName = "name",
     };
 
-    /// <summary>The nodes that were asked for.</summary>
+    /// <summary>Returns the node URLs from the command line, with <c>--instance</c> applied.</summary>
     public static IReadOnlyList<NodeUrl> Asked(
         ParseResult parsed, Argument<NodeUrl[]> urls, Option<string?> instance) =>
     [

@@ -6,7 +6,7 @@ using CretoAkka.Replicas.Sections;
 
 namespace CretoAkka.Node.Commands;
 
-/// <summary>The command line of <c>peers</c>.</summary>
+/// <summary>Defines the <c>peers</c> command.</summary>
 internal sealed class PeersCommand
 {
     private const string TokenVariable = "CRETO_DASHBOARD_TOKEN";
@@ -60,7 +60,6 @@ internal sealed class PeersCommand
         });
     }
 
-    /// <summary>The command.</summary>
     public Command Command { get; }
 
     private PeersOptions Options(ParseResult parsed)

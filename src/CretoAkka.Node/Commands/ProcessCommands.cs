@@ -7,12 +7,11 @@ using CretoAkka.Replicas.Processes;
 
 namespace CretoAkka.Node.Commands;
 
-/// <summary>The command line of replicas in processes of their own.</summary>
+/// <summary>Defines the commands for running replicas as separate processes.</summary>
 internal static class ProcessCommands
 {
     private const int Most = 31;
 
-    /// <summary>The commands.</summary>
     public static IEnumerable<Command> Of(IProcessCommands commands) =>
         [Keys(commands), Cluster(commands), Replica(commands), LoadCommand.Of(commands)];
 

@@ -8,12 +8,11 @@ using CretoAkka.Simulation.Runs;
 
 namespace CretoAkka.Node.Commands;
 
-/// <summary>The command line of the simulator.</summary>
+/// <summary>Defines the <c>simulate</c> command and its subcommands.</summary>
 internal static class SimulateCommands
 {
     private const int Most = 31;
 
-    /// <summary>The command.</summary>
     public static Command Of(ISimulateCommands commands)
     {
         var seeds = new Option<(ulong First, ulong Last)>("--seeds")

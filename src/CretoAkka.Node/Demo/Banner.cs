@@ -4,10 +4,9 @@ using CretoAkka.Replicas.Http;
 
 namespace CretoAkka.Node.Demo;
 
-/// <summary>What is said first: where to reach the nodes, and the times that everything follows.</summary>
+/// <summary>The text printed at startup: the URLs of the nodes and the main timing settings.</summary>
 internal static class Banner
 {
-    /// <summary>Its lines.</summary>
     public static IEnumerable<string> Lines(
         HttpPorts ports, CretoSettings creto, DemoSettings demo, DemoOptions options, string? token)
     {
@@ -36,7 +35,7 @@ internal static class Banner
             : "ends:     with Ctrl-C" + (options.Input is null ? "" : ", or the end of the input");
     }
 
-    /// <summary>The line with the address of the live page; with a token, that of the page with controls.</summary>
+    /// <summary>Formats the link to the live page. A token enables the page's controls.</summary>
     public static string Page(int port, string? token) => token is null
         ? Invariant($"page:     http://127.0.0.1:{port}{NodeHttp.CircuitsPath}")
         : Invariant($"control:  http://127.0.0.1:{port}{NodeHttp.CircuitsPath}#token={token}");

@@ -6,12 +6,12 @@ using CretoAkka.Replicas.Nodes;
 namespace CretoAkka.Node.Demo;
 
 /// <summary>
-/// A user that keeps writing and reading through one node, on keys of its own, and checks what it reads against what it
-/// was told.
+/// A client that continuously writes and reads its own keys through one node, and checks each read against its
+/// acknowledged writes.
 /// </summary>
 internal sealed class BuiltInClient(ReplicaNode node, TimeSpan interval)
 {
-    /// <summary>Keys of one client.</summary>
+    /// <summary>The number of keys per client.</summary>
     public const int Keys = 16;
 
     private const int ReadEvery = 4;
@@ -25,13 +25,13 @@ internal sealed class BuiltInClient(ReplicaNode node, TimeSpan interval)
     /// <summary>Reads that contradict an acknowledged write.</summary>
     public long Wrong => Interlocked.Read(ref _wrong);
 
-    /// <summary>Whether it has begun an operation, and none was ever answered.</summary>
+    /// <summary>Whether the client has started an operation but has never received a reply.</summary>
     public bool IsUnanswered => _tried && !_answered;
 
-    /// <summary>The median time of the latest writes; null: none yet.</summary>
+    /// <summary>The median latency of recent writes, or null if there are none.</summary>
     public TimeSpan? Median => _latency.Median;
 
-    /// <summary>Goes on until it is cancelled; an operation without agreement is not the end.</summary>
+    /// <summary>Runs until cancelled. An operation that times out does not stop the client.</summary>
     public async Task RunAsync(CancellationToken cancellation)
     {
         using var timer = new PeriodicTimer(interval);
@@ -49,7 +49,7 @@ internal sealed class BuiltInClient(ReplicaNode node, TimeSpan interval)
         }
     }
 
-    /// <summary>Reads every key that was ever acknowledged once more; one that cannot be read is wrong too.</summary>
+    /// <summary>Reads back every key with an acknowledged write. A read that times out counts as wrong.</summary>
     public async Task VerifyAsync(CancellationToken cancellation)
     {
         for (var index = 0; index < Keys; index++)
@@ -72,7 +72,7 @@ internal sealed class BuiltInClient(ReplicaNode node, TimeSpan interval)
         _tried = true;
         try
         {
-            // What is read was written just before.
+            // A read uses the key of the preceding write.
             await (number % ReadEvery == 0
                 ? ReadAsync((int)((number - 1) % Keys), cancellation)
                 : WriteAsync((int)(number % Keys), number, cancellation));
@@ -80,7 +80,7 @@ internal sealed class BuiltInClient(ReplicaNode node, TimeSpan interval)
         }
         catch (TimeoutException)
         {
-            // Whether it took effect is not known; the expectation allows for both.
+            // The operation may or may not have taken effect. KeyExpectation allows both.
         }
     }
 
@@ -112,10 +112,10 @@ internal sealed class BuiltInClient(ReplicaNode node, TimeSpan interval)
     private string KeyOf(int index) => string.Create(CultureInfo.InvariantCulture, $"{node.Name}-client-{index}");
 }
 
-/// <summary>What may be read under one key that has a single writer. Not thread-safe.</summary>
+/// <summary>The values that a read may return for a key with a single writer. Not thread-safe.</summary>
 /// <remarks>
-/// A write that was given up may have taken effect, and still may, even after later ones: the replicas may order it at
-/// any time. So it stays possible; only what was replaced by an acknowledged write is not.
+/// The replicas may order an abandoned write at any time, even after later writes, so its value stays allowed. An
+/// acknowledged value is allowed only until the next write is acknowledged.
 /// </remarks>
 internal sealed class KeyExpectation
 {
@@ -127,10 +127,9 @@ internal sealed class KeyExpectation
     /// <summary>Whether any write was ever acknowledged.</summary>
     public bool IsWritten => _current is not null;
 
-    /// <summary>A write was acknowledged.</summary>
     public void Acknowledged(string value) => _current = value;
 
-    /// <summary>A write was given up.</summary>
+    /// <summary>Records a write that timed out or was cancelled.</summary>
     public void GivenUp(string value)
     {
         if (_doubtful.Count == MaxDoubtful)
@@ -138,11 +137,11 @@ internal sealed class KeyExpectation
         _doubtful.Enqueue(value);
     }
 
-    /// <summary>Whether this may be read; null: no value.</summary>
+    /// <summary>Returns whether a read may return this value. Null means that the key is absent.</summary>
     public bool Allows(string? value) => value == _current || (value is not null && _doubtful.Contains(value));
 }
 
-/// <summary>The latest latencies, for a median on the screen. Thread-safe.</summary>
+/// <summary>A ring buffer of recent latencies, used to display their median. Thread-safe.</summary>
 internal sealed class LatencyRing
 {
     private const int Size = 100;
@@ -151,14 +150,14 @@ internal sealed class LatencyRing
     private readonly TimeSpan[] _latest = new TimeSpan[Size];
     private int _count;
 
-    /// <summary>Adds one, in place of the oldest.</summary>
+    /// <summary>Adds a sample, and overwrites the oldest if the buffer is full.</summary>
     public void Add(TimeSpan latency)
     {
         lock (_lock)
             _latest[_count++ % Size] = latency;
     }
 
-    /// <summary>The median; null: none yet.</summary>
+    /// <summary>The median, or null if there are no samples.</summary>
     public TimeSpan? Median
     {
         get

@@ -5,7 +5,7 @@ using Spectre.Console;
 
 namespace CretoAkka.Node.Demo;
 
-/// <summary>What stands in a cell of the table, as Spectre's markup.</summary>
+/// <summary>Formats table cells as Spectre.Console markup.</summary>
 internal static class Cells
 {
     /// <summary>Explains <see cref="Circuit"/>'s abbreviations.</summary>
@@ -15,12 +15,12 @@ internal static class Cells
     /// <summary>Explains <see cref="NarrowCircuit"/>.</summary>
     public const string NarrowLegend = "below the state: median latency";
 
-    /// <summary>A circuit for a narrow terminal: its position, and below that its median latency.</summary>
+    /// <summary>Formats a circuit for a narrow terminal: its state, with the median latency below.</summary>
     public static string NarrowCircuit(PeerSnapshot reading) =>
         $"[{ColourOf(reading.Stats)}]{Position(reading.Stats)}[/]\n{Time(reading.LatencyP50)}";
 
     /// <summary>
-    /// A circuit: its position, median latency, timeout in force and what waits of each class, on two lines.
+    /// Formats a circuit on two lines: state, median latency, current timeout and queue length per message class.
     /// </summary>
     public static string Circuit(PeerSnapshot reading)
     {
@@ -33,7 +33,7 @@ internal static class Cells
                 $"q {waiting.Critical.Waiting}/{waiting.Normal.Waiting}/{waiting.Bulk.Waiting}");
     }
 
-    /// <summary>The weight that is cut off, of what may be; below it who is proven faulty.</summary>
+    /// <summary>Formats the isolated weight and its limit, with any peers that are proven faulty below.</summary>
     public static string CutOff(QuorumStats quorum)
     {
         var used = quorum.Limit is { } limit
@@ -44,7 +44,7 @@ internal static class Cells
             : $"{used}\n[red]faulty: {Markup.Escape(string.Join(", ", quorum.Charged))}[/]";
     }
 
-    /// <summary>A time, in the unit that suits it.</summary>
+    /// <summary>Formats a duration in seconds or milliseconds.</summary>
     public static string Time(TimeSpan? time) => time switch
     {
         null => "-",

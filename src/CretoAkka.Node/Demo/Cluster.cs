@@ -13,15 +13,13 @@ using CretoAkka.Replicas.Signing;
 
 namespace CretoAkka.Node.Demo;
 
-/// <summary>
-/// Four nodes in one process, each its own actor system behind its own proxy, and the faults they can be given.
-/// </summary>
+/// <summary>Four nodes in one process, each with its own actor system behind a proxy that can inject faults.</summary>
 internal sealed class Cluster : IAsyncDisposable
 {
-    /// <summary>How many nodes there are, and so how many consecutive HTTP ports.</summary>
+    /// <summary>The number of nodes, and of consecutive HTTP ports.</summary>
     public const int Size = 4;
 
-    /// <summary>The node that the tour's faults hit.</summary>
+    /// <summary>The target of the tour's faults.</summary>
     public const string Victim = "node-4";
 
     /// <summary>The names of all nodes, in order.</summary>
@@ -35,23 +33,23 @@ internal sealed class Cluster : IAsyncDisposable
     /// <summary>The nodes, in order.</summary>
     public ImmutableArray<ReplicaNode> Nodes { get; }
 
-    /// <summary>The nodes that are hit by no fault of the tour, and whose circuits are counted.</summary>
+    /// <summary>All nodes except the victim. Only their circuits count in the statistics.</summary>
     public IEnumerable<ReplicaNode> Observers => Nodes.Where(node => node.Name != Victim);
 
     /// <summary>The proxies.</summary>
     public LinkNetwork Network { get; }
 
-    /// <summary>The account kept beside the replicas.</summary>
+    /// <summary>A record kept outside the replicas to detect lost requests.</summary>
     public required Ledger Ledger { get; init; }
 
-    /// <summary>What users were told.</summary>
+    /// <summary>The counters for the run's summary.</summary>
     public required RunCounters Counters { get; init; }
 
     /// <summary>Makes the nodes and starts them.</summary>
     /// <param name="config">All settings.</param>
-    /// <param name="settings">The demonstrator's own.</param>
+    /// <param name="settings">The settings of the <c>demo</c> section.</param>
     /// <param name="store">Makes an empty store for the replica of this name.</param>
-    /// <param name="onEvent">Hears the events of circuits and quorum, with the name of their observer.</param>
+    /// <param name="onEvent">Receives each circuit or quorum event, with the name of the node that raised it.</param>
     public static Cluster Start(
         Config config,
         DemoSettings settings,
@@ -97,7 +95,8 @@ internal sealed class Cluster : IAsyncDisposable
         return new Cluster(keys, network, nodes) { Ledger = ledger, Counters = counters };
     }
 
-    // At once, an open circuit too; or later, when there was no place for it before.
+    // A peer is quarantined as soon as the evidence is reported, even if its circuit is already open. If the isolation
+    // budget is spent, that happens later, when a slot is free.
     private static PeerId? Quarantined(object happened) => happened switch
     {
         QuorumProtocol.EvidenceReported { IsQuarantined: true } e => e.Peer,
@@ -105,14 +104,16 @@ internal sealed class Cluster : IAsyncDisposable
         _ => default(PeerId?),
     };
 
-    /// <summary>Kills a node as its process's death would: no farewell, its connections reset.</summary>
+    /// <summary>
+    /// Simulates a process crash: resets the node's connections and stops it without notifying peers.
+    /// </summary>
     public Task KillAsync(ReplicaNode node)
     {
         Network.Cut(node.Name);
         return node.KillAsync();
     }
 
-    /// <summary>Starts a killed node again, reached at the same port, with nothing in memory.</summary>
+    /// <summary>Restarts a killed node on the same public port, with empty state.</summary>
     public async Task RestartAsync(ReplicaNode node)
     {
         Network.Restore(node.Name, await node.RestartAsync());
@@ -131,12 +132,12 @@ internal sealed class Cluster : IAsyncDisposable
         }
     }
 
-    /// <summary>The circuits that the observers hold towards <paramref name="peer"/>.</summary>
+    /// <summary>Returns the states of the observers' circuits to <paramref name="peer"/>.</summary>
     public IEnumerable<CircuitState> StatesTowards(string peer) => Observers
         .Where(node => node.Name != peer)
         .Select(node => node.System!.Circuits.GetStats(peer).State);
 
-    /// <summary>What became of the observers' messages, of all to all.</summary>
+    /// <summary>The message statistics of every observer for each of its peers.</summary>
     public IEnumerable<MessageStats> Messages =>
         from node in Observers
         let circuits = node.System!.Circuits
@@ -146,12 +147,12 @@ internal sealed class Cluster : IAsyncDisposable
     /// <summary>How often an observer would have cut off more than the protocol tolerates.</summary>
     public long IsolationRefused => Observers.Sum(node => node.System!.Circuits.GetQuorum().Refusals);
 
-    /// <summary>Trips at the observers, from the same statistics as their metric.</summary>
+    /// <summary>The total number of trips at the observers, from the same source as the exported metric.</summary>
     public long Opened => Observers.Sum(node => node.System!.Circuits.GetStats().Values.Sum(stats => stats.Trips));
 
     public async ValueTask DisposeAsync()
     {
-        // A frozen node would wait for its peers' farewell.
+        // A frozen node would block while it waits for its peers to close their connections.
         Network.Thaw(Victim);
         await Task.WhenAll(Nodes.Select(node => node.DisposeAsync().AsTask()));
         await Network.DisposeAsync();

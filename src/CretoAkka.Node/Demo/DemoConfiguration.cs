@@ -13,9 +13,8 @@ internal static class DemoConfiguration
 {
     private const string Name = "demo.conf";
 
-    /// <summary>Reads them.</summary>
-    /// <exception cref="CretoConfigurationException">The user's file cannot be read, or something is wrong in
-    /// it.</exception>
+    /// <summary>Loads and validates the configuration.</summary>
+    /// <exception cref="CretoConfigurationException">The user's file is unreadable or invalid.</exception>
     public static CretoConfiguration Load(FileInfo? file)
     {
         var configuration = Over(file);
@@ -23,8 +22,8 @@ internal static class DemoConfiguration
         return configuration;
     }
 
-    /// <summary>The times of the demo itself, once nothing else stands in the way of a start.</summary>
-    /// <exception cref="ConfigurationException">Something does, or a time is wrong; one sentence says what.</exception>
+    /// <summary>Checks that the demo can start with this configuration, and returns its timing settings.</summary>
+    /// <exception cref="ConfigurationException">A setting is invalid, or unusable in the demo.</exception>
     public static DemoSettings SettingsOf(CretoConfiguration configuration, FileInfo? file)
     {
         DemoNames.Check(configuration);
@@ -32,14 +31,16 @@ internal static class DemoConfiguration
     }
 
     /// <summary>
-    /// What is wrong with a file beside its section <c>creto</c>, whoever reads it; null: nothing is.
+    /// Returns an error outside the <c>creto</c> section that applies to any use of the file, or null.
     /// </summary>
     public static string? ProblemOf(FileInfo file) => SentenceOf(() => CheckedAnywhere(Over(file), file));
 
-    /// <summary>What alone the demo finds wrong with a file; null: nothing.</summary>
+    /// <summary>Returns the reason why the demo cannot use the file, or null if it can.</summary>
     public static string? ProblemInDemo(FileInfo file) => SentenceOf(() => SettingsOf(Load(file), file));
 
-    /// <summary>What is wrong must be wrong in the file, if there is one: the demo's own settings are right.</summary>
+    /// <summary>
+    /// The source to name in errors: the user's file if there is one, since the built-in settings are valid.
+    /// </summary>
     public static string Source(FileInfo? file) => file?.ToString() ?? Name;
 
     private static DemoSettings CheckedAnywhere(CretoConfiguration configuration, FileInfo? file)
@@ -64,7 +65,7 @@ internal static class DemoConfiguration
 
     private static CretoConfiguration Over(FileInfo? file)
     {
-        // Detours are not in the file, because it also serves nodes that lack the keys for them.
+        // Detours are enabled here because demo.conf is also used by nodes without the keys that detours need.
         var configuration = CretoConfiguration.Reference.WithText(ReadDemo(), Name)
             .WithText("creto.session.detours = on", "the demo");
         return file is null ? configuration : configuration.With(file);
@@ -78,11 +79,11 @@ internal static class DemoConfiguration
     }
 }
 
-/// <summary>Reads what a command line names as settings.</summary>
+/// <summary>Loads the settings file or profile named on the command line.</summary>
 internal static class NamedSettings
 {
-    /// <summary>Adds a file on top, or, where there is no such file, the profile of that name.</summary>
-    /// <exception cref="CretoConfigurationException">There is neither, or the file is not valid HOCON.</exception>
+    /// <summary>Applies a file on top, or the profile of that name if no such file exists.</summary>
+    /// <exception cref="CretoConfigurationException">Neither exists, or the file is not valid HOCON.</exception>
     public static CretoConfiguration With(this CretoConfiguration configuration, FileInfo named)
     {
         var name = named.ToString();
@@ -93,7 +94,8 @@ internal static class NamedSettings
 }
 
 /// <summary>
-/// The demo names its nodes, and declares them as the members. One file for all of them cannot say who each one is.
+/// Validates the node name and membership settings. The demo sets both itself: a file shared by all nodes cannot give
+/// each its own name.
 /// </summary>
 internal static class DemoNames
 {
@@ -101,8 +103,8 @@ internal static class DemoNames
     private const string Members = "creto.quorum.members";
     private const string Epoch = "creto.quorum.epoch";
 
-    /// <summary>Refuses names and members that cannot be the demo's.</summary>
-    /// <exception cref="ConfigurationException">There are such; one sentence says which.</exception>
+    /// <summary>Rejects a node name or a membership that conflicts with the demo's.</summary>
+    /// <exception cref="ConfigurationException">A setting conflicts. The message names it.</exception>
     public static void Check(CretoConfiguration configuration)
     {
         var settings = configuration.ToSettings();
@@ -130,10 +132,9 @@ internal static class DemoNames
     }
 }
 
-/// <summary>Says what a file writes in vain.</summary>
+/// <summary>Prints the configuration's warnings, such as those about settings that have no effect.</summary>
 internal static class ConfigurationWarnings
 {
-    /// <summary>One line each.</summary>
     public static void Write(CretoConfiguration configuration, TextWriter error)
     {
         foreach (var warning in configuration.Warnings())

@@ -5,10 +5,10 @@ using CretoAkka.Replicas.Output;
 
 namespace CretoAkka.Node.Demo;
 
-/// <summary>The demo, from its options to its exit status.</summary>
-/// <param name="options">What was asked for.</param>
-/// <param name="console">Where it talks to.</param>
-/// <param name="store">Makes an empty store for the replica of a name.</param>
+/// <summary>Validates the options, runs the demo and returns its exit status.</summary>
+/// <param name="options">The command-line options.</param>
+/// <param name="console">The streams and terminal to use.</param>
+/// <param name="store">Creates an empty store for the named replica.</param>
 internal sealed class DemoRun(DemoOptions options, RunConsole console, Func<string, IStateMachine> store)
 {
     /// <summary>A demo with healthy stores.</summary>
@@ -16,8 +16,8 @@ internal sealed class DemoRun(DemoOptions options, RunConsole console, Func<stri
     {
     }
 
-    /// <summary>Runs until its time is over, its input has ended, or it is cancelled.</summary>
-    /// <returns>0: all promises kept. 1: not. 2: it could not start, and one sentence said why.</returns>
+    /// <summary>Runs until the duration elapses, the input ends, or the token is cancelled.</summary>
+    /// <returns>0 if all checks passed, 1 if any failed, or 2 if the demo could not start.</returns>
     public async Task<int> RunAsync(CancellationToken cancellation)
     {
         try

@@ -9,9 +9,7 @@ using CretoAkka.Replicas.Output;
 
 namespace CretoAkka.Node.Demo;
 
-/// <summary>
-/// What happens once everything that was asked for turned out right: the cluster lives, is shown, and is judged.
-/// </summary>
+/// <summary>Runs the demo with validated options: starts the cluster, displays it and checks the result.</summary>
 internal sealed class DemoSession
 {
     private readonly DemoOptions _options;
@@ -27,14 +25,14 @@ internal sealed class DemoSession
     {
         (_options, _console, _page, _settings) = (options, console, page, settings);
         _creto = page.Configuration.ToSettings();
-        // With an input, what was read is alone on standard output.
+        // With --input, standard output is reserved for the results of reads.
         _talk = options.Input is null ? console.Output : console.Error;
         _view = ViewOf(options, console, _talk, Elapsed, Banner.Page(page.Port, page.Token));
     }
 
     /// <summary>
-    /// A table where there is a terminal to draw it on and nobody asked for lines; with an input the terminal is for
-    /// what is read.
+    /// Chooses the live table if there is a terminal, except with <c>--plain</c>, or with <c>--input</c>, which needs
+    /// the terminal for the results of reads.
     /// </summary>
     internal static IRunView ViewOf(
         DemoOptions options, RunConsole console, TextWriter talk, Func<TimeSpan> clock, string page) =>
@@ -42,7 +40,7 @@ internal sealed class DemoSession
             ? new PlainView(talk, clock)
             : new LiveView(console.Terminal, clock, page);
 
-    /// <summary>Lives through the run and writes its summary.</summary>
+    /// <summary>Runs the demo and writes its summary.</summary>
     /// <returns>The exit status.</returns>
     public async Task<int> RunAsync(
         Func<string, IStateMachine> store,
@@ -58,7 +56,7 @@ internal sealed class DemoSession
         await using (var cluster = Cluster.Start(_page.Configuration.ToConfig(), _settings, store, _view.Changed))
         {
             using var faults = new FaultPanel(cluster, _view.Step);
-            // Two who inject faults would contradict each other.
+            // Manually injected faults would conflict with the tour.
             var panel = _options.Tour == TourKind.None ? faults.ToPanel() : null;
             await using var servers = await NodeServers.StartAsync(cluster, ports, _creto.Dashboard, panel);
             summary = await RunAsync(cluster, faults, input, cancellation);
@@ -85,7 +83,9 @@ internal sealed class DemoSession
         return summary;
     }
 
-    /// <summary>Clients and tour, until the time is over, the input has ended, or the run is cancelled.</summary>
+    /// <summary>
+    /// Runs the clients and the tour until the duration elapses, the input ends, or the run is cancelled.
+    /// </summary>
     private async Task<bool> LiveAsync(
         Cluster cluster, IEnumerable<BuiltInClient> clients, TextReader? input, CancellationToken cancellation)
     {
@@ -107,16 +107,16 @@ internal sealed class DemoSession
     private TimeSpan Elapsed() => Stopwatch.GetElapsedTime(_started);
 }
 
-/// <summary>What the demo says of its page where nobody else does.</summary>
+/// <summary>The configuration with the demo's dashboard defaults filled in.</summary>
 /// <param name="Configuration">All settings.</param>
 /// <param name="Port">The HTTP port of the first node.</param>
-/// <param name="Token">The token that was made for this run; null: none was.</param>
+/// <param name="Token">The token generated for this run, or null if none was generated.</param>
 internal sealed record DemoDashboard(CretoConfiguration Configuration, int Port, string? Token)
 {
     private const string Section = "creto.dashboard";
     private const string Control = "--control";
 
-    /// <summary>One page shows all four; with <c>--control</c> it may do something.</summary>
+    /// <summary>Configures the page to show all four nodes, and enables its controls for <c>--control</c>.</summary>
     public static DemoDashboard Of(CretoConfiguration configuration, int firstPort, DemoOptions options)
     {
         var own = configuration.ToSettings().Dashboard;
@@ -143,10 +143,10 @@ internal sealed class NodeServers : IAsyncDisposable
 
     private NodeServers(ImmutableArray<NodeHttp> servers) => _servers = servers;
 
-    /// <summary>Where they are, in the order of the nodes.</summary>
+    /// <summary>The URLs of the servers, in node order.</summary>
     public IReadOnlyList<string> Urls => [.. _servers.Select(server => server.Url)];
 
-    /// <summary>Starts one for each node, on ports that are taken already.</summary>
+    /// <summary>Starts a server for each node, on ports that the caller has reserved.</summary>
     public static async Task<NodeServers> StartAsync(
         Cluster cluster, HttpPorts ports, DashboardSettings? page = null, DashboardPanel? panel = null)
     {

@@ -3,43 +3,40 @@ using CretoAkka.Replicas.Sections;
 
 namespace CretoAkka.Node.Demo;
 
-/// <summary>The section <c>demo</c>: times of the demonstrator itself. Immutable.</summary>
+/// <summary>The timing settings in the <c>demo</c> section. Immutable.</summary>
 internal sealed record DemoSettings
 {
-    /// <summary>Traffic before the first fault. Key <c>demo.tour.before</c>.</summary>
+    /// <summary>The delay before the first fault. Key <c>demo.tour.before</c>.</summary>
     public required TimeSpan Before { get; init; }
 
     /// <summary>
-    /// How long node-4 hangs at least; longer until every observer has noticed. Key <c>demo.tour.hang-for</c>.
+    /// The minimum time that node-4 hangs, extended until every observer has noticed. Key <c>demo.tour.hang-for</c>.
     /// </summary>
     public required TimeSpan HangFor { get; init; }
 
     /// <summary>
-    /// How long node-4 stays dead at least; longer until every observer has noticed. Key <c>demo.tour.down-for</c>.
+    /// The minimum time that node-4 is down, extended until every observer has noticed. Key <c>demo.tour.down-for</c>.
     /// </summary>
     public required TimeSpan DownFor { get; init; }
 
-    /// <summary>
-    /// How long node-4 stays in quarantine at least once it has lied. Key <c>demo.tour.lie-for</c>.
-    /// </summary>
+    /// <summary>The minimum time that node-4 is quarantined after it lies. Key <c>demo.tour.lie-for</c>.</summary>
     public required TimeSpan LieFor { get; init; }
 
-    /// <summary>How long the link between node-1 and node-4 is cut at least. Key <c>demo.tour.cut-for</c>.</summary>
+    /// <summary>The minimum time that the link from node-1 to node-4 is cut. Key <c>demo.tour.cut-for</c>.</summary>
     public required TimeSpan CutFor { get; init; }
 
-    /// <summary>Traffic after each recovery. Key <c>demo.tour.between</c>.</summary>
+    /// <summary>The delay between a recovery and the next fault. Key <c>demo.tour.between</c>.</summary>
     public required TimeSpan Between { get; init; }
 
-    /// <summary>How long the tour waits at most for circuits to open or close. Key <c>demo.tour.limit</c>.</summary>
+    /// <summary>The maximum wait for circuits to open or close. Key <c>demo.tour.limit</c>.</summary>
     public required TimeSpan Limit { get; init; }
 
     /// <summary>
-    /// The length of run that the tour's times are meant for; a shorter run shortens them. Key
-    /// <c>demo.tour.length</c>.
+    /// The run length that the tour's durations assume. A shorter run scales them down. Key <c>demo.tour.length</c>.
     /// </summary>
     public required TimeSpan Length { get; init; }
 
-    /// <summary>Between two operations of the built-in client. Key <c>demo.client.interval</c>.</summary>
+    /// <summary>The interval between operations of the built-in client. Key <c>demo.client.interval</c>.</summary>
     public required TimeSpan ClientInterval { get; init; }
 
     /// <summary>
@@ -47,19 +44,20 @@ internal sealed record DemoSettings
     /// </summary>
     public required TimeSpan ClientRetry { get; init; }
 
-    /// <summary>A request without agreement for this long is given up. Key <c>demo.client.timeout</c>.</summary>
+    /// <summary>How long a request waits for agreement before it fails. Key <c>demo.client.timeout</c>.</summary>
     public required TimeSpan ClientTimeout { get; init; }
 
     /// <summary>
-    /// How long start and end wait at most for replicas and circuits to agree. Key <c>demo.converge</c>.
+    /// The maximum wait at the end of a run for replicas to agree and circuits to close. Key <c>demo.converge</c>.
     /// </summary>
     public required TimeSpan Converge { get; init; }
 
     /// <summary>Reads the section.</summary>
     /// <param name="config">The whole configuration.</param>
-    /// <param name="source">What a wrong time is blamed on.</param>
-    /// <exception cref="ConfigurationException">A time is missing, unreadable, or not longer than zero; a key is
-    /// unknown.</exception>
+    /// <param name="source">The source to name in error messages.</param>
+    /// <exception cref="ConfigurationException">
+    /// A duration is missing, malformed or not positive, or a key is unknown.
+    /// </exception>
     public static DemoSettings From(Config config, string source)
     {
         var section = new NodeSection(config, "demo", source);
@@ -82,7 +80,7 @@ internal sealed record DemoSettings
         return settings;
     }
 
-    /// <summary>The same tour in a run of this length: shorter where the run is, never longer.</summary>
+    /// <summary>Scales the tour down to fit a shorter run. It is never scaled up.</summary>
     public DemoSettings ScaledTo(TimeSpan? duration)
     {
         var scale = duration is { } length && length < Length ? length / Length : 1;

@@ -5,17 +5,17 @@ using CretoAkka.Replicas.Nodes;
 namespace CretoAkka.Node.Demo;
 
 /// <summary>
-/// The faults as buttons. Every node can hang; node-4, whose circuits nobody counts, can also be killed and can lie.
+/// Dashboard buttons that inject faults. Any node can hang. Only node-4, whose circuits are excluded from the
+/// statistics, can also be killed or made to lie.
 /// </summary>
-/// <param name="cluster">Whose nodes they are.</param>
-/// <param name="say">Takes a line on what happens now.</param>
+/// <param name="cluster">The cluster to inject faults into.</param>
+/// <param name="say">Receives a progress message for each action.</param>
 internal sealed class FaultPanel(Cluster cluster, Action<string> say) : IDisposable
 {
     private readonly SemaphoreSlim _one = new(1);
     private readonly ReplicaNode _victim = cluster.Nodes.Single(node => node.Name == Cluster.Victim);
     private bool _isOver;
 
-    /// <summary>The buttons.</summary>
     public DashboardPanel ToPanel() => new(
         "Inject faults",
         [
@@ -26,7 +26,7 @@ internal sealed class FaultPanel(Cluster cluster, Action<string> say) : IDisposa
             Act(_victim, "lie", LieAsync),
         ]);
 
-    /// <summary>Takes back whatever was done, and does nothing more: the run is judged next.</summary>
+    /// <summary>Undoes all faults and rejects further actions, in preparation for the final checks.</summary>
     public async Task EndAsync()
     {
         await _one.WaitAsync();
@@ -100,12 +100,13 @@ internal sealed class FaultPanel(Cluster cluster, Action<string> say) : IDisposa
     }
 }
 
-/// <summary>Makes node-4 break the protocol in a way that proves itself.</summary>
+/// <summary>Makes node-4 equivocate, which gives its peers proof that it is faulty.</summary>
 internal static class Lie
 {
     /// <summary>
-    /// Votes for two things at one place: ahead of what any observer has executed, for what is decided nobody looks at
-    /// any more, and within the window of all of them, however far their last stable checkpoint is behind.
+    /// Sends two conflicting votes for one sequence number. The number must be above any that an observer has executed,
+    /// because votes for decided numbers are ignored. It must also be inside every observer's window, even if that
+    /// observer's last stable checkpoint lags behind.
     /// </summary>
     public static async Task TellAsync(Cluster cluster, ReplicaNode liar)
     {

@@ -6,17 +6,17 @@ using CretoAkka.Replicas.Nodes;
 namespace CretoAkka.Node.Demo;
 
 /// <summary>
-/// node-4 hangs, recovers, is killed, restarts empty, lies and is released. Then its link to node-1 is cut. A fault
-/// lasts at least as long as the settings say, and until the observers have reacted; a recovery until all is as before.
+/// node-4 hangs, recovers, is killed, restarts empty, lies and is released. Then its link to node-1 is cut. Each fault
+/// lasts for at least its configured time, and until the observers have reacted. The tour then waits for full recovery.
 /// </summary>
-/// <param name="cluster">Whose node-4 it is.</param>
-/// <param name="settings">The times.</param>
-/// <param name="say">Takes a line on what happens now.</param>
+/// <param name="cluster">The cluster to inject faults into.</param>
+/// <param name="settings">The durations of the steps.</param>
+/// <param name="say">Receives a progress message for each step.</param>
 internal sealed class FaultTour(Cluster cluster, DemoSettings settings, Action<string> say)
 {
     private readonly ReplicaNode _victim = cluster.Nodes.Single(node => node.Name == Cluster.Victim);
 
-    /// <summary>Goes through all of it; whatever fault is on when it is cancelled is taken back.</summary>
+    /// <summary>Runs the whole tour. Cancellation undoes the active fault.</summary>
     public async Task RunAsync(CancellationToken cancellation)
     {
         try
@@ -90,7 +90,7 @@ internal sealed class FaultTour(Cluster cluster, DemoSettings settings, Action<s
             await Task.Delay(rest, cancellation);
     }
 
-    /// <summary>The fault lasts: at least so long, and until all observers have noticed.</summary>
+    /// <summary>Waits until all observers have noticed the fault and its minimum duration has elapsed.</summary>
     private async Task LastAsync(TimeSpan atLeast, CancellationToken cancellation)
     {
         var started = Stopwatch.GetTimestamp();
@@ -133,12 +133,12 @@ internal sealed class FaultTour(Cluster cluster, DemoSettings settings, Action<s
         $"{(good ? yes : no)} after {Stopwatch.GetElapsedTime(started).TotalSeconds:0.0} s"));
 }
 
-/// <summary>Waits for what other threads bring about.</summary>
+/// <summary>Waits for a condition that other threads make true.</summary>
 internal static class Poll
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>Looks again and again; false if it did not come to pass within <paramref name="limit"/>.</summary>
+    /// <summary>Polls the condition. Returns false if it is not met within <paramref name="limit"/>.</summary>
     public static async Task<bool> HoldsAsync(
         Func<Task<bool>> condition, TimeSpan limit, CancellationToken cancellation)
     {
@@ -152,15 +152,15 @@ internal static class Poll
         return true;
     }
 
-    /// <summary>Looks again and again; false if it did not come to pass within <paramref name="limit"/>.</summary>
+    /// <summary>Polls the condition. Returns false if it is not met within <paramref name="limit"/>.</summary>
     public static Task<bool> HoldsAsync(Func<bool> condition, TimeSpan limit, CancellationToken cancellation) =>
         HoldsAsync(() => Task.FromResult(condition()), limit, cancellation);
 }
 
-/// <summary>Takes faults back.</summary>
+/// <summary>Undoes injected faults.</summary>
 internal static class Recovery
 {
-    /// <summary>Whatever hangs goes on, who lied is released, who is dead restarts, what was forced is reset.</summary>
+    /// <summary>Resumes hung nodes, restarts dead ones, resets forced circuits and ends the quarantine.</summary>
     public static async Task HealAsync(Cluster cluster)
     {
         foreach (var node in cluster.Nodes)
@@ -171,7 +171,7 @@ internal static class Recovery
             foreach (var (peer, stats) in circuits.GetStats())
                 if (stats.Mode is CircuitMode.ForcedOpen or CircuitMode.ForcedClosed)
                     circuits.Reset(peer);
-        Release(cluster); // Last: a place that is free may have gone to who is proven faulty.
+        Release(cluster); // Last, because a budget slot freed above may have gone to quarantine the faulty node.
     }
 
     /// <summary>Ends the quarantine of node-4 at every observer.</summary>

@@ -1,15 +1,15 @@
 namespace CretoAkka.Node.Demo;
 
-/// <summary>Shows a run while it goes on. Thread-safe.</summary>
+/// <summary>Displays the progress of a run. Thread-safe.</summary>
 internal interface IRunView
 {
-    /// <summary>A step of the tour, or of the run.</summary>
+    /// <summary>Reports a step of the tour or the run.</summary>
     void Step(string line);
 
-    /// <summary>Something happened to a circuit, or to the quorum.</summary>
+    /// <summary>Reports a circuit or quorum event.</summary>
     void Changed(string observer, object happened);
 
-    /// <summary>Nothing is shown any more: what happens now is only the nodes' leaving.</summary>
+    /// <summary>Stops the output, because any later events are caused by the shutdown of the nodes.</summary>
     void End();
 
     /// <summary>Shows snapshots until it is cancelled.</summary>

@@ -5,16 +5,16 @@ using CretoAkka.Replicas.Nodes;
 
 namespace CretoAkka.Node.Demo;
 
-/// <summary>Judges a cluster at the end of a run: waits, bounded, until it has come to rest, then compares.</summary>
-/// <param name="cluster">Nobody writes to it any more.</param>
-/// <param name="clients">They have stopped.</param>
-/// <param name="limit">How long to wait.</param>
-/// <param name="complain">Takes a sentence for each promise that was not kept.</param>
+/// <summary>Checks a cluster at the end of a run: waits for it to settle, then compares the replicas.</summary>
+/// <param name="cluster">The cluster, which must no longer receive writes.</param>
+/// <param name="clients">The clients, which must have stopped.</param>
+/// <param name="limit">The maximum wait for the cluster to settle.</param>
+/// <param name="complain">Receives a message for each failed check.</param>
 internal sealed class Judgement(
     Cluster cluster, IReadOnlyCollection<BuiltInClient> clients, TimeSpan limit, Action<string> complain)
 {
-    /// <summary>The summary of the run.</summary>
-    /// <param name="agreed">Whether every operation of the input found agreement.</param>
+    /// <summary>Runs the checks and returns the summary of the run.</summary>
+    /// <param name="agreed">Whether the replicas agreed on every input operation.</param>
     public async Task<RunSummary> ReachAsync(bool agreed)
     {
         foreach (var client in clients)
@@ -65,30 +65,30 @@ internal sealed class Judgement(
     }
 }
 
-/// <summary>What is found at the end of a run, and which promises that breaks. Immutable.</summary>
+/// <summary>The state of the cluster at the end of a run, and the checks that it fails. Immutable.</summary>
 internal sealed record Findings
 {
     /// <summary>Replicas that should answer.</summary>
     public required int Replicas { get; init; }
 
-    /// <summary>Those that answered.</summary>
+    /// <summary>The statuses of the replicas that answered.</summary>
     public required ImmutableArray<ReplicaProtocol.ReplicaStatus> Statuses { get; init; }
 
     /// <summary>Circuits that are not closed, as <c>node-1 to node-4</c>.</summary>
     public required ImmutableArray<string> OpenCircuits { get; init; }
 
-    /// <summary>Acknowledged requests that were not executed, or are read otherwise than they were written.</summary>
+    /// <summary>Acknowledged requests that were not executed, plus reads that failed verification.</summary>
     public required long Lost { get; init; }
 
-    /// <summary>Whether every operation of the input found agreement.</summary>
+    /// <summary>Whether the replicas agreed on every input operation.</summary>
     public required bool Agreed { get; init; }
 
-    /// <summary>Whether the built-in clients tried, and none ever had an answer.</summary>
+    /// <summary>Whether the built-in clients sent requests, but none ever received a reply.</summary>
     public bool Unanswered { get; init; }
 
     /// <summary>
-    /// Replicas outside the largest group that agrees, among those that have executed the most; and those that had to
-    /// be told by a quorum what their state is.
+    /// The number of divergent replicas: those at the highest executed sequence number that disagree with the largest
+    /// group there, and those whose state had to be corrected from a quorum.
     /// </summary>
     public int Divergent
     {
@@ -102,10 +102,10 @@ internal sealed record Findings
         }
     }
 
-    /// <summary>All answer, are equally far, and reach each other: waiting longer would bring nothing.</summary>
+    /// <summary>Whether all replicas answer, have caught up and have only closed circuits.</summary>
     public bool IsAtRest => AllAnswer && EquallyFar && OpenCircuits.IsEmpty;
 
-    /// <summary>A sentence for each promise that was not kept.</summary>
+    /// <summary>A message for each failed check.</summary>
     public IEnumerable<string> BrokenPromises
     {
         get

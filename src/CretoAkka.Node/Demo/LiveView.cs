@@ -4,10 +4,8 @@ using Spectre.Console.Rendering;
 
 namespace CretoAkka.Node.Demo;
 
-/// <summary>
-/// A table that follows the run: one row an observer, one column a peer, and what happened last below it.
-/// </summary>
-/// <param name="console">The terminal. A frame fits its size, from 80 by 24 on.</param>
+/// <summary>A live table with a row per observer and a column per peer, followed by the latest events.</summary>
+/// <param name="console">The terminal. Frames adapt to any size of at least 80 by 24.</param>
 /// <param name="clock">The time since the start of the run.</param>
 /// <param name="page">The line with the address of the live page. Every frame has it.</param>
 internal sealed class LiveView(IAnsiConsole console, Func<TimeSpan> clock, string page) : IRunView

@@ -5,9 +5,9 @@ using CretoAkka.Quorums;
 
 namespace CretoAkka.Node.Demo;
 
-/// <summary>Lines, for files, pipes and terminals that can do no more.</summary>
-/// <param name="output">Takes the lines; each is written whole.</param>
-/// <param name="clock">Since the run's start.</param>
+/// <summary>Line-by-line output for files, pipes and dumb terminals.</summary>
+/// <param name="output">Receives the lines, each in a single write.</param>
+/// <param name="clock">The time since the start of the run.</param>
 internal sealed class PlainView(TextWriter output, Func<TimeSpan> clock) : IRunView
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
@@ -78,10 +78,10 @@ internal sealed class PlainView(TextWriter output, Func<TimeSpan> clock) : IRunV
     }
 }
 
-/// <summary>Says in a line what happened to a circuit, or to the quorum.</summary>
+/// <summary>Formats a circuit or quorum event as one line.</summary>
 internal static class EventText
 {
-    /// <summary>The line; null for what is not worth one.</summary>
+    /// <summary>Returns the line, or null for an event that is not displayed.</summary>
     public static string? Of(string observer, object happened) => happened switch
     {
         CircuitProtocol.CircuitOpened e => $"{observer}: circuit to {e.Peer} opened because of {e.Cause}",

@@ -3,29 +3,32 @@ using Spectre.Console;
 
 namespace CretoAkka.Node.Demo;
 
-/// <summary>Where a run talks to: standard streams, or a test's.</summary>
+/// <summary>The streams and terminal of a run, which tests can replace.</summary>
 /// <param name="Output">Standard output.</param>
 /// <param name="Error">Standard error.</param>
-/// <param name="Input">Standard input; null: it is closed.</param>
-/// <param name="Terminal">Shows the live table; null: output is no terminal, or one that can only take lines.</param>
+/// <param name="Input">Standard input, or null if it is closed.</param>
+/// <param name="Terminal">The terminal for the live table, or null if the output cannot display one.</param>
 internal sealed record RunConsole(TextWriter Output, TextWriter Error, TextReader? Input, IAnsiConsole? Terminal)
 {
-    /// <summary>The process's own.</summary>
+    /// <summary>The console of the current process.</summary>
     public static RunConsole System => new(
         Console.Out, Console.Error, StandardInput.IsClosed ? null : Console.In, SystemTerminal);
 
     /// <summary>The process's terminal, if a table can be drawn on it.</summary>
     public static IAnsiConsole? SystemTerminal => TerminalOf(Console.IsOutputRedirected, AnsiConsole.Console);
 
-    /// <summary>A table is drawn over the last one, which takes ANSI sequences: TERM=dumb has none.</summary>
+    /// <summary>
+    /// Returns the console if it can redraw a table. That needs ANSI sequences, which TERM=dumb lacks.
+    /// </summary>
     internal static IAnsiConsole? TerminalOf(bool isRedirected, IAnsiConsole console) =>
         isRedirected || !console.Profile.Capabilities.Ansi ? null : console;
 }
 
-/// <summary>Whether this process was given a standard input.</summary>
+/// <summary>Detects whether this process was started with standard input closed.</summary>
 /// <remarks>
-/// Where it was not (<c>&lt;&amp;-</c>) the first file that the runtime opens, a pipe that it wakes itself by, gets the
-/// number 0. Who reads standard input then waits for ever and takes the runtime's bytes, so that it cannot end either.
+/// In that case (<c>&lt;&amp;-</c>), descriptor 0 goes to the first file that the runtime opens, its internal wake-up
+/// pipe. Reading standard input would then block forever and consume the runtime's bytes, so the process could not
+/// exit.
 /// </remarks>
 internal static class StandardInput
 {
@@ -33,10 +36,10 @@ internal static class StandardInput
     private const int GetFlags = 1; // F_GETFD
     private const int CloseOnExec = 1; // FD_CLOEXEC
 
-    /// <summary>Whether number 0 is nothing, or not what the process was started with.</summary>
+    /// <summary>Whether descriptor 0 is closed, or was opened by this process rather than inherited.</summary>
     public static bool IsClosed => !OperatingSystem.IsWindows() && IsOwn(FileControl(Descriptor, GetFlags));
 
-    // What is closed on exec was opened after it: nobody handed it to this process.
+    // A descriptor with the close-on-exec flag cannot have been inherited.
     private static bool IsOwn(int flags) => flags < 0 || (flags & CloseOnExec) != 0;
 
     [DllImport("libc", EntryPoint = "fcntl", ExactSpelling = true)]

@@ -8,7 +8,7 @@ namespace CretoAkka.Node.Demo;
 /// <summary>The operations of <c>--input</c>, run through the first node.</summary>
 internal static class RunInput
 {
-    /// <summary>The file, standard input for <c>-</c>, or null without an input.</summary>
+    /// <summary>Opens the file. Returns standard input for <c>-</c>, or null if no input was given.</summary>
     /// <exception cref="IOException">The file cannot be read, or standard input is closed.</exception>
     public static TextReader? Open(string? input, TextReader? standardInput) => input switch
     {
@@ -18,7 +18,7 @@ internal static class RunInput
     };
 
     /// <summary>Runs to the end of the input.</summary>
-    /// <returns>Whether every operation found agreement, up to where it was cancelled.</returns>
+    /// <returns>True if the replicas agreed on every operation, or if the run was cancelled.</returns>
     public static async Task<bool> RunAsync(
         TextReader input, ReplicaNode node, RunConsole console, CancellationToken cancellation)
     {
@@ -29,7 +29,7 @@ internal static class RunInput
             console.Error);
         try
         {
-            // A read of a terminal or pipe cannot be cancelled: it is left behind.
+            // A read from a terminal or pipe cannot be cancelled, so its task is abandoned.
             return await Task.Run(() => run.RunAsync(input, cancellation), cancellation).WaitAsync(cancellation);
         }
         catch (OperationCanceledException)
@@ -39,21 +39,19 @@ internal static class RunInput
     }
 }
 
-/// <summary>Runs the operations of a text, one after the other.</summary>
-/// <param name="put">Writes; ends once the write is agreed on.</param>
-/// <param name="get">Reads; null: absent.</param>
-/// <param name="output">Takes what was read, and nothing else.</param>
-/// <param name="error">Takes what went wrong.</param>
+/// <summary>Runs operations from a text reader, one at a time.</summary>
+/// <param name="put">Writes a value, and completes when the replicas have agreed on the write.</param>
+/// <param name="get">Reads a value, or null if the key is absent.</param>
+/// <param name="output">Receives only the results of reads.</param>
+/// <param name="error">Receives error messages.</param>
 internal sealed class InputRun(
     Func<string, string, CancellationToken, Task> put,
     Func<string, CancellationToken, Task<string?>> get,
     TextWriter output,
     TextWriter error)
 {
-    /// <summary>
-    /// Reads to the end; a wrong line is named and skipped, an operation that finds no agreement likewise.
-    /// </summary>
-    /// <returns>Whether every operation found agreement; wrong lines do not count.</returns>
+    /// <summary>Runs to the end of the input. Reports and skips invalid lines and operations that time out.</summary>
+    /// <returns>Whether the replicas agreed on every operation. Invalid lines do not count.</returns>
     public async Task<bool> RunAsync(TextReader input, CancellationToken cancellation)
     {
         var agreed = true;
@@ -98,8 +96,8 @@ internal sealed class InputRun(
 internal static class OperationLine
 {
     /// <summary>
-    /// The operation of a line; null with an <paramref name="error"/> where it is wrong, null without one where it is
-    /// blank or a comment (#).
+    /// Parses a line. Returns null if it is blank, a comment (#) or invalid. Only an invalid line sets <paramref
+    /// name="error"/>.
     /// </summary>
     public static InputOperation? Parse(string line, out string? error)
     {
@@ -129,9 +127,7 @@ internal static class OperationLine
     private static string TooLong(string what, int most, int bytes) => string.Create(
         CultureInfo.InvariantCulture, $"a {what} has at most {most} bytes of UTF-8, and this one has {bytes}.");
 
-    /// <summary>
-    /// The first word; what follows starts after one separator, so that a value keeps its own white space.
-    /// </summary>
+    /// <summary>Splits off the first word and just one separator, so that a value keeps its white space.</summary>
     private static string Word(string text, out string rest)
     {
         var end = text.AsSpan().IndexOfAny(' ', '\t');
@@ -143,10 +139,9 @@ internal static class OperationLine
 }
 
 /// <summary>One operation on the replicated store.</summary>
-/// <param name="Key">The key: no white space in it.</param>
-/// <param name="Value">The value to put; null: a read.</param>
+/// <param name="Key">The key, which contains no white space.</param>
+/// <param name="Value">The value to write, or null for a read.</param>
 internal readonly record struct InputOperation(string Key, string? Value)
 {
-    /// <summary>Whether nothing changes.</summary>
     public bool IsRead => Value is null;
 }

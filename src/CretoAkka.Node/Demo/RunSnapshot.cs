@@ -7,20 +7,19 @@ using CretoAkka.Replicas.Nodes;
 namespace CretoAkka.Node.Demo;
 
 /// <summary>A run at one moment. Immutable.</summary>
-/// <param name="Elapsed">Since its start.</param>
+/// <param name="Elapsed">The time since the start of the run.</param>
 /// <param name="Committed">Writes acknowledged.</param>
 /// <param name="Reads">Reads answered.</param>
-/// <param name="CommitLatency">The median of the latest writes; null: none yet.</param>
+/// <param name="CommitLatency">The highest of the clients' median write latencies, or null without samples.</param>
 /// <param name="Nodes">Each node, in order.</param>
 internal sealed record RunSnapshot(
     TimeSpan Elapsed, long Committed, long Reads, TimeSpan? CommitLatency, ImmutableArray<NodeSnapshot> Nodes)
 {
-    /// <summary>What users were told, in a line.</summary>
+    /// <summary>A one-line summary of the completed writes and reads.</summary>
     public string Headline => string.Create(
         CultureInfo.InvariantCulture,
         $"{Committed} writes committed (median {Cells.Time(CommitLatency)}), {Reads} reads");
 
-    /// <summary>Takes one.</summary>
     public static async Task<RunSnapshot> TakeAsync(
         Cluster cluster, ImmutableArray<BuiltInClient> clients, TimeSpan elapsed) => new(
         elapsed,
@@ -32,13 +31,12 @@ internal sealed record RunSnapshot(
 
 /// <summary>A node at one moment. Immutable.</summary>
 /// <param name="Name">Its name.</param>
-/// <param name="Executed">Places its replica has executed; null: it is down.</param>
-/// <param name="Peers">What it knows of its peers.</param>
-/// <param name="Quorum">Whom it has cut off, and may; null: it is down.</param>
+/// <param name="Executed">The last executed sequence number, or null if the node is down.</param>
+/// <param name="Peers">The node's statistics for each peer.</param>
+/// <param name="Quorum">The node's isolation budget and its use, or null if the node is down.</param>
 internal sealed record NodeSnapshot(
     string Name, long? Executed, IReadOnlyList<PeerSnapshot> Peers, QuorumStats? Quorum)
 {
-    /// <summary>Takes one.</summary>
     public static async Task<NodeSnapshot> TakeAsync(ReplicaNode node)
     {
         var system = node.System;
@@ -47,13 +45,13 @@ internal sealed record NodeSnapshot(
     }
 }
 
-/// <summary>What one node knows of one peer now.</summary>
+/// <summary>One node's current statistics for one peer.</summary>
 /// <param name="Peer">The peer.</param>
-/// <param name="Stats">Its circuit.</param>
-/// <param name="LatencyP50">The median latency; null: no samples.</param>
-/// <param name="LatencyP99">The 99th percentile; null: no samples.</param>
+/// <param name="Stats">The statistics of the peer's circuit.</param>
+/// <param name="LatencyP50">The median latency, or null without samples.</param>
+/// <param name="LatencyP99">The 99th percentile, or null without samples.</param>
 /// <param name="Timeout">The timeout in force.</param>
-/// <param name="Messages">What was sent to it.</param>
+/// <param name="Messages">The statistics of messages sent to the peer.</param>
 internal sealed record PeerSnapshot(
     string Peer,
     CircuitStats Stats,
@@ -62,13 +60,12 @@ internal sealed record PeerSnapshot(
     TimeSpan Timeout,
     MessageStats Messages)
 {
-    /// <summary>Messages that wait.</summary>
     public int Queued => Messages.Queued;
 
     /// <summary>Whether a session is established.</summary>
     public bool Session => Messages.IsEstablished;
 
-    /// <summary>Reads all peers of a node, by name; none if it is down.</summary>
+    /// <summary>Returns a snapshot of each of the node's peers, or an empty list if the node is down.</summary>
     public static IReadOnlyList<PeerSnapshot> Of(ReplicaNode node)
     {
         if (node.System is not { } system)

@@ -3,16 +3,16 @@ using System.Text.Json.Serialization;
 
 namespace CretoAkka.Node.Demo;
 
-/// <summary>How a run went: the last line of the demo.</summary>
+/// <summary>The result of a run, printed as the demo's last line.</summary>
 /// <param name="Committed">Writes agreed on, and so acknowledged.</param>
 /// <param name="Reads">Reads agreed on.</param>
 /// <param name="Opened">Trips of the circuits that the observers node-1 to node-3 hold.</param>
 /// <param name="Recovered">How often those circuits closed again.</param>
 /// <param name="Lost">Acknowledged writes that are in no correct replica's state at the end.</param>
 /// <param name="Divergent">Replicas whose state differs from what the others agree on.</param>
-/// <param name="Superseded">Messages of the observers that a newer one, or a watermark, made useless.</param>
-/// <param name="Expired">Those that waited too long.</param>
-/// <param name="Trickled">Those that were sent though the circuit was not closed.</param>
+/// <param name="Superseded">The observers' messages that a newer message or a watermark made obsolete.</param>
+/// <param name="Expired">The observers' messages that expired in a queue.</param>
+/// <param name="Trickled">The observers' messages sent at a limited rate while the circuit was not closed.</param>
 /// <param name="IsolationRefused">How often an observer would have cut off more than the protocol tolerates.</param>
 /// <param name="Quarantined">How often an observer cut off a peer that was proven faulty.</param>
 /// <param name="Result"><c>ok</c> or <c>failed</c>.</param>
@@ -30,10 +30,10 @@ internal sealed record RunSummary(
     long Quarantined,
     string Result)
 {
-    /// <summary>The run kept its promises.</summary>
+    /// <summary>All checks passed.</summary>
     public const string Ok = "ok";
 
-    /// <summary>It did not.</summary>
+    /// <summary>At least one check failed.</summary>
     public const string Failed = "failed";
 
     /// <summary>The process's exit status.</summary>

@@ -3,16 +3,18 @@ using CretoAkka.Node.Demo;
 
 namespace CretoAkka.Node.Operators;
 
-/// <summary>A node's circuits in words. Names are peers' own: what would steer a terminal is not shown.</summary>
+/// <summary>
+/// Formats a node's circuits as text. Peers choose their own names, so terminal control characters are replaced.
+/// </summary>
 internal static class CircuitText
 {
-    /// <summary>The longest sentence of a node that is shown.</summary>
+    /// <summary>The maximum displayed length of a message from a node.</summary>
     public const int SentenceLength = 300;
 
     private const int NameLength = 60;
 
-    /// <summary>When a peer's trouble began, in UTC; with the day if that is not today's.</summary>
-    /// <param name="circuit">What a node says of the peer.</param>
+    /// <summary>Formats when a peer's trouble began, in UTC. Includes the date unless it is today.</summary>
+    /// <param name="circuit">The node's report on the peer.</param>
     /// <param name="now">The node's time.</param>
     public static string Since(CircuitReport circuit, DateTimeOffset now)
     {
@@ -21,19 +23,19 @@ internal static class CircuitText
         return began.Date == now.UtcDateTime.Date ? Text($"{began:HH:mm}") : Text($"{began:d MMM HH:mm}");
     }
 
-    /// <summary>How many probes failed since.</summary>
+    /// <summary>The number of failed probes since the trouble began.</summary>
     public static string FailedProbes(CircuitReport circuit) =>
         circuit.Trouble is { FailedProbes: > 0 and var failed } ? Text($"{failed}") : "";
 
-    /// <summary>How much of the last minute succeeded.</summary>
+    /// <summary>The success rate over the last minute.</summary>
     public static string Success(CircuitReport circuit) =>
         circuit.Lately?.SuccessRate is { } rate ? Text($"{Math.Floor(rate * 1000) / 10:0.#} %") : "-";
 
-    /// <summary>How many messages were delivered a second, over the last minute.</summary>
+    /// <summary>The messages delivered per second over the last minute.</summary>
     public static string Speed(CircuitReport circuit) =>
         circuit.Lately is { } lately ? Text($"{lately.MessagesPerSecond:0.#}") : "-";
 
-    /// <summary>Where the peer is: the host and port of its actor's path.</summary>
+    /// <summary>The host and port from the peer's actor path.</summary>
     public static string Host(CircuitReport circuit)
     {
         var path = circuit.Address ?? "";
@@ -41,7 +43,7 @@ internal static class CircuitText
         return Printable(host.Length == path.Length ? "" : host.Split('/')[0]);
     }
 
-    /// <summary>Why the trouble began; without one, why the circuit last changed.</summary>
+    /// <summary>The cause of the peer's trouble if it has any, otherwise of the circuit's last transition.</summary>
     public static string Cause(CircuitReport circuit) => Printable(circuit switch
     {
         { Evidence: { } evidence } => evidence,
@@ -51,7 +53,7 @@ internal static class CircuitText
         _ => circuit.Cause,
     });
 
-    /// <summary>How many failures in a row, of how many that open the circuit.</summary>
+    /// <summary>The number of consecutive failures, and the threshold that opens the circuit.</summary>
     public static string Failures(CircuitReport circuit) =>
         circuit.State == "Closed" ? Text($"{circuit.ConsecutiveFailures} of {circuit.FailureThreshold}") : "-";
 
@@ -59,7 +61,7 @@ internal static class CircuitText
     public static string LeftOut(IEnumerable<PeerView> peers) =>
         Text($"{peers.Count()} more, {peers.Count(peer => peer.IsTroubled)} of them in trouble");
 
-    /// <summary>Where the runbook says what to do: a line for each alert that these nodes' peers mean.</summary>
+    /// <summary>Returns a runbook link for each distinct alert on these nodes and their peers.</summary>
     public static IEnumerable<string> Help(IReadOnlyList<NodeReading> nodes, IReadOnlyList<PeerView> peers)
     {
         if (nodes.FirstOrDefault(node => node.Runbook.Length > 0) is not { Runbook: var runbook })
@@ -69,7 +71,7 @@ internal static class CircuitText
             .Select(alert => Printable($"what to do: {runbook}#{alert!.ToLowerInvariant()}", SentenceLength));
     }
 
-    /// <summary>Where a circuit is, in a word or two.</summary>
+    /// <summary>A short description of the circuit's state.</summary>
     public static string Position(CircuitReport circuit) => Printable(circuit switch
     {
         { Mode: not "Automatic" } => $"{circuit.State} ({circuit.Mode})",
@@ -99,22 +101,22 @@ internal static class CircuitText
         + (Since(circuit, node.Time) is { Length: > 0 } since ? $", in trouble since {since}" : "")
         + (FailedProbes(circuit) is { Length: > 0 } failed ? $", {failed} probes failed" : "");
 
-    /// <summary>A text without what a terminal would obey, cut to a length that fits.</summary>
+    /// <summary>Replaces terminal control characters and truncates the text.</summary>
     public static string Printable(string text, int longest = NameLength)
     {
         var shown = string.Concat(text.Select(c => Steers(c) ? '?' : c));
         return shown.Length <= longest ? shown : shown[..(longest - 1)] + "…";
     }
 
-    // Characters of format turn the direction of writing; a terminal may break a line at a separator.
+    // Format characters can reverse the text direction, and a terminal may break the line at a separator.
     private static bool Steers(char c) => char.GetUnicodeCategory(c) is
         UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.Surrogate
         or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator;
 
-    /// <summary>A time, in the unit that suits it.</summary>
+    /// <summary>Formats a duration in seconds or milliseconds.</summary>
     public static string Time(double? seconds) =>
         Cells.Time(seconds is >= 0 and < 1e9 ? TimeSpan.FromSeconds(seconds.Value) : null);
 
-    /// <summary>A text with its numbers as they are written everywhere.</summary>
+    /// <summary>Formats with the invariant culture.</summary>
     public static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
 }

@@ -8,18 +8,18 @@ using System.Text.Json;
 
 namespace CretoAkka.Node.Operators;
 
-/// <summary>Asks a node over the endpoints of its page.</summary>
-/// <param name="url">Where it is.</param>
-/// <param name="patience">How long it may be silent, in an answer or in its stream; null: 10 s.</param>
+/// <summary>An HTTP client for a node's dashboard endpoints.</summary>
+/// <param name="url">The node's address.</param>
+/// <param name="patience">The timeout for a response or the next stream event. Null means 10 s.</param>
 internal sealed class NodeClient(NodeUrl url, TimeSpan? patience = null) : IDisposable
 {
     private readonly TimeSpan _patience = patience ?? TimeSpan.FromSeconds(10);
 
-    // No limit on the whole: the stream has no end.
+    // No overall timeout, because the event stream never ends.
     private readonly HttpClient _http = new() { Timeout = Timeout.InfiniteTimeSpan };
 
     /// <summary>The circuits as JSON.</summary>
-    /// <exception cref="OperatorException">It does not answer, or not so.</exception>
+    /// <exception cref="OperatorException">The node does not respond, or returns an error.</exception>
     public async Task<string> ReadAsync(CancellationToken cancellation)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, url.Circuits);
@@ -32,9 +32,9 @@ internal sealed class NodeClient(NodeUrl url, TimeSpan? patience = null) : IDisp
             cancellation);
     }
 
-    /// <summary>The circuits as JSON each time that the node tells them: whether they change or not.</summary>
-    /// <exception cref="OperatorException">It does not answer, or not so.</exception>
-    /// <exception cref="OperationCanceledException">It says nothing any more, or the caller has had enough.</exception>
+    /// <summary>Yields the circuits as JSON for each update from the node, even if nothing changed.</summary>
+    /// <exception cref="OperatorException">The node does not respond, or returns an error.</exception>
+    /// <exception cref="OperationCanceledException">The stream timed out, or the caller cancelled.</exception>
     public async IAsyncEnumerable<string> StreamAsync([EnumeratorCancellation] CancellationToken cancellation)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, url.Stream);
@@ -51,9 +51,9 @@ internal sealed class NodeClient(NodeUrl url, TimeSpan? patience = null) : IDisp
         }
     }
 
-    /// <summary>Does something to a peer.</summary>
-    /// <returns>What the node says of it.</returns>
-    /// <exception cref="OperatorException">It was not done.</exception>
+    /// <summary>Forces, resets or releases a peer's circuit.</summary>
+    /// <returns>The node's reply, formatted for display.</returns>
+    /// <exception cref="OperatorException">The request failed or was rejected.</exception>
     public async Task<string> ActAsync(PeerAct act, string? token, CancellationToken cancellation)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, url.Act(act.Peer, act.Name));
@@ -124,7 +124,7 @@ internal sealed class NodeClient(NodeUrl url, TimeSpan? patience = null) : IDisp
         }
     }
 
-    // The node's own sentence, where it is one: whatever else answers may say anything.
+    // A node explains errors in plain text. Other content may come from an unrelated server, and is not shown.
     private async Task<string> RefusalAsync(HttpResponseMessage response, CancellationToken cancellation)
     {
         var status = string.Create(
@@ -136,5 +136,5 @@ internal sealed class NodeClient(NodeUrl url, TimeSpan? patience = null) : IDisp
     }
 }
 
-/// <summary>A node cannot be asked, or refuses: one sentence for who asked.</summary>
+/// <summary>A node is unreachable or rejected a request. The message is one sentence for the operator.</summary>
 internal sealed class OperatorException(string message, Exception? inner = null) : Exception(message, inner);

@@ -3,16 +3,18 @@ using System.Text.Json.Serialization;
 
 namespace CretoAkka.Node.Operators;
 
-/// <summary>A node, as it tells of itself. Times are in seconds. What a newer node adds is passed over.</summary>
+/// <summary>
+/// The state that a node reports. Durations are in seconds. Fields added by newer versions are ignored.
+/// </summary>
 /// <remarks>
-/// Settable, and so everything below: where a property can only be initialised, the generated reader leaves null for
-/// what is not said instead of the value here.
+/// The records in this file have setters because the generated JSON reader sets a missing init-only property to null,
+/// ignoring its initializer.
 /// </remarks>
 internal sealed record NodeReading
 {
     public string Node { get; set; } = "";
 
-    /// <summary>What these circuits are called; empty: they have no name.</summary>
+    /// <summary>The instance name, or empty for the unnamed instance.</summary>
     public string Instance { get; set; } = "";
 
     public bool Running { get; set; }
@@ -23,10 +25,10 @@ internal sealed record NodeReading
 
     public CircuitReport[] Circuits { get; set; } = [];
 
-    /// <summary>Where its team reads the runbook; empty: the node is of a version that does not say it.</summary>
+    /// <summary>The URL of the runbook. Empty if the node's version does not report it.</summary>
     public string Runbook { get; set; } = "";
 
-    /// <summary>Reads it; null: the text is no such thing.</summary>
+    /// <summary>Parses the JSON. Returns null if it is not a valid report.</summary>
     public static NodeReading? TryParse(string json)
     {
         try
@@ -41,7 +43,7 @@ internal sealed record NodeReading
     }
 }
 
-/// <summary>What the node may cut off. Weights.</summary>
+/// <summary>The node's quorum and isolation budget. All numbers are weights.</summary>
 internal sealed record QuorumReading
 {
     public long Total { get; set; }
@@ -56,11 +58,11 @@ internal sealed record QuorumReading
 
     public bool LocalIsolation { get; set; }
 
-    /// <summary>The alert that this means; null: none.</summary>
+    /// <summary>The name of the active alert, or null if there is none.</summary>
     public string? Alert { get; set; }
 }
 
-/// <summary>What it knows of a peer.</summary>
+/// <summary>A node's report on one peer.</summary>
 internal sealed record CircuitReport
 {
     public string Peer { get; set; } = "";
@@ -73,7 +75,7 @@ internal sealed record CircuitReport
 
     public bool Suspected { get; set; }
 
-    /// <summary>Empty if the node is of a version that does not say it.</summary>
+    /// <summary>Empty if the node's version does not report it.</summary>
     public string Reach { get; set; } = "";
 
     /// <summary>The member through which it is reached. Null if there is no detour.</summary>
@@ -81,7 +83,7 @@ internal sealed record CircuitReport
 
     public string? Evidence { get; set; }
 
-    /// <summary>The time since its last answer; null: it is not silent.</summary>
+    /// <summary>The time since the peer last answered, or null if it is not silent.</summary>
     public double? SilentFor { get; set; }
 
     public double SuccessRate { get; set; }
@@ -102,17 +104,17 @@ internal sealed record CircuitReport
 
     public long Trips { get; set; }
 
-    /// <summary>The path of the actor that receives its messages; null: it takes calls only.</summary>
+    /// <summary>The path of the actor that receives the peer's messages, or null if it only takes calls.</summary>
     public string? Address { get; set; }
 
-    /// <summary>What is wrong with it; null: nothing.</summary>
+    /// <summary>The peer's current problem, or null if it is healthy.</summary>
     public TroubleReading? Trouble { get; set; }
 
-    /// <summary>What it did over the last minute; null: not known.</summary>
+    /// <summary>The statistics of the last minute, or null if unknown.</summary>
     public LatelyReading? Lately { get; set; }
 }
 
-/// <summary>What is wrong with a peer.</summary>
+/// <summary>A peer's current problem.</summary>
 internal sealed record TroubleReading
 {
     public DateTimeOffset? Since { get; set; }
@@ -123,11 +125,11 @@ internal sealed record TroubleReading
 
     public long FailedProbes { get; set; }
 
-    /// <summary>The alert that it means: the runbook has a section of that name.</summary>
+    /// <summary>The name of the alert, which is also a section of the runbook.</summary>
     public string Alert { get; set; } = "";
 }
 
-/// <summary>What a peer did over the last minute.</summary>
+/// <summary>A peer's statistics over the last minute.</summary>
 internal sealed record LatelyReading
 {
     public double? SuccessRate { get; set; }
@@ -135,7 +137,7 @@ internal sealed record LatelyReading
     public double MessagesPerSecond { get; set; }
 }
 
-/// <summary>What became of an act.</summary>
+/// <summary>A node's reply to an operator action.</summary>
 internal sealed record ActReading
 {
     public string Reply { get; set; } = "";
@@ -143,7 +145,7 @@ internal sealed record ActReading
     public string Message { get; set; } = "";
 }
 
-/// <summary>What an act asks for besides.</summary>
+/// <summary>The request body of an operator action.</summary>
 internal sealed record ActRequest(double? Seconds, bool OverrideBudget);
 
 [JsonSourceGenerationOptions(

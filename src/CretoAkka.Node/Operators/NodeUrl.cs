@@ -1,21 +1,21 @@
 namespace CretoAkka.Node.Operators;
 
-/// <summary>Where a node serves HTTP, and the token for acts if the link brought one.</summary>
+/// <summary>A node's HTTP address, with an optional token for operator actions.</summary>
 /// <param name="Root">Its address without a path.</param>
-/// <param name="Token">From the link that the demo prints; null: it brought none.</param>
+/// <param name="Token">The token from a link such as the demo prints, or null if the link has none.</param>
 internal sealed record NodeUrl(Uri Root, string? Token)
 {
     private const string Scheme = "http://";
     private const string TokenMark = "#token=";
     private const string InstanceMark = "instance=";
 
-    /// <summary>Which circuits, of those that have a name; null: those that the page shows unasked.</summary>
+    /// <summary>The instance name. Null selects the instance that the page shows by default.</summary>
     public string? Instance { get; init; }
 
-    /// <summary>The circuits, once.</summary>
+    /// <summary>The endpoint for a snapshot of the circuits.</summary>
     public Uri Circuits => Of("/api/circuits");
 
-    /// <summary>The circuits, again and again.</summary>
+    /// <summary>The endpoint for a stream of updates.</summary>
     public Uri Stream => Of("/api/circuits/stream");
 
     /// <summary>Reads an address with or without <c>http://</c>, or a link to the node's page.</summary>
@@ -38,7 +38,7 @@ internal sealed record NodeUrl(Uri Root, string? Token)
         };
     }
 
-    /// <summary>Where an act on a peer is asked for.</summary>
+    /// <summary>Returns the endpoint for an action on a peer.</summary>
     public Uri Act(string peer, string act) => Of($"/api/circuits/{Uri.EscapeDataString(peer)}/{act}");
 
     /// <inheritdoc/>

@@ -3,19 +3,19 @@ using System.Collections.Immutable;
 namespace CretoAkka.Node.Operators;
 
 /// <summary>
-/// A table of peers as lines of text that are no wider than asked: where there is not room for every column, those that
-/// matter least at night are left out. Immutable.
+/// A text table of peers with a maximum width. If not all columns fit, those least useful during an incident are
+/// omitted. Immutable.
 /// </summary>
 internal sealed class PeerTable
 {
-    /// <summary>The number of the column that says where a circuit is.</summary>
+    /// <summary>The index of the state column.</summary>
     public const int Position = 1;
 
     private const string Gap = "  ";
     private const string SeenBy = "seen by";
     private const string SilentFor = "silent for";
 
-    // In the order in which they stand. The smaller the number, the earlier a column gets room.
+    // In display order. Columns with a lower priority number get space first.
     private static readonly ImmutableArray<Column> Columns =
     [
         new("peer", 0, view => CircuitText.Printable(view.Circuit.Peer)),
@@ -72,7 +72,7 @@ internal sealed class PeerTable
             [.. Enumerable.Range(0, peers.Count + 1).Select(row => RowOf(columns.Select(c => c.Cells[row])))]);
     }
 
-    /// <summary>Returns a cell, with the blanks that lead to the next one.</summary>
+    /// <summary>Returns a cell, padded up to the next column.</summary>
     public string Cell(int row, int column) => column == _widths.Length - 1
         ? Rows[row][column]
         : Rows[row][column].PadRight(_widths[column]) + Gap;

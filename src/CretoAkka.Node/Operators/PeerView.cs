@@ -2,10 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace CretoAkka.Node.Operators;
 
-/// <summary>What the nodes that were asked say of one peer. Immutable.</summary>
-/// <param name="Circuit">The worst that one of them says.</param>
-/// <param name="Time">When it said so.</param>
-/// <param name="SeenBy">Which of them say that something is wrong.</param>
+/// <summary>The combined reports of the queried nodes on one peer. Immutable.</summary>
+/// <param name="Circuit">The most severe report.</param>
+/// <param name="Time">The time of that report.</param>
+/// <param name="SeenBy">The nodes that report a problem with the peer.</param>
 /// <param name="Nodes">How many nodes know the peer.</param>
 internal sealed partial record PeerView(
     CircuitReport Circuit, DateTimeOffset Time, IReadOnlyList<string> SeenBy, int Nodes)
@@ -15,7 +15,7 @@ internal sealed partial record PeerView(
     /// <summary>Whether something is wrong with the peer.</summary>
     public bool IsTroubled => Badness(Circuit) > 0;
 
-    /// <summary>Who says so, in few words.</summary>
+    /// <summary>A short description of the nodes that report a problem.</summary>
     public string Observers => SeenBy.Count == Nodes && Nodes > 1 ? CircuitText.Text($"all {Nodes}")
         : SeenBy.Count <= MostNamed ? string.Join(", ", SeenBy)
         : CircuitText.Text($"{SeenBy.Count} of {Nodes}");
@@ -38,7 +38,8 @@ internal sealed partial record PeerView(
     [GeneratedRegex("[0-9]+", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
     private static partial Regex Digits();
 
-    // Who has trouble with most others has it itself. What it says of a peer counts only if nobody else knows the peer.
+    // A node that has trouble with most of its peers is probably the cause itself. Its report is used only if no
+    // healthier node knows the peer.
     private static PeerView Of(IGrouping<string, (NodeReading Node, CircuitReport Circuit)> peer)
     {
         var sighted = peer.Where(seen => !IsBlind(seen.Node)).ToList();

@@ -2,19 +2,19 @@ using CretoAkka.Replicas.Output;
 
 namespace CretoAkka.Node.Operators;
 
-/// <summary><c>peers</c>: lists the circuits of one or several nodes, or does something to some.</summary>
-/// <param name="options">What was asked for.</param>
-/// <param name="output">Takes the list, and what was done.</param>
-/// <param name="error">Takes what was refused, and which nodes are silent.</param>
+/// <summary>Implements <c>peers</c>: lists the circuits of nodes, or forces, resets or releases them.</summary>
+/// <param name="options">The command-line options.</param>
+/// <param name="output">Receives the list and the results of actions.</param>
+/// <param name="error">Receives errors about rejected actions and unreachable nodes.</param>
 /// <param name="width">How many characters a line may have.</param>
 /// <param name="height">How many lines the screen has.</param>
 internal sealed class PeersRun(
     PeersOptions options, TextWriter output, TextWriter error, int width = int.MaxValue, int height = int.MaxValue)
 {
-    // The line of one node, the headings, how many peers are left out, and a prompt of two lines.
+    // Reserved for one node's summary, the headings, the count of omitted peers and a two-line prompt.
     private const int OtherLines = 5;
 
-    /// <summary>Runs it; returns the exit status.</summary>
+    /// <summary>Runs the command and returns the exit status.</summary>
     public async Task<int> RunAsync(CancellationToken cancellation)
     {
         if (options.Acts.Count == 0)
@@ -29,7 +29,7 @@ internal sealed class PeersRun(
         return status;
     }
 
-    // One that is refused does not keep the others from being done.
+    // A rejected action does not prevent the remaining actions.
     private async Task<int> ActAsync(NodeUrl node, NodeClient client, PeerAct act, CancellationToken cancellation)
     {
         var where = options.Nodes.Count > 1 ? $"{node}: " : "";
@@ -57,7 +57,7 @@ internal sealed class PeersRun(
             : ExitStatus.Failed;
     }
 
-    // Null: it did not answer, which is said. One of several that is silent does not keep the others from being listed.
+    // If one of several nodes fails, prints the error and returns null, so that the others are still listed.
     private async Task<NodeReading?> AskAsync(NodeUrl url, CancellationToken cancellation)
     {
         using var client = new NodeClient(url);
@@ -95,18 +95,18 @@ internal sealed class PeersRun(
     }
 }
 
-/// <summary>What <c>peers</c> was asked for.</summary>
-/// <param name="Nodes">Where the nodes are.</param>
-/// <param name="Acts">What to do on each of them; none: list.</param>
-/// <param name="Token">The bearer token for all of them; null: that of each node's link.</param>
-/// <param name="TokenOtherwise">The bearer token where a link has none; null: none.</param>
-/// <param name="Json">Whether the list is the nodes' JSON, a line for each.</param>
+/// <summary>The command-line options of <c>peers</c>.</summary>
+/// <param name="Nodes">The addresses of the nodes.</param>
+/// <param name="Acts">The actions to run on each node. If empty, the circuits are listed.</param>
+/// <param name="Token">The bearer token for all nodes. If null, the token in each node's link is used.</param>
+/// <param name="TokenOtherwise">The fallback token, if any, for links without a token.</param>
+/// <param name="Json">Whether to print one line of JSON per node instead of a table.</param>
 internal sealed record PeersOptions(
     IReadOnlyList<NodeUrl> Nodes, IReadOnlyList<PeerAct> Acts, string? Token, string? TokenOtherwise, bool Json);
 
-/// <summary>What an operator does to a peer's circuit.</summary>
-/// <param name="Peer">Which peer.</param>
+/// <summary>An operator action on a peer's circuit.</summary>
+/// <param name="Peer">The peer's name.</param>
 /// <param name="Name">force-open, force-close, reset or release.</param>
-/// <param name="Duration">How long a force holds; null: until it is reset.</param>
-/// <param name="OverrideBudget">Whether it is cut off even if the protocol does not tolerate one more.</param>
+/// <param name="Duration">How long the circuit stays forced. Null means until it is reset.</param>
+/// <param name="OverrideBudget">Whether to open the circuit even if that exceeds the isolation budget.</param>
 internal sealed record PeerAct(string Peer, string Name, TimeSpan? Duration, bool OverrideBudget);

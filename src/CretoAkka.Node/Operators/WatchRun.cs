@@ -6,11 +6,11 @@ using Spectre.Console.Rendering;
 namespace CretoAkka.Node.Operators;
 
 /// <summary>
-/// <c>watch</c>: follows the circuits of nodes until it is interrupted, and over restarts of the nodes.
+/// Implements <c>watch</c>: follows the circuits of nodes until interrupted, and reconnects when a node restarts.
 /// </summary>
-/// <param name="nodes">Where the nodes are.</param>
-/// <param name="view">Shows what they tell. Called by one thread at a time.</param>
-/// <param name="patience">How long a node may be silent before that is said; null: 10 s.</param>
+/// <param name="nodes">The addresses of the nodes.</param>
+/// <param name="view">Displays the updates. Called by one thread at a time.</param>
+/// <param name="patience">How long a node may be silent before it is reported as lost. Null means 10 s.</param>
 internal sealed class WatchRun(IReadOnlyList<NodeUrl> nodes, IWatchView view, TimeSpan? patience = null)
 {
     private static readonly TimeSpan AgainAfter = TimeSpan.FromSeconds(1);
@@ -18,15 +18,15 @@ internal sealed class WatchRun(IReadOnlyList<NodeUrl> nodes, IWatchView view, Ti
     private readonly Lock _viewing = new();
     private int _absent;
 
-    /// <summary>Runs it; returns the exit status.</summary>
-    /// <exception cref="OperatorException">None of the nodes answers in the first place.</exception>
+    /// <summary>Runs the command and returns the exit status.</summary>
+    /// <exception cref="OperatorException">No node answers the first connection attempt.</exception>
     public async Task<int> RunAsync(CancellationToken cancellation)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var runs = nodes.Select(node => FollowAsync(node, stop.Token)).ToList();
         try
         {
-            await await Task.WhenAny(runs); // Only an exception ends one.
+            await await Task.WhenAny(runs); // These tasks end only by throwing.
             return ExitStatus.Done;
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
@@ -55,7 +55,7 @@ internal sealed class WatchRun(IReadOnlyList<NodeUrl> nodes, IWatchView view, Ti
         }
     }
 
-    // Returns why it ended: the stream of a node that runs has no end.
+    // Returns the error that ended the stream. A running node never ends its stream.
     private async Task<OperatorException> ListenAsync(NodeUrl node, Action came, CancellationToken cancellation)
     {
         using var client = new NodeClient(node, patience);
@@ -85,24 +85,24 @@ internal sealed class WatchRun(IReadOnlyList<NodeUrl> nodes, IWatchView view, Ti
         }
     }
 
-    /// <summary>The view that suits: JSON, a table on a terminal, lines elsewhere.</summary>
+    /// <summary>Chooses the view: JSON if requested, a table on a terminal, and plain lines otherwise.</summary>
     public static IWatchView ViewOf(bool json, IAnsiConsole? terminal, TextWriter output, TextWriter error) =>
         json ? new JsonWatch(output, error)
             : terminal is null ? new LinesWatch(output, error)
             : new TableWatch(terminal);
 }
 
-/// <summary>Shows what nodes tell of their circuits.</summary>
+/// <summary>Displays circuit updates from nodes.</summary>
 internal interface IWatchView
 {
-    /// <summary>A node told of them.</summary>
+    /// <summary>Displays an update from a node.</summary>
     void Show(NodeUrl from, NodeReading node, string json);
 
-    /// <summary>A node tells no more for now, and why.</summary>
+    /// <summary>Reports that the connection to a node is lost, and why.</summary>
     void Lost(NodeUrl from, string why);
 }
 
-/// <summary>Each telling as one line of JSON, for programs.</summary>
+/// <summary>Prints each update as one line of JSON.</summary>
 internal sealed class JsonWatch(TextWriter output, TextWriter error) : IWatchView
 {
     public void Show(NodeUrl from, NodeReading node, string json) => output.WriteLine(json.ReplaceLineEndings(""));
@@ -110,7 +110,7 @@ internal sealed class JsonWatch(TextWriter output, TextWriter error) : IWatchVie
     public void Lost(NodeUrl from, string why) => error.WriteLine(why);
 }
 
-/// <summary>A line for each change, for files and pipes: at first all circuits, then what changes.</summary>
+/// <summary>Prints every circuit once, then a line per change. Meant for files and pipes.</summary>
 internal sealed class LinesWatch(TextWriter output, TextWriter error) : IWatchView
 {
     private readonly Dictionary<NodeUrl, (string Head, Dictionary<string, string> Positions)> _last = [];
@@ -141,13 +141,13 @@ internal sealed class LinesWatch(TextWriter output, TextWriter error) : IWatchVi
 }
 
 /// <summary>
-/// A table that is drawn again in place, no larger than the terminal: the worst peers first, and how many are left out.
+/// A table that is redrawn in place and fits the terminal. It lists the worst peers first and counts those omitted.
 /// </summary>
 internal sealed class TableWatch(IAnsiConsole terminal) : IWatchView
 {
     private const int MostHeads = 4;
 
-    // Many nodes tell so often that a terminal would flicker.
+    // The minimum interval between redraws. Updates from many nodes would otherwise cause flicker.
     private static readonly TimeSpan Often = TimeSpan.FromSeconds(0.25);
 
     private readonly SortedDictionary<string, (NodeReading? Node, string? Silence)> _nodes =
@@ -178,8 +178,8 @@ internal sealed class TableWatch(IAnsiConsole terminal) : IWatchView
         var peers = PeerView.Of(nodes);
         var heads = Heads(width).ToList();
         var help = CircuitText.Help(nodes, peers).ToList();
-        var below = help.Sum(line => 1 + ((line.Length - 1) / width)); // A link is not cut.
-        var room = Math.Max(1, height - heads.Count - below - 3); // Headings, how many more, and the cursor's line.
+        var below = help.Sum(line => 1 + ((line.Length - 1) / width)); // Links wrap and are not truncated.
+        var room = Math.Max(1, height - heads.Count - below - 3); // Headings, omitted count and cursor line.
         var drawn = new Rows(
             [.. heads, .. Peers(peers, nodes.Count, width, room), .. help.Select(line => new Text(line))]);
         var erased = _lines == 0 ? "" : CircuitText.Text($"\u001b[{_lines}F\u001b[J");
@@ -187,7 +187,7 @@ internal sealed class TableWatch(IAnsiConsole terminal) : IWatchView
         terminal.Write(new Redrawn(erased, drawn));
     }
 
-    // Of many nodes, those that are silent or lack something come first.
+    // Nodes that are unreachable, down or have a quorum alert come first.
     private IEnumerable<IRenderable> Heads(int width)
     {
         var all = _nodes.Values
@@ -231,7 +231,7 @@ internal sealed class TableWatch(IAnsiConsole terminal) : IWatchView
         _ => new Style(Color.Green),
     };
 
-    // Erases and draws in one write: a terminal would show the empty moment between two.
+    // Erases and draws in one write, because the terminal would flicker between two writes.
     private sealed class Redrawn(string erase, IRenderable drawn) : Renderable
     {
         protected override IEnumerable<Segment> Render(RenderOptions options, int maxWidth) =>

@@ -7,17 +7,16 @@ using Spectre.Console;
 
 namespace CretoAkka.Node.Simulations;
 
-/// <summary>How far runs are: a bar on a terminal, otherwise a line for each tenth.</summary>
+/// <summary>Displays progress as a bar on a terminal, or otherwise as a line for every 10% of the runs.</summary>
 internal abstract class SimulationProgress : IDisposable
 {
-    /// <summary>Begins to show.</summary>
     public static SimulationProgress Begin(IAnsiConsole? terminal, TextWriter output, int runs) =>
         terminal is null ? new Lines(output, runs) : new Bar(terminal, runs);
 
-    /// <summary>A run ended.</summary>
+    /// <summary>Updates the display after a run finishes.</summary>
     public abstract void Show(Totals totals, TimeSpan took);
 
-    /// <summary>All have ended.</summary>
+    /// <summary>Finishes the display after the last run.</summary>
     public virtual void End()
     {
     }
@@ -64,10 +63,9 @@ internal abstract class SimulationProgress : IDisposable
     }
 }
 
-/// <summary>The sums of many runs as one line of JSON.</summary>
+/// <summary>Formats the totals of all runs as one line of JSON.</summary>
 internal static class TotalsText
 {
-    /// <summary>The line.</summary>
     public static string Of(Totals totals, TimeSpan took) => JsonSerializer.Serialize(new
     {
         runs = totals.Runs,
@@ -80,7 +78,7 @@ internal static class TotalsText
         faults = totals.Faults.ToDictionary(f => ScheduleText.Name(f.Key), f => f.Value, StringComparer.Ordinal),
     });
 
-    /// <summary>Virtual hours a second.</summary>
+    /// <summary>Returns the virtual hours simulated per second of real time.</summary>
     public static double Rate(Totals totals, TimeSpan took) =>
         totals.Elapsed.TotalHours / Math.Max(took.TotalSeconds, 0.001);
 }

@@ -5,7 +5,7 @@ using Spectre.Console;
 
 namespace CretoAkka.Node.Simulations;
 
-/// <summary>Runs simulations on all processors, shows how far they are, and tells of those that broke a rule.</summary>
+/// <summary>Runs simulations on all processors, displays progress and reports invariant violations.</summary>
 internal sealed class SimulationRunner(IAnsiConsole? terminal) : ISimulateCommands
 {
     private const int Failed = 1;
@@ -79,19 +79,19 @@ internal sealed class SimulationRunner(IAnsiConsole? terminal) : ISimulateComman
         SeedSettings.Of(seed, options.Replicas, options.Mode);
 }
 
-/// <summary>What the command line can ask of the simulator.</summary>
+/// <summary>The handler of the <c>simulate</c> command.</summary>
 internal interface ISimulateCommands
 {
-    /// <summary>Runs simulations; the status is 1 where a rule was broken.</summary>
+    /// <summary>Runs simulations. Returns exit status 1 if an invariant was violated.</summary>
     int Run(SimulateOptions options, TextWriter output, TextWriter error, CancellationToken cancellation);
 }
 
-/// <summary>Which simulated runs were asked for.</summary>
-/// <param name="First">The number of the first.</param>
-/// <param name="Last">The number of the last.</param>
-/// <param name="Replicas">n.</param>
-/// <param name="Mode">What they are to show.</param>
-/// <param name="Replay">One run to be told in full; null: all of them, in sums.</param>
-/// <param name="Scenario">A run that is written down; null: made up by its number.</param>
+/// <summary>The command-line options of <c>simulate</c>.</summary>
+/// <param name="First">The first seed.</param>
+/// <param name="Last">The last seed, inclusive.</param>
+/// <param name="Replicas">The number of replicas.</param>
+/// <param name="Mode">Whether to test safety or liveness.</param>
+/// <param name="Replay">The seed of one run to trace in full. If null, all seeds run and totals are printed.</param>
+/// <param name="Scenario">A file with a fault schedule. If null, schedules are generated from the seeds.</param>
 internal sealed record SimulateOptions(
     ulong First, ulong Last, int Replicas, RunMode Mode, ulong? Replay = null, FileInfo? Scenario = null);
