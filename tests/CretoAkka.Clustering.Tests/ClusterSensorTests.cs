@@ -148,7 +148,7 @@ public sealed class ClusterSensorTests : TestKit
 
     [Fact]
     [Trait("Category", "Long")]
-    public void Where_the_application_declares_members_peers_come_and_the_membership_stays()
+    public void A_sensor_that_declares_no_members_adds_peers_and_leaves_the_membership_alone()
     {
         var (a, b) = (Node("a", declares: false), Node("b", declares: false));
         foreach (var node in _systems)

@@ -23,7 +23,7 @@ public sealed class DeliveryProperties(ITestOutputHelper output)
 
     [Fact]
     [Trait("Decision", "D26")]
-    public void The_same_holds_with_detours() => Check(firstSeed: 1, runs: 1, AnyFaultWithDetours);
+    public void Delivery_guarantees_hold_with_detours() => Check(firstSeed: 1, runs: 1, AnyFaultWithDetours);
 
     [Fact]
     [Trait("Decision", "D26")]
@@ -32,7 +32,7 @@ public sealed class DeliveryProperties(ITestOutputHelper output)
 
     [Fact]
     [Trait("Category", "Long")]
-    public void The_same_holds_for_more_fixed_seeds()
+    public void Delivery_guarantees_hold_for_more_fixed_seeds()
     {
         Check(firstSeed: 3, runs: 10, AnyFault);
         Check(firstSeed: 2, runs: 3, AnyFaultWithDetours);
@@ -41,7 +41,7 @@ public sealed class DeliveryProperties(ITestOutputHelper output)
 
     [Fact]
     [Trait("Category", "Long")]
-    public void The_same_holds_for_hundreds_of_other_seeds() => Check(FirstLongSeed, runs: 300, AnyFault);
+    public void Delivery_guarantees_hold_for_hundreds_of_other_seeds() => Check(FirstLongSeed, runs: 300, AnyFault);
 
     [Fact]
     [Trait("Category", "Long")]

@@ -158,7 +158,7 @@ public sealed class QueueLimitTests : TwoNodes
     [Theory]
     [InlineData("max-total-bytes")]
     [InlineData("max-queue-bytes")]
-    public void What_SendAsync_has_accepted_displaces_no_other_message(string key)
+    public void Messages_accepted_by_SendAsync_displace_no_other_message(string key)
     {
         Start($"creto.circuit-breaker.fallback.{key} = 10MB");
         A.Circuits.ForceClose("b");

@@ -38,7 +38,7 @@ public sealed class SendAsyncTests : TwoNodes
     }
 
     [Fact]
-    public async Task It_waits_at_the_limit_of_a_closed_circuit_and_goes_on_when_the_peer_acknowledges()
+    public async Task SendAsync_waits_at_the_limit_of_a_closed_circuit_until_the_peer_acknowledges()
     {
         Start(Limits + "\ncreto.session.window.messages = 4");
         Network.Freeze("b");
@@ -55,7 +55,7 @@ public sealed class SendAsyncTests : TwoNodes
     }
 
     [Fact]
-    public void It_counts_the_messages_that_are_still_in_the_mailbox()
+    public void SendAsync_counts_the_messages_that_are_still_in_the_mailbox()
     {
         StartCutOff();
         for (var i = 0; i < 10; i++)
@@ -66,7 +66,7 @@ public sealed class SendAsyncTests : TwoNodes
     }
 
     [Fact]
-    public async Task It_waits_for_room_in_bytes()
+    public async Task SendAsync_waits_at_the_byte_limit()
     {
         StartCutOff("creto.circuit-breaker.fallback.max-queue-bytes = 25kB");
         await SendAsync(new byte[10_000]).WaitAsync(Patience);
@@ -79,7 +79,7 @@ public sealed class SendAsyncTests : TwoNodes
     [Theory]
     [InlineData(null)]
     [InlineData("key")]
-    public async Task What_it_accepted_is_never_dropped_for_room(string? key)
+    public async Task A_full_queue_never_drops_a_message_accepted_by_SendAsync(string? key)
     {
         StartCutOff();
         for (var i = 0; i < 10; i++)
@@ -122,7 +122,7 @@ public sealed class SendAsyncTests : TwoNodes
     }
 
     [Fact]
-    public async Task It_throws_after_the_longest_time_in_a_queue()
+    public async Task SendAsync_throws_after_the_maximum_queue_time()
     {
         StartCutOff();
         Send(0, 10);
@@ -138,7 +138,7 @@ public sealed class SendAsyncTests : TwoNodes
     }
 
     [Fact]
-    public async Task It_throws_the_reason_why_a_message_is_refused()
+    public async Task SendAsync_throws_with_the_reason_for_a_refusal()
     {
         Start();
         await SendAsync(0).WaitAsync(Patience); // Later messages may use its credit.
@@ -153,7 +153,7 @@ public sealed class SendAsyncTests : TwoNodes
     [Theory]
     [InlineData("removed")]
     [InlineData("stopped")]
-    public async Task It_throws_when_the_peer_is_removed_or_the_node_stops(string what)
+    public async Task SendAsync_throws_when_the_peer_is_removed_or_the_node_stops(string what)
     {
         StartCutOff();
         Send(0, 10);

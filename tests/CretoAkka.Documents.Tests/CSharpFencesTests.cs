@@ -31,5 +31,5 @@ public sealed class CSharpFencesTests
     [InlineData("circuits.Sent(peer);", 1)]
     [InlineData("string text = null;", 1)]
     [InlineData("using CretoAkka.Calls;\n\nclass C { public Outcome Of(Reply r) => Outcome.Neutral; }", 0)]
-    public void A_mistake_is_found(string code, int faults) => Assert.Equal(faults, new Snippet(code).Faults().Count());
+    public void Bad_code_is_found(string code, int faults) => Assert.Equal(faults, new Snippet(code).Faults().Count());
 }

@@ -19,7 +19,7 @@ public sealed partial class ContributingPageTests
         Exists(name), $"{Page} names {name}, which is nowhere in src.");
 
     [Fact]
-    public void Every_decision_has_a_place()
+    public void The_contributing_page_refers_to_every_decision()
     {
         var page = WorkingCopy.Read(Page);
         var named = Range().Matches(page).SelectMany(range => Enumerable.Range(

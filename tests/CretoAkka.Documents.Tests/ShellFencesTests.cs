@@ -19,7 +19,7 @@ public sealed class ShellFencesTests
 
     [Theory]
     [MemberData(nameof(Lines))]
-    public void A_command_can_be_followed(string place, string line) =>
+    public void A_documented_shell_command_is_valid(string place, string line) =>
         Assert.Empty(new ShellLine(line).Faults().Select(fault => $"{place}: {fault}"));
 
     [Fact]

@@ -31,7 +31,7 @@ public sealed partial class RulesTests
     }
 
     [Fact]
-    public void The_alerts_are_these() => Assert.Equal(
+    public void The_rules_define_exactly_the_expected_alerts() => Assert.Equal(
         AlertNames, AlertLine().Matches(Read("rules.yml")).Select(m => m.Groups["name"].Value).Order());
 
     [Theory]

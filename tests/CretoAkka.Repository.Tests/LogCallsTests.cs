@@ -10,7 +10,7 @@ public sealed class LogCallsTests
         Expect.None(Sources.SelectMany(path => LogCalls.Faults(path, Repository.Read(path))));
 
     [Fact]
-    public void The_calls_of_circuits_and_of_the_dashboard_are_among_them()
+    public void The_scan_finds_the_log_calls_of_circuits_and_of_the_dashboard()
     {
         Assert.NotEqual(0, LogCalls.Count(Repository.Read("src/CretoAkka/Circuits/CircuitAnnouncer.cs")));
         Assert.NotEqual(0, LogCalls.Count(Repository.Read("src/CretoAkka.Dashboard/Http/ControlCommands.cs")));

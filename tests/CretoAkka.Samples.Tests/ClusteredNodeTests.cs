@@ -39,7 +39,7 @@ public sealed class ClusteredNodeTests : IAsyncLifetime
     }
 
     [UnixFact]
-    public async Task Nobody_advises_a_restart_of_a_node_that_has_crashed_and_is_back()
+    public async Task No_restart_is_advised_for_a_node_that_has_crashed_and_is_back()
     {
         await AllHearEachOtherAsync();
 

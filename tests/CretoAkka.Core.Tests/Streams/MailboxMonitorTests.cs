@@ -47,7 +47,7 @@ public sealed class MailboxMonitorTests
     [InlineData(500, false)]
     [InlineData(999, false)]
     [InlineData(1000, true)]
-    public void What_the_target_took_in_the_last_second_raises_the_limit(int at, bool isFull)
+    public void Messages_that_the_target_took_in_the_last_second_raise_the_limit(int at, bool isFull)
     {
         Add(1, 3000, at: 0);
         Read(at: 0, takes: 1);
@@ -116,7 +116,7 @@ public sealed class MailboxMonitorTests
     }
 
     [Fact]
-    public void It_takes_four_readings_to_find_a_target_stuck_however_long_this_process_paused()
+    public void A_target_is_stuck_only_after_four_readings_however_long_this_process_paused()
     {
         Add(1, 10, at: 0);
 

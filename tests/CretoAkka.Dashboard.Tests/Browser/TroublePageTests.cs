@@ -19,7 +19,7 @@ public sealed class TroublePageTests(Chromium chromium)
         new() { ViewportSize = new() { Width = 390, Height = 844 }, IsMobile = true, HasTouch = true };
 
     [ChromiumFact]
-    public async Task Of_40_members_the_open_one_is_on_the_first_screen_on_a_phone_too()
+    public async Task The_open_member_among_40_is_on_the_first_screen_even_on_a_phone()
     {
         await using var others = await ManyNodes.StartAsync(Members);
         await using var host = await Host.StartAsync(

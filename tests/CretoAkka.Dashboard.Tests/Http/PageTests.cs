@@ -21,7 +21,7 @@ public sealed class PageTests
     }
 
     [Fact]
-    public async Task All_that_the_page_names_is_there_and_is_kept_until_it_changes()
+    public async Task Every_file_that_the_page_links_is_served_and_can_be_cached_by_its_ETag()
     {
         await using var host = await Host.StartAsync();
         var page = await host.Http.GetStringAsync(new Uri(host.Url, "/circuits"));

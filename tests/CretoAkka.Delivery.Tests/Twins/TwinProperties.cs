@@ -31,11 +31,11 @@ public sealed class TwinProperties(ITestOutputHelper output)
 
     [Fact]
     [Trait("Category", "Long")]
-    public Task The_same_holds_with_routers_full_mailboxes_and_dead_nodes() => CheckAsync(Seeds[1..]);
+    public Task Circuits_match_remote_references_with_routers_full_mailboxes_and_dead_nodes() => CheckAsync(Seeds[1..]);
 
     [Fact]
     [Trait("Category", "Long")]
-    public Task The_same_holds_for_a_hundred_other_seeds()
+    public Task Circuits_match_remote_references_for_a_hundred_other_seeds()
     {
         var first = Environment.GetEnvironmentVariable("CRETO_SEED") is { Length: > 0 } seed
             ? long.Parse(seed, CultureInfo.InvariantCulture)

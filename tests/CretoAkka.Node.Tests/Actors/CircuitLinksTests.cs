@@ -37,7 +37,7 @@ public sealed class CircuitLinksTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_call_that_nobody_answers_is_a_failure_of_it()
+    public async Task An_unanswered_call_is_a_failure_of_the_peers_circuit()
     {
         var links = Join(out var circuits);
 
@@ -62,7 +62,7 @@ public sealed class CircuitLinksTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Where_the_answer_is_to_come_others_cannot_guess()
+    public async Task Each_call_has_its_own_unguessable_reply_address()
     {
         var links = Join(out _);
         var places = new ConcurrentQueue<string>();
@@ -76,7 +76,7 @@ public sealed class CircuitLinksTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Before_it_has_joined_nobody_is_called() =>
+    public async Task A_call_fails_before_the_node_has_joined() =>
         Assert.False(await new CircuitLinks(_caller, PeerCircuits.Get(_caller)).CallAsync("node-1", Request));
 
     private CircuitLinks Join(out PeerCircuits circuits)

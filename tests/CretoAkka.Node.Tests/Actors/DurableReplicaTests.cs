@@ -36,7 +36,7 @@ public sealed class DurableReplicaTests : IAsyncLifetime
     }
 
     [Fact]
-    public void What_it_has_promised_it_remembers_in_its_next_process()
+    public void A_replica_keeps_its_votes_across_a_process_restart()
     {
         using (var first = Open(out _))
             Propose(first.Next());
@@ -49,7 +49,7 @@ public sealed class DurableReplicaTests : IAsyncLifetime
     }
 
     [Fact]
-    public void In_the_same_process_its_next_life_goes_on_where_the_last_one_wrote()
+    public void A_replica_restarted_in_the_same_process_resumes_from_its_records()
     {
         using var durable = Open(out _);
         var first = durable.Next();
@@ -62,7 +62,7 @@ public sealed class DurableReplicaTests : IAsyncLifetime
     }
 
     [Fact]
-    public void Without_its_store_it_recovers_also_when_it_ends_before_it_has_written_so()
+    public void A_replica_that_lost_its_store_is_still_recovering_after_another_restart()
     {
         using (var first = Open(out _))
             Propose(first.Next());
@@ -91,7 +91,7 @@ public sealed class DurableReplicaTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_is_not_written_is_not_sent_and_ends_the_replica()
+    public async Task A_failed_disk_write_stops_the_replica_before_it_sends_the_message()
     {
         var durable = Open(out _);
         var links = new Recorder();

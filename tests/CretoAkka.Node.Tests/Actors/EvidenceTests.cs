@@ -37,7 +37,7 @@ public sealed class EvidenceTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_vote_in_the_name_of_another_costs_the_peer_whose_session_brought_it()
+    public async Task A_forged_vote_is_evidence_against_the_peer_whose_session_brought_it()
     {
         _replicas.Tell("node-1", Forged(Vote("node-4", "one")), provenBy: "node-2");
 
@@ -58,7 +58,7 @@ public sealed class EvidenceTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task What_another_signed_and_a_correct_replica_passes_on_costs_it_nothing()
+    public async Task Relaying_a_forged_view_change_is_no_evidence_against_the_relaying_replica()
     {
         var change = SignedMessage.Sign(
             new ViewChange("node-4", 1, StableProof.Beginning, default), _replicas.Keys.SignerOf("node-4"));
@@ -69,7 +69,7 @@ public sealed class EvidenceTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Another_state_after_the_same_place_is_an_alarm_once_and_no_evidence()
+    public async Task Conflicting_checkpoints_raise_one_alarm_and_are_no_evidence()
     {
         var errors = _replicas.Errors("node-1");
 

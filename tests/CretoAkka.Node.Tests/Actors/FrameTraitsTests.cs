@@ -22,7 +22,7 @@ public class FrameTraitsTests
     }
 
     [Fact]
-    public void The_newest_status_replaces_every_older_one_and_no_place_passes_it()
+    public void A_newer_status_supersedes_older_ones_and_has_no_watermark_lane()
     {
         var status = new Status("node-1", 0, true, 0, 5, Bytes.Of([]));
         var (first, second) = (_traits.Of(status), _traits.Of(status));

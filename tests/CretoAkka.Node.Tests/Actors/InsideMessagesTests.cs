@@ -16,6 +16,6 @@ public sealed class InsideMessagesTests
 
     [Theory]
     [MemberData(nameof(Told))]
-    public void What_an_actor_is_told_from_inside_its_node_is_not_let_in_from_another(Type type) =>
+    public void Every_internal_message_type_is_marked_as_possibly_harmful(Type type) =>
         Assert.True(typeof(IPossiblyHarmful).IsAssignableFrom(type), $"{type} could be told from anywhere.");
 }

@@ -13,7 +13,7 @@ public sealed class LedgerTests
     }
 
     [Fact]
-    public void What_a_replica_executed_is_not_lost()
+    public void An_acknowledged_request_that_a_replica_executed_is_not_lost()
     {
         _ledger.Executed("node-2", "client", 7);
         _ledger.Acknowledged("client", 7);
@@ -22,7 +22,7 @@ public sealed class LedgerTests
     }
 
     [Fact]
-    public void What_no_replica_executed_is_lost()
+    public void An_acknowledged_request_that_no_replica_executed_is_lost()
     {
         _ledger.Executed("node-1", "client", 6);
         _ledger.Executed("node-1", "another", 7);
@@ -42,7 +42,7 @@ public sealed class LedgerTests
     }
 
     [Fact]
-    public void An_older_request_that_is_executed_again_takes_nothing_back()
+    public void Executing_an_older_request_again_does_not_make_a_newer_request_lost()
     {
         _ledger.Executed("node-1", "client", 7);
         _ledger.Executed("node-1", "client", 6);

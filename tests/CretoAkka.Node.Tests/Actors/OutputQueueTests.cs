@@ -10,7 +10,7 @@ public sealed class OutputQueueTests
     private readonly List<string> _done = [];
 
     [Fact]
-    public void What_follows_a_record_waits_until_it_is_on_disk()
+    public void An_output_behind_a_record_waits_until_the_record_is_on_disk()
     {
         var queue = new OutputQueue(isDurable: true, Note);
 
@@ -39,7 +39,7 @@ public sealed class OutputQueueTests
     }
 
     [Fact]
-    public void What_needs_no_record_does_not_pass_what_waits()
+    public void An_output_without_a_record_does_not_overtake_waiting_outputs()
     {
         var queue = new OutputQueue(isDurable: true, Note);
         queue.Add([Keep(1)]);

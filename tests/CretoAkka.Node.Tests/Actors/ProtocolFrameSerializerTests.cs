@@ -47,7 +47,7 @@ public sealed class ProtocolFrameSerializerTests : IAsyncLifetime
     }
 
     [Fact]
-    public void What_is_no_frame_is_refused()
+    public void An_unknown_type_or_manifest_is_refused()
     {
         SerializerWithStringManifest serializer = new ProtocolFrameSerializer(_system);
 

@@ -72,7 +72,7 @@ public sealed class ReplicaActorTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Beyond_what_may_wait_a_request_is_refused_at_once()
+    public async Task A_request_beyond_the_waiting_limit_is_refused_at_once()
     {
         await using var small = new LocalReplicas(Quick with { MaxWaiting = 1 });
         small.Deafen("node-3");

@@ -25,7 +25,7 @@ public sealed class ReplicaShellTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_stable_checkpoint_passes_what_is_said_of_places_and_of_earlier_checkpoints()
+    public async Task A_stable_checkpoint_advances_the_watermarks_of_slots_and_checkpoints()
     {
         var interval = ReplicaSettings.Default.CheckpointInterval;
         for (var n = 0; n < interval; n++)

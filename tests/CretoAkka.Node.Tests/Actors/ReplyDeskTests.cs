@@ -12,7 +12,7 @@ public sealed class ReplyDeskTests : IDisposable
     public void Dispose() => _keys.Dispose();
 
     [Fact]
-    public async Task A_reply_reaches_who_asked_before_it_and_who_asks_after_it()
+    public async Task A_reply_is_returned_whether_it_is_awaited_before_or_after_its_arrival()
     {
         var early = _desk.ReplyAsync("client/0", 5);
         Assert.False(early.IsCompleted);
@@ -24,7 +24,7 @@ public sealed class ReplyDeskTests : IDisposable
     }
 
     [Fact]
-    public async Task Who_asks_for_something_newer_waits_no_more_for_what_was_before()
+    public async Task A_newer_request_ends_the_wait_for_an_older_reply()
     {
         var old = _desk.ReplyAsync("client/0", 5);
         var recent = _desk.ReplyAsync("client/0", 6);
@@ -37,7 +37,7 @@ public sealed class ReplyDeskTests : IDisposable
     }
 
     [Fact]
-    public async Task Who_waits_for_a_request_that_comes_too_late_hears_so_and_a_later_one_is_served()
+    public async Task An_overtaken_request_ends_without_a_reply_and_a_later_request_is_served()
     {
         var late = _desk.ReplyAsync("client/0", 5);
 
@@ -71,7 +71,7 @@ public sealed class ReplyDeskTests : IDisposable
     }
 
     [Fact]
-    public void Others_replies_are_not_taken()
+    public void A_reply_for_an_unknown_client_is_refused()
     {
         Assert.False(_desk.TryTake(Reply("client/1", 5)));
         Assert.False(_desk.Knows("client/1"));

@@ -43,7 +43,7 @@ public sealed class RequestCallTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_primary_is_called_and_nobody_else_hears_of_it()
+    public async Task A_request_is_not_broadcast_if_the_call_to_the_primary_succeeds()
     {
         await SubmitAsync();
         _links.End(succeeds: true);
@@ -53,7 +53,7 @@ public sealed class RequestCallTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Where_the_call_does_not_succeed_all_are_told()
+    public async Task A_request_is_broadcast_if_the_call_to_the_primary_fails()
     {
         await SubmitAsync();
         Assert.Equal(["call node-1 Request"], _links.Requests);
@@ -65,7 +65,7 @@ public sealed class RequestCallTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task All_are_told_of_a_request_once_however_often_it_comes_back()
+    public async Task A_repeated_request_is_broadcast_only_once()
     {
         await SubmitAsync();
         _links.End(succeeds: false);
@@ -80,7 +80,7 @@ public sealed class RequestCallTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_another_nodes_client_asks_is_relayed_and_never_told_to_all()
+    public async Task A_request_from_a_client_of_another_node_is_relayed_and_never_broadcast()
     {
         _backup.Tell(new ProtocolFrame(Bytes(
             SignedMessage.Sign(new Request(Elsewhere, 1, default), _keys.SignerOf(Elsewhere)))));
@@ -90,7 +90,7 @@ public sealed class RequestCallTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Who_is_called_with_a_request_says_that_it_has_it_and_takes_it_on()
+    public async Task A_backup_acknowledges_a_request_call_and_relays_the_request()
     {
         var taken = await _backup.Ask<RequestTaken>(new RequestCall(Bytes(_request)), Await.Limit);
 
@@ -99,7 +99,7 @@ public sealed class RequestCallTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_call_brings_requests_alone()
+    public async Task A_request_call_ignores_other_kinds_of_message()
     {
         var change = SignedMessage.Sign(
             new ViewChange("node-3", 5, StableProof.Beginning, default), _keys.SignerOf("node-3"));

@@ -7,7 +7,7 @@ public sealed class CommandFailureTests
     private readonly StringWriter _error = new();
 
     [Fact]
-    public async Task What_a_command_throws_is_a_sentence_without_a_stack_trace()
+    public async Task An_exception_of_a_command_is_printed_as_one_line_without_a_stack_trace()
     {
         Assert.Equal(1, await CatchAsync(new InvalidOperationException("It is\nbroken."), verbose: false));
 
@@ -17,14 +17,14 @@ public sealed class CommandFailureTests
     }
 
     [Fact]
-    public async Task An_interruption_is_told_as_one()
+    public async Task A_cancelled_command_is_reported_as_interrupted()
     {
         Assert.Equal(1, await CatchAsync(new OperationCanceledException(), verbose: false));
         Assert.Equal("error: interrupted.", _error.ToString().TrimEnd());
     }
 
     [Fact]
-    public async Task And_with_one_if_that_is_asked_for()
+    public async Task An_exception_is_printed_with_its_stack_trace_in_verbose_mode()
     {
         Assert.Equal(1, await CatchAsync(new IOException("gone"), verbose: true));
 

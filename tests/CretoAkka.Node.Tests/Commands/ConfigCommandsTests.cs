@@ -18,7 +18,7 @@ public sealed class ConfigCommandsTests : IDisposable
     [InlineData("akka.loglevel = RUBBISH", "akka.loglevel is RUBBISH")]
     [InlineData("akka.cluster.seed-nodes = \"akka.tcp://a@b:1\"", "expected a list in [ ]")]
     [InlineData("creto { node = x, quorum.members { a = 1 } }", "creto.node is x; expected the name of a member")]
-    public void What_no_node_would_start_with_is_named_with_status_2(string text, string sentence)
+    public void An_invalid_configuration_is_reported_with_status_2(string text, string sentence)
     {
         Assert.Equal(2, Check(text));
 
@@ -39,7 +39,7 @@ public sealed class ConfigCommandsTests : IDisposable
     [InlineData("creto.quorum.members { a = 1 }", "the demo cannot use this file: ")]
     [InlineData("creto.quorum.members { node-1 = 2, node-2 = 2 }", "expected node-3 too")]
     [InlineData("creto.circuit-breaker.adaptive-timeout.base-timeout = 6s", "the demo cannot use this file: ")]
-    public void What_is_right_elsewhere_is_a_warning_in_one_sentence(string text, string sentence)
+    public void A_valid_but_suspicious_configuration_causes_one_warning(string text, string sentence)
     {
         Assert.Equal(0, Check(text));
 
@@ -56,7 +56,7 @@ public sealed class ConfigCommandsTests : IDisposable
     [InlineData("creto { node = a, quorum.members { a = 1, b = 1, c = 1, d = 1 } }")]
     [InlineData("demo.tour.before = 1s\nakka.loglevel = debug")]
     [InlineData("creto.quorum.members { node-1 = 1, node-2 = 1, node-3 = 1, node-4 = 1 }")]
-    public void What_is_right_has_no_problems_and_no_warnings(string text)
+    public void A_correct_configuration_has_no_problems_and_no_warnings(string text)
     {
         Assert.Equal(0, Check(text));
 

@@ -44,7 +44,7 @@ public sealed class NodeCommandsTests
     }
 
     [Fact]
-    public async Task What_begins_with_an_at_sign_is_a_name_like_any_other()
+    public async Task An_argument_that_begins_with_an_at_sign_is_taken_literally()
     {
         await RunAsync("--config", "@node-2");
 
@@ -52,7 +52,7 @@ public sealed class NodeCommandsTests
     }
 
     [Fact]
-    public async Task Infinite_is_no_end()
+    public async Task An_infinite_duration_sets_no_time_limit()
     {
         await RunAsync("--duration", "infinite");
 
@@ -135,7 +135,7 @@ public sealed class NodeCommandsTests
     }
 
     [Fact]
-    public async Task The_processes_of_an_experiment_are_no_users_business()
+    public async Task The_experiment_worker_command_is_hidden_from_the_help()
     {
         Assert.Equal(3, await RunAsync("experiment-worker", "{}"));
         await RunAsync("--help");
@@ -159,7 +159,7 @@ public sealed class NodeCommandsTests
     [InlineData("--seeds", "many")]
     [InlineData("--replicas", "3")]
     [InlineData("--mode", "hope")]
-    public async Task A_simulation_that_cannot_be_is_refused(string option, string value)
+    public async Task An_invalid_simulation_option_is_refused(string option, string value)
     {
         Assert.Equal(ExitStatus.Misuse, await RunAsync("simulate", option, value));
         Assert.StartsWith($"error: {option} {value}: expected", _error.ToString(), StringComparison.Ordinal);
@@ -208,7 +208,7 @@ public sealed class NodeCommandsTests
     [InlineData("--duration infinite: expected a duration such as 30s or 5m.", "load", "--url", "http://h", "--duration", "infinite")]
     [InlineData("Option '--url' is required.", "load")]
     [InlineData("Option '--config' is required.", "replica")]
-    public async Task What_no_group_can_be_told_costs_a_sentence(string sentence, params string[] arguments)
+    public async Task An_invalid_option_of_a_group_command_is_refused(string sentence, params string[] arguments)
     {
         Assert.Equal(ExitStatus.Misuse, await RunAsync(arguments));
 

@@ -11,7 +11,7 @@ public sealed class DemoDashboardTests
         """;
 
     [Fact]
-    public void One_page_shows_all_four_and_nobody_may_do_anything()
+    public void A_page_without_control_shows_all_four_nodes_and_has_no_token()
     {
         var page = Of("", control: false);
 
@@ -33,7 +33,7 @@ public sealed class DemoDashboardTests
     }
 
     [Fact]
-    public void What_the_user_has_set_stays_and_is_not_printed()
+    public void The_users_dashboard_settings_are_kept_and_their_token_is_not_printed()
     {
         var page = Of(Own, control: true);
 

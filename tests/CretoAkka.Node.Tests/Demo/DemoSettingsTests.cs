@@ -76,7 +76,7 @@ public sealed class DemoSettingsTests
     [InlineData("demo = 1")]
     [InlineData("demo.tour = 1")]
     [InlineData("demo.tour.before.long = 1s")]
-    public void What_is_no_section_or_no_time_is_refused(string assignment)
+    public void A_value_that_is_not_the_expected_section_or_duration_is_refused(string assignment)
     {
         var config = ConfigurationFactory.ParseString(assignment).WithFallback(Demo);
 

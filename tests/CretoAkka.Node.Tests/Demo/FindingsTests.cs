@@ -58,7 +58,7 @@ public sealed class FindingsTests
     }
 
     [Fact]
-    public void Another_state_breaks_a_promise() =>
+    public void Divergent_replica_states_break_a_promise() =>
         Assert.Equal(["replicas differ in state."], Of(At(5, 1, 1), At(5, 1, 1), At(5, 2, 1)).BrokenPromises);
 
     [Fact]
@@ -73,11 +73,11 @@ public sealed class FindingsTests
         Assert.Equal(2, Of(At(5, 1, 1), At(5, 1, 2), At(5, 1, 3), At(5, 1, 1)).Divergent);
 
     [Fact]
-    public void Who_lags_behind_cannot_be_compared() =>
+    public void A_lagging_replica_is_not_divergent() =>
         Assert.Equal(0, Of(At(5, 1, 1), At(4, 9, 9), At(5, 1, 1)).Divergent);
 
     [Fact]
-    public void Nobody_does_not_diverge() => Assert.Equal(0, Of().Divergent);
+    public void An_empty_group_has_no_divergent_replica() => Assert.Equal(0, Of().Divergent);
 
     private static Findings Of(params ReplicaProtocol.ReplicaStatus[] statuses) => new()
     {

@@ -13,7 +13,7 @@ namespace CretoAkka.Node.Tests.Demo;
 public sealed class OpenedTests
 {
     [Fact]
-    public async Task What_a_run_says_opened_is_the_sum_of_what_prometheus_scrapes()
+    public async Task The_opened_count_of_a_run_is_the_sum_of_the_scraped_trip_counters()
     {
         var demo = DemoConfiguration.Load(null).ToConfig();
         await using var cluster = Cluster.Start(

@@ -75,7 +75,7 @@ public sealed class OperationLineTests
     }
 
     [Fact]
-    public void What_is_read_the_store_takes()
+    public void The_store_accepts_the_largest_operation_that_the_parser_accepts()
     {
         var read = OperationLine.Parse($"PUT {new string('é', 128)} {new string('é', 4096)}", out _)!.Value;
 

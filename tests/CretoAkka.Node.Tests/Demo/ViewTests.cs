@@ -81,7 +81,7 @@ public sealed class ViewTests
     [InlineData(CircuitMode.Quarantined, false, "Quarantined")]
     [InlineData(CircuitMode.ForcedOpen, false, "ForcedOpen")]
     [InlineData(CircuitMode.Automatic, true, "Suspected")]
-    public void A_cell_says_who_is_suspected_and_who_is_held_by_what(CircuitMode mode, bool suspected, string shown)
+    public void A_cell_shows_the_suspicion_or_the_mode_of_its_circuit(CircuitMode mode, bool suspected, string shown)
     {
         var state = suspected ? CircuitState.Closed : CircuitState.Open;
         var stats = new CircuitStats { State = state, Mode = mode, IsSuspected = suspected };
@@ -124,7 +124,7 @@ public sealed class ViewTests
     }
 
     [Fact]
-    public void Nothing_is_said_after_the_end()
+    public void A_view_prints_nothing_after_it_has_ended()
     {
         var output = new StringWriter();
         var view = new PlainView(output, () => TimeSpan.Zero);

@@ -40,7 +40,7 @@ public class HungPrimaryRunTests
     }
 
     [Fact]
-    public void All_have_noticed_once_the_last_one_has()
+    public void The_detection_time_of_the_group_is_that_of_its_last_replica()
     {
         Assert.Equal(Seconds(1.5), Run.NoticedByAll);
         Assert.Null((Run with { Noticed = [Seconds(11), null] }).NoticedByAll);

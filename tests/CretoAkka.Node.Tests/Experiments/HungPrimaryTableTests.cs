@@ -20,7 +20,7 @@ public sealed class HungPrimaryTableTests
     };
 
     [Fact]
-    public void At_the_bounds_nothing_is_wrong()
+    public void Measurements_exactly_at_their_bounds_pass()
     {
         Assert.Empty(HungPrimaryTable.Of(Good).Faults());
         Assert.Empty(HungPrimaryTable.Of(
@@ -33,7 +33,7 @@ public sealed class HungPrimaryTableTests
     [InlineData("more than a quarter", "with advice: it is more")]
     [InlineData("a healthy primary was replaced", "healthy primary, with advice")]
     [InlineData("more than without", "slow primary, with advice")]
-    public void Every_bound_is_held(string fault, string said) => Assert.Contains(
+    public void Each_measurement_outside_its_bound_is_reported(string fault, string said) => Assert.Contains(
         said, Assert.Single(HungPrimaryTable.Of(Faulty[fault]).Faults()), StringComparison.Ordinal);
 
     // Healthy until 1 s, hung until 20 s, slow until 40 s.

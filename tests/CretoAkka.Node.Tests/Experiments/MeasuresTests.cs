@@ -8,7 +8,7 @@ public sealed class MeasuresTests
     private static readonly Span Fault = new(Seconds(10), Seconds(20));
 
     [Fact]
-    public void Stale_is_what_was_sent_more_than_a_second_before_the_end_and_handled_after_it()
+    public void A_message_is_stale_if_sent_over_a_second_before_the_fault_ends_and_handled_afterwards()
     {
         Arrival[] arrivals =
         [
@@ -36,7 +36,7 @@ public sealed class MeasuresTests
     }
 
     [Fact]
-    public void Of_critical_messages_every_one_counts()
+    public void Every_missing_critical_message_is_counted()
     {
         Arrival[] healthy = [.. Enumerable.Range(1, 3).Select(version => Voted(Vote.CriticalKey, version, 10 + version))];
 
@@ -74,7 +74,7 @@ public sealed class MeasuresTests
         Assert.Equal([new Span(Seconds(0.5), Seconds(1.5))], new Span(Seconds(0.5), Seconds(2.4)).Seconds());
 
     [Fact]
-    public void What_is_written_is_read()
+    public void An_arrival_log_reads_back_as_it_was_written()
     {
         var log = new ArrivalLog();
         log.Add(Voted(Vote.CriticalKey, long.MaxValue, 1));

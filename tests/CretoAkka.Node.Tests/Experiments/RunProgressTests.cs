@@ -11,7 +11,7 @@ public sealed class RunProgressTests
     private static readonly TimeSpan Length = TimeSpan.FromSeconds(40);
 
     [Fact]
-    public async Task What_is_done_is_said_and_how_much_of_its_time_has_passed()
+    public async Task Progress_shows_the_current_step_and_its_elapsed_time()
     {
         var output = new KeptText();
         var run = new TaskCompletionSource<int>();
@@ -26,7 +26,7 @@ public sealed class RunProgressTests
     }
 
     [Fact]
-    public async Task On_a_terminal_it_is_a_bar_that_is_drawn_in_place()
+    public async Task Progress_on_a_terminal_is_a_bar_that_is_drawn_in_place()
     {
         using var terminal = new TestConsole().EmitAnsiSequences();
         var run = new TaskCompletionSource<int>();
@@ -40,7 +40,7 @@ public sealed class RunProgressTests
     }
 
     [Fact]
-    public async Task What_the_run_throws_is_thrown_and_nothing_is_shown_after_it()
+    public async Task An_exception_of_the_run_propagates_and_ends_the_progress_output()
     {
         var output = new KeptText();
         await Assert.ThrowsAsync<OperationCanceledException>(() => new RunProgress(null, output, Often)

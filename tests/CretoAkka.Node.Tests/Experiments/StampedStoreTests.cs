@@ -9,7 +9,7 @@ namespace CretoAkka.Node.Tests.Experiments;
 public sealed class StampedStoreTests
 {
     [Fact]
-    public void It_answers_as_the_store_does_and_notes_the_requests_of_an_experiment_alone()
+    public void A_stamped_store_answers_like_a_plain_store_and_logs_only_experiment_requests()
     {
         var (log, plain) = (new ArrivalLog(), new KeyValueStore());
         var store = new StampedStore(log);

@@ -23,7 +23,7 @@ public sealed class TablesTests
     };
 
     [Fact]
-    public void A_hung_peer_as_it_should_be_has_no_faults()
+    public void Good_measurements_of_a_hung_peer_pass()
     {
         var table = HungPeerTable.Of(FaultPlan.Quick, Measured.Good);
 
@@ -33,7 +33,7 @@ public sealed class TablesTests
 
     [Theory]
     [MemberData(nameof(Faults))]
-    public void Every_bound_and_every_harm_is_held(string measure, object ways)
+    public void Each_measurement_outside_its_bound_is_reported(string measure, object ways)
     {
         var table = HungPeerTable.Of(FaultPlan.Quick, (ThreeWays)ways);
 
@@ -42,7 +42,7 @@ public sealed class TablesTests
     }
 
     [Fact]
-    public void At_the_bounds_nothing_is_wrong() => Assert.Empty(HungPeerTable.Of(
+    public void Measurements_exactly_at_their_bounds_pass() => Assert.Empty(HungPeerTable.Of(
         FaultPlan.Quick,
         Measured.Good with
         {
@@ -58,7 +58,7 @@ public sealed class TablesTests
         }).Faults());
 
     [Fact]
-    public void A_restarted_peer_must_have_caught_up_and_the_bare_way_must_have_lost_it()
+    public void The_restart_experiment_requires_a_catch_up_with_circuits_and_loss_without_them()
     {
         Assert.Empty(DeadPeerTables.Restarted(FaultPlan.Quick, Measured.Good).Faults());
         Assert.Single(DeadPeerTables.Restarted(
@@ -78,7 +78,7 @@ public sealed class TablesTests
     }
 
     [Fact]
-    public void A_killed_peer_must_be_known() => Assert.Single(DeadPeerTables.Killed(
+    public void The_kill_experiment_fails_if_the_dead_peer_is_never_detected() => Assert.Single(DeadPeerTables.Killed(
         FaultPlan.Quick, Measured.Good with { Creto = Measured.Creto with { KnownAfter = null } }).Faults());
 
     [Fact]

@@ -26,7 +26,7 @@ public sealed class VoteTests
     }
 
     [Fact]
-    public void One_message_of_so_many_is_critical_and_takes_no_vote_away()
+    public void Critical_messages_come_at_a_fixed_interval_and_displace_no_vote()
     {
         var stream = new VoteStream();
 

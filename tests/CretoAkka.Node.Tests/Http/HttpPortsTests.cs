@@ -6,7 +6,7 @@ namespace CretoAkka.Node.Tests.Http;
 public sealed class HttpPortsTests
 {
     [Fact]
-    public void A_run_is_taken_whole_and_in_order()
+    public void Reserved_ports_are_consecutive()
     {
         using var ports = HttpPorts.TakeFree(4, from: 21_000);
 
@@ -39,7 +39,7 @@ public sealed class HttpPortsTests
     }
 
     [Fact]
-    public async Task Who_connects_before_the_server_starts_waits()
+    public async Task A_client_that_connects_before_the_server_starts_waits_to_be_accepted()
     {
         using var ports = HttpPorts.TakeFree(1, from: 24_000);
         using var early = await Loopback.ConnectAsync(ports.First);

@@ -36,7 +36,7 @@ public sealed class MetricsTests(RunningNodes nodes) : IClassFixture<RunningNode
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task What_one_node_trips_shows_in_no_others_metrics()
+    public async Task A_trip_appears_only_in_the_metrics_of_its_own_node()
     {
         nodes["node-1"].System!.Circuits.ForceOpen("node-4", overrideBudget: true);
         nodes["node-1"].System!.Circuits.Reset("node-4");

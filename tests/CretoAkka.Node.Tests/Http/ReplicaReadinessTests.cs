@@ -21,6 +21,6 @@ public sealed class ReplicaReadinessTests
             whyNot, ReplicaReadiness.WhyNot("node-1", new ReplicaProtocol.ReplicaProgress(mode, executed, elsewhere)));
 
     [Fact]
-    public void One_that_does_not_answer_is_not_ready() =>
+    public void A_replica_that_does_not_answer_is_not_ready() =>
         Assert.Equal("the replica of node-1 does not answer.", ReplicaReadiness.WhyNot("node-1", null));
 }

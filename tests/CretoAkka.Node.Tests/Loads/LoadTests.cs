@@ -55,7 +55,7 @@ public sealed class LoadTests : IDisposable
     }
 
     [Fact]
-    public void An_end_that_is_not_known_is_status_1_and_a_pause()
+    public void An_unread_final_value_gives_status_1_and_trailing_silence_counts_as_a_pause()
     {
         var summary = new LoadSummary([Of("a", true, "1", 0, 1)], TimeSpan.FromSeconds(1), 0, default, true) { Unread = 1 };
         var meter = new LoadMeter();

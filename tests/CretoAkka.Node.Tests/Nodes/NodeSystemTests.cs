@@ -43,7 +43,7 @@ public sealed class NodeSystemTests : IDisposable
     public void Dispose() => _keys.Dispose();
 
     [Fact]
-    public async Task One_whose_circuits_cannot_be_made_leaves_its_port()
+    public async Task A_node_with_invalid_circuit_settings_releases_its_port()
     {
         var wrong = _spec with { Overlay = ConfigurationFactory.ParseString("creto.circuit-breaker.timeout = never") };
 
@@ -53,7 +53,7 @@ public sealed class NodeSystemTests : IDisposable
     }
 
     [Fact]
-    public async Task One_whose_metrics_are_somebody_elses_leaves_its_port()
+    public async Task A_node_whose_metrics_registry_is_in_use_releases_its_port()
     {
         using (PrometheusCircuitMetrics.Create(_spec.Registry, Configuration.CretoSettings.Reference.Metrics))
             Assert.Throws<InvalidOperationException>(() => NodeSystem.Start(_spec, ReplicaMode.Voting));
@@ -62,7 +62,7 @@ public sealed class NodeSystemTests : IDisposable
     }
 
     [Fact]
-    public async Task One_that_fails_later_leaves_its_metrics_too()
+    public async Task A_node_that_fails_late_in_its_start_also_releases_its_metrics()
     {
         var wrong = _spec with { Keys = new Keyless(_keys) };
 

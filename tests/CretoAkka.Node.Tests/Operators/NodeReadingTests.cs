@@ -5,7 +5,7 @@ namespace CretoAkka.Node.Tests.Operators;
 public sealed class NodeReadingTests
 {
     [Fact]
-    public void What_is_not_said_has_its_usual_value_and_what_is_not_known_is_passed_over()
+    public void Missing_fields_get_defaults_and_unknown_fields_are_ignored()
     {
         var reading = NodeReading.TryParse("""{"node":"a","circuits":[{"peer":"b"}],"newer":[1]}""");
 
@@ -21,5 +21,5 @@ public sealed class NodeReadingTests
     [InlineData("""{"circuits":[null]}""")]
     [InlineData("""{"circuits":[{"peer":null}]}""")]
     [InlineData("""{"circuits":[{"trips":"many"}]}""")]
-    public void What_no_node_says_is_no_reading(string json) => Assert.Null(NodeReading.TryParse(json));
+    public void An_invalid_response_gives_no_reading(string json) => Assert.Null(NodeReading.TryParse(json));
 }

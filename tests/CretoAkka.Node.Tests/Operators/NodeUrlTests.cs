@@ -33,5 +33,5 @@ public sealed class NodeUrlTests
     [InlineData("ftp://node-1")]
     [InlineData("http://me:secret@node-1")]
     [InlineData("a b")]
-    public void What_is_none_is_refused(string text) => Assert.Null(NodeUrl.TryParse(text));
+    public void An_invalid_node_url_is_refused(string text) => Assert.Null(NodeUrl.TryParse(text));
 }

@@ -83,7 +83,7 @@ public sealed class PeerTableTests
     }
 
     [Fact]
-    public void At_80_columns_it_says_since_when_how_it_went_lately_and_why() => Assert.Equal(
+    public void A_row_of_80_columns_shows_the_time_the_recent_success_rate_and_the_cause() => Assert.Equal(
         "node-4   HalfOpen  04:03        0 %      0      ConsecutiveFailures (Timeout)",
         PeerTable.Of(PeerView.Of([Node]), nodes: 1, width: 80).Line(2));
 
@@ -98,7 +98,7 @@ public sealed class PeerTableTests
     }
 
     [Fact]
-    public void What_nearly_always_succeeds_is_not_rounded_to_always() =>
+    public void A_success_rate_just_below_100_percent_is_not_rounded_up() =>
         Assert.Contains("99.9", PeerTable.Of(PeerView.Of([Node]), 1, 120).Line(3), StringComparison.Ordinal);
 
     [Fact]

@@ -36,7 +36,7 @@ public sealed class PeersRunTests
     }
 
     [Fact]
-    public async Task Of_40_members_the_broken_one_and_its_cause_stay_on_a_screen_of_80_by_24()
+    public async Task The_failing_member_among_40_and_its_cause_stay_on_a_screen_of_80_by_24()
     {
         await using var host = await Host.StartAsync();
         for (var i = 2; i <= 40; i++)
@@ -75,7 +75,7 @@ public sealed class PeersRunTests
     }
 
     [Fact]
-    public async Task What_is_done_is_done_on_each_node_that_is_named()
+    public async Task A_command_applies_to_every_named_node()
     {
         await using var host = await Host.WithControlAsync();
         await using var other = await Host.WithControlAsync();
@@ -154,7 +154,7 @@ public sealed class PeersRunTests
     }
 
     [Fact]
-    public async Task What_is_refused_is_told_in_the_nodes_sentence_and_the_others_are_done()
+    public async Task A_refused_command_prints_the_nodes_reason_and_the_other_commands_still_run()
     {
         await using var host = await Host.WithControlAsync();
         host.Circuits.AddPeer("node-2");
@@ -184,7 +184,7 @@ public sealed class PeersRunTests
     }
 
     [Fact]
-    public async Task Without_the_token_or_where_nobody_may_nothing_is_done()
+    public async Task A_command_is_refused_with_a_wrong_token_or_with_control_disabled()
     {
         await using (var host = await Host.WithControlAsync())
         {
@@ -242,7 +242,7 @@ public sealed class PeersRunTests
     }
 
     [Fact]
-    public async Task With_verbose_it_is_said_where()
+    public async Task An_error_includes_its_stack_trace_in_verbose_mode()
     {
         var host = await Host.StartAsync();
         var url = host.Url.ToString();
@@ -255,7 +255,7 @@ public sealed class PeersRunTests
     }
 
     [Fact]
-    public async Task What_answers_and_is_no_node_is_told_so()
+    public async Task A_host_without_circuits_is_reported_as_down()
     {
         await using var host = await Host.StartAsync(configure: options => options.Circuits = () => null);
         Assert.Equal(1, await RunAsync(host));

@@ -40,7 +40,7 @@ public sealed class WatchRunTests
     }
 
     [Fact]
-    public async Task As_JSON_each_telling_is_a_line()
+    public async Task JSON_output_has_one_line_per_update()
     {
         await using var host = await Host.StartAsync();
         host.Circuits.AddPeer("node-2");
@@ -58,7 +58,7 @@ public sealed class WatchRunTests
     }
 
     [Fact]
-    public async Task It_goes_on_once_the_node_is_back()
+    public async Task Watching_resumes_once_the_node_is_back()
     {
         var host = await Host.StartAsync();
         host.Circuits.AddPeer("before");
@@ -107,7 +107,7 @@ public sealed class WatchRunTests
     }
 
     [Fact]
-    public async Task On_a_terminal_it_is_a_table_that_is_drawn_in_place()
+    public async Task Watching_on_a_terminal_draws_a_table_in_place()
     {
         await using var host = await Host.StartAsync();
         host.Circuits.AddPeer("node-2");

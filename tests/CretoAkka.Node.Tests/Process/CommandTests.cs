@@ -94,7 +94,7 @@ public sealed class CommandTests
     [InlineData("--config", "no-such-file.conf")]
     [InlineData("--duration", "long")]
     [InlineData("config", "show", "no-such-file.conf")]
-    public async Task What_cannot_be_followed_is_one_sentence_and_status_2(params string[] arguments)
+    public async Task An_invalid_command_line_prints_one_error_and_exits_with_status_2(params string[] arguments)
     {
         await using var node = NodeProcess.Start(arguments);
 

@@ -16,7 +16,7 @@ public sealed class ExperimentTests
         TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1), 2);
 
     [SignalFact]
-    public async Task A_hung_peer_shows_what_each_way_does()
+    public async Task A_hung_peer_causes_stale_messages_without_a_breaker_and_refusals_with_a_naive_breaker()
     {
         var experiment = new FaultExperiment(
             () => new Hang(), Short, HungPeerTable.Of, seed: 1, new RunProgress(terminal: null, TextWriter.Null));

@@ -48,7 +48,7 @@ public sealed class ProcessSettingsTests : IDisposable
     [InlineData("replica.members { \"node-4\" { port = 5002 } }", "replica.members has node-2 and node-4 at 127.0.0.1:5002; expected an address of its own for each.")]
     [InlineData("replica.members { client { host = h, port = 1 } }", "replica.members has 'client'; " + OfNames)]
     [InlineData("replica.members { \"a/b\" { host = h, port = 1 } }", "replica.members has 'a/b'; " + OfNames)]
-    public void What_is_wrong_costs_one_sentence(string line, string sentence) =>
+    public void An_invalid_setting_is_refused_in_one_sentence(string line, string sentence) =>
         Assert.Equal($"{File}: {sentence}", Assert.Throws<ConfigurationException>(() => Read(line)).Message);
 
     [Theory]
@@ -69,7 +69,7 @@ public sealed class ProcessSettingsTests : IDisposable
         StringComparison.Ordinal);
 
     [Fact]
-    public void Three_are_too_few()
+    public void A_group_of_fewer_than_four_replicas_is_refused()
     {
         System.IO.File.WriteAllText(File, "creto.node = a\nreplica.members { a { host = h, port = 1 } }");
 

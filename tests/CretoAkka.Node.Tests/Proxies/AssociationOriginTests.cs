@@ -14,7 +14,7 @@ public sealed class AssociationOriginTests
     }
 
     [Fact]
-    public void What_follows_the_handshake_does_not_matter()
+    public void Bytes_after_the_handshake_are_ignored()
     {
         byte[] more = [.. Handshake.Of("node-4"), .. Handshake.Of("node-1")];
 
@@ -44,6 +44,6 @@ public sealed class AssociationOriginTests
 
     [Theory]
     [MemberData(nameof(NoHandshakes))]
-    public void Anything_else_names_nobody(byte[] bytes) =>
+    public void Bytes_that_are_no_handshake_give_no_origin(byte[] bytes) =>
         Assert.Null(AssociationOrigin.Find(bytes, bytes.Length));
 }

@@ -64,7 +64,7 @@ public sealed class LinkNetworkTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_is_lost_is_lost_and_the_connection_stays()
+    public async Task A_lossy_link_drops_frames_and_keeps_the_connection()
     {
         _network["a", "b"].Condition = new LinkImpairment { Loss = 1 };
         await _caller.SendAsync(Frame(1));

@@ -11,14 +11,14 @@ public sealed class DurationTextTests
     [InlineData("2m", 120_000)]
     [InlineData("1h", 3_600_000)]
     [InlineData("40 s", 40_000)]
-    public void A_number_and_a_unit_are_a_length(string text, double milliseconds)
+    public void A_number_with_a_unit_parses_as_a_duration(string text, double milliseconds)
     {
         Assert.True(DurationText.TryParse(text, out var duration));
         Assert.Equal(TimeSpan.FromMilliseconds(milliseconds), duration);
     }
 
     [Fact]
-    public void Infinite_is_no_length_but_right()
+    public void Infinite_parses_as_no_time_limit()
     {
         Assert.True(DurationText.TryParse("infinite", out var duration));
         Assert.Null(duration);
@@ -40,5 +40,5 @@ public sealed class DurationTextTests
     [InlineData("0.00000001ms")]
     [InlineData("soon")]
     [InlineData("")]
-    public void Anything_else_is_refused(string text) => Assert.False(DurationText.TryParse(text, out _));
+    public void An_invalid_duration_is_refused(string text) => Assert.False(DurationText.TryParse(text, out _));
 }

@@ -14,5 +14,5 @@ public sealed class ClientNamesTests
     }
 
     [Fact]
-    public void A_stranger_has_no_home() => Assert.Equal("", ClientNames.HomeOf("stranger"));
+    public void An_unknown_client_has_no_home_node() => Assert.Equal("", ClientNames.HomeOf("stranger"));
 }

@@ -27,7 +27,7 @@ public sealed class FileKeysTests : IDisposable
     [InlineData("node-1", "node-1/16", false)] // as many as are agreed
     [InlineData("client", "client/64", false)]
     [InlineData("node-1", "stranger", false)]
-    public void Others_believe_whom_a_key_may_sign_for(string owner, string id, bool believed)
+    public void A_signature_is_valid_only_for_names_that_its_key_may_sign_for(string owner, string id, bool believed)
     {
         using var signer = new FileKeys(_keys, owner, Members);
         using var other = new FileKeys(_keys, "node-3", Members);
@@ -36,7 +36,7 @@ public sealed class FileKeysTests : IDisposable
     }
 
     [Fact]
-    public void A_pair_that_is_none_is_refused()
+    public void A_mismatched_key_pair_is_refused()
     {
         File.Copy(_keys.PublicOf("node-2"), _keys.PublicOf("node-1"), overwrite: true);
 
@@ -71,7 +71,7 @@ public sealed class FileKeysTests : IDisposable
     }
 
     [Fact]
-    public void Nobody_else_may_read_a_private_key()
+    public void Only_its_owner_may_read_a_private_key_file()
     {
         if (!OperatingSystem.IsWindows())
             Assert.Equal(

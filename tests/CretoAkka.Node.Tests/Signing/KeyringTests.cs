@@ -14,13 +14,13 @@ public sealed class KeyringTests : IDisposable
     public void Dispose() => _keys.Dispose();
 
     [Fact]
-    public void What_its_signer_signed_is_believed() => Assert.True(_keys.Verify("node-1", Message, _signature));
+    public void A_signature_is_valid_for_its_signer() => Assert.True(_keys.Verify("node-1", Message, _signature));
 
     [Fact]
-    public void Another_signers_signature_is_not() => Assert.False(_keys.Verify("node-2", Message, _signature));
+    public void The_wrong_signer_fails_verification() => Assert.False(_keys.Verify("node-2", Message, _signature));
 
     [Fact]
-    public void Nobody_knows_a_strangers_signature() => Assert.False(_keys.Verify("node-3", Message, _signature));
+    public void An_unknown_signer_fails_verification() => Assert.False(_keys.Verify("node-3", Message, _signature));
 
     [Fact]
     public void A_key_of_the_same_name_from_another_run_is_not_believed()

@@ -21,7 +21,7 @@ public sealed class CheckpointsOnDiskTests : IDisposable
     private string File => _directory["data/votes.db"];
 
     [Fact]
-    public void What_a_checkpoint_writes_does_not_grow_with_the_store()
+    public void The_bytes_written_for_a_checkpoint_do_not_grow_with_the_store()
     {
         long Written(int size)
         {

@@ -18,7 +18,7 @@ public sealed class ReplicaDiskTests : IDisposable
     private string File => _directory["data/votes.db"];
 
     [Fact]
-    public void What_was_written_is_read_by_the_next_process()
+    public void Written_records_are_read_by_the_next_process()
     {
         using (var disk = Open(out var lost))
         {
@@ -193,7 +193,7 @@ public sealed class ReplicaDiskTests : IDisposable
     }
 
     [Fact]
-    public void Anothers_store_is_refused_and_stays()
+    public void A_store_of_another_replica_or_key_is_refused_and_left_intact()
     {
         Fill();
 

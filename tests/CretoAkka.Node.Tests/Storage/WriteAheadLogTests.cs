@@ -84,7 +84,7 @@ public sealed class WriteAheadLogTests : IDisposable
     }
 
     [Fact]
-    public void What_a_killed_process_wrote_is_there()
+    public void The_records_of_a_killed_process_are_recovered()
     {
         Write("node-1");
 

@@ -45,7 +45,7 @@ public sealed class MutualTlsTests : IDisposable
 
     // That a node stops itself here and in the next test is Akka.Remote's decision, and what docs/security.md warns of.
     [UnixFact]
-    public async Task Who_is_shown_a_certificate_for_another_host_sends_nothing_there_and_stops_itself()
+    public async Task A_node_that_is_shown_a_certificate_for_another_host_sends_nothing_and_stops()
     {
         const string Info = "akka.loglevel = INFO";
         await using var one = Start("node-1", "node-2", _authority.Issue("node-1", Here) + "\n" + Info);

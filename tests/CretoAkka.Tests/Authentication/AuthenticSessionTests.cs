@@ -102,7 +102,7 @@ public sealed class AuthenticSessionTests : AuthenticNetworkTest
     [Theory]
     [InlineData("a", "this node has no keys")]
     [InlineData("b", "not authenticated")]
-    public void Where_only_one_side_has_an_authenticator_there_is_no_session_and_one_line_says_so(
+    public void An_authenticator_on_only_one_side_gives_no_session_and_one_warning(
         string who, string said)
     {
         Network.Authenticators = name => name == who ? Of(name) : null;

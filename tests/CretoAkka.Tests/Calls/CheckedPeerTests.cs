@@ -22,7 +22,7 @@ public sealed class CheckedPeerTests : CallingNodeTest
     }
 
     [Fact]
-    public void Its_checks_do_not_keep_it_from_being_forgotten()
+    public void Health_checks_do_not_keep_an_idle_peer_from_being_forgotten()
     {
         Pass(10);
 
@@ -30,7 +30,7 @@ public sealed class CheckedPeerTests : CallingNodeTest
     }
 
     [Fact]
-    public void A_running_check_does_not_keep_it_from_being_replaced()
+    public void A_running_health_check_does_not_keep_a_peer_from_being_replaced()
     {
         Assert.True(Call("new", Outcome.Success));
 

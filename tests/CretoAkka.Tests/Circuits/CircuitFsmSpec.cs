@@ -90,7 +90,7 @@ public sealed class CircuitFsmSpec : CircuitTestKit
 
     [Fact]
     [Trait("Decision", "D8")]
-    public void Whoever_only_reports_gets_out_of_half_open_again()
+    public void Reported_successes_alone_can_close_a_half_open_circuit()
     {
         var circuit = Circuits.For(Node2);
         Fail(Node2, 3);

@@ -77,7 +77,7 @@ public sealed class QuorumSectionTests
     [InlineData("{ a = 1, \"a\" = 2 }")]
     [InlineData("{ a = 1 }\ncreto.quorum.members { a = 2 }")]
     [InlineData("{ a = 0, a = 2 }")]
-    public void Of_a_member_that_is_written_twice_the_later_weight_counts(string members)
+    public void A_member_that_is_listed_twice_gets_the_later_weight(string members)
     {
         var (member, weight) = Assert.Single(Texts.Read($"creto.quorum.members {members}").Quorum.Members);
 

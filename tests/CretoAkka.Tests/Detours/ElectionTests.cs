@@ -15,7 +15,7 @@ public sealed class ElectionTests(ITestOutputHelper output)
 
     [Fact]
     [Trait("Category", "Long")]
-    public void The_same_holds_for_fifty_seeds() => Check(runs: 50);
+    public void Detours_prevent_elections_after_a_cut_link_for_fifty_seeds() => Check(runs: 50);
 
     private void Check(int runs)
     {

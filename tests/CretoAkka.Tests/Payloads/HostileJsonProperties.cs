@@ -38,7 +38,7 @@ public sealed class HostileJsonProperties : IDisposable
     public void Dispose() => _system.Dispose();
 
     [Fact]
-    public void Whatever_the_bytes_are_a_known_message_comes_out_or_a_reason() =>
+    public void Arbitrary_bytes_give_a_known_message_or_a_refusal() =>
         Gen.Select(Gen.OneOf(Known), Pieces.Array[0, 30]).Seeded().Sample((type, pieces) =>
             IsReadOrRefused(type, Encoding.UTF8.GetBytes(string.Concat(pieces))), iter: RandomRuns.Of(20_000));
 

@@ -44,7 +44,7 @@ public sealed class HostileValueProperties() : CodecTest("""
     }
 
     [Fact]
-    public void Whatever_the_bytes_are_the_named_type_comes_out_or_a_reason()
+    public void Arbitrary_json_gives_the_named_type_or_a_refusal()
     {
         var codec = Codec;
         Gen.Select(Gen.OneOf(Elements), Gen.OneOf(Lists).Array[0, 2], Json).Seeded().Sample((element, lists, json) =>

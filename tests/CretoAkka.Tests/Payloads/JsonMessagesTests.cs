@@ -80,7 +80,7 @@ public sealed class JsonMessagesTests : IDisposable
     }
 
     [Fact]
-    public void Where_akka_writes_no_type_that_is_not_registered_a_record_goes_all_the_same()
+    public void A_record_is_sent_even_if_akka_forbids_unregistered_types()
     {
         using var strict = ActorSystem.Create("strict", ConfigurationFactory.ParseString(
             "akka.loglevel = OFF\nakka.stdout-loglevel = OFF\n"

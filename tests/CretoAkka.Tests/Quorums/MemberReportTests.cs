@@ -42,7 +42,7 @@ public sealed class MemberReportTests : FourMembersTest
     }
 
     [Fact]
-    public void Where_one_correct_node_reports_a_peer_a_liar_causes_at_most_one_more_ping_in_each_probe_interval()
+    public void Beside_one_correct_reporter_a_liar_causes_at_most_one_extra_ping_per_probe_interval()
     {
         BeIdle();
         Network.Pass(Ms(5000), () =>
@@ -190,7 +190,7 @@ public sealed class MemberReportTests : FourMembersTest
 
     // Earlier versions refuse a report without a primary.
     [Fact]
-    public void Where_no_primary_was_named_a_report_names_its_author_and_suspects_nobody()
+    public void Without_a_declared_primary_a_report_names_its_author_and_suspects_no_member()
     {
         StartMembers();
         Network.Nodes["a"].Circuits.SetPrimary("c", 0);

@@ -78,7 +78,7 @@ public sealed class ReachTests : VirtualNetworkTest
 
     [Fact]
     [Trait("Category", "Long")]
-    public void Of_two_commands_at_once_that_would_take_the_quorum_one_is_refused()
+    public void One_of_two_concurrent_commands_is_refused_if_together_they_would_break_the_quorum()
     {
         UseThreadPool();
         for (var round = 0; round < 200; round++)

@@ -108,7 +108,7 @@ public sealed class ConnectionTests : IDisposable
     }
 
     [Fact]
-    public void What_waits_while_there_is_no_connection_leaves_over_the_next_one_in_order()
+    public void Messages_queued_without_a_connection_leave_in_order_over_the_next_connection()
     {
         Send(0, 10);
         PassUntil(() => _b.Received.Count == 10);
@@ -124,7 +124,7 @@ public sealed class ConnectionTests : IDisposable
     }
 
     [Fact]
-    public void What_was_lost_with_a_connection_is_sent_again_before_what_waits_and_nothing_arrives_twice()
+    public void Messages_lost_with_a_connection_are_resent_before_queued_messages_and_arrive_once()
     {
         Send(0, 10);
         PassUntil(() => _b.Received.Count == 10);

@@ -28,7 +28,7 @@ public sealed class DeclaredTraitsTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void What_the_setup_declares_holds_from_the_start_and_a_later_declaration_replaces_it()
+    public void Traits_declared_in_the_setup_apply_until_a_later_declaration_replaces_them()
     {
         var setup = new PeerCircuitsSetup().DeclareTraits<Alarm>(_ => new MessageTraits { Class = MessageClass.Bulk });
         var table = new CretoAkka.Queues.TraitsTable(setup.Traits);
@@ -40,7 +40,7 @@ public sealed class DeclaredTraitsTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void A_declaration_that_throws_is_the_senders_to_know()
+    public void An_exception_of_a_traits_function_is_reported_to_the_sender()
     {
         var (a, _) = Joined();
         a.Circuits.DeclareTraits<Alarm>(_ => throw new NotSupportedException("no alarms"));

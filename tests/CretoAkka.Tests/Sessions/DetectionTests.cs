@@ -157,7 +157,7 @@ public sealed class DetectionTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void What_the_session_and_what_calls_see_are_counted_apart()
+    public void Session_failures_and_call_failures_are_counted_separately()
     {
         var (a, _) = Joined();
         a.Circuits.RecordFailure(B);

@@ -37,7 +37,7 @@ public sealed class FullWindowTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void What_waits_for_room_leaves_also_if_the_circuits_actor_is_replaced()
+    public void Messages_behind_a_full_window_are_sent_even_if_the_circuits_actor_is_replaced()
     {
         var (a, b) = Joined(settings: With(s => s with { WindowMessages = 10 }));
         for (var i = 0; i < 200; i++)
@@ -52,7 +52,7 @@ public sealed class FullWindowTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void Where_processing_is_acknowledged_it_waits_for_the_target_alone()
+    public void With_processed_acknowledgements_a_full_window_waits_only_for_the_target()
     {
         const int Count = 40;
         const int PerStep = 4; // of the six that its window takes two may wait for the delay

@@ -97,7 +97,7 @@ public sealed class HintTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void A_peer_that_moved_or_left_is_hinted_at_where_it_is_only()
+    public void A_moved_peer_gets_hints_only_from_its_new_address()
     {
         var a = Opened();
         a.Circuits.UpdatePeer(B, "akka.tcp://b@b:2/user/replica");
@@ -109,7 +109,7 @@ public sealed class HintTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void A_hint_at_an_unknown_peer_makes_none()
+    public void A_hint_about_an_unknown_peer_adds_no_peer()
     {
         var (a, _) = Joined();
         a.Circuits.Hint("stranger", PeerHint.MayBeBack);

@@ -14,7 +14,7 @@ public sealed class IncarnationTests : VirtualNetworkTest
 {
     [Fact]
     [Trait("Decision", "D15")]
-    public void What_the_process_before_did_not_acknowledge_goes_to_the_new_one_in_order()
+    public void A_restarted_peer_gets_the_unacknowledged_messages_in_order()
     {
         var (a, before) = Joined();
         a.Circuits.Send(B, 0);

@@ -12,7 +12,7 @@ public class LinkModel
     private static readonly CretoSettings Settings = TestSettings.Of(VirtualNetworkTest.Peer);
 
     [Fact]
-    public void Whatever_happens_each_message_ends_once_and_is_handed_over_at_most_once_to_a_process() =>
+    public void Under_any_faults_each_message_ends_once_and_reaches_a_process_at_most_once() =>
         Gen.Select(LinkHistory.Everything, Gen.Int).Seeded().Sample((history, seed) =>
         {
             using var ledger = new LinkLedger(Settings);
@@ -22,7 +22,7 @@ public class LinkModel
 
     [Fact]
     [Trait("Category", "Long")]
-    public void Where_wires_keep_order_everything_arrives_in_order_through_hangs_pauses_and_trips() =>
+    public void Ordered_wires_deliver_every_message_in_order_through_hangs_pauses_and_trips() =>
         LinkHistory.InOrder.Seeded().Sample(history =>
         {
             using var ledger = new LinkLedger(Settings);

@@ -38,7 +38,7 @@ public sealed class LocalTargetTests : CircuitTestKit
     }
 
     [Fact]
-    public void What_a_watermark_has_passed_does_not_pass()
+    public void A_message_at_the_watermark_is_superseded_and_not_delivered()
     {
         Circuits.AdvanceWatermark("votes", 10);
         Circuits.Send(Peer, "old", new MessageTraits { Lane = "votes", Instance = 10 });
@@ -50,7 +50,7 @@ public sealed class LocalTargetTests : CircuitTestKit
     }
 
     [Fact]
-    public void What_acts_on_an_actor_instead_of_telling_it_something_does_not_pass()
+    public void An_actor_control_message_is_refused()
     {
         Circuits.Send(Peer, PoisonPill.Instance);
         Circuits.Supervisor.Tell(new CircuitProtocol.Send(Peer, Kill.Instance, Receipt: true), _asker.Ref);
@@ -63,7 +63,7 @@ public sealed class LocalTargetTests : CircuitTestKit
     }
 
     [Fact]
-    public void What_comes_behind_what_waits_does_not_pass_it()
+    public void A_new_message_does_not_overtake_queued_messages()
     {
         Circuits.ForceOpen(Peer);
         Settle();
@@ -78,7 +78,7 @@ public sealed class LocalTargetTests : CircuitTestKit
     }
 
     [Fact]
-    public void What_is_sent_while_the_actor_is_stopped_waits_for_the_next_one_and_counts_as_nothing()
+    public void Messages_for_a_stopped_actor_stay_queued_for_its_successor()
     {
         Stop();
 
@@ -164,7 +164,7 @@ public sealed class LocalTargetTests : CircuitTestKit
     [Theory]
     [InlineData(true, CircuitState.HalfOpen)]
     [InlineData(false, CircuitState.Closed)]
-    public void Where_only_reports_count_messages_that_nobody_confirmed_close_no_circuit(
+    public void Unconfirmed_messages_close_no_circuit_if_only_reports_count(
         bool onlyReportsCount, CircuitState after)
     {
         Circuits.AddPeer(Peer, _target.Ref, onlyReportsCount);

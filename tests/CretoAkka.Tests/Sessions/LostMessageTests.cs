@@ -46,7 +46,7 @@ public sealed class LostMessageTests : VirtualNetworkTest
 
     [Fact]
     [Trait("Decision", "D19")]
-    public void A_misspelt_peer_is_said_with_the_one_that_is_meant()
+    public void The_warning_for_a_misspelt_peer_suggests_the_intended_name()
     {
         var (a, _) = Joined();
         a.Circuits.AddPeer("node-2", VirtualNode.AddressOf("b"));
@@ -73,7 +73,7 @@ public sealed class LostMessageTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void A_broadcast_without_a_peer_to_take_it_is_said()
+    public void A_broadcast_without_a_recipient_is_dropped_with_a_warning()
     {
         var a = Network.Start("a", TestSettings.Of(Peer));
         var dropped = Dropped(a);
@@ -85,7 +85,7 @@ public sealed class LostMessageTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void What_waited_too_long_is_dropped_as_Akka_drops_messages()
+    public void An_expired_message_is_published_as_Dropped()
     {
         var (a, _) = Joined();
         var dropped = Dropped(a);
@@ -98,7 +98,7 @@ public sealed class LostMessageTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void What_a_full_queue_drops_is_dropped_as_Akka_drops_messages_and_what_is_superseded_is_not()
+    public void An_overflowed_message_is_published_as_Dropped_and_a_superseded_message_is_not()
     {
         var settings = TestSettings.Of(Peer);
         var (a, _) = Joined(settings: settings with { Fallback = settings.Fallback with { MaxQueueSize = 2 } });
@@ -116,7 +116,7 @@ public sealed class LostMessageTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void What_no_actor_takes_there_is_dropped_with_that_reason()
+    public void A_message_for_a_missing_actor_is_dropped_with_that_reason()
     {
         var (a, _) = Joined();
         var dropped = Dropped(a);
@@ -129,7 +129,7 @@ public sealed class LostMessageTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void What_waits_when_its_peer_is_removed_is_said_with_a_count()
+    public void Queued_messages_of_a_removed_peer_are_dropped_and_counted_in_a_warning()
     {
         var (a, _) = Joined();
         var dropped = Dropped(a);
@@ -145,7 +145,7 @@ public sealed class LostMessageTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void No_more_than_a_hundred_a_second_are_announced_and_the_next_says_how_many_were_not()
+    public void Dropped_events_are_limited_to_100_a_second_and_the_next_event_counts_those_skipped()
     {
         var (a, _) = Joined();
         var dropped = Dropped(a);
@@ -164,7 +164,7 @@ public sealed class LostMessageTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void Who_was_told_that_a_message_waits_is_told_how_it_ended()
+    public void A_sender_that_got_a_Queued_receipt_is_told_how_its_message_ended()
     {
         var (a, _) = Joined();
         var receipts = new RecordingRef(a.System);
@@ -184,7 +184,7 @@ public sealed class LostMessageTests : VirtualNetworkTest
     }
 
     [Fact]
-    public async Task Who_asked_by_Ask_gets_one_answer_and_no_dead_letter_follows()
+    public async Task An_Ask_for_a_receipt_gets_one_reply_and_causes_no_dead_letter()
     {
         var (a, _) = Joined();
         Quarantine(a, B);
@@ -196,7 +196,7 @@ public sealed class LostMessageTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void What_was_sent_to_a_peer_that_never_comes_back_ends_when_its_time_is_over()
+    public void A_message_for_a_peer_that_never_returns_expires()
     {
         var (a, _) = Joined();
         var dropped = Dropped(a);
@@ -225,7 +225,7 @@ public sealed class LostMessageTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void A_message_that_is_none_is_refused_where_it_is_written()
+    public void A_null_message_throws_at_the_call()
     {
         var (a, _) = Joined();
         Assert.Throws<ArgumentNullException>(() => a.Circuits.Send(B, null!));

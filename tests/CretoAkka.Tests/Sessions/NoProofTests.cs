@@ -6,7 +6,7 @@ public sealed class NoProofTests : VirtualNetworkTest
 {
     [Fact]
     [Trait("Decision", "D17")]
-    public void Without_keys_nobody_answers_for_what_comes_in_a_session()
+    public void Without_keys_a_message_has_no_proven_sender()
     {
         var (a, b) = Joined();
         a.Circuits.Send(B, 1);

@@ -50,7 +50,7 @@ public sealed class OpenPeerTests : VirtualNetworkTest
     [Fact]
     [Trait("Decision", "D4")]
     [Trait("Decision", "D11")]
-    public void What_an_open_peer_sends_brings_one_ping_forward_and_is_no_outcome()
+    public void Messages_from_an_open_peer_bring_one_ping_forward_and_leave_the_circuit_open()
     {
         var (a, b) = Joined();
         b.Circuits.AddPeer(A, VirtualNode.AddressOf("a"));
@@ -66,7 +66,7 @@ public sealed class OpenPeerTests : VirtualNetworkTest
 
     [Fact]
     [Trait("Decision", "D11")]
-    public void What_an_open_peer_sends_is_delivered_and_acknowledged()
+    public void A_message_from_an_open_peer_is_delivered_and_acknowledged()
     {
         var (a, b) = Joined();
         b.Circuits.AddPeer(A, VirtualNode.AddressOf("a"));

@@ -38,7 +38,7 @@ public sealed class PayloadArrayTests : IDisposable
     }
 
     [Fact]
-    public void An_unshared_array_is_not()
+    public void An_unshared_array_is_not_copied()
     {
         var bytes = new byte[] { 1, 2, 3 };
 

@@ -126,7 +126,7 @@ public sealed class ReceiptTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void A_serializer_that_throws_is_the_senders_to_know()
+    public void An_exception_of_a_serializer_is_reported_to_the_sender()
     {
         var (a, b) = Joined();
         Assert.Matches(@"\.Unwritable cannot be serialized: .+", Refusal(a, new Unwritable()));
@@ -166,7 +166,7 @@ public sealed class ReceiptTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void Who_does_not_ask_is_told_nothing()
+    public void A_sender_gets_no_receipt_unless_it_asks_for_one()
     {
         var (a, _) = Joined();
         var replies = new RecordingRef(a.System);

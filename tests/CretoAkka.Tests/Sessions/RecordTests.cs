@@ -82,7 +82,7 @@ public sealed class RecordTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void Where_there_is_no_such_actor_the_log_says_so()
+    public void A_missing_target_actor_is_logged_by_the_sender()
     {
         var a = Network.Start("a", TestSettings.Of(Peer));
         Network.Start("b", TestSettings.Of(Peer));

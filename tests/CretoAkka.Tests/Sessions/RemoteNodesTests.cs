@@ -15,7 +15,7 @@ public sealed class RemoteNodesTests : RemoteNetworkTest
     [InlineData("untrusted-mode = off", CircuitState.Open)]
     [InlineData("untrusted-mode = on", CircuitState.Closed)]
     [InlineData("untrusted-mode = on, trusted-selection-paths = [\"/user/creto\"]", CircuitState.Closed)]
-    public void Where_other_nodes_are_untrusted_their_commands_do_not_get_in_and_their_messages_do(
+    public void Commands_from_untrusted_nodes_are_blocked_and_their_messages_are_delivered(
         string remote, CircuitState expected)
     {
         var a = Node("a", more: $"akka.remote {{ {remote} }}");

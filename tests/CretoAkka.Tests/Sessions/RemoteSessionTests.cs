@@ -52,7 +52,7 @@ public sealed class RemoteSessionTests : RemoteNetworkTest
     }
 
     [Fact]
-    public void What_Akkas_own_serializers_would_wrap_is_not_read_whatever_a_peer_sends()
+    public void An_unknown_type_wrapped_by_an_Akka_serializer_is_neither_read_nor_written()
     {
         var system = (ExtendedActorSystem)Node("a").System;
         var codec = new PayloadCodec(system, 100_000);
@@ -94,7 +94,7 @@ public sealed class RemoteSessionTests : RemoteNetworkTest
     }
 
     [Fact]
-    public void Where_processing_is_acknowledged_a_message_is_pending_until_its_target_confirms()
+    public void With_processed_acknowledgements_a_message_is_pending_until_its_target_confirms()
     {
         var (a, b) = (Node("a"), Node("b", processed: true));
         var target = CreateTestProbe(b, "target");

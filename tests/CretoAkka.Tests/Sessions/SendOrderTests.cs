@@ -12,7 +12,7 @@ public sealed class SendOrderTests : IAsyncLifetime
     private readonly ActorSystem _system = ActorSystem.Create("ordered", "akka.loglevel = ERROR");
 
     [Fact]
-    public async Task What_one_thread_sends_arrives_in_this_order_from_the_first_message_of_a_new_peer_on()
+    public async Task Messages_from_one_thread_to_a_new_peer_arrive_in_order_from_the_start()
     {
         var circuits = PeerCircuits.Get(_system);
         var arrived = new List<Task<int[]>>();

@@ -26,7 +26,7 @@ public sealed class SerializeOnceTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void What_cannot_be_written_is_tried_once()
+    public void An_unserializable_broadcast_is_tried_only_once()
     {
         var (a, _) = Joined();
         a.Circuits.AddPeer("away", VirtualNode.AddressOf("away"));
@@ -40,7 +40,7 @@ public sealed class SerializeOnceTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void What_is_made_from_a_broadcast_is_written_for_itself()
+    public void A_copy_of_a_broadcast_with_another_payload_is_serialized_separately()
     {
         var (a, b) = Joined();
         var writing = new SerializeOnce(new PayloadCodec((ExtendedActorSystem)a.System, 1_000), "of all");
@@ -53,7 +53,7 @@ public sealed class SerializeOnceTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void What_is_sent_again_is_written_again()
+    public void A_message_that_is_sent_twice_is_serialized_twice()
     {
         var (a, _) = Joined();
         var message = new Counted();
@@ -65,7 +65,7 @@ public sealed class SerializeOnceTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void What_a_plain_peer_may_be_told_is_not_for_one_with_a_session_though_it_is_written_already()
+    public void An_unregistered_broadcast_is_queued_for_a_plain_peer_but_refused_for_a_session()
     {
         var (a, b) = Joined();
         var plain = new RecordingRef(a.System);

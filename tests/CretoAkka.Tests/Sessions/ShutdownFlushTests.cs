@@ -13,7 +13,7 @@ public sealed class ShutdownFlushTests : VirtualNetworkTest
     private static readonly MessageTraits AnyPeer = new() { Substitutable = true };
 
     [Fact]
-    public void Nothing_is_waited_for_where_nothing_waits_though_a_peer_is_dead()
+    public void Shutdown_does_not_wait_for_a_dead_peer_without_pending_messages()
     {
         var (a, b) = Joined();
         b.Dispose();
@@ -88,7 +88,7 @@ public sealed class ShutdownFlushTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void What_waits_for_a_peer_that_is_cut_off_is_lost_at_once_and_said()
+    public void Shutdown_drops_and_reports_the_queued_messages_of_an_open_peer_at_once()
     {
         var (a, _) = Joined();
         CutUntilOpen(a);
@@ -117,7 +117,7 @@ public sealed class ShutdownFlushTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void The_time_is_over_at_last_also_for_a_peer_that_goes_on_acknowledging()
+    public void The_flush_ends_at_its_timeout_even_if_the_peer_keeps_acknowledging()
     {
         var (a, _) = Joined(settings: With(s => s with { WindowMessages = 1 }));
         for (var i = 0; i < 1000; i++)

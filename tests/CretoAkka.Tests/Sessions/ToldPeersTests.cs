@@ -22,7 +22,7 @@ public sealed class ToldPeersTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void A_mark_comes_before_what_is_sent_after_it_to_a_peer_that_is_new()
+    public void A_watermark_applies_to_later_messages_for_a_newly_added_peer()
     {
         var (a, b) = Joined();
         a.Circuits.RemovePeer(B);

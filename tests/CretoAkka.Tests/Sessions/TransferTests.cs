@@ -44,7 +44,7 @@ public sealed class TransferTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void It_arrives_also_where_nothing_is_sent_twice()
+    public void A_large_bulk_message_arrives_even_with_retries_disabled()
     {
         var settings = TestSettings.Of(Peer);
         var (a, b) = Joined(settings: settings with { Fallback = settings.Fallback with { MaxRetries = 0 } });
@@ -55,7 +55,7 @@ public sealed class TransferTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void A_peer_of_the_first_version_gets_it_in_one_frame()
+    public void A_peer_of_the_first_version_gets_a_large_bulk_message_in_one_frame()
     {
         Network.Wire("a", "b").Carries = static message =>
             [message is Hello hello ? hello with { HighestVersion = 1 } : message];

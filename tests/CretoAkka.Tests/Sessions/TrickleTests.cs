@@ -108,7 +108,7 @@ public sealed class TrickleTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void What_trickled_and_was_lost_is_missed_and_goes_again_though_nobody_probes_the_peer()
+    public void Lost_rate_limited_messages_are_resent_while_the_circuit_is_forced_open()
     {
         var (a, b) = Joined();
         a.Circuits.ForceOpen(B);
@@ -144,7 +144,7 @@ public sealed class TrickleTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void What_trickles_is_no_outcome()
+    public void Rate_limited_sends_count_as_neither_success_nor_failure()
     {
         var (a, _) = Joined();
         Network.Pass(Ms(500));

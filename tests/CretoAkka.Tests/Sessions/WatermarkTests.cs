@@ -95,7 +95,7 @@ public sealed class WatermarkTests : VirtualNetworkTest
 
     [Fact]
     [Trait("Decision", "D18")]
-    public void Who_hears_of_a_recovery_can_replace_the_backlog_before_it_leaves()
+    public void A_subscriber_to_PeerRecovered_can_replace_the_backlog_before_it_is_sent()
     {
         var (a, b) = Joined();
         Quarantine(a, B);

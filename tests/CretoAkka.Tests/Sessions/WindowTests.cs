@@ -42,7 +42,7 @@ public sealed class WindowTests : VirtualNetworkTest
 
     [Fact]
     [Trait("Decision", "D18")]
-    public void What_is_told_together_fills_frames_while_the_circuit_is_closed()
+    public void A_burst_of_messages_fills_frames_while_the_circuit_is_closed()
     {
         var (a, b) = Joined(settings: Roomy());
         for (var i = 0; i < 400; i++)
@@ -111,7 +111,7 @@ public sealed class WindowTests : VirtualNetworkTest
     [InlineData(3000, 10, 2048 - 127, 2048)] // what would not fill a frame waits
     [InlineData(900, 1000, 131 - 32, 131)]
     [Trait("Decision", "D15")]
-    public void What_is_unacknowledged_is_bounded_in_number_and_in_bytes_and_the_rest_waits(
+    public void Unacknowledged_messages_are_limited_in_number_and_bytes_and_the_rest_are_queued(
         int count, int size, int least, int most)
     {
         var (a, b) = Joined(settings: Roomy());
@@ -186,7 +186,7 @@ public sealed class WindowTests : VirtualNetworkTest
 
     [Fact]
     [Trait("Decision", "D18")]
-    public void What_is_told_in_one_run_of_the_mailbox_shares_a_frame_and_an_idle_link_does_not_wait()
+    public void An_idle_link_sends_a_single_message_at_once()
     {
         var (a, b) = Joined();
         Network.Pass(Ms(500));
@@ -202,7 +202,7 @@ public sealed class WindowTests : VirtualNetworkTest
 
     [Fact]
     [Trait("Decision", "D18")]
-    public void A_missing_target_is_told_and_is_no_failure()
+    public void Messages_for_a_missing_target_end_as_exhausted_without_a_failure()
     {
         var (a, b) = (Network.Start("a", TestSettings.Of(Peer)), Network.Start("b", TestSettings.Of(Peer)));
         a.Circuits.AddPeer(B, "akka.tcp://b@b:1/user/nobody");
@@ -217,7 +217,7 @@ public sealed class WindowTests : VirtualNetworkTest
 
     [Fact]
     [Trait("Decision", "D18")]
-    public void Where_processing_is_acknowledged_a_target_that_hangs_is_a_peer_that_hangs()
+    public void With_processed_acknowledgements_a_hung_target_opens_the_circuit()
     {
         var (a, b) = Joined(settings: With(s => s with { AcknowledgeProcessed = true }));
         a.Circuits.Send(B, 1);

@@ -72,7 +72,7 @@ public sealed class CheckpointTests : IDisposable
     }
 
     [Fact]
-    public void After_a_crash_it_goes_on_from_its_stable_checkpoint_with_the_same_state_and_clients()
+    public void A_restarted_replica_resumes_from_its_stable_checkpoint_with_the_same_state_and_clients()
     {
         var own = Execute(3);
         Vote(2, own.State, "node-1", "node-3");

@@ -50,7 +50,7 @@ public sealed class RestoreTests : IDisposable
     }
 
     [Fact]
-    public void After_a_crash_it_votes_for_nothing_else_at_the_same_place()
+    public void A_restarted_replica_votes_for_no_other_proposal_with_the_same_sequence_number()
     {
         _bench.Deliver(_bench.PrePrepare(1, _request));
         _bench.Restart();
@@ -63,7 +63,7 @@ public sealed class RestoreTests : IDisposable
     }
 
     [Fact]
-    public void After_a_crash_what_was_prepared_is_in_its_view_change()
+    public void A_restarted_replica_includes_its_prepared_requests_in_its_view_change()
     {
         _bench.Deliver(_bench.PrePrepare(1, _request), _bench.Prepare("node-2", 1, _request));
         _bench.Restart();
@@ -74,7 +74,7 @@ public sealed class RestoreTests : IDisposable
     }
 
     [Fact]
-    public void After_a_crash_it_is_in_the_view_it_had_left_for_and_says_the_same_view_change()
+    public void A_restarted_replica_repeats_its_pending_view_change()
     {
         var said = _bench.Deliver(_bench.ViewChange("node-1", 1), _bench.ViewChange("node-4", 1)).First<ViewChange>();
         _bench.Restart();
@@ -84,7 +84,7 @@ public sealed class RestoreTests : IDisposable
     }
 
     [Fact]
-    public void After_a_crash_it_is_in_the_view_it_had_entered_and_holds_to_its_new_view()
+    public void A_restarted_replica_stays_in_its_view_and_enforces_the_new_view_message()
     {
         SignedMessage[] changes =
         [

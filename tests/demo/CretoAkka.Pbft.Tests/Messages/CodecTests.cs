@@ -38,7 +38,7 @@ public class CodecTests
     }
 
     [Fact]
-    public void Nothing_is_no_message() => Assert.Equal(DecodeError.Truncated, Refusal([]));
+    public void An_empty_frame_is_refused_as_truncated() => Assert.Equal(DecodeError.Truncated, Refusal([]));
 
     [Fact]
     public void Every_prefix_of_a_message_is_refused()
@@ -125,7 +125,7 @@ public class CodecTests
     }
 
     [Fact]
-    public void What_nobody_could_read_is_not_written()
+    public void A_message_that_could_not_be_decoded_cannot_be_signed()
     {
         var signer = new FastSigner("n");
         Assert.Throws<ArgumentOutOfRangeException>(
@@ -140,7 +140,7 @@ public class CodecTests
     }
 
     [Fact]
-    public void Nobody_signs_for_another() => Assert.Throws<ArgumentException>(
+    public void A_signer_cannot_sign_a_message_of_another_sender() => Assert.Throws<ArgumentException>(
         () => SignedMessage.Sign(new Fetch("node-1", 1, 1), new FastSigner("node-2")));
 
     [Fact]

@@ -71,7 +71,7 @@ public class GoldenBytesTests
     [InlineData(nameof(StateHalf), 36, "02", DecodeError.OutOfBounds)]
     [InlineData(nameof(StateHalf), 37, "2001", DecodeError.OutOfBounds)]
     [InlineData(nameof(Status), 12, "02", DecodeError.OutOfBounds)]
-    public void What_no_replica_writes_is_refused(string kind, int at, string instead, DecodeError error)
+    public void A_frame_with_an_invalid_field_is_refused(string kind, int at, string instead, DecodeError error)
     {
         var frame = SignedMessage.Sign(Message(kind), new FastSigner("n")).Encoded.Span.ToArray();
         Convert.FromHexString(instead).CopyTo(frame, 2 + at);

@@ -16,7 +16,7 @@ public sealed class RecoveringTests : IDisposable
     public void Dispose() => _bench.Dispose();
 
     [Fact]
-    public void It_asks_everybody_how_far_they_are_until_a_quorum_has_answered_this_question()
+    public void A_recovering_replica_repeats_its_request_until_a_quorum_answers_with_its_nonce()
     {
         Assert.Equal(7, _bench.Tick().First<Recover>().Nonce);
         foreach (var (replica, nonce) in new[] { ("node-1", 7), ("node-2", 6), ("node-1", 7), ("node-4", 7) })
@@ -27,7 +27,7 @@ public sealed class RecoveringTests : IDisposable
     }
 
     [Fact]
-    public void It_gives_no_primary_up_and_joins_nobody_who_does()
+    public void A_recovering_replica_neither_starts_nor_joins_a_view_change()
     {
         _bench.Deliver(_bench.Put("a", "1"));
         _bench.Deliver(_bench.ViewChange("node-1", 1), _bench.ViewChange("node-4", 1));
@@ -35,7 +35,7 @@ public sealed class RecoveringTests : IDisposable
     }
 
     [Fact]
-    public void What_it_had_promised_in_its_earlier_life_binds_it_once_others_bring_it_back()
+    public void A_recovering_replica_adopts_its_own_earlier_view_change_when_a_peer_returns_it()
     {
         using var other = new Bench("node-4");
         var promise = other.ViewChange("node-3", 5);

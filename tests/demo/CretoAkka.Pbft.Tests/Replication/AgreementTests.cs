@@ -144,7 +144,7 @@ public sealed class AgreementTests : IDisposable
     }
 
     [Fact]
-    public void What_was_committed_is_kept_with_exactly_a_quorum_of_valid_commits()
+    public void A_committed_batch_is_kept_with_exactly_a_quorum_of_valid_commits()
     {
         var request = _backup.Put("a", "1");
         _backup.Agree(1, request);

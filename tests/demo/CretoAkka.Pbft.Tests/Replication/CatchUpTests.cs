@@ -39,7 +39,7 @@ public sealed class CatchUpTests : IDisposable
     }
 
     [Fact]
-    public void What_is_said_of_a_place_that_was_fetched_is_not_needed_and_costs_no_verification()
+    public void Messages_for_a_fetched_sequence_number_are_rejected_without_verification()
     {
         var request = _bench.Put("k", "2", 2);
         _bench.Deliver(_bench.Status("node-3", 2), Answer(2));
@@ -53,7 +53,7 @@ public sealed class CatchUpTests : IDisposable
     }
 
     [Fact]
-    public void A_replica_that_moves_by_itself_does_not_fetch_what_is_in_the_mail()
+    public void A_replica_that_makes_progress_waits_one_tick_before_it_fetches()
     {
         _bench.Agree(1, _bench.Put("a", "1"));
         _bench.Tick();
@@ -170,7 +170,7 @@ public sealed class CatchUpTests : IDisposable
     }
 
     [Fact]
-    public void What_is_executed_elsewhere_is_believed_only_of_more_than_f_replicas()
+    public void The_progress_of_others_counts_only_if_more_than_f_replicas_report_it()
     {
         _bench.Deliver(_bench.Status("node-3", 50));
         Assert.Equal(0, _bench.Replica.ExecutedElsewhere);

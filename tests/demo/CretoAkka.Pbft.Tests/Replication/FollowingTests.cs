@@ -14,7 +14,7 @@ public sealed class FollowingTests : IDisposable
     public void Dispose() => _bench.Dispose();
 
     [Fact]
-    public void It_executes_and_replies_by_the_votes_of_the_others_and_casts_none()
+    public void A_follower_executes_and_replies_without_voting()
     {
         var request = _bench.Put("a", "1");
         var outputs = _bench.Deliver(
@@ -30,7 +30,7 @@ public sealed class FollowingTests : IDisposable
     }
 
     [Fact]
-    public void It_is_not_counted_among_the_votes_that_it_does_not_cast()
+    public void A_follower_does_not_count_itself_toward_a_quorum()
     {
         var request = _bench.Put("a", "1");
         var outputs = _bench.Deliver(
@@ -41,14 +41,14 @@ public sealed class FollowingTests : IDisposable
     }
 
     [Fact]
-    public void As_primary_it_orders_nothing()
+    public void A_follower_that_is_the_primary_orders_no_request()
     {
         using var primary = new Bench("node-1", settings: Following);
         Assert.Equal(Verdict.Ignore, primary.Deliver(primary.Put("a", "1")).IsRejected(RejectReason.NotVoting).Verdict);
     }
 
     [Fact]
-    public void It_relays_requests_and_repeats_replies_like_any_other()
+    public void A_follower_relays_requests_and_repeats_replies()
     {
         var request = _bench.Put("a", "1");
         Assert.Single(_bench.Deliver(request).Sent<Request>("node-1"));

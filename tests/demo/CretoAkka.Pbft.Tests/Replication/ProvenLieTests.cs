@@ -55,7 +55,7 @@ public sealed class ProvenLieTests : IDisposable
 
     [Fact]
     [Trait("Decision", "D17")]
-    public void Nobody_can_make_another_look_like_an_equivocator()
+    public void A_forged_vote_is_no_evidence_of_equivocation()
     {
         _bench.Deliver(_bench.Prepare("node-3", 1, _request));
         var forged = _bench.Forge(new Prepare("node-3", 0, 1, _bench.Put("a", "2").ComputeDigest()));

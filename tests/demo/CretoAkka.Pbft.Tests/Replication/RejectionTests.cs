@@ -31,7 +31,7 @@ public sealed class RejectionTests : IDisposable
     }
 
     [Fact]
-    public void A_vote_by_a_client_is_a_strangers() =>
+    public void A_vote_by_a_client_is_refused_as_from_an_unknown_sender() =>
         _bench.Refuses(_bench.Commit("client-1", 1, _request), RejectReason.UnknownSender);
 
     [Fact]
@@ -40,7 +40,7 @@ public sealed class RejectionTests : IDisposable
             Verdict.Ignore, _bench.Refuses(_bench.Commit("node-2", 1, _request), RejectReason.OwnMessage).Verdict);
 
     [Fact]
-    public void A_reply_is_nothing_for_a_replica() =>
+    public void A_replica_refuses_a_reply_as_an_unexpected_kind() =>
         _bench.Refuses(_bench.Say(new Reply("node-3", 0, "client-1", 1, default)), RejectReason.UnexpectedKind);
 
     [Fact]

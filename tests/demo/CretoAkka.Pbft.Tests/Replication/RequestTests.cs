@@ -88,7 +88,7 @@ public sealed class RequestTests : IDisposable
     }
 
     [Fact]
-    public void What_a_client_asks_before_its_last_request_is_executed_waits_for_that()
+    public void A_request_waits_until_the_previous_request_of_its_client_is_executed()
     {
         var (first, second) = (_primary.Put("a", "1"), _primary.Put("a", "2", timestamp: 2));
         _primary.Deliver(first);

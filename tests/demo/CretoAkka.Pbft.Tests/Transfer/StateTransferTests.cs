@@ -14,7 +14,7 @@ public class StateTransferTests
     public StateTransferTests() => _transfer.Begin(new(64, _tree.Root, []), default);
 
     [Fact]
-    public void One_is_asked_for_the_first_part_and_then_all_for_more_and_more()
+    public void The_root_is_fetched_from_one_source_and_the_other_parts_from_all_sources()
     {
         var (source, parts) = Assert.Single(_transfer.Next());
         Assert.Equal([_tree.Root], parts);
@@ -38,7 +38,7 @@ public class StateTransferTests
     }
 
     [Fact]
-    public void Who_owes_parts_for_an_interval_and_brings_none_is_asked_no_more_while_others_do()
+    public void A_state_transfer_completes_although_one_source_stays_silent()
     {
         var (first, root) = Assert.Single(_transfer.Next());
         var asked = Bring(first, root);

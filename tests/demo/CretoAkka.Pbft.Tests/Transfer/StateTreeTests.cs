@@ -73,7 +73,7 @@ public class StateTreeTests
 
     // As a store does: a client's last result grows, a value is added, another is replaced.
     [Fact]
-    public void Of_a_later_state_only_what_was_written_is_missing_and_what_is_merely_further_on_is_found()
+    public void Only_changed_parts_of_a_later_state_are_fetched_and_shifted_parts_are_reused()
     {
         var earlier = Random(4_000_000);
         byte[] later =
@@ -89,7 +89,7 @@ public class StateTreeTests
     }
 
     [Fact]
-    public void What_is_here_of_a_state_that_nobody_has_any_more_is_used_for_the_next()
+    public void Parts_of_an_abandoned_transfer_are_reused_for_the_next_state()
     {
         var first = Random(2_000_000);
         var (tree, later) = (StateTree.Of(Bytes.Of(first)), StateTree.Of(Bytes.Of([7, .. first])));

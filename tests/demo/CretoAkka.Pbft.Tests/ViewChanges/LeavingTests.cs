@@ -28,7 +28,7 @@ public sealed class LeavingTests : IDisposable
     }
 
     [Fact]
-    public void A_request_that_only_the_pre_prepare_brought_starts_it_too()
+    public void A_request_known_only_from_a_pre_prepare_starts_the_view_timer()
     {
         _bench.Tick();
         _bench.Deliver(_bench.PrePrepare(1, _bench.Put("a", "1")));
@@ -183,7 +183,7 @@ public sealed class LeavingTests : IDisposable
     }
 
     [Fact]
-    public void F_plus_one_view_changes_for_higher_views_make_it_join_the_smallest_of_them()
+    public void A_replica_joins_the_lowest_view_among_f_plus_one_higher_view_changes()
     {
         Assert.Empty(_bench.Deliver(_bench.ViewChange("node-1", 9)).Broadcasts());
         var outputs = _bench.Deliver(_bench.ViewChange("node-4", 5));
@@ -192,7 +192,7 @@ public sealed class LeavingTests : IDisposable
     }
 
     [Fact]
-    public void Of_each_sender_only_the_highest_view_counts()
+    public void Only_the_highest_view_change_of_each_sender_counts()
     {
         Assert.Empty(_bench.Deliver(_bench.ViewChange("node-1", 1), _bench.ViewChange("node-1", 2)).Broadcasts());
         _bench.Deliver(_bench.ViewChange("node-1", 1)).IsRejected(RejectReason.StaleView);
@@ -217,7 +217,7 @@ public sealed class LeavingTests : IDisposable
     }
 
     [Fact]
-    public void What_it_has_prepared_is_in_its_view_change_with_the_proof()
+    public void A_view_change_carries_the_proof_of_a_prepared_request()
     {
         var request = _bench.Put("a", "1");
         _bench.Deliver(_bench.PrePrepare(7, request), _bench.Prepare("node-2", 7, request));

@@ -32,7 +32,7 @@ public sealed class NewViewTests : IDisposable
     }
 
     [Fact]
-    public void The_primary_goes_on_after_what_the_view_must_propose_again_with_what_it_knows()
+    public void A_new_primary_orders_pending_requests_after_the_reproposed_sequence_numbers()
     {
         var (old, known) = (_primary.Put("a", "1"), _primary.Put("b", "2", client: "client-2"));
         _primary.Deliver(known);
@@ -189,7 +189,7 @@ public sealed class NewViewTests : IDisposable
     }
 
     [Fact]
-    public void A_new_view_of_a_quorum_is_entered_by_who_has_not_left_the_old_view()
+    public void A_replica_still_in_the_old_view_enters_the_new_view_of_a_quorum()
     {
         var changes = Changes(_bench);
         _bench.Deliver(changes[0]);
@@ -209,7 +209,7 @@ public sealed class NewViewTests : IDisposable
     }
 
     [Fact]
-    public void A_peer_in_an_older_view_is_sent_what_moves_it()
+    public void A_peer_in_an_older_view_is_sent_the_view_change_or_the_new_view()
     {
         var changes = Changes(_bench);
         _bench.Deliver(changes[0], changes[2]);

@@ -11,7 +11,7 @@ public sealed class LinearizabilityProperties
             TimeSpan.FromSeconds(from), length > 4 ? null : TimeSpan.FromSeconds(from + length)));
 
     [Fact]
-    public void It_finds_an_order_exactly_where_trying_all_orders_does() =>
+    public void The_linearizability_check_agrees_with_an_exhaustive_search() =>
         Any.Array[1, 6].Seeded().Sample(operations => Linearizability.Holds(operations) == TryAll([.. operations], null));
 
     // The dumb twin: every order that keeps to time, with and without what never ended.

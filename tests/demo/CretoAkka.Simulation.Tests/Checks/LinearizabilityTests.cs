@@ -9,11 +9,11 @@ public sealed class LinearizabilityTests
         Assert.True(Linearizability.Holds([Write("a", 0, 1), Write("b", 2, 3), Read("b", 4, 5)]));
 
     [Fact]
-    public void A_read_of_what_was_overwritten_before_it_began_is_none() =>
+    public void A_read_of_an_already_overwritten_value_is_not_linearizable() =>
         Assert.False(Linearizability.Holds([Write("a", 0, 1), Write("b", 2, 3), Read("a", 4, 5)]));
 
     [Fact]
-    public void A_read_of_nothing_after_a_write_is_none() =>
+    public void An_empty_read_after_a_write_is_not_linearizable() =>
         Assert.False(Linearizability.Holds([Write("a", 0, 1), Read(null, 2, 3)]));
 
     [Fact]
@@ -36,7 +36,7 @@ public sealed class LinearizabilityTests
         Assert.False(Linearizability.Holds([Write("a", 0, 1), Read("b", 2, 3), Lost("b", 5)]));
 
     [Fact]
-    public void What_took_effect_stays_so_though_it_never_ended() => Assert.False(Linearizability.Holds(
+    public void An_unfinished_write_cannot_be_undone_once_it_was_read() => Assert.False(Linearizability.Holds(
         [Write("a", 0, 1), Lost("b", 2), Read("b", 3, 4), Read("a", 5, 6)]));
 
     // One long operation spans all the others: the set of what has taken effect is then far from a row.

@@ -8,7 +8,7 @@ public sealed class ClientPaceTests
     private static readonly TimeSpan Think = ClientSettings.Default.Think;
 
     [Fact]
-    public void Who_rests_asks_soon_after_a_busy_time_has_begun()
+    public void A_resting_client_sends_a_request_soon_after_a_busy_period_begins()
     {
         var settings = ClientSettings.Default with { Rest = TimeSpan.FromHours(1), Busy = [new(At(100), At(101))] };
 
@@ -20,7 +20,7 @@ public sealed class ClientPaceTests
     }
 
     [Fact]
-    public void Who_is_busy_asks_soon()
+    public void A_busy_client_sends_its_next_request_soon()
     {
         var settings = ClientSettings.Default with { Rest = TimeSpan.FromHours(1), Busy = [new(At(100), At(109))] };
 
@@ -28,7 +28,7 @@ public sealed class ClientPaceTests
     }
 
     [Fact]
-    public void Who_rests_after_the_last_busy_time_takes_as_long_as_it_likes()
+    public void A_client_may_take_its_full_rest_after_the_last_busy_period()
     {
         var settings = ClientSettings.Default with { Rest = TimeSpan.FromHours(1), Busy = [new(At(100), At(109))] };
         var pace = new ClientPace(settings, new Dice(1));

@@ -12,11 +12,11 @@ public sealed class ScheduleMakerTests
     private static readonly FaultKind[] OfSafetyAlone = [FaultKind.Partition, FaultKind.Tear, FaultKind.PauseClock];
 
     [Fact]
-    public void In_safety_whatever_can_go_wrong_does_in_some_run() =>
+    public void Safety_runs_cover_every_kind_of_fault() =>
         Assert.Equal(Kinds, Of(RunMode.Safety, 4).SelectMany(KindsOf).Distinct().Order());
 
     [Fact]
-    public void In_liveness_whatever_may_last_does_in_some_run() => Assert.Equal(
+    public void Liveness_runs_cover_every_kind_of_fault_not_reserved_for_safety() => Assert.Equal(
         Kinds.Except(OfSafetyAlone), Of(RunMode.Liveness, 4).SelectMany(KindsOf).Distinct().Order());
 
     [Theory]

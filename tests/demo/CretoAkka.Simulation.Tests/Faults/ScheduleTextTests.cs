@@ -19,7 +19,7 @@ public sealed class ScheduleTextTests
     [InlineData("5s cut node-1 node-2")]
     [InlineData("5s for 2s sleep node-1")]
     [InlineData("5s for 2s loss node-1")]
-    public void What_is_no_event_is_refused(string line) =>
+    public void An_invalid_event_line_is_refused(string line) =>
         Assert.Throws<FormatException>(() => ScheduleText.Parse(line));
 
     [Theory]

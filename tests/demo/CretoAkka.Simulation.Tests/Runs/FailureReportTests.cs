@@ -8,7 +8,7 @@ public sealed class FailureReportTests
 {
     // Who never gives a primary up waits for ever for one that is gone: some run of a few has such a primary.
     [Fact]
-    public void A_run_that_breaks_a_rule_is_told_of_with_the_events_that_are_enough()
+    public void A_failure_report_lists_the_shrunk_schedule()
     {
         var (settings, failed) = Enumerable.Range(1, 50).Select(Patient)
             .Select(of => (of, Simulator.Run(of, Simulator.ScheduleOf(of))))

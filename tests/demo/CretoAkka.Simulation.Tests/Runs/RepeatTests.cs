@@ -14,7 +14,7 @@ public sealed class RepeatTests
 
     [Fact]
     [Trait("Category", "Long")]
-    public void Other_numbers_give_the_same_run_too() => Assert.All(Enumerable.Range(5, 16), RunTwice);
+    public void Runs_with_other_seeds_are_repeatable_too() => Assert.All(Enumerable.Range(5, 16), RunTwice);
 
     private static void RunTwice(int seed)
     {

@@ -9,7 +9,7 @@ public sealed class ShrinkerTests
 {
     // Nobody is answered where everybody is cut off for ever: that is what is left of a schedule of many events.
     [Fact]
-    public void What_has_no_part_in_a_failure_is_left_out()
+    public void Shrinking_removes_the_events_that_a_failure_does_not_need()
     {
         var settings = new RunSettings { Seed = 3, Mode = RunMode.Liveness, Duration = TimeSpan.FromSeconds(210) };
         var cut = new FaultEvent(TimeSpan.FromSeconds(20), null, FaultKind.Cut, []);
@@ -34,7 +34,7 @@ public sealed class ShrinkerTests
         ViolationException.Unless(true, "I1", $"{Unreadable()}");
 
     [Fact]
-    public void A_rule_that_is_broken_says_what()
+    public void A_violation_names_its_rule_and_its_details()
     {
         var broken = Assert.Throws<ViolationException>(() => ViolationException.Unless(1 > 2, "I1", $"{1} > {2}"));
 

@@ -18,7 +18,7 @@ public sealed class ScenarioTests
         [.. Directory.EnumerateFiles(Folder, "*.txt").Select(path => Path.GetFileNameWithoutExtension(path)).Order()];
 
     [Theory, MemberData(nameof(Names))]
-    public void A_known_trap_is_passed_as_it_was(string name)
+    public void A_scenario_passes_and_matches_its_golden_trace(string name)
     {
         var run = Scenario.Parse(TextOf(name)).Run();
         var told = string.Concat(run.Lines.Append($"hash {run.Hash}").Select(line => $"{line}\n"));

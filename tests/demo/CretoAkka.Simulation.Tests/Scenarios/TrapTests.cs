@@ -49,7 +49,7 @@ public sealed class TrapTests(ITestOutputHelper output)
 
     [Fact]
     [Trait("Category", "Long")]
-    public void Who_makes_the_mistake_is_caught() => Assert.All(Traps, trap =>
+    public void Each_scenario_catches_its_planted_bug() => Assert.All(Traps, trap =>
     {
         var broken = PatchedSources.Run(trap.Value, ScenarioTests.TextOf(trap.Key));
         output.WriteLine($"{trap}: {broken}");
