@@ -37,7 +37,10 @@ internal sealed class CarriedBytes(TimeSpan timeout)
         count.Bytes += mayPass ? bytes : 0;
         var mustPing = count.Bytes >= PingAt && !(now - count.LastPingAt < timeout);
         if (mustPing)
-            (count.LastPingAt, count.Pinged) = (now, count.Pinged ?? (now, count.Bytes));
+        {
+            count.LastPingAt = now;
+            count.Pinged ??= (now, count.Bytes);
+        }
         return (mayPass, mustPing);
     }
 
@@ -47,7 +50,11 @@ internal sealed class CarriedBytes(TimeSpan timeout)
         foreach (var count in _bySource.Values)
         {
             if (count.Pinged is { } pinged && pinged.At <= sentAt)
-                (count.Bytes, count.Pinged, count.LastPingAt) = (count.Bytes - pinged.Bytes, null, null);
+            {
+                count.Bytes -= pinged.Bytes;
+                count.Pinged = null;
+                count.LastPingAt = null;
+            }
         }
     }
 

@@ -36,15 +36,21 @@ internal sealed class DetourLoad
     public bool IsBusy(TimeSpan now) => now - _backlogAt < CatchUp;
 
     /// <summary>Records that a detour begins. Soon after an overload, it gets no time to catch up.</summary>
-    public void Begin(TimeSpan now) =>
-        (_behind, _observedAt) = (WaitAt(now) > TimeSpan.Zero ? CatchUp : TimeSpan.Zero, now);
+    public void Begin(TimeSpan now)
+    {
+        _behind = WaitAt(now) > TimeSpan.Zero ? CatchUp : TimeSpan.Zero;
+        _observedAt = now;
+    }
 
     /// <summary>Records whether anything still waits, after the link has sent what it may.</summary>
     public void Observe(bool hasBacklog, TimeSpan now)
     {
         var change = _hasBacklog ? now - _observedAt : IdleWeight * (_observedAt - now);
         _behind = Times.Min(Times.Max(_behind + change, TimeSpan.Zero), 2 * CatchUp);
-        (_observedAt, _hasBacklog, _backlogAt) = (now, hasBacklog, hasBacklog ? now : _backlogAt);
+        _observedAt = now;
+        _hasBacklog = hasBacklog;
+        if (hasBacklog)
+            _backlogAt = now;
     }
 
     /// <summary>Records that the frames are back on the direct link.</summary>

@@ -29,7 +29,10 @@ internal sealed class DirectLinkCheck
     public void Begin(TimeSpan firstPing, TimeSpan now)
     {
         _hold = now - _returnedAt < MaxHold ? Times.Min(2 * _hold, MaxHold) : FirstHold;
-        (_timelySince, _unansweredSince, _doublings, NextPing) = (null, null, 0, firstPing);
+        _timelySince = null;
+        _unansweredSince = null;
+        _doublings = 0;
+        NextPing = firstPing;
     }
 
     /// <summary>Records that the frames are back on the direct link.</summary>
@@ -48,8 +51,12 @@ internal sealed class DirectLinkCheck
         if (now < NextPing)
             return false;
         if (_unansweredSince is not null)
-            (_timelySince, _doublings) = (null, Math.Min(_doublings + 1, MaxDoublings));
-        (_unansweredSince, NextPing) = (now, now + (timeout * (1 << _doublings)));
+        {
+            _timelySince = null;
+            _doublings = Math.Min(_doublings + 1, MaxDoublings);
+        }
+        _unansweredSince = now;
+        NextPing = now + (timeout * (1 << _doublings));
         return true;
     }
 
@@ -60,7 +67,8 @@ internal sealed class DirectLinkCheck
     /// <param name="now">The current monotonic time.</param>
     public bool OnAnswer(TimeSpan sentAt, TimeSpan timeout, DetourLoad load, TimeSpan now)
     {
-        (_doublings, NextPing) = (0, Times.Min(NextPing, now + timeout));
+        _doublings = 0;
+        NextPing = Times.Min(NextPing, now + timeout);
         if (load.IsOverloaded && now - sentAt <= MaxTimeoutsIfOverloaded * timeout)
             return true;
         if (!(sentAt >= _unansweredSince) || now - sentAt > timeout)

@@ -151,7 +151,10 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
         else if (_search is not { } search || ping.SentAt < search.StartedAt)
             OnLateAnswer(ping, now);
         else if (ping.Carrier is null && Carrier is null)
-            (_search, _waitingSince) = (null, null);
+        {
+            _search = null;
+            _waitingSince = null;
+        }
         else
             search.OnAnswer(ping.Carrier, now);
     }
@@ -185,7 +188,8 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
     {
         if (Carrier is not null)
             Use(null, now);
-        (_search, _waitingSince) = (null, null);
+        _search = null;
+        _waitingSince = null;
     }
 
     private void OnLateAnswer(in PathPing ping, TimeSpan now)
@@ -224,7 +228,8 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
         {
             _direct.Begin(now + Timeout, now);
             _load.Begin(now);
-            (_slowFactor, _detourRoundTrip) = (MinSlowFactor, TimeSpan.Zero);
+            _slowFactor = MinSlowFactor;
+            _detourRoundTrip = TimeSpan.Zero;
         }
         else if (carrier is null)
         {
@@ -232,7 +237,11 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
             _load.End(now);
             _roundFactor = _silenceFactor = 1;
         }
-        (Carrier, _search, _waitingSince, _timedMarker, _silentFrom) = (carrier, null, null, null, TimeSpan.Zero);
+        Carrier = carrier;
+        _search = null;
+        _waitingSince = null;
+        _timedMarker = null;
+        _silentFrom = TimeSpan.Zero;
         _pingedAt = null;
         paths.Use(carrier, now);
     }

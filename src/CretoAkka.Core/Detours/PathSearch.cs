@@ -42,7 +42,10 @@ internal sealed class PathSearch(
     public void OnAnswer(string? carrier, TimeSpan now)
     {
         if (Best is null)
-            (_silentFrom, _nextDirectPing) = (Times.Max(_silentFrom, now), now + timeout);
+        {
+            _silentFrom = Times.Max(_silentFrom, now);
+            _nextDirectPing = now + timeout;
+        }
         if (Best is not { } best || failed.Prefers(carrier, best.Carrier))
             Best = new(carrier);
     }
@@ -90,7 +93,8 @@ internal sealed class PathSearch(
     {
         IsForLoss &= _passes == 0;
         var untried = failed.Sort(paths.Carriers()).Where(carrier => !_tried.Contains(carrier)).ToList();
-        (_round, _hasSuggestion) = ([.. untried.Take(CarriersPerRound)], false);
+        _round = [.. untried.Take(CarriersPerRound)];
+        _hasSuggestion = false;
         _nextRound = _roundEnds = now + timeout;
         _tried.UnionWith(_round);
         if (untried.Count <= CarriersPerRound)

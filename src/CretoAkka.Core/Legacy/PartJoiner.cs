@@ -71,7 +71,12 @@ public sealed class PartJoiner(int maxBytes)
     public void Abandon(long first)
     {
         if (first >= _first)
-            (_first, _next, _buffer, Bytes) = (first, null, [], 0);
+        {
+            _first = first;
+            _next = null;
+            _buffer = [];
+            Bytes = 0;
+        }
     }
 
     private void Append(ReadOnlySpan<byte> data, bool isLast)

@@ -157,7 +157,9 @@ public sealed class SessionReceiver
     /// </remarks>
     public Acknowledgement TakeAck()
     {
-        (AckDueAt, _unacknowledged, _unacknowledgedBytes) = (null, 0, 0);
+        AckDueAt = null;
+        _unacknowledged = 0;
+        _unacknowledgedBytes = 0;
         var undeliverable = Runs(_undeliverable, present: true, _lowest, _highest, out var through);
         var missing = Runs(_received, present: false, _contiguous + 1, through, out through);
         while (undeliverable is [.., var last] && last.First > through)

@@ -28,8 +28,13 @@ internal sealed class Transfer<TItem>
     public int Bytes => Part!.SizeIn(Message!.Bytes);
 
     /// <summary>Records that the first part of a message is sent.</summary>
-    public void Begin(Pending<TItem> message, MessagePart first) =>
-        (Message, Part, IsWaiting, Abandoned) = (message, first, false, 0);
+    public void Begin(Pending<TItem> message, MessagePart first)
+    {
+        Message = message;
+        Part = first;
+        IsWaiting = false;
+        Abandoned = 0;
+    }
 
     public void OnPartSent() => IsWaiting = false;
 
@@ -41,10 +46,16 @@ internal sealed class Transfer<TItem>
     {
         if (Message != acknowledged || Part!.IsLast)
             return false;
-        (Part, IsWaiting) = (Part.Next(), true);
+        Part = Part.Next();
+        IsWaiting = true;
         return true;
     }
 
-    public void End(bool isComplete) =>
-        (Message, Part, IsWaiting, Abandoned) = (null, null, false, isComplete ? 0 : Part!.First);
+    public void End(bool isComplete)
+    {
+        Abandoned = isComplete ? 0 : Part!.First;
+        Message = null;
+        Part = null;
+        IsWaiting = false;
+    }
 }

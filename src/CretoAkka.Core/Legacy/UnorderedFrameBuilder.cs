@@ -21,8 +21,11 @@ internal sealed class UnorderedFrameBuilder<TItem> : FrameBuilder<TItem>
     private bool _isBulk;
 
     public UnorderedFrameBuilder(Outbox<TItem> outbox, ulong nonce, long incarnation)
-        : base(outbox, incarnation) =>
-        (_nonce, _sender) = (nonce, new(Policy, nonce, incarnation));
+        : base(outbox, incarnation)
+    {
+        _nonce = nonce;
+        _sender = new(Policy, nonce, incarnation);
+    }
 
     public override MarkerSchedule Markers => _sender.Schedule;
 
@@ -127,7 +130,8 @@ internal sealed class UnorderedFrameBuilder<TItem> : FrameBuilder<TItem>
     private void StartFrame()
     {
         _messages.Clear();
-        (_bytes, _isBulk) = (0, false);
+        _bytes = 0;
+        _isBulk = false;
     }
 
     private bool TryAddNext(int maxBytes, TimeSpan now)
@@ -180,7 +184,8 @@ internal sealed class UnorderedFrameBuilder<TItem> : FrameBuilder<TItem>
     private bool Add(long number, Pending<TItem> message)
     {
         _messages.Add(new(number, message.Item));
-        (_bytes, _isBulk) = (_bytes + message.Bytes, IsBulk(message));
+        _bytes += message.Bytes;
+        _isBulk = IsBulk(message);
         return true;
     }
 

@@ -24,7 +24,8 @@ internal sealed class FormerReceivers<TItem>
     {
         ForgetEnded();
         var had = _isReplaced ? _sent.FindAll(sent => sent.Process == process) : [];
-        (_receiver, _isReplaced) = (process, false);
+        _receiver = process;
+        _isReplaced = false;
         return [.. had.Select(static sent => sent.Message).Distinct()];
     }
 

@@ -43,7 +43,8 @@ internal sealed class MarkerPermits<TPermit>(LinkCircuit<TPermit> circuit)
             return false;
         if (_reportedCheck <= now)
             _nextReportedCheck = now + circuit.Policy.ProbeInterval;
-        (_isUrgent, _reportedCheck) = (false, null);
+        _isUrgent = false;
+        _reportedCheck = null;
         Gate.MarkersEvery(circuit.MarkerInterval);
         LacksPermit = !Gate.TryAdmit(now, circuit.Timeout, out permit);
         _notBefore = LacksPermit || circuit.State == CircuitState.HalfOpen
@@ -67,7 +68,8 @@ internal sealed class MarkerPermits<TPermit>(LinkCircuit<TPermit> circuit)
     public void StartGeneration()
     {
         _permits.Clear();
-        (_notBefore, _reportedCheck) = (TimeSpan.Zero, null);
+        _notBefore = TimeSpan.Zero;
+        _reportedCheck = null;
     }
 
     /// <summary>
@@ -79,7 +81,11 @@ internal sealed class MarkerPermits<TPermit>(LinkCircuit<TPermit> circuit)
     /// Removes the minimum delay before the next marker. If <paramref name="isUrgent"/> is true, the marker is due at
     /// once, regardless of the session's schedule.
     /// </summary>
-    public void Reset(bool isUrgent) => (_notBefore, _isUrgent) = (TimeSpan.Zero, isUrgent);
+    public void Reset(bool isUrgent)
+    {
+        _notBefore = TimeSpan.Zero;
+        _isUrgent = isUrgent;
+    }
 
     /// <summary>
     /// Schedules an extra marker because other members report that the peer has failed. Does nothing if a marker is

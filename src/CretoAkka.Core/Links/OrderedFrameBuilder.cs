@@ -49,8 +49,12 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     private long _backlogProgress;
 
     public OrderedFrameBuilder(Outbox<TItem> outbox, ulong nonce, long incarnation)
-        : base(outbox, incarnation) =>
-        (_nonce, _settle, _picker) = (nonce, Settle, new(outbox, _streams, IsWindowFull, HasRoomForChunk));
+        : base(outbox, incarnation)
+    {
+        _nonce = nonce;
+        _settle = Settle;
+        _picker = new(outbox, _streams, IsWindowFull, HasRoomForChunk);
+    }
 
     public override MarkerSchedule Markers { get; } = new();
 
@@ -108,7 +112,8 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     public override void OnNewPath(TimeSpan now)
     {
         OnTrip(now);
-        (_roundTrip, _lastMarkerElsewhere) = (new(), Markers.Log.Last);
+        _roundTrip = new();
+        _lastMarkerElsewhere = Markers.Log.Last;
         foreach (var stream in _streams)
             stream.RewindIfMissing(long.MaxValue);
     }

@@ -64,7 +64,8 @@ public sealed class OutboundLink<TItem, TPermit>
     public OutboundLink(
         ICircuitDoor<TPermit> door, IPeerWay<TItem> way, OutboundQueue<TItem> queue, DrainPace pace, LinkPolicy policy)
     {
-        (_circuit, _transport) = (new(door, policy), way);
+        _circuit = new(door, policy);
+        _transport = way;
         _outbox = new(_circuit, queue, pace, way, door.CountBulk);
         _pings = new(_circuit, way);
         _markers = new(_circuit);
@@ -453,7 +454,8 @@ public sealed class OutboundLink<TItem, TPermit>
     /// </summary>
     internal void ChangePath(bool isDetour, TimeSpan now)
     {
-        (_circuit.IsDetoured, _hasUsedDetour) = (isDetour, true);
+        _circuit.IsDetoured = isDetour;
+        _hasUsedDetour = true;
         if (!_hasVoidedForPath)
         {
             VoidProbes(now);
@@ -648,7 +650,8 @@ public sealed class OutboundLink<TItem, TPermit>
         _session!.Requeue(now);
         _whileOpen.EndSession();
         _circuit.Target.Clear();
-        (_session, Nonce) = (null, _transport.NextNonce());
+        _session = null;
+        Nonce = _transport.NextNonce();
         if (incarnation is { } process)
             RecordIncarnation(process, now);
     }

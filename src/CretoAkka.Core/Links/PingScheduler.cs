@@ -62,7 +62,11 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
         else if (state == CircuitState.Open)
             CountTrip(isDistrusted, now);
         else
-            (NextPing, _mustResolve, IsFirstProbeDue) = (now + WaitForTurn(), true, true);
+        {
+            NextPing = now + WaitForTurn();
+            _mustResolve = true;
+            IsFirstProbeDue = true;
+        }
     }
 
     /// <summary>
@@ -71,7 +75,8 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
     public void StartSession(TimeSpan now)
     {
         _log.Clear();
-        (_mustResolve, NextPing) = (true, now);
+        _mustResolve = true;
+        NextPing = now;
     }
 
     public void PingAt(TimeSpan at) => NextPing = at;
@@ -93,7 +98,10 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
     {
         var at = Times.Max(now + transport.Turn, _nextReportedReturn);
         if (MayPingEarly && at < NextPing)
-            (NextPing, _nextReportedReturn) = (at, at + circuit.Policy.ProbeInterval);
+        {
+            NextPing = at;
+            _nextReportedReturn = at + circuit.Policy.ProbeInterval;
+        }
     }
 
     /// <summary>
@@ -185,7 +193,10 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
     private void BringForward(ref long usedIn, TimeSpan now)
     {
         if (MayPingEarly && circuit.Circuit.Generation != usedIn)
-            (usedIn, NextPing) = (circuit.Circuit.Generation, Times.Min(NextPing, now + transport.Turn));
+        {
+            usedIn = circuit.Circuit.Generation;
+            NextPing = Times.Min(NextPing, now + transport.Turn);
+        }
     }
 
     // Returns how much earlier this member sends the first ping of an outage, which shifts its later pings too. Members

@@ -50,10 +50,18 @@ internal sealed class RecentSilence(LinkCircuit circuit)
             Add(ref _silent, Times.Min(outage, circuit.Policy.ProbeInterval * MaxIntervalsPerOutage));
         else
             Add(ref _responsive, now - ClosedAt); // The trip was not counted, so the peer was responsive all along.
-        (ClosedAt, _silentSince, Penalty) = (now, null, TimeSpan.Zero);
+        ClosedAt = now;
+        _silentSince = null;
+        Penalty = TimeSpan.Zero;
     }
 
-    public void Clear() => (_silent, _responsive, _silentSince, Penalty) = (0, 0, null, TimeSpan.Zero);
+    public void Clear()
+    {
+        _silent = 0;
+        _responsive = 0;
+        _silentSince = null;
+        Penalty = TimeSpan.Zero;
+    }
 
     private void Add(ref double total, TimeSpan span)
     {

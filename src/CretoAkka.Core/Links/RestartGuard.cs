@@ -38,7 +38,8 @@ internal sealed class RestartGuard<TPermit>(LinkCircuit<TPermit> circuit, Marker
             return;
         if (IsDistrusted && IsRecent(_forgotAt, now))
             markers.FailByLoss(now);
-        (_forgotAt, IsDistrusted) = (now, true);
+        _forgotAt = now;
+        IsDistrusted = true;
     }
 
     /// <summary>
@@ -53,7 +54,8 @@ internal sealed class RestartGuard<TPermit>(LinkCircuit<TPermit> circuit, Marker
         Incarnation = incarnation;
         if (before is null || before == incarnation)
             return false;
-        (IsDistrusted, _restartedAt) = (IsRecent(_restartedAt, now), now);
+        IsDistrusted = IsRecent(_restartedAt, now);
+        _restartedAt = now;
         circuit.Gate.Renew(isTrusted: !IsDistrusted, now);
         if (IsDistrusted)
             markers.FailByLoss(now);

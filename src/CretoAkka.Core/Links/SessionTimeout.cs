@@ -46,13 +46,17 @@ internal sealed class SessionTimeout(LinkCircuit circuit)
     /// Records that a closed circuit has opened automatically. With a penalty of at least one probe interval, the peer
     /// is unstable until its circuit has been closed for an open timeout.
     /// </summary>
-    public void OnTrip(TimeSpan penalty) =>
-        (_isUnstable, _minLatency) = (penalty >= circuit.Policy.ProbeInterval, null);
+    public void OnTrip(TimeSpan penalty)
+    {
+        _isUnstable = penalty >= circuit.Policy.ProbeInterval;
+        _minLatency = null;
+    }
 
     public void Clear()
     {
         _stalls.Clear();
-        (_isUnstable, _minLatency) = (false, null);
+        _isUnstable = false;
+        _minLatency = null;
     }
 
     private TimeSpan Bounded(TimeSpan timeout) => circuit.Policy.Session.TimeoutFor(timeout);

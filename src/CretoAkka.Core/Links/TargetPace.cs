@@ -42,7 +42,11 @@ internal sealed class TargetPace(LinkCircuit circuit)
     public void OnTrip() => HasConfirmed = false;
 
     /// <summary>Records that the peer has reported a marker which waits for its target, for the first time.</summary>
-    public void OnWaitingMarker(TimeSpan now) => (_waitsSince, _busyAt) = (_waitsSince ?? now, now);
+    public void OnWaitingMarker(TimeSpan now)
+    {
+        _waitsSince ??= now;
+        _busyAt = now;
+    }
 
     /// <summary>Records whether an acknowledgement shows a confirmation, and whether a marker still waits.</summary>
     public void OnAck(bool hasConfirmed, bool isWaiting, TimeSpan now)
@@ -67,7 +71,10 @@ internal sealed class TargetPace(LinkCircuit circuit)
     public void Clear()
     {
         _waits.Clear();
-        (_waitsSince, _busyAt, HasConfirmed, _usualWait) = (null, null, false, TimeSpan.Zero);
+        _waitsSince = null;
+        _busyAt = null;
+        HasConfirmed = false;
+        _usualWait = TimeSpan.Zero;
     }
 
     private void Recompute() =>

@@ -58,7 +58,15 @@ internal sealed class ClassQueue<TItem>(
     public QueueBounds Bounds { get; set; } = QueueBounds.BytesAndCount;
 
     /// <summary>The wider limits of the newest messages, or null if all messages have the same.</summary>
-    public RecentBounds? Recent { get; set => (field, _excessKeyed) = (value, null); }
+    public RecentBounds? Recent
+    {
+        get;
+        set
+        {
+            field = value;
+            _excessKeyed = null;
+        }
+    }
 
     /// <summary>
     /// Called with true when an unreserved message starts waiting, and with false when it stops waiting.

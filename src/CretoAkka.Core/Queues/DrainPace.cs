@@ -30,7 +30,12 @@ public sealed class DrainPace(int perSecond)
     /// </summary>
     /// <param name="waiting">The number of messages that wait.</param>
     /// <param name="now">The current monotonic time.</param>
-    public void Begin(int waiting, TimeSpan now) => (_left, _tokens, _filledAt) = (waiting, 0, now);
+    public void Begin(int waiting, TimeSpan now)
+    {
+        _left = waiting;
+        _tokens = 0;
+        _filledAt = now;
+    }
 
     /// <summary>Returns whether one more message may leave now.</summary>
     /// <param name="now">The current monotonic time.</param>

@@ -19,7 +19,12 @@ internal struct MailboxHold
     public bool IsOn
     {
         readonly get;
-        set => (field, TakenAlong) = (value, value ? TakenAlong : default);
+        set
+        {
+            field = value;
+            if (!value)
+                TakenAlong = default;
+        }
     }
 
     /// <summary>The messages that would still be held back, if no later message had taken them along.</summary>

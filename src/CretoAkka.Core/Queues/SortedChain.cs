@@ -84,7 +84,8 @@ internal sealed class SortedChain<TValue>(StepCount steps)
     // Adds a link to the tree as a leaf, and rotates it up according to its priority.
     private void Index(Link link, Link? parent)
     {
-        (link.Parent, link.Priority) = (parent, NextPriority());
+        link.Parent = parent;
+        link.Priority = NextPriority();
         if (parent is null)
             _root = link;
         else if (link.Rank < parent.Rank)

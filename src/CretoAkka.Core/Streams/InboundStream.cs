@@ -55,7 +55,11 @@ internal sealed class InboundStream(MessageClass of)
     public bool IsNew(long number) => number > Received && number <= MaxNumber;
 
     /// <summary>Accepts a new sequence number. Its frame must be in order.</summary>
-    public void Accept(long number) => (Received, _deferral) = (number, Deferral.None);
+    public void Accept(long number)
+    {
+        Received = number;
+        _deferral = Deferral.None;
+    }
 
     /// <summary>
     /// Records why the next message cannot be accepted yet. The sender keeps the message and tries again.

@@ -245,7 +245,9 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
         if (Deferral != Deferral.Revoked || _received == Last
             || this[_received + 1] is not { IsWanted: true, Offset: > 0 })
             return [];
-        (_next, After, _isRetryInFlight) = (_received + 1, _received, false);
+        _next = _received + 1;
+        After = _received;
+        _isRetryInFlight = false;
         return Withdraw(static (_, _) => true);
     }
 
@@ -318,7 +320,9 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
             missing++;
         if (missing == _next || this[missing].JudgedBy > marker)
             return false;
-        (_next, After, _isRetryInFlight) = (missing, _received, false);
+        _next = missing;
+        After = _received;
+        _isRetryInFlight = false;
         return missing == _received + 1 && Deferral == Deferral.None;
     }
 

@@ -122,7 +122,8 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
         chunk.CopyTo(buffer.AsSpan(message.Length));
         lock (_lock)
         {
-            (message.HeardAt, message.IsDisplaced) = (now, false);
+            message.HeardAt = now;
+            message.IsDisplaced = false;
             if (length / ProgressBytes > message.Length / ProgressBytes)
                 message.GrewAt = now;
         }

@@ -42,7 +42,11 @@ internal sealed class RoundTripMeter
         return true;
     }
 
-    public void EndDrain(TimeSpan now) => (DrainDeadline, _measuredAt) = (null, now);
+    public void EndDrain(TimeSpan now)
+    {
+        DrainDeadline = null;
+        _measuredAt = now;
+    }
 
     /// <summary>
     /// Chooses a marker to measure the round-trip time, unless a measurement is already running. Call it for a marker

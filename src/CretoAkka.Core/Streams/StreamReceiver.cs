@@ -210,7 +210,9 @@ internal sealed class StreamReceiver(
     /// <summary>Creates an acknowledgement of everything that has arrived, and clears <see cref="AckDueAt"/>.</summary>
     public Acknowledgement CreateAck(TimeSpan now)
     {
-        (AckDueAt, _unacknowledged, OwesAnswer) = (null, default, false);
+        AckDueAt = null;
+        _unacknowledged = default;
+        OwesAnswer = false;
         ObserveBacklog(now);
         var reports = ImmutableArray.CreateBuilder<StreamReport>(_streams.Count(static stream => stream.HasReport));
         foreach (var stream in _streams)
@@ -292,7 +294,11 @@ internal sealed class StreamReceiver(
     private void Answer(ArrivedMarker marker, TimeSpan now)
     {
         if (marker.Number > _marker.Number)
-            (_marker, _markerAnsweredAt, OwesAnswer) = (marker, now, true);
+        {
+            _marker = marker;
+            _markerAnsweredAt = now;
+            OwesAnswer = true;
+        }
         DueBy(marker.MayDelay ? now + AckWithin : now);
     }
 

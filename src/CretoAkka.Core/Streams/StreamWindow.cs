@@ -78,7 +78,8 @@ internal sealed class StreamWindow(bool isBulk)
         {
             if (_current.Bytes > 0)
                 _earlier.Enqueue(_current);
-            (_earlierBytes, _current) = (_earlierBytes + _current.Bytes, (now, 0));
+            _earlierBytes += _current.Bytes;
+            _current = (now, 0);
         }
         _current.Bytes += bytes;
         while (_earlier.TryPeek(out var oldest) && now - oldest.Start >= period)

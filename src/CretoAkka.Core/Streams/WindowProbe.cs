@@ -29,12 +29,22 @@ internal struct WindowProbe
         var wait = Times.Max(_wait, policy.MinTimeout / 2);
         DueAt = isStalled ? DueAt ?? now + wait : null;
         if (DueAt <= now)
-            (IsAllowed, DueAt, _wait) = (true, null, Times.Min(2 * wait, MaxWait));
+        {
+            IsAllowed = true;
+            DueAt = null;
+            _wait = Times.Min(2 * wait, MaxWait);
+        }
     }
 
     /// <summary>Records that a delivery has ended, so that the wait begins again.</summary>
     public void OnProgress() => (IsAllowed, DueAt) = (false, null);
 
     /// <summary>Records that a new message is sent.</summary>
-    public void OnSent() => (IsAllowed, DueAt, _wait) = (false, null, IsAllowed ? _wait : TimeSpan.Zero);
+    public void OnSent()
+    {
+        if (!IsAllowed)
+            _wait = TimeSpan.Zero;
+        IsAllowed = false;
+        DueAt = null;
+    }
 }
