@@ -46,7 +46,7 @@ internal sealed class EarlyPeers(PeerCircuits circuits, IWithTimers sensor)
     {
         if (circuits.Find(peer) is not { } gate || !Contains(gate.Peer))
             Forget(peer);
-        else if (gate.Reach != PeerReach.Reached && !(gate.Now - gate.Peer.Liveness.HeardAt < MaxSilence))
+        else if (gate.Reach != PeerReach.Reached && !WasHeardRecently(gate))
             circuits.RemovePeer(peer);
     }
 
@@ -59,4 +59,6 @@ internal sealed class EarlyPeers(PeerCircuits circuits, IWithTimers sensor)
     private bool Contains(Peer peer) => _addresses.TryGetValue(peer.Id, out var address) && address == peer.Address;
 
     internal sealed record Due(PeerId Peer) : INoSerializationVerificationNeeded;
+
+    private static bool WasHeardRecently(CircuitGate gate) => gate.Now - gate.Peer.Liveness.HeardAt < MaxSilence;
 }

@@ -13,6 +13,9 @@ internal static class Times
     /// <summary>Returns whether a deadline is set and has come.</summary>
     public static bool IsDue(TimeSpan? deadline, TimeSpan now) => deadline <= now;
 
+    /// <summary>Returns whether something has happened, and at most <paramref name="limit"/> ago.</summary>
+    public static bool IsWithin(TimeSpan? time, TimeSpan limit, TimeSpan now) => now - time <= limit;
+
     /// <summary>Returns how long ago something happened, or the longest time if it never did.</summary>
     public static TimeSpan Since(TimeSpan? time, TimeSpan now) => now - time ?? TimeSpan.MaxValue;
 }

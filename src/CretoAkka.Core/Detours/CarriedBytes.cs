@@ -35,7 +35,7 @@ internal sealed class CarriedBytes(TimeSpan timeout)
         count.UsedAt = now;
         var mayPass = count.Bytes + bytes <= Max;
         count.Bytes += mayPass ? bytes : 0;
-        var mustPing = count.Bytes >= PingAt && !(now - count.LastPingAt < timeout);
+        var mustPing = count.Bytes >= PingAt && Times.Since(count.LastPingAt, now) >= timeout;
         if (mustPing)
         {
             count.LastPingAt = now;

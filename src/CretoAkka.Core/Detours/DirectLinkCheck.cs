@@ -71,7 +71,7 @@ internal sealed class DirectLinkCheck
         NextPing = Times.Min(NextPing, now + timeout);
         if (load.IsOverloaded && now - sentAt <= MaxTimeoutsIfOverloaded * timeout)
             return true;
-        if (!(sentAt >= _unansweredSince) || now - sentAt > timeout)
+        if (_unansweredSince is null || sentAt < _unansweredSince || now - sentAt > timeout)
             return false;
         _unansweredSince = null;
         return now - (_timelySince ??= now) >= (load.IsBusy(now) ? FirstHold : _hold);

@@ -104,7 +104,7 @@ internal sealed class PathFinder(IDetourPaths paths, TimeSpan minTimeout)
             _search = null;
         if (marker >= _timedMarker?.Number)
             _timedMarker = null;
-        if (!(now - Times.Earliest(_timedMarker?.SentAt, _pingedAt) > _slowFactor * Timeout))
+        if (Times.Earliest(_timedMarker?.SentAt, _pingedAt) is not { } sentAt || now - sentAt <= _slowFactor * Timeout)
             return;
         (_timedMarker, _pingedAt) = (null, null);
         _slowFactor = Math.Min(2 * _slowFactor, MaxSlowFactor);

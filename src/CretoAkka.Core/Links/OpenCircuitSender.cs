@@ -48,7 +48,7 @@ internal sealed class OpenCircuitSender<TItem>(LinkCircuit circuit, IPeerWay<TIt
         while (transport.IsUp && WorkDueAt(session) <= now && _pace.Allowance(now) is > 0 and var allowance)
         {
             var frames = session.BuildBatch(Math.Min(allowance, circuit.Policy.Session.FrameBytes), now, out var bytes);
-            if (frames.Count == 0 && !(MarkerDueAt(session) <= now))
+            if (frames.Count == 0 && !Times.IsDue(MarkerDueAt(session), now))
                 continue;
             (_marker, _markedAt) = (session.Mark(frames, circuit.Timeout, now), now);
             _pace = _pace.Sent(bytes, now);

@@ -279,7 +279,9 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     // message of a lower class may hold that memory. Blocking the rest of that message would keep the memory from being
     // freed. The bypass for replies is never blocked either.
     private bool BlocksLowerClasses(OutboundStream<TItem> stream) =>
-        stream.Deferral != Deferral.NoRoom && IsBacklogged(stream) && !(stream.Class < _picker.Bypass?.Class);
+        stream.Deferral != Deferral.NoRoom && IsBacklogged(stream) && !IsAboveBypass(stream);
+
+    private bool IsAboveBypass(OutboundStream<TItem> stream) => stream.Class < _picker.Bypass?.Class;
 
     // A large message that has begun goes on beside higher classes. It holds memory on the receiver, which takes that
     // memory back from a message that stalls.
@@ -359,7 +361,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     // again, and exit too.
     private bool EndsPause(TimeSpan now)
     {
-        if (!(now - _lastMessageAt < Policy.KeepAlive))
+        if (Times.Since(_lastMessageAt, now) >= Policy.KeepAlive)
             _pauseEndedAt = now;
         _lastMessageAt = now;
         return now == _pauseEndedAt;

@@ -117,7 +117,7 @@ internal sealed class Outbox<TItem>(
         // Messages in flight must expire too, or they would be kept forever if the peer never comes back. While the
         // circuit is closed they get more time, because their acknowledgement is probably on its way.
         var more = circuit.Policy.Session.DeliveryTimeout ?? circuit.OpenTimeout;
-        if (!(now - _keptAt < more))
+        if (Times.Since(_keptAt, now) >= more)
             transport.Ended(queue.ExpireInFlight(circuit.IsClosed ? now - more : now));
     }
 }

@@ -91,7 +91,7 @@ internal sealed class MarkerLog
     /// <param name="maxWait">The maximum time from sending a marker to its postponed deadline.</param>
     public void Postpone(TimeSpan until, TimeSpan maxWait)
     {
-        if (!(NextDeadline < until))
+        if (NextDeadline is null || NextDeadline >= until)
             return;
         TimeSpan? oldest = null;
         foreach (var entry in _entries)
@@ -106,7 +106,7 @@ internal sealed class MarkerLog
 
     public IReadOnlyList<ExpiredMarker> Expire(TimeSpan now)
     {
-        if (!(NextDeadline <= now))
+        if (!Times.IsDue(NextDeadline, now))
             return [];
 
         var expired = new List<ExpiredMarker>();

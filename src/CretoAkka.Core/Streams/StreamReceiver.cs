@@ -270,7 +270,7 @@ internal sealed class StreamReceiver(
         OpenDelivery? oldest = null;
         foreach (var stream in _streams)
         {
-            if (stream.Open.TryPeek(out var first) && !(oldest?.Delivery < first.Delivery))
+            if (stream.Open.TryPeek(out var first) && (oldest is null || first.Delivery <= oldest?.Delivery))
                 oldest = first;
         }
         return oldest;
@@ -282,9 +282,11 @@ internal sealed class StreamReceiver(
         Acknowledge(delivery.Bytes, now);
     }
 
+    private bool HasOpenUpTo(long delivery) => OldestOpen()?.Delivery <= delivery;
+
     private void AnswerWaitingMarkers(TimeSpan now)
     {
-        while (_waitingMarkers is [var next, ..] && !(OldestOpen()?.Delivery <= next.LastDelivery))
+        while (_waitingMarkers is [var next, ..] && !HasOpenUpTo(next.LastDelivery))
         {
             _waitingMarkers.RemoveAt(0);
             Answer(next.Marker, now);

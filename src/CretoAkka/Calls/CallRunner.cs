@@ -152,7 +152,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         // The circuit waits for a probe as long as its timeout, so that must be finite even if the caller ends it.
         if (options?.MaxWait <= usual)
             timeout = Core.Times.Min(timeout, NodeClock.SaturatingAdd(usual, usual));
-        if (!(options?.MaxWait > usual))
+        if (options?.MaxWait is null || options.MaxWait <= usual)
             return gate.Admit(now, timeout, out admission);
         return gate.AdmitWithoutPermit(options.MaxWait == TimeSpan.MaxValue ? null : (now, usual));
     }

@@ -63,7 +63,7 @@ internal sealed class BackpressureSender(NodeContext node, NodeClock clock)
     // message must wait for the actor's decision.
     private static bool TryUseCredit(Send message, SendCredit credit, CircuitGate gate) =>
         message.Traits is { Substitutable: false } traits
-        && !(traits.Expiry <= TimeSpan.Zero)
+        && (traits.Expiry is null || traits.Expiry > TimeSpan.Zero)
         && message.SerializeOnce!.TryWrite(isPlain: false, out var written, out _)
         && !gate.IsRetired
         && credit.TryTell(

@@ -1,3 +1,4 @@
+using CretoAkka.Core;
 using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
@@ -53,7 +54,7 @@ internal sealed class SubstitutableMessages(CircuitGate gate, NodeContext node, 
     /// </summary>
     public IReadOnlyList<Send> RemoveDue(TimeSpan now)
     {
-        if (!(NextDue <= now))
+        if (!Times.IsDue(NextDue, now))
             return [];
         _nextRemoval = now + Interval;
         if (!node.StandIns.HasStandIn())

@@ -52,7 +52,8 @@ internal sealed class Alternatives(
     {
         if (traits.IsReserved && (standIn.Peer.Channel.OverfilledClasses & (1 << traits.Class.Index)) != 0)
             return false; // A call of SendAsync to the stand-in itself would wait too.
-        var isPatient = waited < bounds.MaxQueueTime / PatienceDivisor && !(waited >= traits.Expiry / 2);
+        var isPatient = waited < bounds.MaxQueueTime / PatienceDivisor
+            && (traits.Expiry is null || waited < traits.Expiry / 2);
         var stats = standIn.Peer.Counters.MessageStats;
         ReadOnlySpan<ClassStats> classes = [stats.Critical, stats.Normal, stats.Bulk];
         var (messages, bytes) = (0, 0L);

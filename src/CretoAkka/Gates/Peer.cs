@@ -128,7 +128,7 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     public bool IsSilent(TimeSpan keepAlive, TimeSpan now)
     {
         var limit = SilentKeepAlives * Times.Max(keepAlive, Origin?.KeepAlive ?? default);
-        return !(now - Liveness.HeardAt <= limit || now - Liveness.LastAckAt <= limit);
+        return !Times.IsWithin(Liveness.HeardAt, limit, now) && !Times.IsWithin(Liveness.LastAckAt, limit, now);
     }
 
     /// <summary>Tells the circuit's actor a message that will take room in the queue without asking for it.</summary>

@@ -92,7 +92,7 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
     // A client that gets no replies is not pinged, so its circuit never opens. Its silence counts instead.
     private bool IsGone(CircuitGate gate, TimeSpan now) => gate.Circuit.State != CircuitState.Closed
         || (gate.Peer.Liveness.HeardAt is not null && gate.Peer.IsSilent(settings.Session.KeepAlive, now)
-            && !(now - gate.Latency.LastAnswer <= settings.Session.KeepAlive));
+            && !Times.IsWithin(gate.Latency.LastAnswer, settings.Session.KeepAlive, now));
 
     private static (bool IsFailing, TimeSpan LastUse) Rank(CircuitGate gate) =>
         (gate.Circuit.FailureRuns.Longest > 0, LastUse(gate));

@@ -74,7 +74,7 @@ internal sealed class PermitBooks(CircuitGate gate, ICircuitDoor<Admission> prob
             circuit.ProbesInFlight == _inUse.Count, "I8",
             $"the circuit of {gate.Peer.Id} counts {circuit.ProbesInFlight} probes, but {_inUse.Count} are in flight");
         ViolationException.Unless(
-            !(_halfOpenEnds <= now) && (_halfOpenEnds is null || circuit.Deadline is not null), "I9",
+            !Times.IsDue(_halfOpenEnds, now) && (_halfOpenEnds is null || circuit.Deadline is not null), "I9",
             $"the circuit of {gate.Peer.Id} stays half-open");
     }
 

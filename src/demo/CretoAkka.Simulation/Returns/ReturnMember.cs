@@ -1,3 +1,4 @@
+using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Quorums;
 using CretoAkka.Simulation.Engine;
@@ -171,7 +172,7 @@ internal sealed class ReturnMember : Process, IEndpoint, ILinkHost
 
         public void Advance(TimeSpan now)
         {
-            if (!(Due <= now) && link.Gate.Transitions.Count == 0)
+            if (!Times.IsDue(Due, now) && link.Gate.Transitions.Count == 0)
                 return;
             inbound.Advance(now);
             link.Advance(now);
