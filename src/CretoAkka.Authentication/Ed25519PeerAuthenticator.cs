@@ -39,7 +39,8 @@ public sealed class Ed25519PeerAuthenticator : IPeerAuthenticator, IDisposable
     {
         ArgumentNullException.ThrowIfNull(publicKeys);
         _peers = publicKeys.ToFrozenDictionary(pair => pair.Key, pair => PublicKeyOf(pair.Key, pair.Value));
-        (_own, _ownsKey) = (PrivateKeyOf(privateKey), true);
+        _own = PrivateKeyOf(privateKey);
+        _ownsKey = true;
     }
 
     /// <summary>Creates an authenticator from NSec keys. The private key stays in NSec's own memory.</summary>

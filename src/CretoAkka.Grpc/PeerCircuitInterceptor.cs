@@ -41,7 +41,8 @@ public sealed class PeerCircuitInterceptor : Interceptor
     {
         ArgumentNullException.ThrowIfNull(circuits);
         ArgumentException.ThrowIfNullOrEmpty(peer.Value, nameof(peer));
-        (_calls, _peer) = (circuits.Clients, peer);
+        _calls = circuits.Clients;
+        _peer = peer;
         _sender = new(ClientCalls.SenderHeader, Uri.EscapeDataString(circuits.Self.Value));
         var failsAfter = (options ??= new()).CancellationFailsAfter;
         _isFailure = options.IsFailure;

@@ -68,7 +68,10 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint) : ICheckRun
         HttpRequestMessage request, Func<HttpRequestMessage, Task<HttpResponseMessage>> send, CancellationToken timeout)
     {
         if (endpoint.Call is { } call) // An outer handler, such as a load balancer, may have chosen another host.
-            (request.RequestUri, request.Headers.Host) = (endpoint.At(request.RequestUri!.PathAndQuery), call.Host);
+        {
+            request.RequestUri = endpoint.At(request.RequestUri!.PathAndQuery);
+            request.Headers.Host = call.Host;
+        }
         var sentTo = request.RequestUri!;
         using var http2 = endpoint.Call is null && request.Version.Major == 1 ? CopyForHttp2(request) : null;
         var reply = await AttemptAsync(new(request, sentTo, CheckResult.TimedOut), send, timeout).ConfigureAwait(false);
@@ -104,7 +107,8 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint) : ICheckRun
     private async Task<Reply> AttemptAsync(
         Attempt attempt, Func<HttpRequestMessage, Task<HttpResponseMessage>> send, CancellationToken timeout)
     {
-        (_attempt, _challenged) = (attempt, null);
+        _attempt = attempt;
+        _challenged = null;
         HttpResponseMessage? response = null;
         Reply reply;
         try

@@ -39,7 +39,9 @@ public sealed class PeerCircuitHandler : DelegatingHandler
     public PeerCircuitHandler(PeerCircuits circuits, PeerCircuitHandlerOptions? options = null)
     {
         ArgumentNullException.ThrowIfNull(circuits);
-        (_circuits, _options, _ownsChecks) = (circuits, (options ?? new()).Validate(nameof(options)), true);
+        _circuits = circuits;
+        _options = (options ?? new()).Validate(nameof(options));
+        _ownsChecks = true;
         _judge = new(_options, circuits.Clients.Log);
         if (_options.HealthCheckPath is not null)
             _checks = new(circuits, _options, () => new HttpMessageInvoker(this, disposeHandler: false));

@@ -186,11 +186,13 @@ internal sealed class MemoryActor : ReceiveActor, IWithTimers
         if (_isLastAttempt)
         {
             _shutdown.Tell(SaveNow.Instance);
-            (_shutdown, _isLastAttempt) = (null, false);
+            _shutdown = null;
+            _isLastAttempt = false;
         }
         else if (_shutdown is not null || (_mayHaveChanged && !Timers.IsTimerActive(PauseOver.Instance)))
         {
-            (_mayHaveChanged, _isLastAttempt) = (false, _shutdown is not null);
+            _mayHaveChanged = false;
+            _isLastAttempt = _shutdown is not null;
             Timers.StartSingleTimer(PauseOver.Instance, PauseOver.Instance, MinPause);
             SaveNext();
         }
@@ -226,7 +228,8 @@ internal sealed class MemoryActor : ReceiveActor, IWithTimers
         var (metadata, key) = EndSave();
         if (_hasReportedFailure)
             _log.Info("The store of the circuits works again");
-        (_hasReportedFailure, _backoff) = (false, FirstBackoff);
+        _hasReportedFailure = false;
+        _backoff = FirstBackoff;
         if (_damaged.TryDequeue(out var damaged))
         {
             _store.Tell(new DeleteSnapshot(damaged.Snapshot.Metadata));
@@ -250,7 +253,9 @@ internal sealed class MemoryActor : ReceiveActor, IWithTimers
             _log.Error("The circuits cannot be stored. This node retries until the store works: {Reason}", reason);
         // The store may have written the snapshot despite the failure, so its content is now unknown. Clearing the
         // saved key forces another save, even if the state returns to what was last saved successfully.
-        (_hasReportedFailure, _mayHaveChanged, _saved.Key) = (true, true, null);
+        _hasReportedFailure = true;
+        _mayHaveChanged = true;
+        _saved.Key = null;
         BackOff();
         Continue();
     }

@@ -189,7 +189,9 @@ public sealed class PrometheusCircuitMetrics : ICircuitMetrics, IDisposable
             foreach (var peer in _peers.Values)
                 peer.Remove();
             _peers.Clear();
-            (_own, _detailed, _snapshot) = (0, 0, null);
+            _own = 0;
+            _detailed = 0;
+            _snapshot = null;
             _shared.Remove();
             _node?.Remove();
             _node = null;
@@ -248,7 +250,8 @@ public sealed class PrometheusCircuitMetrics : ICircuitMetrics, IDisposable
         {
             if (_snapshot is null)
                 PeerSeries.Register(_peers.Values.Select(peer => peer.Series));
-            (peers, shared) = (_snapshot ??= [.. _peers.Values], _shared.Start());
+            peers = _snapshot ??= [.. _peers.Values];
+            shared = _shared.Start();
         }
         var buffer = _families.Values.None();
         foreach (var peer in peers)

@@ -14,7 +14,8 @@ internal sealed class ProblemLog
 
     public ProblemLog(ActorSystem system)
     {
-        (_recorded, _node) = (new(system), system.Name);
+        _recorded = new(system);
+        _node = system.Name;
         foreach (var type in new[] { typeof(Warning), typeof(Error), typeof(MessageRefused) })
             system.EventStream.Subscribe(_recorded, type);
     }

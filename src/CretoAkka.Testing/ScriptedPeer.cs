@@ -55,14 +55,20 @@ public sealed class ScriptedPeer(TimeProvider? time = null)
     private void Always(Func<CancellationToken, Task> act)
     {
         lock (_lock)
-            (_usual, _cue) = (act, null);
+        {
+            _usual = act;
+            _cue = null;
+        }
     }
 
     private void Next(Func<CancellationToken, Task> act, int times)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(times, 1);
         lock (_lock)
-            (_cue, _left) = (act, times);
+        {
+            _cue = act;
+            _left = times;
+        }
     }
 
     private Func<CancellationToken, Task> Act()

@@ -71,7 +71,8 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
             ? Logging.GetLogger(system, typeof(PeerCircuits))
             : Logging.GetLogger(system, $"{typeof(PeerCircuits).FullName}.{instance}");
         AkkaDefaults.Inject(system, settings.Session.FlushTimeout);
-        (Time, Cluster) = (setup.Time, new(ExpectedSensors.Has(system, instance)));
+        Time = setup.Time;
+        Cluster = new(ExpectedSensors.Has(system, instance));
         var clock = new NodeClock(setup.Time);
         RequireKeysForDetours(settings, setup);
         var self = settings.Node.Length > 0 ? settings.Node : system.Name;

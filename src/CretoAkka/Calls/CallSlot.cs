@@ -214,7 +214,10 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     private void LeaveCache()
     {
         if (_isLent)
-            (_cached, _isLent) = (null, false);
+        {
+            _cached = null;
+            _isLent = false;
+        }
     }
 
     // The methods below report the end of the operation to the caller and to the circuit.
@@ -378,7 +381,10 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     private void ReturnUnread()
     {
         if (_caller.CanBeCanceled)
-            (_registration, _caller) = (default, default);
+        {
+            _registration = default;
+            _caller = default;
+        }
         _options = null;
         if (_isLent)
             _isLent = false;

@@ -131,10 +131,14 @@ internal abstract class PermitSlot(SlotTable table)
         // Comparing the admission's counter is enough for both Gate and _admission, because each generation of each
         // gate has its own counter.
         if (admission.Counter is null || !ReferenceEquals(_admission.Counter, admission.Counter))
-            (Gate, _admission) = (gate, admission);
+        {
+            Gate = gate;
+            _admission = admission;
+        }
         if (!ReferenceEquals(_samples, samples))
             _samples = samples;
-        (_timeout, _voided) = (timeout, false);
+        _timeout = timeout;
+        _voided = false;
         IsUnanswered = false;
         var isSample = samples is not null && samples.Chooses(_samplingSequence += SamplingStep);
         if (isSample || isTimed || now is not null)

@@ -106,7 +106,8 @@ internal sealed class PlainSender(
         if (_probe is not null || queue.Count == 0 || !transport.IsUp
             || !_report.TryAdmit(now, gate.Latency.Timeout, out var admission))
             return;
-        (_probe, _probeEnds) = (admission, now + gate.Latency.Timeout);
+        _probe = admission;
+        _probeEnds = now + gate.Latency.Timeout;
         TellNext();
     }
 

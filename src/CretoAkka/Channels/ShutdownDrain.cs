@@ -67,7 +67,8 @@ internal sealed class ShutdownDrain(CircuitGate gate, TimeSpan keepAlive)
     {
         _timer?.Cancel();
         _asker?.Tell(ShutdownFlush.Done.Instance);
-        (_asker, _timer) = (null, null);
+        _asker = null;
+        _timer = null;
     }
 
     private sealed class CheckDue : ChannelProtocol.IChannelMessage

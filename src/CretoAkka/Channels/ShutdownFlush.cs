@@ -32,7 +32,9 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
     /// <summary>For <see cref="Props"/> only.</summary>
     public ShutdownFlush(IEnumerable<IActorRef> circuits, IActorRef router, Begin begin, IActorRef asker)
     {
-        (_stages, _begin, _asker) = (new([circuits, [router], circuits]), begin, asker);
+        _stages = new([circuits, [router], circuits]);
+        _begin = begin;
+        _asker = asker;
         Receive<Done>(_ =>
         {
             _awaited--;

@@ -58,7 +58,8 @@ internal sealed class CircuitMailbox(ITimeProvider time, Action<int>? reportUnse
         lock (_link)
         {
             _link.Enqueue((envelope, isChange));
-            (_changes, _linkCount) = (_changes + (isChange ? 1 : 0), _link.Count);
+            _changes = _changes + (isChange ? 1 : 0);
+            _linkCount = _link.Count;
         }
     }
 
@@ -70,7 +71,10 @@ internal sealed class CircuitMailbox(ITimeProvider time, Action<int>? reportUnse
         if (hasApplication && hasLink && _changes == 0)
             SwitchIfTurnIsOver();
         else
-            (_isLinksTurn, _turnEnds) = (hasLink || !hasApplication, null);
+        {
+            _isLinksTurn = hasLink || !hasApplication;
+            _turnEnds = null;
+        }
         if (!_isLinksTurn)
             return _application.TryDequeue(out envelope);
         envelope = default;
@@ -116,7 +120,8 @@ internal sealed class CircuitMailbox(ITimeProvider time, Action<int>? reportUnse
         lock (_link)
         {
             var isTaken = _link.TryDequeue(out var next);
-            (_changes, _linkCount) = (_changes - (next.IsChange ? 1 : 0), _link.Count);
+            _changes = _changes - (next.IsChange ? 1 : 0);
+            _linkCount = _link.Count;
             envelope = next.Envelope;
             return isTaken;
         }

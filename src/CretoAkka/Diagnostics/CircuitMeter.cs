@@ -160,7 +160,11 @@ internal sealed class MeteredPeers(MetricsSettings settings)
         double[] departed;
         Share maxShare;
         lock (_lock)
-            (peers, departed, maxShare) = ([.. _peers.Values], [.. _departed], _maxShare);
+        {
+            peers = [.. _peers.Values];
+            departed = [.. _departed];
+            maxShare = _maxShare;
+        }
         var shared = new double?[lines.Length];
         foreach (var peer in peers)
         {

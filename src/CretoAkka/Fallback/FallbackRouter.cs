@@ -42,7 +42,8 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
     public FallbackRouter(Alternatives peers, HeldMessages held, NodeClock clock)
     {
         (_peers, _held, _clock) = (peers, held, clock);
-        (_forAnswers, _forRelays) = (peers.ForAnswers(), peers.ForRelays());
+        _forAnswers = peers.ForAnswers();
+        _forRelays = peers.ForRelays();
         Receive<HeldMessage>(Route);
         Receive<Retry>(_ => DispatchHeld());
         Receive<CircuitHasClosed>(closed => OnClosed(closed.Gate));

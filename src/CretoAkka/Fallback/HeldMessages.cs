@@ -97,7 +97,8 @@ internal sealed class HeldMessages
         var label = traits.ToLabel(now);
         label = label with { Key = label.Key is { } key ? $"{message.Peer.Value}\n{key}" : null };
         held = Compact(held, once);
-        (_entering, _enteringEnded) = (held, null);
+        _entering = held;
+        _enteringEnded = null;
         var result = queue.Enqueue(held, bytes, label, now);
         PublishStats(now);
         _entering = null;

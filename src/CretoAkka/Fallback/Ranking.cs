@@ -50,7 +50,8 @@ internal sealed class Ranking(
             var all = gates.ToList();
             _order = new(PeerHealth.Rank(all.FindAll(IsEligible), clock.Now).OrderBy(isBusy));
             // Read the clock after ranking. Otherwise a slow ranking would expire before its first use.
-            (_rankedAt, _usesLeft) = (clock.Now, all.Count / PeersPerUse);
+            _rankedAt = clock.Now;
+            _usesLeft = all.Count / PeersPerUse;
         }
         while (_order.TryPeek(out var first) && !isEligible(first))
             _order.Dequeue();

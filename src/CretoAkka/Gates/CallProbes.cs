@@ -30,7 +30,8 @@ internal sealed class CallProbes(TimeSpan interval, Lock gateLock)
     /// <summary>Adds a probe that starts now.</summary>
     public void Add(TimeSpan now, TimeSpan timeout)
     {
-        (_lastStart, _unclaimed) = (now, _unclaimed + 1);
+        _lastStart = now;
+        _unclaimed = _unclaimed + 1;
         _deadlines.Add(NodeClock.SaturatingAdd(now, timeout)); // Must equal the deadline later passed to Remove.
     }
 

@@ -760,7 +760,8 @@ internal sealed class CircuitGate
             if (settings == before)
                 return false;
             _windows.ApplySettings(before, settings);
-            (Peer.Settings, _policy) = (settings, settings.Circuit);
+            Peer.Settings = settings;
+            _policy = settings.Circuit;
             if (_policy.Mode != before.Circuit.Mode)
                 Commit(_circuit.Step(CircuitInput.SetMode(_policy.Mode), now, _policy), now);
             Tell(new SettingsApplied(this, before, settings, isOneOfMany));
@@ -794,7 +795,8 @@ internal sealed class CircuitGate
         lock (_lock)
         {
             var now = AdvanceTime();
-            (_average, _outage) = (record.Average, record.Outage);
+            _average = record.Average;
+            _outage = record.Outage;
             var opens = record.Circuit is { Mode: CircuitMode.Automatic, State: not CircuitState.Closed }
                 && _circuit is { Mode: CircuitMode.Automatic, State: CircuitState.Closed };
             var mayOpen = opens && _lease.TryAcquire(IsolationRank.Open, _average, now) == IsolationRefusal.None;

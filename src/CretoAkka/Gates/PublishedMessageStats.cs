@@ -19,7 +19,10 @@ internal sealed class PublishedMessageStats
         if (counts == _counts)
             return;
         lock (_lock)
-            (_counts, _read) = (counts, null);
+        {
+            _counts = counts;
+            _read = null;
+        }
     }
 
     public MessageStats Read()

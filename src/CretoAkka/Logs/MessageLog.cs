@@ -99,7 +99,10 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
         {
             var now = clock.Now;
             if (now >= _secondEnds)
-                (_secondEnds, _published) = (now + Second, 0);
+            {
+                _secondEnds = now + Second;
+                _published = 0;
+            }
             if (_published == DroppedPerSecond)
             {
                 _suppressed++;
@@ -280,7 +283,8 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
                 throttle.Suppressed++;
                 return false;
             }
-            (throttle.Next, throttle.Suppressed) = (now + Pause, 0);
+            throttle.Next = now + Pause;
+            throttle.Suppressed = 0;
             return true;
         }
     }

@@ -31,7 +31,8 @@ public readonly record struct PeerId
         if (value.Length > MaxLength)
             throw new ArgumentException(
                 $"A peer's name has at most {MaxLength} characters; this one has {value.Length}.", nameof(value));
-        (_value, _hash) = (value, HashOf(value));
+        _value = value;
+        _hash = HashOf(value);
     }
 
     /// <summary>The text of the name; empty for <c>default</c>.</summary>

@@ -28,7 +28,10 @@ internal sealed class InboundNames(PeerTable peers, NodeContext node)
         if (peers.Find(peer)?.Peer is not { } known)
             return peer;
         if (message is SessionProtocol.Hello hello)
-            (known.Origin, known.Successor) = (new(address, hello.IsUnnamed, hello.KeepAlive, hello.Cluster), null);
+        {
+            known.Origin = new(address, hello.IsUnnamed, hello.KeepAlive, hello.Cluster);
+            known.Successor = null;
+        }
         else if (known.Origin is null) // The peer was removed, and its session goes on.
             known.Origin = new(address, IsUnnamed: false, KeepAlive: default);
         return peer;

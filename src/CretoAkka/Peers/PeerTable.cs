@@ -567,7 +567,8 @@ internal sealed class PeerTable : IPeerLookup, IPeerDirectory
             gate = new CircuitGate(
                 peer, named?.Invoke(settings) ?? settings, _clock, Notify, _settings.Session.FailureRate, _budget,
                 _settings.Session.ProbeInterval);
-            (gate.Peer.HadAddress, gate.Peer.IsSelf) = (HasLeft(peer), IsSelf(peer));
+            gate.Peer.HadAddress = HasLeft(peer);
+            gate.Peer.IsSelf = IsSelf(peer);
             if (!isNamed && !isConfigured)
                 _unnamed.Add(gate);
             _export.Add(gate);

@@ -92,7 +92,8 @@ internal sealed class ChunkJoiner(NodeContext node)
     private bool TryBegin(in Payload payload, int total, in Arrival arrival, ref DeliveryStatus status)
     {
         Release();
-        (_type, _nextNumber) = ((payload.Serializer, payload.Manifest), payload.Number);
+        _type = (payload.Serializer, payload.Manifest);
+        _nextNumber = payload.Number;
         var envelope = payload.Serializer == RouteEnvelope.Number ? RouteEnvelope.Characters : 0;
         if (total - envelope > node.Codec.MaxMessageBytes - payload.Manifest.Length)
         {

@@ -103,7 +103,9 @@ internal sealed class FrameWriter(
         Handshake?.Dispose();
         if (_nonce is { } nonce)
             node.OpenSessions.Remove(nonce);
-        (Handshake, Dialect, _nonce) = (null, null, null);
+        Handshake = null;
+        Dialect = null;
+        _nonce = null;
     }
 
     // The callbacks Taken and Ended are empty, because the SendQueue already counts and reports these events.

@@ -305,7 +305,8 @@ internal sealed class InboundSession(
         {
             CheckAddress(sender.Path.Address);
             Authenticator.BeginSession(message.Nonce);
-            (_sender, _secondSender) = (sender, ActorRefs.Nobody);
+            _sender = sender;
+            _secondSender = ActorRefs.Nobody;
         }
         if (Authenticator.Read(message) is not { } frame)
             return PeerActivity.Alive;

@@ -32,7 +32,8 @@ internal sealed class OrderedInbox : Inbox
     public OrderedInbox(NodeContext node, SessionPolicy policy, ulong nonce, long firstDelivery)
         : base(node, policy)
     {
-        (_node, _nextDelivery) = (node, firstDelivery);
+        _node = node;
+        _nextDelivery = firstDelivery;
         _receiver = new(policy, nonce, node.Incarnation, NeedsConfirmation ? node.Deliveries : null);
         _watch = node.Settings.Session.StuckTimeout > TimeSpan.Zero && !NeedsConfirmation ? new(node, policy) : null;
     }

@@ -15,7 +15,9 @@ internal sealed class OutboundHandshake : IDisposable
 
     public OutboundHandshake(IPeerAuthenticator by, PeerId peer, NodeContext node, ulong nonce)
     {
-        (_by, _peer, _own) = (by, peer, by.BeginExchange());
+        _by = by;
+        _peer = peer;
+        _own = by.BeginExchange();
         _handshake = new(
             node.Name, peer.Value, nonce, node.Incarnation, LowestVersion, node.HighestVersion, _own.PublicKey);
     }
@@ -47,7 +49,8 @@ internal sealed class OutboundHandshake : IDisposable
         var theirs = m.Proof!.Key;
         if (_own.Agree(theirs.Span) is not { } secret)
             return false;
-        (Keys, _theirs) = (_handshake.Keys(secret, m.Incarnation, m.Version, theirs.Span), theirs);
+        Keys = _handshake.Keys(secret, m.Incarnation, m.Version, theirs.Span);
+        _theirs = theirs;
         _own.Dispose();
         return true;
     }

@@ -51,7 +51,11 @@ internal sealed class OutboundSession : IChannelSender
         AnomalyLog anomalies,
         Func<InboundSession?> inbound)
     {
-        (_gate, _node, _anomalies, _policy, Transport) = (gate, node, anomalies, policy.Session, transport);
+        _gate = gate;
+        _node = node;
+        _anomalies = anomalies;
+        _policy = policy.Session;
+        Transport = transport;
         _queue = queue;
         var detours = node.Settings.Session.Detours ? new DetourTransport(transport) : null;
         _writer = new(gate, node, detours ?? transport, drops, inbound);

@@ -34,6 +34,7 @@ internal sealed class ReportThrottle(Peer peer)
             return;
         peer.Actor.Tell(_waiting, ActorRefs.NoSender);
         var earliest = now - MaxCredit;
-        (_waiting, _nextAt) = (null, (earliest > _nextAt ? earliest : _nextAt) + Interval);
+        _waiting = null;
+        _nextAt = (earliest > _nextAt ? earliest : _nextAt) + Interval;
     }
 }

@@ -27,7 +27,8 @@ internal sealed class TargetFinder(ExtendedActorSystem system)
     {
         if (path == _path && _found is not null && !LiveActor.HasStopped(_found))
             return _found;
-        (_path, _found) = (path, Resolve(path));
+        _found = Resolve(path);
+        _path = path;
         return _found;
     }
 

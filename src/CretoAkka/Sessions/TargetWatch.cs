@@ -34,7 +34,8 @@ internal sealed class TargetWatch(NodeContext node, SessionPolicy policy)
         var before = State;
         if (target is null || _actor?.IsStill(target) != true)
         {
-            (_target, _actor) = (target, target is null ? null : LiveActor.Of(target));
+            _target = target;
+            _actor = target is null ? null : LiveActor.Of(target);
             _monitor = _actor is null ? null : new(policy, node.Settings.Session.StuckTimeout);
         }
         _monitor?.Update(_actor!.ReadMailbox(), _added, now);

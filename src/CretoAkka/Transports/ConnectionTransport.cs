@@ -58,7 +58,8 @@ internal sealed class ConnectionTransport : IPeerTransport
             if (_replaced.Count > MaxReplaced)
                 _replaced.RemoveAt(0);
             Interlocked.Increment(ref _number);
-            (_target, _connection) = (target, connection);
+            _target = target;
+            _connection = connection;
         }
         return this;
     }

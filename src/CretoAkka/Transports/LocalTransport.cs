@@ -46,7 +46,8 @@ internal sealed class LocalTransport(IActorRef target, bool onlyReportsCount) : 
     /// <returns>This transport.</returns>
     public LocalTransport Use(IActorRef target, bool onlyReportsCount)
     {
-        (_actor, OnlyReportsCount) = (target, onlyReportsCount);
+        _actor = target;
+        OnlyReportsCount = onlyReportsCount;
         return this;
     }
 

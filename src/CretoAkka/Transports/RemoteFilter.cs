@@ -50,8 +50,10 @@ public sealed class RemoteFilter : ITransportAdapterProvider
 
         public FilteredTransport(Transport transport, InboundRules rules)
         {
-            (_transport, _rules) = (transport, rules);
-            (System, Config) = (transport.System, transport.Config);
+            _transport = transport;
+            _rules = rules;
+            System = transport.System;
+            Config = transport.Config;
         }
 
         public override string SchemeIdentifier => _transport.SchemeIdentifier;

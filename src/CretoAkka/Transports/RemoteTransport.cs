@@ -52,7 +52,8 @@ internal sealed class RemoteTransport : IPeerTransport
     {
         if (address == _address)
             return;
-        (_target, _address) = (Parse(address), address);
+        _target = Parse(address);
+        _address = address;
         Target = "/" + string.Join('/', _target.Elements);
         Resolve();
     }
@@ -86,7 +87,8 @@ internal sealed class RemoteTransport : IPeerTransport
             // akka.tcp. No message can reach this peer, so log the reason for the operator.
             Logging.GetLogger(_system, typeof(RemoteTransport)).Error(
                 "Messages do not reach {Address}: {Reason}", Printable.Line($"{_target}"), Printable.Line(e.Message));
-            (_node, _plain) = (_system.DeadLetters, _system.ActorSelection(_system.DeadLetters.Path));
+            _node = _system.DeadLetters;
+            _plain = _system.ActorSelection(_system.DeadLetters.Path);
         }
     }
 }

@@ -45,7 +45,11 @@ internal sealed class SessionPaths : IDetourPaths
         OutboundLink<Outgoing, Admission> link,
         Action onChanged)
     {
-        (_gate, _carriers, _transport, _writer, _link) = (gate, node.Carriers, transport, writer, link);
+        _gate = gate;
+        _carriers = node.Carriers;
+        _transport = transport;
+        _writer = writer;
+        _link = link;
         _onChanged = onChanged;
         _finder = new(this, node.Settings.Session.MinTimeout);
         _carried = new(node.Settings.Session.MinTimeout);
@@ -207,7 +211,8 @@ internal sealed class SessionPaths : IDetourPaths
         var before = _gate.Peer.Session.Carrier;
         _transport.Detour = carrier is null ? null : _carriers.Through(carrier, _gate.Peer.Id);
         _gate.Peer.Session = _gate.Peer.Session with { Carrier = carrier };
-        (_judgedGeneration, _tripsOnPath) = (_gate.Circuit.Generation, 0);
+        _judgedGeneration = _gate.Circuit.Generation;
+        _tripsOnPath = 0;
         _onChanged();
         _link.ChangePath(isDetour: carrier is not null, now);
         _carriers.Log.Changed(_gate.Peer.Id, before, carrier);
