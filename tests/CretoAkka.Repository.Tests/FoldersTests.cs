@@ -33,10 +33,7 @@ public sealed class FoldersTests
     [Fact]
     public void A_folder_of_the_library_needs_only_those_below_it()
     {
-        var folders = (
-            from path in Repository.FilesIn("src/CretoAkka", ".cs")
-            from type in new SourceFile(path, Repository.Read(path)).Types
-            select (type, path.Split('/') is [_, _, var folder, _, ..] ? folder : "")).Distinct().ToDictionary();
+        var folders = (from file in Library from type in file.Types select (type, file.Layer)).Distinct().ToDictionary();
         var uses = (
             from type in Load("CretoAkka").Types
             from dependency in type.Dependencies
@@ -52,6 +49,27 @@ public sealed class FoldersTests
             where Array.IndexOf(Layers, folders[use.User]) < Array.IndexOf(Layers, folders[use.Used])
             select $"{use.User} in '{folders[use.User]}' needs {use.Used} in '{folders[use.Used]}'.");
     }
+
+    // The compiler copies a constant to its users, so the assembly does not show this dependency.
+    [Fact]
+    public void A_folder_of_the_library_uses_no_constant_from_above()
+    {
+        var uses = (
+            from user in Library
+            from name in user.UsedMembers
+            join constant in Library.SelectMany(file => file.Constants, (file, name) => (Name: name, file.Layer))
+                on name equals constant.Name
+            select (User: user, Constant: constant)).ToList();
+
+        Assert.NotEmpty(uses);
+        Expect.None(
+            from use in uses
+            where Array.IndexOf(Layers, use.User.Layer) < Array.IndexOf(Layers, use.Constant.Layer)
+            select $"{use.User.Path} needs {use.Constant.Name} in '{use.Constant.Layer}'.");
+    }
+
+    private static IEnumerable<SourceFile> Library =>
+        Repository.FilesIn("src/CretoAkka", ".cs").Select(path => new SourceFile(path, Repository.Read(path)));
 
     private static string Outermost(string type) => type.Split('+', '`', '&', '[')[0];
 

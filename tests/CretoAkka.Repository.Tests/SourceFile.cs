@@ -18,6 +18,9 @@ internal sealed class SourceFile(string path, string text)
     /// <summary>The namespace that its folder asks for.</summary>
     public string FolderNamespace => string.Join('.', Folders);
 
+    /// <summary>Its top folder within the project. Empty if it has none.</summary>
+    public string Layer => Folders.ElementAtOrDefault(1) ?? "";
+
     // From the project's folder down. The folder demo only groups projects.
     private string[] Folders => [.. Path.Split('/')[1..^1].SkipWhile(folder => folder == "demo")];
 
@@ -40,6 +43,19 @@ internal sealed class SourceFile(string path, string text)
         .OfType<TypeDeclarationSyntax>()
         .Where(type => type.Modifiers.Any(SyntaxKind.PartialKeyword))
         .Select(type => $"{FolderNamespace}.{type.Identifier.Text}");
+
+    /// <summary>The constants that it declares, as <c>Type.Name</c>.</summary>
+    public IEnumerable<string> Constants =>
+        from type in _tree.DescendantNodes().OfType<TypeDeclarationSyntax>()
+        from member in type.Members.OfType<FieldDeclarationSyntax>()
+        where member.Modifiers.Any(SyntaxKind.ConstKeyword)
+        from constant in member.Declaration.Variables
+        select $"{type.Identifier.Text}.{constant.Identifier.Text}";
+
+    /// <summary>The members that it uses, as <c>Owner.Name</c>.</summary>
+    public IEnumerable<string> UsedMembers => _tree.DescendantNodes()
+        .OfType<MemberAccessExpressionSyntax>()
+        .Select(m => $"{Last(m.Expression)}.{m.Name.Identifier.Text}");
 
     /// <summary>Calls that wait for time to pass: <c>Thread.Sleep</c> and <c>Task.Delay</c>.</summary>
     public IEnumerable<int> TimedWaits => _tree.DescendantNodes()

@@ -1,4 +1,3 @@
-using CretoAkka.Sessions;
 using Akka.Actor;
 using Akka.Event;
 using CretoAkka.Gates;
@@ -84,7 +83,9 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
     /// <summary>Reports a broadcast that no peer can receive.</summary>
     public void BroadcastToNobody(object message, IActorRef supervisor)
     {
-        const string Reason = DropReporter.NoRecipients;
+        const string Reason =
+            "It was broadcast, but no peer has an address. Add one with AddPeer(peer, address). If a cluster supplies"
+            + " the peers, wait until this node has joined it.";
         if (ShouldLog(_refused, "", message.GetType().Name, Reason, out _))
             _log.Warning("A {Message} does not reach any peer: {Reason}", message.GetType().Name, Reason);
         Drop(message, Reason, supervisor);

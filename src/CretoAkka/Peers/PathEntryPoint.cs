@@ -2,6 +2,7 @@ using Akka.Actor;
 using CretoAkka.AkkaInternals;
 using CretoAkka.References;
 using CretoAkka.Sessions;
+using CretoAkka.Transports;
 
 namespace CretoAkka.Peers;
 
@@ -34,5 +35,5 @@ internal sealed class PathEntryPoint(PeerTable peers, NodeContext node, bool isP
     }
 
     private void Refuse(PeerId peer, object message, IActorRef recipient) =>
-        node.MessageLog.Refuse(peer, message, DropReporter.SentByPath, recipient);
+        node.MessageLog.Refuse(peer, message, InboundRules.SentByPath, recipient);
 }

@@ -34,19 +34,8 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
     /// <summary>The explanation for a reply to a message that arrived through a relaying peer.</summary>
     public const string ReplyToRelayed = "It answers a message that this peer has only relayed. Send it to the author.";
 
-    /// <summary>The explanation for a message that a protected node gets at the path of a peer's reference.</summary>
-    public const string SentByPath =
-        "It was sent to the path of a peer's reference, and a node with keys, untrusted mode or the filter passes no"
-        + " such message on. Tell the reference from GetActor or Sender itself, give a router an ActorRefRoutee, and"
-        + " forward to other nodes through GetActor.";
-
     /// <summary>The explanation for a call of <c>SendAsync</c> after this node has stopped.</summary>
     public const string Stopped = "This node has stopped.";
-
-    /// <summary>The explanation for a broadcast while no peer has an address.</summary>
-    public const string NoRecipients =
-        "It was broadcast, but no peer has an address. Add one with AddPeer(peer, address). If a cluster supplies the"
-        + " peers, wait until this node has joined it.";
 
     /// <summary>Returns the explanation for a call of <c>SendAsync</c> that found no room in time.</summary>
     public static string NoRoom(PeerId peer) =>

@@ -1,9 +1,9 @@
-using CretoAkka.Sessions;
 using System.Collections.Concurrent;
 using System.Text;
 using Akka.Actor;
 using Akka.Event;
 using CretoAkka.Payloads;
+using CretoAkka.Sessions;
 using CretoAkka.Wire;
 
 namespace CretoAkka.Transports;
@@ -18,6 +18,12 @@ namespace CretoAkka.Transports;
 /// </remarks>
 internal sealed class InboundRules(ExtendedActorSystem system)
 {
+    /// <summary>The explanation for a message that a protected node gets at the path of a peer's reference.</summary>
+    public const string SentByPath =
+        "It was sent to the path of a peer's reference, and a node with keys, untrusted mode or the filter passes no"
+        + " such message on. Tell the reference from GetActor or Sender itself, give a router an ActorRefRoutee, and"
+        + " forward to other nodes through GetActor.";
+
     private const int Hyperion = -5;
     private const int Cluster = 5;
     private const int Selection = 6;
@@ -81,7 +87,7 @@ internal sealed class InboundRules(ExtendedActorSystem system)
             return flaw;
         var path = PathOf(Encoding.UTF8.GetString(recipient));
         if (path.Split('/') is [_, var first, ..] && SupervisorName.Is(first))
-            return DropReporter.SentByPath;
+            return SentByPath;
         return path.StartsWith("/temp/", StringComparison.Ordinal) || _trusted.Contains(path)
             || (payload.Serializer == Cluster && path.StartsWith("/system/cluster/", StringComparison.Ordinal))
             ? null
