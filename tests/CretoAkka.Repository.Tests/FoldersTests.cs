@@ -25,8 +25,11 @@ public sealed class FoldersTests
     private static readonly string[] Layers =
     [
         "AkkaInternals", "Names", "Payloads", "Configuration", "Contracts", "Authentication", "Wire", "Metrics",
-        "Diagnostics", "Gates", "Latency", "Logs", "Queues", "References", "Transports", "Sessions",
-        "Channels", "Quorums", "Fallback", "Circuits", "Peers", "Calls", "",
+        "Diagnostics",
+        "Gates", "Latency", // Breaker
+        "Logs", "Queues", "References", "Transports", "Sessions", "Channels", // Link
+        "Quorums", "Fallback", "Circuits", "Peers", // Actors
+        "Calls", "",
     ];
 
     // By files, because the types in Names and Contracts keep the namespaces in which they were released.

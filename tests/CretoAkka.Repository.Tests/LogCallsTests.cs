@@ -12,7 +12,7 @@ public sealed class LogCallsTests
     [Fact]
     public void The_scan_finds_the_log_calls_of_circuits_and_of_the_dashboard()
     {
-        Assert.NotEqual(0, LogCalls.Count(Repository.Read("src/CretoAkka/Circuits/CircuitAnnouncer.cs")));
+        Assert.NotEqual(0, LogCalls.Count(Repository.Read("src/CretoAkka/Actors/Circuits/CircuitAnnouncer.cs")));
         Assert.NotEqual(0, LogCalls.Count(Repository.Read("src/CretoAkka.Dashboard/Http/ControlCommands.cs")));
     }
 }

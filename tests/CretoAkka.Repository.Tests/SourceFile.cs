@@ -21,8 +21,13 @@ internal sealed class SourceFile(string path, string text)
     /// <summary>Its top folder within the project. Empty if it has none.</summary>
     public string Layer => Folders.ElementAtOrDefault(1) ?? "";
 
-    // From the project's folder down. The folder demo only groups projects.
-    private string[] Folders => [.. Path.Split('/')[1..^1].SkipWhile(folder => folder == "demo")];
+    // From the project's folder down, without the folders that only group projects or layers.
+    private string[] Folders => Path.Split('/')[1..^1] switch
+    {
+        ["demo", .. var rest] => rest,
+        ["CretoAkka", "Actors" or "Link" or "Breaker", .. var rest] => ["CretoAkka", .. rest],
+        var all => all,
+    };
 
     /// <summary>The namespaces that it declares; none for a file of top-level statements or attributes.</summary>
     public IEnumerable<string> Namespaces =>

@@ -21,7 +21,7 @@ public sealed class SourceShapeTests
     public void Every_namespace_is_its_folder() => Expect.None(SourceShape.InAnotherNamespace(
         Sources.Where(source => source.FolderNamespace is not ("CretoAkka.Names" or "CretoAkka.Contracts" or "CretoAkka.Core.Legacy")
             && source.Path is not ("src/CretoAkka/Wire/SessionProtocol.cs" or "src/CretoAkka/Wire/RelayedMessage.cs"
-                or "src/CretoAkka/Transports/RemoteFilter.cs"))));
+                or "src/CretoAkka/Link/Transports/RemoteFilter.cs"))));
 
     // Await.cs is where tests of real sockets and processes poll for a condition, with a bound. IdleCases.cs measures
     // what a node does while nothing happens.

@@ -1,7 +1,6 @@
 using System.Runtime.Serialization;
 using Akka.Actor;
 using CretoAkka.Core.Circuits;
-using CretoAkka.Core.Quorums;
 using CretoAkka.Gates;
 using CretoAkka.Wire;
 using static CretoAkka.Sessions.ChannelProtocol;
