@@ -3,7 +3,7 @@ using Akka.Actor;
 using Akka.TestKit.Xunit2;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Diagnostics;
-using CretoAkka.Sessions;
+using CretoAkka.Sessions.Inbound;
 using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Tests.Instances;

@@ -1,6 +1,6 @@
 using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
-using CretoAkka.Sessions;
+using CretoAkka.Sessions.Inbound;
 using CretoAkka.Tests.Support;
 using CretoAkka.Tests.Support.Virtual;
 using static CretoAkka.Sessions.SessionProtocol;

@@ -13,6 +13,7 @@ using CretoAkka.Metrics;
 using CretoAkka.Payloads;
 using CretoAkka.References;
 using CretoAkka.Sessions;
+using CretoAkka.Sessions.Inbound;
 using CretoAkka.Transports;
 using CretoAkka.Wire;
 using static CretoAkka.Circuits.CircuitProtocol;

@@ -11,6 +11,8 @@ using CretoAkka.Peers;
 using CretoAkka.References;
 using CretoAkka.Sessions;
 using CretoAkka.Sessions.Detours;
+using CretoAkka.Sessions.Inbound;
+using CretoAkka.Sessions.Outbound;
 using CretoAkka.Wire;
 using static CretoAkka.Circuits.CircuitProtocol;
 using static CretoAkka.Sessions.ChannelProtocol;

@@ -2,6 +2,7 @@ using Akka.Actor;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
 using CretoAkka.Sessions;
+using CretoAkka.Sessions.Outbound;
 
 namespace CretoAkka.Channels;
 

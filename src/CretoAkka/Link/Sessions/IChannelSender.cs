@@ -1,6 +1,7 @@
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
+using CretoAkka.Sessions.Outbound;
 using CretoAkka.Wire;
 
 namespace CretoAkka.Sessions;

@@ -7,6 +7,8 @@ using CretoAkka.Payloads;
 using CretoAkka.Queues;
 using CretoAkka.References;
 using CretoAkka.Sessions.Detours;
+using CretoAkka.Sessions.Inbound;
+using CretoAkka.Sessions.Outbound;
 using CretoAkka.Wire;
 
 namespace CretoAkka.Sessions;

@@ -5,6 +5,8 @@ using CretoAkka.Core.Links;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
+using CretoAkka.Sessions.Inbound;
+using CretoAkka.Sessions.Outbound;
 using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Sessions.Detours;

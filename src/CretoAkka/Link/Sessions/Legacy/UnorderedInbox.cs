@@ -1,6 +1,7 @@
 using System.Globalization;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Payloads;
+using CretoAkka.Sessions.Inbound;
 using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Sessions.Legacy;

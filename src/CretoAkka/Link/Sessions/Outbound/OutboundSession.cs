@@ -11,10 +11,11 @@ using CretoAkka.Metrics;
 using CretoAkka.Payloads;
 using CretoAkka.Peers;
 using CretoAkka.Sessions.Detours;
+using CretoAkka.Sessions.Inbound;
 using CretoAkka.Wire;
 using static CretoAkka.Sessions.SessionProtocol;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Sessions.Outbound;
 
 /// <summary>
 /// The sending side of the session with one peer. It owns the peer's <see cref="OutboundLink{TItem, TPermit}"/>, checks

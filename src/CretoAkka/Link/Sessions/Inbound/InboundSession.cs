@@ -10,7 +10,7 @@ using CretoAkka.Transports;
 using CretoAkka.Wire;
 using static CretoAkka.Sessions.SessionProtocol;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Sessions.Inbound;
 
 /// <summary>
 /// The receiving side of one peer's session: it answers hellos, passes frames to its <see cref="Inbox"/>, and sends the

@@ -5,7 +5,7 @@ using CretoAkka.Metrics;
 using CretoAkka.Wire;
 using static CretoAkka.Sessions.SessionProtocol;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Sessions.Inbound;
 
 /// <summary>
 /// Verifies that the messages of an <see cref="InboundSession"/> come from the peer, and counts and reports the

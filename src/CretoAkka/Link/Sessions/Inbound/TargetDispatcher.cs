@@ -5,7 +5,7 @@ using CretoAkka.Metrics;
 using CretoAkka.Payloads;
 using CretoAkka.References;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Sessions.Inbound;
 
 /// <summary>
 /// Deserializes the messages from one peer, and delivers them to their target actor or forwards them for relaying. Used

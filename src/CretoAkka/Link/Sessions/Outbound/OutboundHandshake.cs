@@ -2,7 +2,7 @@ using CretoAkka.Authentication;
 using CretoAkka.Wire;
 using static CretoAkka.Sessions.SessionProtocol;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Sessions.Outbound;
 
 /// <summary>Opens one session with a peer that must authenticate. Used by the actor of one circuit only.</summary>
 internal sealed class OutboundHandshake : IDisposable

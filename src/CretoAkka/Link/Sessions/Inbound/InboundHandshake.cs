@@ -3,7 +3,7 @@ using CretoAkka.Core.Detours;
 using CretoAkka.Wire;
 using static CretoAkka.Sessions.SessionProtocol;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Sessions.Inbound;
 
 /// <summary>
 /// Authenticates the sessions that one peer opens. Use it only under the lock of its <see cref="PeerSessions"/>.

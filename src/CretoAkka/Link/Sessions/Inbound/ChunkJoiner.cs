@@ -4,7 +4,7 @@ using CretoAkka.Core.Streams;
 using CretoAkka.Payloads;
 using CretoAkka.References;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Sessions.Inbound;
 
 /// <summary>
 /// Reassembles large messages from the chunks of one stream. The chunks of a message have consecutive sequence numbers.

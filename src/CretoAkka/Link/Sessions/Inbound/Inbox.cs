@@ -2,7 +2,7 @@ using Akka.Actor;
 using CretoAkka.Core.Sessions;
 using static CretoAkka.Sessions.SessionProtocol;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Sessions.Inbound;
 
 /// <summary>
 /// Decides which messages in the frames of one session are delivered, and acknowledges them. Not thread-safe.

@@ -3,7 +3,7 @@ using Akka.Actor;
 using CretoAkka.AkkaInternals;
 using CretoAkka.Gates;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Sessions.Inbound;
 
 /// <summary>Tells this node's health check which of its target actors are stuck. Thread-safe.</summary>
 /// <remarks>

@@ -3,7 +3,7 @@ using Akka.Actor;
 using CretoAkka.Gates;
 using static CretoAkka.Sessions.SessionProtocol;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Sessions.Outbound;
 
 /// <summary>Finds the circuit for an acknowledgement that has arrived on a frame. Thread-safe.</summary>
 /// <remarks>

@@ -2,7 +2,7 @@ using Akka.Actor;
 using CretoAkka.AkkaInternals;
 using CretoAkka.Wire;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Sessions.Inbound;
 
 /// <summary>Finds the local actors that a peer sends messages to. Used by the actor of one circuit only.</summary>
 internal sealed class TargetFinder(ExtendedActorSystem system)

@@ -4,10 +4,11 @@ using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
+using CretoAkka.Sessions.Inbound;
 using CretoAkka.Wire;
 using static CretoAkka.Sessions.SessionProtocol;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Sessions.Outbound;
 
 /// <summary>
 /// Turns the pings and frames of one peer's link into wire messages, signs them, and gives them to the transport. Used

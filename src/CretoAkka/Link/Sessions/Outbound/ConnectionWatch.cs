@@ -7,7 +7,7 @@ using CretoAkka.Sessions.Detours;
 using CretoAkka.Transports;
 using CretoAkka.Wire;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Sessions.Outbound;
 
 /// <summary>
 /// Reports a failure to the circuit when the peer's connection has ended, and asks the application to close a

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Sessions.Inbound;
 
 /// <summary>The sessions that other nodes have opened to this one. Thread-safe.</summary>
 /// <remarks>

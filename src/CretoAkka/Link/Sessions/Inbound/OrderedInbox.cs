@@ -7,7 +7,7 @@ using CretoAkka.Payloads;
 using CretoAkka.References;
 using static CretoAkka.Sessions.SessionProtocol;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Sessions.Inbound;
 
 /// <summary>
 /// Receives the frames of wire versions 4 and 5, and delivers the messages of each class in order. This inbox discards

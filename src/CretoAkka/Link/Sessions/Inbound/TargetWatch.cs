@@ -3,7 +3,7 @@ using CretoAkka.AkkaInternals;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Core.Streams;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Sessions.Inbound;
 
 /// <summary>
 /// Samples the mailbox of a session's target actor, and passes the samples to a <see cref="MailboxMonitor"/>. Not

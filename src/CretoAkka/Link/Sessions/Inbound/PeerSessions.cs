@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace CretoAkka.Sessions;
+namespace CretoAkka.Sessions.Inbound;
 
 /// <summary>
 /// The records of the <see cref="SessionTable"/> that belong to one name. It changes their states, and limits how many
