@@ -186,7 +186,7 @@ public sealed class HoconReaderTests
     [Fact]
     public void The_reader_agrees_with_Akkas_parser()
     {
-        foreach (var file in Directory.GetFiles(Path.GetDirectoryName(Texts.Shipped("reference.conf"))!))
+        foreach (var file in Directory.GetFiles(Path.GetDirectoryName(Texts.Shipped("reference.conf"))!, "*.conf"))
         {
             var ours = CretoConfiguration.Reference.WithFile(file).ToConfig();
             var akkas = ConfigurationFactory.ParseString(File.ReadAllText(file))

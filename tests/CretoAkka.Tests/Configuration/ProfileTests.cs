@@ -22,7 +22,7 @@ public sealed class ProfileTests
     public void Every_profile_is_in_the_table_of_this_test()
     {
         var folder = Path.GetDirectoryName(Texts.Shipped("reference.conf"))!;
-        var shipped = Directory.GetFiles(folder).Select(Path.GetFileName);
+        var shipped = Directory.GetFiles(folder, "*.conf").Select(Path.GetFileName);
 
         string[] others =
             ["reference.conf", "tls.conf", "replica.conf", "node-1.conf", "node-2.conf", "node-3.conf", "node-4.conf"];

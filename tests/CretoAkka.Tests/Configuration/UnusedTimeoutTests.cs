@@ -37,6 +37,6 @@ public sealed class UnusedTimeoutTests
 
     [Fact]
     public void The_shipped_files_do_not_warn_of_themselves() => Assert.All(
-        Directory.GetFiles(Path.GetDirectoryName(Texts.Shipped("reference.conf"))!),
+        Directory.GetFiles(Path.GetDirectoryName(Texts.Shipped("reference.conf"))!, "*.conf"),
         file => Assert.Empty(CretoConfiguration.Reference.WithFile(file).Warnings()));
 }
