@@ -96,7 +96,7 @@ internal sealed class FaultPanel(Cluster cluster, Action<string> say) : IDisposa
         if (_victim.System is null)
             throw new InvalidOperationException($"{_victim.Name} does not run.");
         await Lie.TellAsync(cluster, _victim);
-        return $"{_victim.Name} lies: it sends every node two different votes for one place";
+        return $"{_victim.Name} lies: it sends every node two different votes for one sequence number";
     }
 }
 

@@ -60,7 +60,7 @@ internal sealed class FaultTour(Cluster cluster, DemoSettings settings, Action<s
 
     private async Task LieAsync(CancellationToken cancellation)
     {
-        say($"{Cluster.Victim} lies: it sends every node two different votes for one place");
+        say($"{Cluster.Victim} lies: it sends every node two different votes for one sequence number");
         await Lie.TellAsync(cluster, _victim);
         await LastAsync(settings.LieFor, cancellation);
         say($"an operator releases {Cluster.Victim} from quarantine");

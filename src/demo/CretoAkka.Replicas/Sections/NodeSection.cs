@@ -78,7 +78,6 @@ internal sealed class NodeSection(Config config, string name, string source)
         }
     }
 
-    // Walks the tree instead of building a path string for Akka to parse, because names may contain dots.
     private HoconValue? Value(string key)
     {
         var value = config.Root;
