@@ -118,6 +118,28 @@ public sealed class ReplayTests : AuthenticNetworkTest
     }
 
     [Fact]
+    public void A_hello_that_is_replayed_after_its_session_was_forgotten_gets_other_keys()
+    {
+        var (a, b) = (Network.Start("a", TestSettings.Of(Peer)), Network.Start("b", TestSettings.Of(Peer)));
+        Network.Wire("b", "a").Loses = static message => message is not Hello;
+        b.Circuits.AddPeer(A, VirtualNode.AddressOf("a"));
+        Network.PassUntil(() => b.Circuits.GetMessages(A).IsEstablished, Ms(2000));
+        var (hello, before) = (Last<Hello>("b"), Last<Welcome>("a"));
+
+        a.Circuits.RemovePeer(B);
+        Network.Pass(Ms(100));
+        a.Circuits.AddPeer(B);
+        Network.Wire("b", "a").Loses = static _ => false;
+        Network.Wire("b", "a").Carries = _ => [hello];
+        Network.Pass(Ms(2000), () => b.Circuits.Send(A, 0));
+
+        var after = Last<Welcome>("a");
+        Assert.NotSame(before, after);
+        Assert.Equal(before.Nonce, after.Nonce);
+        Assert.NotEqual(before.Proof!.Key.ToArray(), after.Proof!.Key.ToArray());
+    }
+
+    [Fact]
     public void Replayed_frames_of_a_displaced_session_are_not_answered()
     {
         var (a, _) = Acquainted();

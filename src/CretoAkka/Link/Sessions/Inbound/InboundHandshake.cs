@@ -44,18 +44,19 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
         return Sign(handshake, m.Ping, session.Version, session.OwnKey);
     }
 
-    /// <summary>Returns whether the hello of a session still verifies with the peer's current key.</summary>
-    public bool IsStillValid(SessionRecord? session) => session?.Proof is { Hello: { } hello } proof
-        && by.Verify(peer, proof.HandshakeData.Hello(hello.Ping), hello.Proof!.Signature.Span);
+    /// <summary>Forgets all sessions, unless the active one still verifies with the peer's current key.</summary>
+    public void Revalidate()
+    {
+        if (!IsStillValid(sessions.Active))
+            Forget(static _ => true);
+    }
 
     /// <summary>Activates a proposed session, whose first frame has a valid MAC.</summary>
     public void Complete(SessionRecord session)
     {
         sessions.Activate(session);
-        sessions.Forget(other => other.State == SessionState.Proposed
+        Forget(other => other.State == SessionState.Proposed
             || (other.State == SessionState.Displaced && !IsStillValid(other))); // A replaced key keeps no session.
-        _own?.Dispose();
-        _own = null;
     }
 
     /// <summary>Reads a report about other peers.</summary>
@@ -96,6 +97,17 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
     {
         Proof = new(default, by.Sign(HandshakeData.UnknownSession(node.Name, peer.Value, nonce, node.Incarnation))),
     };
+
+    private bool IsStillValid(SessionRecord? session) => session?.Proof is { Hello: { } hello } proof
+        && by.Verify(peer, proof.HandshakeData.Hello(hello.Ping), hello.Proof!.Signature.Span);
+
+    // With the same exchange key, a replayed hello would restore a session's keys without its replay counters.
+    private void Forget(Predicate<SessionRecord> which)
+    {
+        sessions.Forget(which);
+        _own?.Dispose();
+        _own = null;
+    }
 
     private Welcome Sign(HandshakeData handshake, long ping, int version, ReadOnlyMemory<byte> ownKey) =>
         new(node.Name, handshake.Nonce, node.Incarnation, ping, version)

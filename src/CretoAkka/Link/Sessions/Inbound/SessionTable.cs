@@ -31,10 +31,7 @@ internal sealed class SessionTable(int maxRemoved)
             name.Removed = null;
             name.Circuits++;
             lock (name.Sessions.Lock)
-            {
-                if (name.Sessions.Handshake is { } handshake && !handshake.IsStillValid(name.Sessions.Active))
-                    name.Sessions.Forget(static _ => true);
-            }
+                name.Sessions.Handshake?.Revalidate();
             return name.Sessions;
         }
     }
