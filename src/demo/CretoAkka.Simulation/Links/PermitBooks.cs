@@ -83,6 +83,13 @@ internal sealed class PermitBooks(CircuitGate gate, ICircuitDoor<Admission> prob
         DropOldGenerations();
         var permit = _latest = new CheckedPermit(admission, now, timeout);
         _inUse.Add(permit);
+        return permit;
+    }
+
+    // A ping or marker starts the deadline of a half-open circuit. A call has only its own deadline (D25).
+    private CheckedPermit AddProbe(in Admission admission, TimeSpan timeout, TimeSpan now)
+    {
+        var permit = Add(admission, timeout, now);
         if (gate.Circuit.State == CircuitState.HalfOpen)
         {
             var policy = gate.Peer.Settings.Circuit;
@@ -133,7 +140,7 @@ internal sealed class PermitBooks(CircuitGate gate, ICircuitDoor<Admission> prob
     bool ICircuitDoor<CheckedPermit>.TryAdmit(
         TimeSpan now, TimeSpan patience, [MaybeNullWhen(false)] out CheckedPermit permit)
     {
-        permit = probes.TryAdmit(now, patience, out var admission) ? Add(admission, patience, now) : null;
+        permit = probes.TryAdmit(now, patience, out var admission) ? AddProbe(admission, patience, now) : null;
         return permit is not null;
     }
 
