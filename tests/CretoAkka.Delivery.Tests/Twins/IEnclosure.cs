@@ -48,13 +48,15 @@ internal interface IEnclosure
 
     internal sealed record Batch : IEnclosure
     {
+        public const string SentSecret = "with its secret";
+
         [JsonProperty]
         private List<string> _entries = [];
 
         [JsonIgnore]
         public string? Secret { get; init; }
 
-        public Batch With(string entry) => this with { _entries = [.. _entries, entry], Secret = "with its secret" };
+        public Batch With(string entry) => this with { _entries = [.. _entries, entry], Secret = SentSecret };
 
         public string Describe() => $"a batch of {string.Join(' ', _entries)} {Secret}";
     }

@@ -29,7 +29,7 @@ internal sealed class Inbox(World world, ActorName owner)
         if (letter.IsOptional)
             return;
         var from = letter.IsDetour ? "a forwarder" : $"node {world.Network.NodeOf(sender, owner.Node)}";
-        world.Log.Observe($"{RunLog.Delivery(owner, letter.Id)} from {from}, {World.Describe(note)}");
+        world.Log.Observe($"{RunLog.Delivery(owner, letter.Id)} from {from}, {world.Describe(note)}");
         _received.Add(letter.Id);
         CheckOrder(note.Number, letter);
         if (letter.IsReply)

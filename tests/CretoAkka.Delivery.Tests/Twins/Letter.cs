@@ -26,6 +26,9 @@ internal sealed record Letter(string Id, ActorName Author, int Size, Action<Turn
     public string? Follows { get; init; }
 
     public bool IsDetour => ReturnAddress is { IsDetour: true };
+
+    /// <summary>Whether it answers a request that another node has forwarded back to the requester's node.</summary>
+    public bool IsDetourToOwnNode => IsReply && IsDetour && ReturnAddress!.Requester.Node == Author.Node;
 }
 
 /// <summary>The origin of a request.</summary>

@@ -13,9 +13,9 @@ internal sealed class World(Network network)
 
     public RunLog Log { get; } = new();
 
-    public static string Describe(Note note) =>
+    public string Describe(Note note) =>
         $"{note.Text.Length} characters{(note.Text == TextOf(note.Number, note.Text.Length) ? "" : ", changed")}"
-        + $", {note.Enclosure?.Describe() ?? "no enclosure"}";
+        + $", {DescribeEnclosure(note)}";
 
     /// <summary>Runs a program to its end, or until a round hangs.</summary>
     public async Task<RunLog> RunAsync(ActorProgram program)
@@ -64,6 +64,18 @@ internal sealed class World(Network network)
     /// <summary>Has an actor run an action, after the messages that are now in its mailbox.</summary>
     public void Execute(ActorName actor, string what, Action<ProgramActor> action) =>
         network.Find(actor.Node, actor).Tell(Plan(actor, what, action), ActorRefs.NoSender);
+
+    // See Difference.ForwardedReply. Akka delivers such a reply locally, so it must keep its ignored member. Circuits
+    // send it through the forwarding node, so it must lose that member.
+    private string DescribeEnclosure(Note note)
+    {
+        if (note.Enclosure is not IEnclosure.Batch batch || !Open(note).IsDetourToOwnNode)
+            return note.Enclosure?.Describe() ?? "no enclosure";
+        var expected = network is PlainNetwork ? IEnclosure.Batch.SentSecret : null;
+        return batch.Secret == expected
+            ? (batch with { Secret = null }).Describe()
+            : $"{batch.Describe()}, whose secret is wrong for a {network.GetType().Name}";
+    }
 
     private static string TextOf(long number, int size) => new((char)('a' + (number % 26)), size);
 
