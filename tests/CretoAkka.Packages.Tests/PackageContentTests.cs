@@ -56,6 +56,7 @@ public sealed class PackageContentTests(PackageFeed feed)
         }
         Assert.Equal(["Akka", "Akka.Remote", "CretoAkka.Core", "Google.Protobuf"], Dependencies("CretoAkka"));
         Assert.Empty(Dependencies("CretoAkka.Core"));
+        Assert.Equal(["Akka.Remote"], Dependencies("CretoAkka.Sockets"));
         Assert.Equal(["CretoAkka", "Grpc.Net.ClientFactory"], Dependencies("CretoAkka.Grpc"));
         Assert.Equal(
             ["Akka.Hosting", "Akka.TestKit", "CretoAkka", "Microsoft.Extensions.Configuration.Abstractions", "Microsoft.Extensions.Logging.Abstractions"],

@@ -18,6 +18,7 @@ internal static class ProjectReferences
         ["CretoAkka.Dashboard"] = ["CretoAkka"],
         ["CretoAkka.Persistence"] = ["CretoAkka"],
         ["CretoAkka.Testing"] = ["CretoAkka"],
+        ["CretoAkka.Sockets"] = [],
         ["CretoAkka.Templates"] = [],
 
         // The demonstrator: replicas as processes, what is measured of them, and the tool that wires everything.

@@ -18,7 +18,7 @@ internal sealed class Authority : IDisposable
     {
         _folder = folder;
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest("CN=Authority", key, HashAlgorithmName.SHA256);
+        var request = new CertificateRequest($"CN=Authority {Guid.NewGuid()}", key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, true, 0, critical: true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, critical: true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
@@ -40,7 +40,7 @@ internal sealed class Authority : IDisposable
 
     /// <summary>Makes the certificate of a node, with its key.</summary>
     /// <returns>What the node's file says of it.</returns>
-    public string Issue(string node, string host)
+    public string Issue(string node, string host, bool isExpired = false, bool isForClients = true)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest($"CN={node}", key, HashAlgorithmName.SHA256);
@@ -50,15 +50,16 @@ internal sealed class Authority : IDisposable
         else
             names.AddDnsName(host);
         request.CertificateExtensions.Add(names.Build());
-        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension(
-            [new Oid("1.3.6.1.5.5.7.3.1"), new Oid("1.3.6.1.5.5.7.3.2")], critical: false)); // Server and client.
+        var (server, client) = (new Oid("1.3.6.1.5.5.7.3.1"), new Oid("1.3.6.1.5.5.7.3.2"));
+        request.CertificateExtensions.Add(
+            new X509EnhancedKeyUsageExtension(isForClients ? [server, client] : [server], critical: false));
         using var issued = request.Create(
-            _own, Yesterday, Yesterday.AddDays(1.9), RandomNumberGenerator.GetBytes(8));
+            _own, Yesterday, Yesterday.AddDays(isExpired ? 0.5 : 1.9), RandomNumberGenerator.GetBytes(8));
         using var whole = issued.CopyWithPrivateKey(key);
         var path = Path.Combine(_folder, $"{node}.pfx");
         File.WriteAllBytes(path, whole.Export(X509ContentType.Pkcs12, Password));
         return $$"""
-            akka.remote.dot-netty.tcp.ssl.certificate { path = "{{path}}", password = "{{Password}}" }
+            akka.remote.dot-netty.tcp.ssl.certificate { path = "{{path.Replace('\\', '/')}}", password = "{{Password}}" }
             """;
     }
 

@@ -1,0 +1,108 @@
+using System.IO.Pipelines;
+using System.Net.Sockets;
+using Akka.Actor;
+using Akka.Remote.Transport;
+using Google.Protobuf;
+
+namespace CretoAkka.Sockets;
+
+/// <summary>One open connection, which carries frames in both directions. Thread-safe.</summary>
+/// <remarks>
+/// An orderly close sends the waiting frames, ends the sending half, and reads until the peer closes too. Closing the
+/// socket earlier would reset the connection if input is unread, and the peer would lose the last frames.
+/// </remarks>
+/// <param name="local">The address of this node.</param>
+/// <param name="remote">The address of the peer.</param>
+/// <param name="network">The stream that owns the socket.</param>
+/// <param name="stream">The stream of frames: the same, or a TLS stream on top of it.</param>
+/// <param name="settings">The transport's settings.</param>
+internal sealed class Connection(
+    Address local, Address remote, NetworkStream network, Stream stream, TransportSettings settings)
+    : AssociationHandle(local, remote)
+{
+    private static readonly StreamPipeReaderOptions ReaderOptions = new(bufferSize: 64 << 10, leaveOpen: true);
+
+    private readonly SendBuffer _output = new(settings.Framing, settings.MaxUnsentBytes);
+    private readonly TaskCompletionSource _closing = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <inheritdoc/>
+    public override bool Write(ByteString payload) => _output.TryAdd(payload.Span);
+
+    /// <inheritdoc/>
+    [Obsolete("Only Akka calls this method. Use Close.")]
+    public override void Disassociate() => Close();
+
+    /// <summary>Begins an orderly close.</summary>
+    public void Close()
+    {
+        _closing.TrySetResult();
+        _output.Complete();
+    }
+
+    /// <summary>Carries frames until the connection ends, and then releases the socket and tells Akka.</summary>
+    public async Task RunAsync(TimeProvider time, TransportLog log)
+    {
+        var (sending, receiving) = (SendAsync(log), ReceiveAsync(time, log));
+        await Task.WhenAny(_closing.Task, sending, receiving).ConfigureAwait(false);
+        await receiving.WaitAsync(settings.CloseTimeout, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Close();
+        await network.DisposeAsync().ConfigureAwait(false);
+        await Task.WhenAll(sending, receiving).ConfigureAwait(false);
+        await stream.DisposeAsync().ConfigureAwait(false);
+        _ = NotifyClosedAsync();
+    }
+
+    private async Task SendAsync(TransportLog log)
+    {
+        try
+        {
+            await _output.CopyToAsync(stream).ConfigureAwait(false);
+            network.Socket.Shutdown(SocketShutdown.Send);
+        }
+        catch (Exception e)
+        {
+            log.ConnectionFailed(RemoteAddress, e);
+        }
+    }
+
+    private async Task ReceiveAsync(TimeProvider time, TransportLog log)
+    {
+        var input = PipeReader.Create(stream, ReaderOptions);
+        try
+        {
+            // If Akka has already given up on this connection, it neither registers a listener nor closes it.
+            await Task.WhenAny(ReadHandlerSource.Task, _closing.Task).WaitAsync(settings.ConnectionTimeout, time)
+                .ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            var listener = _closing.Task.IsCompleted ? null : await ReadHandlerSource.Task.ConfigureAwait(false);
+            await ReadFramesAsync(input, listener).ConfigureAwait(false);
+        }
+        catch (Exception e)
+        {
+            log.ConnectionFailed(RemoteAddress, e);
+        }
+        await input.CompleteAsync().ConfigureAwait(false);
+    }
+
+    private async Task ReadFramesAsync(PipeReader input, IHandleEventListener? listener)
+    {
+        ReadResult result;
+        do
+        {
+            var read = input.ReadAsync();
+            if (read.IsCompleted)
+                await Task.Yield(); // A peer that never pauses must not keep a thread of the pool to itself.
+            result = await read.ConfigureAwait(false);
+            var rest = result.Buffer;
+            while (settings.Framing.TryRead(ref rest, out var payload))
+            {
+                if (!payload.IsEmpty && !_closing.Task.IsCompleted)
+                    listener?.Notify(new InboundPayload(payload));
+            }
+            input.AdvanceTo(rest.Start, rest.End);
+        }
+        while (!result.IsCompleted);
+    }
+
+    private async Task NotifyClosedAsync() =>
+        (await ReadHandlerSource.Task.ConfigureAwait(false)).Notify(new Disassociated(DisassociateInfo.Unknown));
+}

@@ -1,0 +1,42 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.Diagnostics.CodeAnalysis;
+using Google.Protobuf;
+
+namespace CretoAkka.Sockets;
+
+/// <summary>The format of a frame: the length of the payload in four bytes, and then the payload.</summary>
+/// <param name="MaxLength">The length of the longest payload that a peer may send.</param>
+/// <param name="IsBigEndian">The byte order of the length.</param>
+internal sealed record Framing(int MaxLength, bool IsBigEndian)
+{
+    public const int HeaderLength = sizeof(int);
+
+    public void Write(IBufferWriter<byte> output, ReadOnlySpan<byte> payload)
+    {
+        BinaryPrimitives.WriteInt32LittleEndian(output.GetSpan(HeaderLength), SwapIfBigEndian(payload.Length));
+        output.Advance(HeaderLength);
+        output.Write(payload);
+    }
+
+    /// <summary>Removes the first frame from the input. Returns false if that frame is not complete yet.</summary>
+    /// <exception cref="InvalidDataException">The length is negative or too large.</exception>
+    public bool TryRead(ref ReadOnlySequence<byte> input, [NotNullWhen(true)] out ByteString? payload)
+    {
+        payload = null;
+        var reader = new SequenceReader<byte>(input);
+        if (!reader.TryReadLittleEndian(out int header))
+            return false;
+        var length = SwapIfBigEndian(header);
+        if (length < 0 || length > MaxLength)
+            throw new InvalidDataException(FormattableString.Invariant(
+                $"it announced a frame of {length} bytes, and the limit is {MaxLength}"));
+        if (!reader.TryReadExact(length, out var bytes))
+            return false;
+        payload = UnsafeByteOperations.UnsafeWrap(bytes.ToArray());
+        input = input.Slice(bytes.End);
+        return true;
+    }
+
+    private int SwapIfBigEndian(int value) => IsBigEndian ? BinaryPrimitives.ReverseEndianness(value) : value;
+}

@@ -1,0 +1,180 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Event;
+using Akka.Remote;
+using Akka.Remote.Transport;
+
+namespace CretoAkka.Sockets;
+
+/// <summary>
+/// A transport for Akka.Remote on .NET's own sockets, with the addresses, bytes and settings of the DotNetty transport.
+/// To use it, set <c>akka.remote.dot-netty.tcp.transport-class</c> to
+/// <c>"CretoAkka.Sockets.SocketTransport, CretoAkka.Sockets"</c>. Thread-safe.
+/// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "Akka calls Shutdown, and the token source has no timer.")]
+public sealed class SocketTransport : Transport
+{
+    private readonly TransportSettings _settings;
+    private readonly TimeProvider _time;
+    private readonly TransportLog _log;
+    private readonly SocketFactory _sockets;
+    private readonly Lazy<TlsHandshake>? _tls;
+    private readonly CancellationTokenSource _stop = new();
+    private readonly ConcurrentDictionary<Task, bool> _running = [];
+    private Address? _address;
+
+    /// <summary>Creates the transport. Akka.Remote calls this constructor.</summary>
+    /// <param name="system">The actor system.</param>
+    /// <param name="config">The section <c>akka.remote.dot-netty.tcp</c>.</param>
+    /// <exception cref="ConfigurationException">A setting is invalid.</exception>
+    public SocketTransport(ActorSystem system, Config config)
+        : this(system, config, TimeProvider.System)
+    {
+    }
+
+    internal SocketTransport(ActorSystem system, Config config, TimeProvider time)
+    {
+        (System, Config, _time) = (system, config, time);
+        _settings = new TransportSettings(system.Settings.Config, config);
+        _log = new TransportLog(Logging.GetLogger(system, typeof(SocketTransport)), time);
+        _sockets = new SocketFactory(_settings);
+        if (_settings.Ssl is { } ssl)
+            _tls = new(() => new TlsHandshake(ssl, CertificateFile.Load(ssl, system.Settings.Setup)));
+        SchemeIdentifier = _tls is null ? "tcp" : "ssl.tcp";
+        MaximumPayloadBytes = _settings.Framing.MaxLength;
+        if (_settings.LogsTraffic)
+            _log.TrafficIsNotLogged();
+    }
+
+    /// <inheritdoc/>
+    public override async Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
+    {
+        _ = _tls?.Value; // Thrown from the constructor, an error would hide behind a TargetInvocationException.
+        var socket = await BindAsync().ConfigureAwait(false);
+        var port = _settings.PublicPort ?? ((IPEndPoint)socket.LocalEndPoint!).Port;
+        _address = AddressOf(_settings.PublicHostname, port);
+        var listener = new TaskCompletionSource<IAssociationEventListener>(
+            TaskCreationOptions.RunContinuationsAsynchronously);
+        _ = TrackAsync(AcceptAsync(socket, listener.Task));
+        return (_address, listener);
+    }
+
+    /// <inheritdoc/>
+    public override bool IsResponsibleFor(Address remote) => true;
+
+    /// <inheritdoc/>
+    public override async Task<AssociationHandle> Associate(Address remoteAddress)
+    {
+        if (remoteAddress is not { Host: { } host, Port: { } port })
+            throw new InvalidAssociationException($"The address {remoteAddress} needs a host and a port.");
+        try
+        {
+            return await OpenAsync(remoteAddress, host, deadline => _sockets.ConnectAsync(host, port, deadline))
+                .ConfigureAwait(false);
+        }
+        catch (Exception e)
+        {
+            // No inner exception, because Akka would log its stack trace for each attempt.
+            var cause = e is OperationCanceledException ? "no answer within connection-timeout" : e.Message;
+            throw new InvalidAssociationException($"Cannot connect to {remoteAddress}: {cause}");
+        }
+    }
+
+    /// <inheritdoc/>
+    public override async Task<bool> Shutdown()
+    {
+        await _stop.CancelAsync().ConfigureAwait(false);
+        await Task.WhenAll(_running.Keys).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return true;
+    }
+
+    private async Task<Socket> BindAsync()
+    {
+        try
+        {
+            return await _sockets.ListenAsync(_stop.Token).ConfigureAwait(false);
+        }
+        catch (SocketException e)
+        {
+            throw new RemoteTransportException(
+                FormattableString.Invariant($"Cannot listen on {_settings.Hostname}:{_settings.Port}: {e.Message}"), e);
+        }
+    }
+
+    private async Task AcceptAsync(Socket socket, Task<IAssociationEventListener> registration)
+    {
+        using (socket)
+        {
+            var listener = await registration.WaitAsync(_stop.Token).ConfigureAwait(false);
+            await new AcceptLoop(_time, _log)
+                .RunAsync(socket.AcceptAsync, accepted => ServeAsync(accepted, listener), _stop.Token)
+                .ConfigureAwait(false);
+        }
+    }
+
+    private async Task ServeAsync(Socket socket, IAssociationEventListener listener)
+    {
+        try
+        {
+            _sockets.Configure(socket);
+            var peer = (IPEndPoint)socket.RemoteEndPoint!;
+            var opening = OpenAsync(AddressOf(peer.Address.ToString(), peer.Port), null, _ => Task.FromResult(socket));
+            listener.Notify(new InboundAssociation(await opening.ConfigureAwait(false)));
+        }
+        catch (Exception e)
+        {
+            socket.Dispose();
+            if (e is not AuthenticationException) // That one is logged already.
+                _log.AcceptFailed(e);
+        }
+    }
+
+    private async Task<Connection> OpenAsync(
+        Address peer, string? dialledHost, Func<CancellationToken, Task<Socket>> connect)
+    {
+        var local = _address ?? throw new InvalidOperationException("The transport does not listen yet.");
+        using var deadline = new CancellationTokenSource(_settings.ConnectionTimeout, _time);
+        using var onStop = _stop.Token.Register(deadline.Cancel);
+        var network = new NetworkStream(await connect(deadline.Token).ConfigureAwait(false), ownsSocket: true);
+        try
+        {
+            var stream = _tls is null
+                ? network
+                : await _tls.Value.RunAsync(network, dialledHost, deadline.Token).ConfigureAwait(false);
+            var connection = new Connection(local, peer, network, stream, _settings);
+            _ = TrackAsync(RunAsync(connection));
+            return connection;
+        }
+        catch (AuthenticationException e) when (!_stop.IsCancellationRequested)
+        {
+            _log.HandshakeFailed(peer, e.Message);
+            throw;
+        }
+    }
+
+    private async Task RunAsync(Connection connection)
+    {
+        using var onStop = _stop.Token.Register(connection.Close);
+        await connection.RunAsync(_time, _log).ConfigureAwait(false);
+    }
+
+    // Makes Shutdown wait for a task.
+    private async Task TrackAsync(Task task)
+    {
+        _running[task] = true;
+        await task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _running.TryRemove(task, out _);
+    }
+
+    private Address AddressOf(string host, int port)
+    {
+        if (IPAddress.TryParse(host, out var ip))
+            host = ip.AddressFamily == AddressFamily.InterNetworkV6 ? $"[{ip.ToString()}]" : ip.ToString();
+        return new Address(SchemeIdentifier, System.Name, host, port);
+    }
+}

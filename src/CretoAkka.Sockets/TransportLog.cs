@@ -1,0 +1,64 @@
+using System.Net.Sockets;
+using Akka.Actor;
+using Akka.Event;
+
+namespace CretoAkka.Sockets;
+
+/// <summary>
+/// The transport's log. Peers can provoke its warnings, so each appears once a minute for each host. Thread-safe.
+/// </summary>
+internal sealed class TransportLog(ILoggingAdapter log, TimeProvider time)
+{
+    private const int MaxWarningsPerInterval = 100;
+
+    private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
+
+    private readonly Lock _lock = new();
+    private readonly HashSet<(string? Host, string Cause)> _logged = [];
+    private long _intervalStart = time.GetTimestamp();
+
+    public void HandshakeFailed(Address peer, string cause)
+    {
+        if (ShouldWarn(peer.Host, cause))
+            log.Warning(
+                "The TLS handshake with {Host}:{Port} failed, so the connection is closed: {Cause}. Check the "
+                + "certificates and the ssl settings of both nodes",
+                peer.Host, peer.Port, cause.TrimEnd('.'));
+    }
+
+    public void ConnectionFailed(Address peer, Exception failure)
+    {
+        // Akka reports every lost connection itself, so an ordinary network error needs no second warning.
+        if (failure is IOException or SocketException or ObjectDisposedException or TimeoutException)
+            log.Debug("The connection with {Host}:{Port} has ended: {Cause}", peer.Host, peer.Port, failure.Message);
+        else if (ShouldWarn(peer.Host, failure.GetType().Name))
+            log.Warning(
+                "Closed the connection with {Host}:{Port}: {Cause}. Check that both nodes have the same "
+                + "maximum-frame-size, byte-order and enable-ssl",
+                peer.Host, peer.Port, failure.Message.TrimEnd('.'));
+    }
+
+    public void AcceptFailed(Exception failure)
+    {
+        if (ShouldWarn(null, failure.Message))
+            log.Warning("Could not accept a connection, and will keep trying: {Cause}", failure.Message);
+    }
+
+    public void TrafficIsNotLogged() => log.Warning(
+        "{Section}.log-transport has no effect on this transport. Use akka.remote.log-sent-messages and "
+        + "log-received-messages",
+        TransportSettings.Section);
+
+    private bool ShouldWarn(string? host, string cause)
+    {
+        lock (_lock)
+        {
+            if (time.GetElapsedTime(_intervalStart) >= Interval)
+            {
+                _intervalStart = time.GetTimestamp();
+                _logged.Clear();
+            }
+            return _logged.Count < MaxWarningsPerInterval && _logged.Add((host, cause));
+        }
+    }
+}

@@ -1,0 +1,115 @@
+using System.Net.Sockets;
+using Akka.Configuration;
+
+namespace CretoAkka.Sockets;
+
+/// <summary>The section <c>akka.remote.dot-netty.tcp</c>, read as the DotNetty transport reads it. Immutable.</summary>
+internal sealed class TransportSettings
+{
+    public const string Section = "akka.remote.dot-netty.tcp";
+
+    private const int MinFrameSize = 32_000;
+
+    // After a refused write, Akka waits up to 50 ms and then serializes the message again. A small buffer would
+    // therefore limit throughput and waste processor time.
+    private const int MinUnsentBytes = 32 << 20;
+
+    /// <summary>Reads the settings.</summary>
+    /// <param name="root">The configuration of the actor system.</param>
+    /// <param name="section">The transport's section.</param>
+    /// <exception cref="ConfigurationException">A value is invalid.</exception>
+    public TransportSettings(Config root, Config section)
+    {
+        // Akka still lets the section of DotNetty's predecessor override every setting, including those of TLS.
+        var tcp = root.GetConfig("akka.remote.helios.tcp") is { } helios ? helios.WithFallback(section) : section;
+        Choice(tcp, "transport-protocol", "tcp");
+        Hostname = Text(tcp, "hostname") ?? "0.0.0.0";
+        Port = tcp.GetInt("port", 2552);
+        PublicHostname = Text(tcp, "public-hostname") ?? Hostname;
+        PublicPort = tcp.GetInt("public-port") is > 0 and var port ? port : null;
+        DnsFamily = tcp.GetBoolean("dns-use-ipv6") ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork;
+        EnforcesFamily = tcp.GetBoolean("enforce-ip-family");
+        Backlog = tcp.GetInt("backlog", 4096);
+        NoDelay = tcp.GetBoolean("tcp-nodelay", true);
+        KeepAlive = tcp.GetBoolean("tcp-keepalive", true);
+        ReusesAddress = tcp.GetString("tcp-reuse-addr", "off-for-windows").ToLowerInvariant() is var reuse
+            && (reuse == "on" || reuse == "off-for-windows" && !OperatingSystem.IsWindows());
+        SendBufferSize = Size(tcp, "send-buffer-size");
+        ReceiveBufferSize = Size(tcp, "receive-buffer-size");
+        MaxUnsentBytes = Math.Max(MinUnsentBytes, Size(tcp, "write-buffer-high-water-mark") ?? 0);
+        ConnectionTimeout = tcp.GetTimeSpan("connection-timeout", TimeSpan.FromSeconds(15));
+        CloseTimeout = root.GetTimeSpan("akka.remote.flush-wait-on-shutdown", TimeSpan.FromSeconds(2));
+        LogsTraffic = tcp.GetBoolean("log-transport");
+        Ssl = tcp.GetBoolean("enable-ssl") ? tcp.GetConfig("ssl") ?? Config.Empty : null;
+        Framing = new Framing(
+            Size(tcp, "maximum-frame-size") ?? 128_000,
+            IsBigEndian: Choice(tcp, "byte-order", "little-endian", "big-endian") == "big-endian");
+        if (Framing.MaxLength < MinFrameSize)
+            throw Invalid("maximum-frame-size", tcp.GetString("maximum-frame-size"), "at least 32000b");
+    }
+
+    public string Hostname { get; }
+
+    public int Port { get; }
+
+    public string PublicHostname { get; }
+
+    /// <summary>The port that peers dial, or null if they dial the port that this node listens on.</summary>
+    public int? PublicPort { get; }
+
+    /// <summary>The address family to which host names are resolved.</summary>
+    public AddressFamily DnsFamily { get; }
+
+    /// <summary>Whether all sockets use <see cref="DnsFamily"/>.</summary>
+    public bool EnforcesFamily { get; }
+
+    public int Backlog { get; }
+
+    public bool NoDelay { get; }
+
+    public bool KeepAlive { get; }
+
+    public bool ReusesAddress { get; }
+
+    /// <summary>The size of a socket's send buffer, or null for the operating system's default.</summary>
+    public int? SendBufferSize { get; }
+
+    /// <summary>The size of a socket's receive buffer, or null for the operating system's default.</summary>
+    public int? ReceiveBufferSize { get; }
+
+    /// <summary>A connection refuses frames while this many bytes wait for its socket.</summary>
+    public int MaxUnsentBytes { get; }
+
+    /// <summary>How long it may take to open a connection, including the TLS handshake.</summary>
+    public TimeSpan ConnectionTimeout { get; }
+
+    /// <summary>How long a closing connection may take to send its remaining frames.</summary>
+    public TimeSpan CloseTimeout { get; }
+
+    public bool LogsTraffic { get; }
+
+    /// <summary>The section <c>ssl</c>, or null if TLS is off.</summary>
+    public Config? Ssl { get; }
+
+    public Framing Framing { get; }
+
+    /// <summary>Returns the text of a key, or null if it is missing or blank.</summary>
+    public static string? Text(Config config, string key) =>
+        config.GetString(key) is var text && !string.IsNullOrWhiteSpace(text) ? text : null;
+
+    /// <summary>Creates the error for a key of this section.</summary>
+    public static ConfigurationException Invalid(string key, string? value, string expected, Exception? cause = null) =>
+        new($"{Section}.{key} is '{value}'; expected {expected}.", cause);
+
+    private static int? Size(Config tcp, string key) =>
+        tcp.GetByteSize(key, null) is > 0 and var size ? (int)Math.Min(size, int.MaxValue) : null;
+
+    // The first choice is the default.
+    private static string Choice(Config tcp, string key, params string[] choices)
+    {
+        var value = tcp.GetString(key, choices[0]).ToLowerInvariant();
+        return choices.Contains(value, StringComparer.Ordinal)
+            ? value
+            : throw Invalid(key, value, string.Join(" or ", choices));
+    }
+}

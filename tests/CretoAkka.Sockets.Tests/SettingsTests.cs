@@ -1,0 +1,78 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using System.Net.Sockets;
+using Akka.Configuration;
+using Akka.Remote;
+
+namespace CretoAkka.Sockets.Tests;
+
+public sealed class SettingsTests(Certificates certificates) : TransportTest(certificates)
+{
+    /// <summary>The hosts of this machine's loopback interface. Some containers have no IPv6.</summary>
+    public static TheoryData<string> Hosts { get; } = IPGlobalProperties.GetIPGlobalProperties().GetUnicastAddresses()
+        .Any(unicast => unicast.Address.Equals(IPAddress.IPv6Loopback))
+        ? ["127.0.0.1", "localhost", "::1", "[::1]"]
+        : ["127.0.0.1", "localhost"];
+
+    [Theory]
+    [MemberData(nameof(Hosts))]
+    public async Task A_host_is_advertised_and_reached_as_on_dotnetty(string host)
+    {
+        var hocon = Tcp.Set($"hostname = \"{host}\"");
+        var (sockets, dotNetty) = (await ListenAsync(Driver.Sockets, hocon), await ListenAsync(Driver.DotNetty, hocon));
+
+        Assert.Equal(dotNetty.Address.WithPort(1), sockets.Address.WithPort(1));
+        await sockets.ConnectAsync(dotNetty);
+        await dotNetty.ConnectAsync(sockets);
+    }
+
+    [Theory]
+    [InlineData("akka.remote.dot-netty.tcp { public-hostname = node.example, public-port = 7 }", "akka.tcp://node@node.example:7")]
+    [InlineData("akka.remote.dot-netty.tcp { public-hostname = \"0:0::1\", public-port = 7 }", "akka.tcp://node@[::1]:7")]
+    [InlineData("akka.remote.dot-netty.tcp { applied-adapters = [trttl], public-port = 7 }", "akka.trttl.tcp://node@127.0.0.1:7")]
+    [InlineData("akka.remote.helios.tcp.public-port = 7", "akka.tcp://node@127.0.0.1:7")]
+    public void The_public_address_is_the_same_as_on_dotnetty(string hocon, string address) =>
+        Assert.All(Enum.GetValues<Driver>(), driver => Assert.Equal(address, $"{StartNode(driver, hocon).Address}"));
+
+    [LinuxTheory]
+    [InlineData("on", true)]
+    [InlineData("off-for-windows", true)]
+    [InlineData("off", false)]
+    public async Task A_port_is_shared_only_with_tcp_reuse_addr(string value, bool isShared)
+    {
+        foreach (var driver in Enum.GetValues<Driver>())
+        {
+            var first = await ListenAsync(driver, Tcp.Set($"tcp-reuse-addr = {value}"));
+
+            var failure = await Record.ExceptionAsync(
+                () => ListenAsync(driver, Tcp.Set($"tcp-reuse-addr = {value}, port = {first.Address.Port}")));
+
+            Assert.Equal(isShared ? null : typeof(RemoteTransportException), failure?.GetType());
+        }
+    }
+
+    [Theory]
+    [InlineData("on")]
+    [InlineData("off")]
+    public void A_socket_gets_the_configured_options(string value)
+    {
+        var section = $"tcp-nodelay = {value}, tcp-keepalive = {value}, send-buffer-size = 20000b, receive-buffer-size = 50000b";
+        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+
+        new SocketFactory(new TransportSettings(Config.Empty, section)).Configure(socket);
+
+        Assert.Equal(value == "on", socket.NoDelay);
+        Assert.Equal(value == "on", socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive) is not 0);
+        Assert.InRange(socket.SendBufferSize, 20_000, 40_000); // Linux doubles both sizes.
+        Assert.InRange(socket.ReceiveBufferSize, 50_000, 100_000);
+    }
+
+    [Theory]
+    [InlineData("byte-order", "middle-endian")]
+    [InlineData("maximum-frame-size", "31999b")]
+    [InlineData("transport-protocol", "udp")]
+    public void An_invalid_value_refuses_the_start_and_names_its_key(string key, string value) => Assert.Contains(
+        $"akka.remote.dot-netty.tcp.{key} is '{value}'",
+        $"{Record.Exception(() => StartNode(Driver.Sockets, Tcp.Set($"{key} = {value}")))}",
+        StringComparison.Ordinal);
+}

@@ -1,0 +1,51 @@
+using System.Runtime.InteropServices;
+using System.Text;
+using CretoAkka.Samples.Tests.Tls;
+
+namespace CretoAkka.Sockets.Tests.Support;
+
+/// <summary>The certificates of all tests. On Linux, this process trusts their authority.</summary>
+[CollectionDefinition(nameof(Certificates))]
+public sealed class Certificates : ICollectionFixture<Certificates>, IDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("creto-tls-");
+    private readonly Dictionary<string, string> _settings;
+
+    public Certificates()
+    {
+        using var trusted = new Authority(_folder.FullName);
+        using var other = new Authority(_folder.CreateSubdirectory("other").FullName);
+        _settings = new()
+        {
+            ["valid"] = trusted.Issue("valid", "127.0.0.1"),
+            ["expired"] = trusted.Issue("expired", "127.0.0.1", isExpired: true),
+            ["for another host"] = trusted.Issue("elsewhere", "other.example"),
+            ["for servers only"] = trusted.Issue("server", "127.0.0.1", isForClients: false),
+            ["untrusted"] = other.Issue("untrusted", "127.0.0.1"),
+        };
+        _settings["missing"] = $"{_settings["valid"]}\n{Tcp.Set("ssl.require-mutual-authentication = off")}";
+
+        // OpenSSL does not see variables that are set through System.Environment.
+        foreach (var (name, value) in trusted.Environment.Where(_ => OperatingSystem.IsLinux()))
+            Assert.Equal(0, SetVariable(Encoding.UTF8.GetBytes($"{name}\0"), Encoding.UTF8.GetBytes($"{value}\0"), 1));
+    }
+
+    /// <summary>Returns the settings that turn TLS on, with a certificate of the given kind.</summary>
+    public string Tls(string kind = "valid") => $"""
+
+        {Tcp.Set($"enable-ssl = on, ssl.suppress-validation = {(OperatingSystem.IsLinux() ? "off" : "on")}")}
+        {_settings[kind]}
+
+        """;
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    [DllImport("libc", EntryPoint = "setenv")]
+    private static extern int SetVariable(byte[] name, byte[] value, int overwrite);
+}
+
+/// <summary>A test that needs its own certificate authority, or the process's list of open files.</summary>
+internal sealed class LinuxTheoryAttribute : TheoryAttribute
+{
+    public LinuxTheoryAttribute() => Skip = OperatingSystem.IsLinux() ? null : "This test needs Linux.";
+}
