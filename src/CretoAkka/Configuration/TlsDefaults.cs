@@ -4,10 +4,10 @@ using CretoAkka.Configuration.Hocon;
 
 namespace CretoAkka.Configuration;
 
-/// <summary>Keeps two defaults of <c>reference.conf</c> away from nodes that use DotNetty's TLS.</summary>
+/// <summary>Keeps two defaults of <c>reference.conf</c> away from nodes that use TLS.</summary>
 /// <remarks>
-/// With these defaults a node soon dials a hung peer again. If that peer is then killed, the handshake fails, and Akka
-/// stops the healthy node.
+/// With these defaults a node soon dials a hung peer again. If that peer is then killed, the handshake fails, and
+/// DotNetty stops the healthy node. Other transports keep the longer times too, because their peers may use DotNetty.
 /// </remarks>
 internal static class TlsDefaults
 {
@@ -28,10 +28,10 @@ internal static class TlsDefaults
         ? Unsafe.Aggregate(root, static (rest, setting) => WithoutDefault(rest, setting.Key.Split('.')))
         : root;
 
-    /// <summary>Warns if TLS was turned on where <see cref="Apply"/> could not see it.</summary>
+    /// <summary>Warns if DotNetty's TLS was turned on where <see cref="Apply"/> could not see it.</summary>
     public static void Check(Config config, ILoggingAdapter log)
     {
-        if (!IsOn(config))
+        if (!IsOn(config) || !UsesDotNetty(config))
             return;
         var reference = CretoConfiguration.Reference.ToConfig();
         var remedies = Unsafe.Where(setting => config.GetString(setting.Key, null) == reference.GetString(setting.Key))
@@ -42,6 +42,10 @@ internal static class TlsDefaults
                 + "can then stop this node. Set {Settings}",
                 string.Join(" and ", remedies));
     }
+
+    private static bool UsesDotNetty(Config config) =>
+        config.GetString("akka.remote.dot-netty.tcp.transport-class", null) is not { } transport
+        || transport.Contains("DotNetty", StringComparison.Ordinal);
 
     private static bool IsOn(string? value) => value is "on" or "true" or "yes";
 

@@ -25,7 +25,7 @@ public sealed class ProfileTests
         var shipped = Directory.GetFiles(folder, "*.conf").Select(Path.GetFileName);
 
         string[] others =
-            ["reference.conf", "tls.conf", "replica.conf", "node-1.conf", "node-2.conf", "node-3.conf", "node-4.conf"];
+            ["reference.conf", "sockets.conf", "tls.conf", "replica.conf", "node-1.conf", "node-2.conf", "node-3.conf", "node-4.conf"];
         Assert.Equal(
             Profiles.Select(row => (string)row[0]).Concat(others).Order(StringComparer.Ordinal),
             shipped.Order(StringComparer.Ordinal));
@@ -70,7 +70,7 @@ public sealed class ProfileTests
 
     [Fact]
     public void Every_profile_but_the_demos_comes_with_the_library_under_its_name() => Assert.Equal(
-        Profiles.Select(row => (string)row[0]).Where(file => file != "demo.conf").Append("tls.conf")
+        Profiles.Select(row => (string)row[0]).Where(file => file != "demo.conf").Concat(["sockets.conf", "tls.conf"])
             .Order(StringComparer.Ordinal),
         CretoConfiguration.ProfileNames.Select(name => $"{name}.conf"));
 
@@ -122,7 +122,7 @@ public sealed class ProfileTests
     [InlineData("")]
     public void An_unknown_profile_is_refused_with_the_list_of_known_profiles(string name) => Assert.Equal(
         $"the configuration: there is no profile \"{name}\"; expected one of critical, high-performance, lan, raft,"
-            + " tls, unreliable, wan.",
+            + " sockets, tls, unreliable, wan.",
         Assert.Throws<CretoConfigurationException>(() => CretoConfiguration.Reference.WithProfile(name)).Message);
 
     [Fact]

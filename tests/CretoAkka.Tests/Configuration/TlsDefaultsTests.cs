@@ -26,6 +26,7 @@ public sealed class TlsDefaultsTests
     [Theory]
     [InlineData(Tls, 1)]
     [InlineData($"{Tls}{Pause} = 120s\n{Connect} = 15s", 0)]
+    [InlineData($"{Tls}akka.remote.dot-netty.tcp.transport-class = \"Other.Transport, Other\"", 0)]
     [InlineData("", 0)]
     public void A_node_warns_at_its_start_if_tls_was_turned_on_above_the_defaults(string hocon, int warnings)
     {
