@@ -25,16 +25,16 @@ internal static class ProjectReferences
         ["CretoAkka.Replicas"] =
         [
             "CretoAkka", "CretoAkka.Authentication", "CretoAkka.Clustering", "CretoAkka.Dashboard", "CretoAkka.Pbft",
-            "CretoAkka.Prometheus", "CretoAkka.Simulation",
+            "CretoAkka.Prometheus", "CretoAkka.Simulation", "CretoAkka.Sockets",
         ],
         ["CretoAkka.Experiments"] = ["CretoAkka.Replicas", "CretoAkka.Testing"],
         ["CretoAkka.Node"] = ["CretoAkka.Experiments", "CretoAkka.Hosting", "CretoAkka.Replicas", "CretoAkka.Simulation"],
 
         // The samples, which nothing references: each what its reader would.
-        ["BareNode"] = ["CretoAkka", "CretoAkka.Persistence"],
+        ["BareNode"] = ["CretoAkka", "CretoAkka.Persistence", "CretoAkka.Sockets"],
         ["CallingClient"] = ["CretoAkka"],
         ["ClusteredNode"] = ["CretoAkka.Clustering", "CretoAkka.Hosting"],
-        ["CretoNode"] = ["CretoAkka.Dashboard", "CretoAkka.Hosting", "CretoAkka.Prometheus"],
+        ["CretoNode"] = ["CretoAkka.Dashboard", "CretoAkka.Hosting", "CretoAkka.Prometheus", "CretoAkka.Sockets"],
         ["HostedNode"] = ["CretoAkka.Hosting"],
         ["OwnConnections"] = ["CretoAkka"],
         ["RaftNode"] = ["CretoAkka.Http"],

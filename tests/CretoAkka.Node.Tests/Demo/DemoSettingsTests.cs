@@ -73,6 +73,15 @@ public sealed class DemoSettingsTests
     }
 
     [Theory]
+    [InlineData(null, true)]
+    [InlineData("lan", true)]
+    [InlineData("tls", false)]
+    public void The_demo_uses_sockets_unless_tls_is_on(string? profile, bool usesSockets) => Assert.Equal(
+        usesSockets,
+        DemoConfiguration.Load(profile is null ? null : new FileInfo(profile)).ToConfig()
+            .HasPath("akka.remote.dot-netty.tcp.transport-class"));
+
+    [Theory]
     [InlineData("demo = 1")]
     [InlineData("demo.tour = 1")]
     [InlineData("demo.tour.before.long = 1s")]

@@ -189,7 +189,8 @@ public sealed class HoconReaderTests
         foreach (var file in Directory.GetFiles(Path.GetDirectoryName(Texts.Shipped("reference.conf"))!, "*.conf"))
         {
             var ours = CretoConfiguration.Reference.WithFile(file).ToConfig();
-            var akkas = ConfigurationFactory.ParseString(File.ReadAllText(file))
+            var sockets = File.ReadAllText(Texts.Shipped("sockets.conf")); // Akka knows no profiles.
+            var akkas = ConfigurationFactory.ParseString(File.ReadAllText(file).Replace("include \"sockets\"", sockets, StringComparison.Ordinal))
                 .WithFallback(ConfigurationFactory.ParseString(File.ReadAllText(Texts.Shipped("reference.conf"))));
 
             Assert.Equal(Flat(akkas.Root.GetObject()), Flat(ours.Root.GetObject()));
