@@ -74,9 +74,8 @@ internal sealed class RemoteTransport : IPeerTransport
         try
         {
             // Frames go to a resolved reference, because an ActorSelection would serialize each frame twice. The
-            // reference points to the peer's entry point. The receiving node caches the actor that a path resolves to,
-            // so that actor must never be replaced, and only the entry point is sure to live as long as its actor
-            // system.
+            // reference points to the peer's entry point. It lives as long as its actor system. The receiving node
+            // parses and resolves this path for each frame, because Akka does not cache such a reference.
             _node = ((ExtendedActorSystem)_system).Provider.ResolveActorRef(
                 SupervisorName.EntryPoint(_target.Address, _entryPoint));
             _plain = _system.ActorSelection(_target);
