@@ -33,7 +33,7 @@ internal static class ProjectReferences
         // The samples, which nothing references: each what its reader would.
         ["BareNode"] = ["CretoAkka", "CretoAkka.Persistence", "CretoAkka.Sockets"],
         ["CallingClient"] = ["CretoAkka"],
-        ["ClusteredNode"] = ["CretoAkka.Clustering", "CretoAkka.Hosting"],
+        ["ClusteredNode"] = ["CretoAkka.Clustering", "CretoAkka.Hosting", "CretoAkka.Sockets"],
         ["CretoNode"] = ["CretoAkka.Dashboard", "CretoAkka.Hosting", "CretoAkka.Prometheus", "CretoAkka.Sockets"],
         ["HostedNode"] = ["CretoAkka.Hosting"],
         ["OwnConnections"] = ["CretoAkka"],

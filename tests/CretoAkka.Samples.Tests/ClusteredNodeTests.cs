@@ -22,7 +22,23 @@ public sealed class ClusteredNodeTests : IAsyncLifetime
     }
 
     [UnixFact]
-    public async Task All_nodes_hear_each_other_after_each_step_of_a_rolling_restart()
+    public Task All_nodes_hear_each_other_after_each_step_of_a_rolling_restart() => RollAsync();
+
+    [UnixFact]
+    public async Task A_cluster_changes_to_sockets_one_node_at_a_time_and_restarts_on_them()
+    {
+        // Only the socket transport warns of log-transport, which shows that it runs.
+        const string Sockets = """
+            akka.remote.dot-netty.tcp { transport-class = "CretoAkka.Sockets.SocketTransport, CretoAkka.Sockets", log-transport = on }
+            """;
+
+        await RollAsync("--hocon", Sockets);
+        await RollAsync("--hocon", Sockets);
+
+        Assert.All(_nodes, node => Assert.True(node.HasSaid("has no effect on this transport")));
+    }
+
+    private async Task RollAsync(params string[] arguments)
     {
         await AllHearEachOtherAsync();
 
@@ -31,7 +47,7 @@ public sealed class ClusteredNodeTests : IAsyncLifetime
             _nodes[i].Interrupt();
             Assert.Equal(0, await _nodes[i].ExitAsync());
             await _nodes[i].DisposeAsync();
-            Restart(i);
+            Restart(i, arguments);
             await AllHearEachOtherAsync();
             Assert.DoesNotContain(_nodes.SelectMany(node => node.Output), IsAdviceToRestart);
             Assert.DoesNotContain(_nodes.SelectMany(node => node.Output), line => line.Contains("max-unknown-peers", StringComparison.Ordinal));
@@ -55,10 +71,11 @@ public sealed class ClusteredNodeTests : IAsyncLifetime
         line.Contains("must restart", StringComparison.Ordinal) || line.Contains("Restart that", StringComparison.Ordinal);
 
     // On a busy machine, the first seed would find no answer in time, and form a cluster of its own.
-    private void Restart(int index) => Start(index, _ports.Where(port => port != _ports[index]));
+    private void Restart(int index, params string[] arguments) =>
+        Start(index, _ports.Where(port => port != _ports[index]), arguments);
 
-    private void Start(int index, IEnumerable<int> seeds) => _nodes[index] = SampleProcess.Start(
-        "ClusteredNode", "--node", $"node-{index}", "--port", $"{_ports[index]}", "--seeds", string.Join(',', seeds));
+    private void Start(int index, IEnumerable<int> seeds, params string[] arguments) => _nodes[index] = SampleProcess.Start(
+        "ClusteredNode", ["--node", $"node-{index}", "--port", $"{_ports[index]}", "--seeds", string.Join(',', seeds), .. arguments]);
 
     private async Task AllHearEachOtherAsync()
     {

@@ -21,6 +21,7 @@ var seeds = settings.GetValue("seeds", "2551,2552,2553").Split(',');
 builder.Services.AddAkka("shop", akka => akka
     .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
     .AddHocon("akka.cluster.downing-provider-class = \"\"", HoconAddMode.Prepend)
+    .AddHocon(settings.GetValue("hocon", "akka {}"), HoconAddMode.Prepend) // More settings, from --hocon.
     .WithRemoting("127.0.0.1", settings.GetValue("port", 2551))
     .WithClustering(new ClusterOptions
     {

@@ -1,13 +1,14 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using Akka.Actor;
+using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Node.Tests;
 
 namespace CretoAkka.Delivery.Tests.Twins;
 
 /// <summary>Nodes that use <see cref="PeerCircuits.GetActor"/>, with default settings and no traits.</summary>
-internal sealed class CircuitNetwork : Network
+internal sealed class CircuitNetwork(CretoConfiguration defaults) : Network(defaults)
 {
     private readonly Dictionary<char, PeerCircuits> _circuits = [];
 

@@ -7,7 +7,8 @@ using CretoAkka.Configuration;
 namespace CretoAkka.Delivery.Tests.Twins;
 
 /// <summary>Three actor systems on real Akka.Remote. A subclass says how a node finds its peers.</summary>
-internal abstract class Network
+/// <param name="defaults">The settings below those of each node.</param>
+internal abstract class Network(CretoConfiguration defaults)
 {
     /// <summary>How long a wait for the network may take. It only turns a hang into a failure.</summary>
     protected static readonly TimeSpan Deadline = CretoAkka.Node.Tests.Await.Limit;
@@ -103,7 +104,7 @@ internal abstract class Network
             akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = remote }
             akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
             """;
-        var config = CretoConfiguration.Reference.WithText(hocon, "twin").ToConfig();
+        var config = defaults.WithText(hocon, "twin").ToConfig();
         return (ExtendedActorSystem)ActorSystem.Create($"{node}-{_suffix}", config);
     }
 }

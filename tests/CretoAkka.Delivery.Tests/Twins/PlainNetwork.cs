@@ -1,10 +1,11 @@
 using Akka.Actor;
+using CretoAkka.Configuration;
 using CretoAkka.Node.Tests;
 
 namespace CretoAkka.Delivery.Tests.Twins;
 
 /// <summary>Nodes that use Akka's remote references, and never start their circuits.</summary>
-internal sealed class PlainNetwork : Network
+internal sealed class PlainNetwork() : Network(CretoConfiguration.Reference)
 {
     private static readonly TimeSpan Attempt = TimeSpan.FromSeconds(5);
 

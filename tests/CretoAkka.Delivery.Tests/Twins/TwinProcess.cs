@@ -1,4 +1,5 @@
 using System.Globalization;
+using CretoAkka.Configuration;
 
 namespace CretoAkka.Delivery.Tests.Twins;
 
@@ -14,16 +15,18 @@ internal static class TwinProcess
     // The child has shorter deadlines of its own. This one applies if the whole process hangs.
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(10);
 
-    /// <summary>Runs in the child. The arguments are seeds.</summary>
+    /// <summary>Runs in the child. The arguments are seeds, and the names of profiles for the circuits.</summary>
     public static async Task<int> CompareAsync(string[] arguments)
     {
         var exitCode = 0;
-        foreach (var seed in arguments.Select(argument => long.Parse(argument, CultureInfo.InvariantCulture)))
+        var profiles = arguments.Intersect(CretoConfiguration.ProfileNames).ToList();
+        var defaults = profiles.Aggregate(CretoConfiguration.Reference, (below, name) => below.WithProfile(name));
+        foreach (var seed in arguments.Except(profiles).Select(argument => long.Parse(argument, CultureInfo.InvariantCulture)))
         {
             var program = ProgramGenerator.Draw(seed);
             var comparison = new Comparison(
                 await new World(new PlainNetwork()).RunAsync(program),
-                await new World(new CircuitNetwork()).RunAsync(program));
+                await new World(new CircuitNetwork(defaults)).RunAsync(program));
             foreach (var problem in comparison.Problems)
             {
                 Console.WriteLine(problem);
@@ -35,12 +38,12 @@ internal static class TwinProcess
     }
 
     /// <summary>Returns a verdict for each seed. If a seed ends the child, a new child runs the rest.</summary>
-    public static async IAsyncEnumerable<Verdict> RunAsync(IEnumerable<long> seeds)
+    public static async IAsyncEnumerable<Verdict> RunAsync(IEnumerable<long> seeds, string[] profiles)
     {
         var remaining = new Queue<long>(seeds);
         while (remaining.Count > 0)
         {
-            using var child = ChildProcess.Start(remaining.Select(seed => seed.ToString(CultureInfo.InvariantCulture)));
+            using var child = ChildProcess.Start(remaining.Select(seed => seed.ToString(CultureInfo.InvariantCulture)).Concat(profiles));
             try
             {
                 var errors = child.StandardError.ReadToEndAsync();
@@ -48,7 +51,7 @@ internal static class TwinProcess
                 {
                     var verdict = await ReadVerdictAsync(seed, child.StandardOutput, errors).WaitAsync(Deadline);
                     isRunning = verdict.Summary is not null;
-                    yield return verdict;
+                    yield return verdict with { Profiles = profiles };
                 }
             }
             finally
@@ -75,9 +78,11 @@ internal static class TwinProcess
 /// <param name="Summary">Null if the seed ended the process.</param>
 internal sealed record Verdict(long Seed, IReadOnlyList<string> Problems, string? Summary)
 {
+    public string[] Profiles { get; init; } = [];
+
     public override string ToString() => $"""
         {string.Join('\n', Problems.Select(problem => $"Seed {Seed}: {problem}"))}
-        Repeat it with: dotnet run -c Release --project tests/CretoAkka.Delivery.Tests -- {Seed}
+        Repeat it with: dotnet run -c Release --project tests/CretoAkka.Delivery.Tests -- {Seed} {string.Join(' ', Profiles)}
         {ProgramGenerator.Draw(Seed)}
         """;
 }

@@ -44,6 +44,11 @@ public sealed class TwinProperties(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Category", "Long")]
+    public Task Circuits_on_sockets_match_remote_references_on_dotnetty() =>
+        CheckAsync([.. Seeds, .. Enumerable.Range(1000, 14)], "sockets");
+
+    [Fact]
     public void The_manual_lists_exactly_the_differences_that_the_test_allows()
     {
         var rows = File.ReadLines(Path.Combine(AppContext.BaseDirectory, "embedding.md"))
@@ -54,10 +59,10 @@ public sealed class TwinProperties(ITestOutputHelper output)
         Assert.Equal(Difference.All, rows.Skip(2).Select(row => row.Split('|')[1].Trim()));
     }
 
-    private async Task CheckAsync(IEnumerable<long> seeds)
+    private async Task CheckAsync(IEnumerable<long> seeds, params string[] profiles)
     {
         var failures = new List<Verdict>();
-        await foreach (var verdict in TwinProcess.RunAsync(seeds))
+        await foreach (var verdict in TwinProcess.RunAsync(seeds, profiles))
         {
             output.WriteLine(verdict.Summary ?? $"Seed {verdict.Seed} ended the process");
             if (verdict.Problems.Count > 0)

@@ -16,10 +16,15 @@ public sealed class ExperimentTests
         TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1), 2);
 
     [SignalFact]
-    public async Task A_hung_peer_causes_stale_messages_without_a_breaker_and_refusals_with_a_naive_breaker()
+    public Task A_hung_peer_causes_stale_messages_without_a_breaker_and_refusals_with_a_naive_breaker() => CheckHungPeerAsync(Short);
+
+    [SignalFact]
+    public Task A_hung_peer_has_the_same_effects_on_sockets() => CheckHungPeerAsync(Short with { UsesSockets = true });
+
+    private static async Task CheckHungPeerAsync(FaultPlan plan)
     {
         var experiment = new FaultExperiment(
-            () => new Hang(), Short, HungPeerTable.Of, seed: 1, new RunProgress(terminal: null, TextWriter.Null));
+            () => new Hang(), plan, HungPeerTable.Of, seed: 1, new RunProgress(terminal: null, TextWriter.Null));
 
         var outcome = await experiment.RunAsync(CancellationToken.None);
 

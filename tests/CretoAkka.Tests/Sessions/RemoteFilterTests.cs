@@ -10,7 +10,7 @@ namespace CretoAkka.Tests.Sessions;
 /// <summary>What other nodes may tell whom, where <see cref="RemoteFilter"/> is in force, over real Akka.Remote.</summary>
 [Trait("Decision", "D18")]
 [Trait("Category", "Long")]
-public sealed class RemoteFilterTests : RemoteNetworkTest
+public class RemoteFilterTests : RemoteNetworkTest
 {
     private const string Filter = """
         akka.remote {
@@ -141,4 +141,11 @@ public sealed class RemoteFilterTests : RemoteNetworkTest
     {
         public Echo() => Receive<string>(text => Sender.Tell(text));
     }
+}
+
+/// <summary>The same tests on the socket transport.</summary>
+public sealed class RemoteFilterOnSocketsTests : RemoteFilterTests
+{
+    protected override string Transport =>
+        $"akka.remote.dot-netty.tcp.transport-class = \"{typeof(Sockets.SocketTransport).AssemblyQualifiedName}\"";
 }

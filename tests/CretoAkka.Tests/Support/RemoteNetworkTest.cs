@@ -28,6 +28,9 @@ public abstract class RemoteNetworkTest : TestKit
 
     private readonly List<ActorSystem> _systems = [];
 
+    /// <summary>The setting that selects the transport of all nodes. Empty for DotNetty.</summary>
+    protected virtual string Transport => "";
+
     protected override void AfterAll()
     {
         foreach (var system in _systems)
@@ -74,7 +77,7 @@ public abstract class RemoteNetworkTest : TestKit
             },
         };
         var config = ConfigurationFactory.ParseString("akka.remote.dot-netty.tcp.port = "
-            + port.ToString(System.Globalization.CultureInfo.InvariantCulture) + "\n" + more).WithFallback(Remote);
+            + port.ToString(System.Globalization.CultureInfo.InvariantCulture) + "\n" + more).WithFallback($"{Remote}\n{Transport}");
         var started = ActorSystem.Create(system ?? name, ActorSystemSetup.Create(
             BootstrapSetup.Create().WithConfig(config),
             new PeerCircuitsSetup { Settings = settings, Authenticator = by, Time = time ?? TimeProvider.System }));

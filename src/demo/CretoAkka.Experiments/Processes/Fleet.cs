@@ -16,9 +16,10 @@ internal sealed class Fleet : IAsyncDisposable
 
     private readonly Dictionary<string, WorkerProcess> _receivers = [];
     private readonly LinkNetwork? _network;
+    private readonly bool _usesSockets;
     private WorkerProcess? _sender;
 
-    private Fleet(LinkNetwork? network) => _network = network;
+    private Fleet(LinkNetwork? network, bool usesSockets) => (_network, _usesSockets) = (network, usesSockets);
 
     public WorkerProcess Sender => _sender!;
 
@@ -31,10 +32,11 @@ internal sealed class Fleet : IAsyncDisposable
     /// <summary>Starts the processes; the sender does not send yet.</summary>
     /// <param name="way">The sending method.</param>
     /// <param name="seed">The random seed of the proxies, or null to connect without proxies.</param>
+    /// <param name="usesSockets">Whether the nodes use the socket transport.</param>
     /// <param name="cancellation">Cancels the startup.</param>
-    public static async Task<Fleet> StartAsync(Way way, int? seed, CancellationToken cancellation)
+    public static async Task<Fleet> StartAsync(Way way, int? seed, bool usesSockets, CancellationToken cancellation)
     {
-        var fleet = new Fleet(seed is { } s ? new LinkNetwork([SenderName, Victim, .. Healthy], s) : null);
+        var fleet = new Fleet(seed is { } s ? new LinkNetwork([SenderName, Victim, .. Healthy], s) : null, usesSockets);
         try
         {
             await fleet.StartReceiversAsync(cancellation);
@@ -59,7 +61,7 @@ internal sealed class Fleet : IAsyncDisposable
     {
         var port = _receivers[Victim].Address.Port;
         await _receivers[Victim].DisposeAsync();
-        _receivers[Victim] = await WorkerProcess.StartAsync(new() { Name = Victim, Port = port }, cancellation);
+        _receivers[Victim] = await WorkerProcess.StartAsync(SpecOf(Victim) with { Port = port }, cancellation);
     }
 
     /// <inheritdoc/>
@@ -84,7 +86,11 @@ internal sealed class Fleet : IAsyncDisposable
         await Task.WhenAll(starting.Values);
     }
 
-    private WorkerSpec SpecOf(string name) => _network is null
-        ? new() { Name = name }
-        : new() { Name = name, Port = _network.Port(name), PublicPort = _network.PublicPort(name) };
+    private WorkerSpec SpecOf(string name) => new()
+    {
+        Name = name,
+        Port = _network?.Port(name) ?? 0,
+        PublicPort = _network?.PublicPort(name),
+        UsesSockets = _usesSockets,
+    };
 }

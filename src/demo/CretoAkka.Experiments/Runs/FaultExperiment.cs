@@ -48,6 +48,9 @@ internal sealed class FaultExperiment(
 internal sealed record FaultPlan(
     TimeSpan WarmUp, TimeSpan Usual, TimeSpan Fault, TimeSpan Again, TimeSpan Settle, int Faults)
 {
+    /// <summary>Whether all nodes use the socket transport instead of DotNetty.</summary>
+    public bool UsesSockets { get; init; }
+
     /// <summary>The approximate duration of a run, excluding process startup.</summary>
     public TimeSpan Length => WarmUp + ((Faults + 1) * Usual) + Fault + ((Faults - 1) * Again) + (Faults * Settle);
 

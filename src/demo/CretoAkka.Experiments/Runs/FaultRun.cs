@@ -39,7 +39,8 @@ internal sealed record FaultRun
     public static async Task<FaultRun> GoAsync(
         Way way, IFault fault, FaultPlan plan, int seed, CancellationToken cancellation)
     {
-        await using var fleet = await Fleet.StartAsync(way, fault.NeedsNetwork ? seed : null, cancellation);
+        await using var fleet = await Fleet.StartAsync(
+            way, fault.NeedsNetwork ? seed : null, plan.UsesSockets, cancellation);
         await fleet.Sender.GoAsync(cancellation);
         var course = new FaultCourse(fleet, fault, plan);
         await course.RunAsync(cancellation);

@@ -2,6 +2,7 @@ using System.Globalization;
 using Akka.Configuration;
 using CretoAkka.Experiments.Traffic;
 using CretoAkka.Replicas.Actors;
+using CretoAkka.Sockets;
 
 namespace CretoAkka.Experiments.Workers;
 
@@ -39,6 +40,7 @@ internal static class WorkerConfig
                   hostname = "127.0.0.1"
                   port = {{spec.Port}}
                   {{PublicPort(spec)}}
+                  {{(spec.UsesSockets ? $"transport-class = \"{Name(typeof(SocketTransport))}\"" : "")}}
                   batching.enabled = off
                   client-socket-worker-pool { pool-size-min = 1, pool-size-max = 2 }
                   server-socket-worker-pool { pool-size-min = 1, pool-size-max = 2 }

@@ -18,6 +18,9 @@ internal sealed record WorkerSpec
     /// <summary>The port that other nodes connect to, or null to use the listening port.</summary>
     public int? PublicPort { get; init; }
 
+    /// <summary>Whether Akka.Remote runs on the socket transport instead of DotNetty.</summary>
+    public bool UsesSockets { get; init; }
+
     /// <summary>The nodes that the worker sends to.</summary>
     public ImmutableArray<PeerAddress> Peers { get; init; } = [];
 
