@@ -19,6 +19,7 @@ internal static class RatioCases
             var cases = await RemoteCases.Start();
             return new StartedCases(cases.All(), cases);
         }),
+        new(["transport"], TransportCases.Start),
         CaseGroup.OfNode(["step"], node => new StepCases(new CallCases(node).Polly).All()),
         CaseGroup.OfNode(["call-share", "contention"], node => new LongCases(node).All()),
         CaseGroup.Of(["memory"], MemoryCases.All),

@@ -3,7 +3,7 @@ using CretoAkka.Benchmarks.Rounds;
 
 namespace CretoAkka.Benchmarks.Cases;
 
-/// <summary>Quorum rounds through circuits, beside the same rounds with plain Tell.</summary>
+/// <summary>Quorum rounds through circuits, beside the same rounds with plain Tell, on both transports.</summary>
 internal sealed class RoundCases : IAsyncDisposable
 {
     private static readonly (string Name, string Unit, Func<RoundCost, double> Of)[] Figures =
@@ -14,30 +14,39 @@ internal sealed class RoundCases : IAsyncDisposable
         ("frames", "", cost => cost.Frames),
     ];
 
-    private readonly RoundProcess _circuits = new(RoundCarrier.Circuits);
-    private readonly RoundProcess _same = new(RoundCarrier.SameSerializer);
-    private readonly RoundProcess _default = new(RoundCarrier.DefaultSerializer);
+    private readonly Dictionary<RoundCarrier, RoundProcess> _processes =
+        Enum.GetValues<RoundCarrier>().ToDictionary(carrier => carrier, carrier => new RoundProcess(carrier));
 
     public IEnumerable<Comparison> All() => RoundShape.All.SelectMany(
         shape => Rows(shape).Select((row, index) => row with { SharesRounds = index > 0 }));
 
     public async ValueTask DisposeAsync()
     {
-        await _circuits.DisposeAsync();
-        await _same.DisposeAsync();
-        await _default.DisposeAsync();
+        foreach (var process in _processes.Values)
+            await process.DisposeAsync();
     }
 
     private IEnumerable<Comparison> Rows(RoundShape shape)
     {
-        var circuits = new Side("through circuits", _circuits, shape);
-        var same = new Side("Tell with the same serializer", _same, shape);
-        var byDefault = new Side("Tell with the default serializer", _default, shape);
+        var circuits = new Side("circuits on DotNetty", _processes[RoundCarrier.Circuits], shape);
+        var circuitsOnSockets = new Side("circuits on sockets", _processes[RoundCarrier.CircuitsOnSockets], shape);
+        var tell = new Side("Tell on DotNetty", _processes[RoundCarrier.SameSerializer], shape);
+        var tellOnSockets = new Side("Tell on sockets", _processes[RoundCarrier.TellOnSockets], shape);
+        var byDefault = new Side("Tell with the default serializer", _processes[RoundCarrier.DefaultSerializer], shape);
         foreach (var (figure, unit, of) in Figures)
         {
-            var (name, ours) = ($"round/{shape.Name}-{figure}", circuits.Figure(of));
-            yield return new(name, shape.What, ours, same.Figure(of), null) { Unit = unit, Times = 1 };
-            yield return new($"{name}-default", shape.What, ours, byDefault.Figure(of), null) { Unit = unit, Times = 1 };
+            yield return Row("", circuits, tell);
+            yield return Row("-default", circuits, byDefault);
+            yield return Row("-sockets", circuitsOnSockets, tell, figure is "time" or "cpu" ? shape.Baseline : null);
+            yield return Row("-tell-sockets", tellOnSockets, tell);
+            yield return Row("-both-sockets", circuitsOnSockets, tellOnSockets);
+
+            Comparison Row(string suffix, Side ours, Side theirs, double? baseline = null) =>
+                new($"round/{shape.Name}-{figure}{suffix}", $"{shape.What}, {ours.Name}", ours.Figure(of), theirs.Figure(of), baseline)
+                {
+                    Unit = unit,
+                    Times = 1,
+                };
         }
     }
 
@@ -45,6 +54,8 @@ internal sealed class RoundCases : IAsyncDisposable
     private sealed class Side(string name, RoundProcess process, RoundShape shape)
     {
         private readonly List<RoundCost> _turns = [];
+
+        public string Name => name;
 
         public Work Figure(Func<RoundCost, double> of)
         {

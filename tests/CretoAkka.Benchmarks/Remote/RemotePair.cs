@@ -15,6 +15,9 @@ internal sealed class RemotePair : IAsyncDisposable
         akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
         """;
 
+    public const string Sockets =
+        "akka.remote.dot-netty.tcp.transport-class = \"CretoAkka.Sockets.SocketTransport, CretoAkka.Sockets\"";
+
     public const string Serializer =
         """
         akka.actor.serializers.proposal = "CretoAkka.Benchmarks.Remote.ProposalSerializer, CretoAkka.Benchmarks"
@@ -29,9 +32,10 @@ internal sealed class RemotePair : IAsyncDisposable
     private readonly ActorSystem _receiver;
     private readonly List<SocketConnection> _sockets = [];
 
-    private RemotePair(bool isSerialized, Arrivals arrivals)
+    private RemotePair(bool isSerialized, Arrivals arrivals, Config? defaults = null)
     {
-        var config = ConfigurationFactory.ParseString(isSerialized ? Quiet + "\n" + Serializer : Quiet);
+        var config = ConfigurationFactory.ParseString(isSerialized ? Quiet + "\n" + Serializer : Quiet)
+            .WithFallback(defaults ?? Config.Empty);
         (_sender, _receiver, Arrivals) =
             (ActorSystem.Create("sender", config), ActorSystem.Create("receiver", config), arrivals);
         PeerCircuits.Get(_receiver);
@@ -56,9 +60,10 @@ internal sealed class RemotePair : IAsyncDisposable
     /// <summary>Starts both, and waits until they have found each other.</summary>
     /// <param name="isSerialized">Whether proposals have a serializer of their own, or Akka's default.</param>
     /// <param name="ahead">Messages that may be on their way at once, twice.</param>
-    public static async Task<RemotePair> Start(bool isSerialized, int ahead)
+    /// <param name="defaults">Further settings of both nodes.</param>
+    public static async Task<RemotePair> Start(bool isSerialized, int ahead, Config? defaults = null)
     {
-        var pair = new RemotePair(isSerialized, new Arrivals(ahead));
+        var pair = new RemotePair(isSerialized, new Arrivals(ahead), defaults);
         var counter = pair._receiver.ActorOf(pair.Arrivals.Receiver(), "counter");
         var address = ((ExtendedActorSystem)pair._receiver).Provider.DefaultAddress;
         var unpacker = pair._receiver.ActorOf(Props.Create(() => new Batch.Unpacker(counter)), "unpacker");

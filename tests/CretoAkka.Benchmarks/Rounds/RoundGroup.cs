@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using CretoAkka.Benchmarks.Ratios;
 using CretoAkka.Benchmarks.Remote;
+using CretoAkka.Configuration;
 
 namespace CretoAkka.Benchmarks.Rounds;
 
@@ -19,15 +20,21 @@ internal sealed class RoundGroup(RoundShape shape, RoundCarrier carrier) : IAsyn
 
     public RoundShape Shape => shape;
 
+    private bool HasCircuits => carrier is RoundCarrier.Circuits or RoundCarrier.CircuitsOnSockets;
+
     public async Task Start()
     {
         var serializer = carrier == RoundCarrier.DefaultSerializer ? "" : RemotePair.Serializer;
-        var config = ConfigurationFactory.ParseString(string.Join('\n', RemotePair.Quiet, serializer, FrameCounter.Hocon));
+        var transport = carrier is RoundCarrier.CircuitsOnSockets or RoundCarrier.TellOnSockets ? RemotePair.Sockets : "";
+        var hocon = string.Join('\n', RemotePair.Quiet, serializer, transport, FrameCounter.Hocon);
+        var config = HasCircuits
+            ? CretoConfiguration.Reference.WithText(hocon, "round").ToConfig()
+            : ConfigurationFactory.ParseString(hocon);
         for (var node = 0; node < shape.Nodes; node++)
         {
             _systems.Add(ActorSystem.Create($"node-{node}", config));
             _replicas.Add(_systems[node].ActorOf(RoundReplica.Props(), "replica"));
-            if (carrier == RoundCarrier.Circuits)
+            if (HasCircuits)
                 PeerCircuits.Get(_systems[node]);
         }
         for (var node = 0; node < shape.Nodes; node++)
@@ -87,7 +94,7 @@ internal sealed class RoundGroup(RoundShape shape, RoundCarrier carrier) : IAsyn
     {
         var path = _replicas[peer].Path.ToStringWithAddress(((ExtendedActorSystem)_systems[peer]).Provider.DefaultAddress);
         var remote = await _systems[node].ActorSelection(path).ResolveOne(Patience);
-        if (carrier != RoundCarrier.Circuits)
+        if (!HasCircuits)
             return remote;
         var circuits = PeerCircuits.Get(_systems[node]);
         circuits.AddPeer(_systems[peer].Name, path);

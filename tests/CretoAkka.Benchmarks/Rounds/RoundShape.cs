@@ -16,6 +16,9 @@ internal sealed record RoundShape(string Name, string What, int Nodes, RoundPatt
         new("paced", "five requests a second", 2, RoundPattern.Ask) { Pause = TimeSpan.FromMilliseconds(200) },
     ];
 
+    /// <summary>The measured time and CPU of circuits on sockets, relative to Tell on DotNetty. Null: no bound.</summary>
+    public double? Baseline { get; init; }
+
     /// <summary>How long the nodes rest after each round.</summary>
     public TimeSpan Pause { get; init; }
 
@@ -46,6 +49,12 @@ internal enum RoundCarrier
 
     /// <summary>By plain Tell, with Akka's default serializer.</summary>
     DefaultSerializer,
+
+    /// <summary>Through circuits, on the socket transport instead of DotNetty.</summary>
+    CircuitsOnSockets,
+
+    /// <summary>By plain Tell, with the same serializer, on the socket transport.</summary>
+    TellOnSockets,
 }
 
 /// <summary>The cost of one round, for all nodes together.</summary>
