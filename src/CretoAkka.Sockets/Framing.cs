@@ -14,9 +14,10 @@ internal sealed record Framing(int MaxLength, bool IsBigEndian)
 
     public void Write(IBufferWriter<byte> output, ReadOnlySpan<byte> payload)
     {
-        BinaryPrimitives.WriteInt32LittleEndian(output.GetSpan(HeaderLength), SwapIfBigEndian(payload.Length));
-        output.Advance(HeaderLength);
-        output.Write(payload);
+        var frame = output.GetSpan(HeaderLength + payload.Length); // In one piece, so that one system call sends it.
+        BinaryPrimitives.WriteInt32LittleEndian(frame, SwapIfBigEndian(payload.Length));
+        payload.CopyTo(frame[HeaderLength..]);
+        output.Advance(HeaderLength + payload.Length);
     }
 
     /// <summary>Removes the first frame from the input. Returns false if that frame is not complete yet.</summary>

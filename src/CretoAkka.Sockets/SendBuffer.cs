@@ -7,9 +7,9 @@ namespace CretoAkka.Sockets;
 /// <param name="capacity">The buffer is full at this many bytes. The last frame may exceed it.</param>
 internal sealed class SendBuffer(Framing framing, int capacity)
 {
-    // The pipe never pauses its writer, because Akka needs an answer at once.
-    private static readonly PipeOptions Options = new(
-        pauseWriterThreshold: 0, minimumSegmentSize: 64 << 10, useSynchronizationContext: false);
+    // The pipe never pauses its writer, because Akka needs an answer at once. Segments keep their small default
+    // size: a broadcast takes one for each peer, and the shared pool holds only a few dozen.
+    private static readonly PipeOptions Options = new(pauseWriterThreshold: 0, useSynchronizationContext: false);
 
     private readonly Lock _lock = new();
     private readonly Pipe _pipe = new(Options);
