@@ -10,7 +10,7 @@ internal sealed class AcceptLoop(TimeProvider time, TransportLog log)
 
     /// <summary>Runs the loop.</summary>
     /// <param name="accept">Waits for the next connection.</param>
-    /// <param name="serve">Takes ownership of a connection.</param>
+    /// <param name="serve">Takes ownership of a connection. It must not block.</param>
     /// <param name="stop">Ends the loop.</param>
     public async Task RunAsync(
         Func<CancellationToken, ValueTask<Socket>> accept, Func<Socket, Task> serve, CancellationToken stop)
@@ -19,8 +19,7 @@ internal sealed class AcceptLoop(TimeProvider time, TransportLog log)
         {
             try
             {
-                var socket = await accept(stop).ConfigureAwait(false);
-                _ = Task.Run(() => serve(socket), CancellationToken.None);
+                _ = serve(await accept(stop).ConfigureAwait(false));
             }
             catch (Exception e)
             {

@@ -23,6 +23,7 @@ public sealed class SocketTransport : Transport
     private readonly TimeProvider _time;
     private readonly TransportLog _log;
     private readonly SocketFactory _sockets;
+    private readonly PendingHandshakes _pending;
     private readonly Lazy<TlsHandshake>? _tls;
     private readonly CancellationTokenSource _stop = new();
     private readonly ConcurrentDictionary<Task, bool> _running = [];
@@ -43,6 +44,7 @@ public sealed class SocketTransport : Transport
         _settings = new TransportSettings(system.Settings.Config, config);
         _log = new TransportLog(Logging.GetLogger(system, typeof(SocketTransport)), time);
         _sockets = new SocketFactory(_settings);
+        _pending = new PendingHandshakes(_log);
         if (_settings.Ssl is { } ssl)
             _tls = new(() => new TlsHandshake(ssl, CertificateFile.Load(ssl, system.Settings.Setup)));
         SchemeIdentifier = _tls is null ? "tcp" : "ssl.tcp";
@@ -123,14 +125,20 @@ public sealed class SocketTransport : Transport
         {
             _sockets.Configure(socket);
             var peer = (IPEndPoint)socket.RemoteEndPoint!;
-            var opening = OpenAsync(AddressOf(peer.Address.ToString(), peer.Port), null, _ => Task.FromResult(socket));
-            listener.Notify(new InboundAssociation(await opening.ConfigureAwait(false)));
+            if (_tls is not null)
+                _pending.Add(peer.Address, socket);
+            await Task.Yield(); // The handshake must not run on the accept loop.
+            var address = AddressOf(peer.Address.ToString(), peer.Port);
+            var connection = await OpenAsync(address, null, _ => Task.FromResult(socket)).ConfigureAwait(false);
+            _pending.Remove(socket);
+            listener.Notify(new InboundAssociation(connection));
         }
         catch (Exception e)
         {
-            socket.Dispose();
-            if (e is not AuthenticationException) // That one is logged already.
+            if (!socket.SafeHandle.IsClosed && e is not AuthenticationException) // The other causes are logged already.
                 _log.AcceptFailed(e);
+            _pending.Remove(socket);
+            socket.Dispose();
         }
     }
 

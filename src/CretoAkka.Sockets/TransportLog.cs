@@ -26,6 +26,15 @@ internal sealed class TransportLog(ILoggingAdapter log, TimeProvider time)
                 peer.Host, peer.Port, cause.TrimEnd('.'));
     }
 
+    public void TooManyHandshakes(string host)
+    {
+        if (ShouldWarn(host, nameof(TooManyHandshakes)))
+            log.Warning(
+                "Too many TLS handshakes are unfinished, so the oldest from {Host} are closed. Block that host if it "
+                + "is no peer",
+                host);
+    }
+
     public void ConnectionFailed(Address peer, Exception failure)
     {
         // Akka reports every lost connection itself, so an ordinary network error needs no second warning.

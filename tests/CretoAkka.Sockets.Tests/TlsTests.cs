@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Actor;
+using Akka.Event;
 using Akka.Remote.Transport;
 using Akka.Remote.Transport.DotNetty;
 
@@ -112,6 +113,34 @@ public sealed class TlsTests(Certificates certificates) : TransportTest(certific
         var failure = Record.Exception(() => StartNode(Driver.Sockets, Tls() + Tcp.Set($"ssl.certificate.{setting}")));
 
         Assert.Contains(error, failure?.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Above_the_limit_the_host_with_the_most_handshakes_loses_its_oldest()
+    {
+        var pending = new PendingHandshakes(new TransportLog(NoLogger.Instance, Time));
+        var sockets = Enumerable.Range(0, PendingHandshakes.Limit + 1).Select(_ => new Socket(SocketType.Stream, ProtocolType.Tcp)).ToList();
+
+        pending.Add(IPAddress.IPv6Loopback, sockets[0]);
+        sockets[1..].ForEach(socket => pending.Add(IPAddress.Loopback, socket));
+
+        Assert.Same(sockets[1], Assert.Single(sockets, socket => socket.SafeHandle.IsClosed));
+        sockets.ForEach(socket => socket.Dispose());
+    }
+
+    [Fact]
+    public async Task A_flood_of_silent_callers_is_bounded_and_keeps_no_peer_out()
+    {
+        var (caller, listener) = (await ListenAsync(Driver.Sockets, Tls()), await ListenAsync(Driver.Sockets, Tls()));
+        var (near, far) = await caller.ConnectAsync(listener);
+
+        var flood = Enumerable.Range(0, PendingHandshakes.Limit + 20).Select(_ => Tcp.Dial(listener.Address)).ToList();
+
+        await Task.WhenAll(flood.Take(20).Select(client => client.EndsAsync()));
+        await caller.ConnectAsync(listener);
+        await near.DeliversToAsync(far);
+        Assert.True(listener.Log.Says("the oldest from 127.0.0.1 are closed"));
+        flood.ForEach(client => client.Dispose());
     }
 
     [Fact]
