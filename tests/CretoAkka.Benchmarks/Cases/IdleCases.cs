@@ -17,12 +17,12 @@ internal static class IdleCases
 
     public static IEnumerable<Comparison> All()
     {
-        var core = Work.Known("a core", TimeSpan.FromSeconds(1).TotalNanoseconds);
+        var plain = Work.Figure("1,000 plain actors with heartbeats", _ => BusyWithHeartbeats(Many));
         var many = Work.Figure("1,000 idle peers", _ => Busy(Many));
         var few = Work.Figure("10 idle peers", _ => Busy(Few));
         yield return Row(
-            "idle/1000-peers", "node with 1,000 idle peers that have sessions, a second", many, core, 0.047);
-        yield return Row("idle/10-peers", "the same with 10 peers", few, core, null);
+            "idle/1000-peers", "node with 1,000 idle peers that have sessions, a second", many, plain, 2.4);
+        yield return Row("idle/10-peers", "the same with 10 peers", few, plain, null);
         // It would be 2 if each peer made the others dearer.
         var twice = Work.Figure("2,000 idle peers", _ => Busy(2 * Many));
         yield return Row("idle/growth", "what 2,000 peers add to 10, by twice what 1,000 add", twice, many, 1.4) with
@@ -41,15 +41,51 @@ internal static class IdleCases
             SharesRounds = true,
         };
 
-    // What the processors do for one of two nodes, a second.
     private static async Task<double> Busy(int peers)
     {
         await using var nodes = new Neighbours();
         await nodes.Meet(peers);
+        return await ProcessorTimeOfOneNode();
+    }
+
+    private static async Task<double> BusyWithHeartbeats(int peers)
+    {
+        ActorSystem[] nodes = [MeasuredNode.QuietSystem("a"), MeasuredNode.QuietSystem("b")];
+        for (var i = 0; i < peers; i++)
+        {
+            var pair = Array.ConvertAll(nodes, node => node.ActorOf(Props.Create(() => new Heartbeats())));
+            pair[0].Tell(pair[1]);
+            pair[1].Tell(pair[0]);
+        }
+        var time = await ProcessorTimeOfOneNode();
+        await Task.WhenAll(nodes.Select(node => node.Terminate()));
+        return time;
+    }
+
+    // In nanoseconds a second, while the process runs two nodes.
+    private static async Task<double> ProcessorTimeOfOneNode()
+    {
         await Task.Delay(Look);
         var before = Environment.CpuUsage.TotalTime;
         await Task.Delay(Look);
         return (Environment.CpuUsage.TotalTime - before).TotalNanoseconds / Look.TotalSeconds / 2;
+    }
+
+    /// <summary>Pings the actor that it is told of, as often as a session does, and answers pings.</summary>
+    private sealed class Heartbeats : UntypedActor, IWithTimers
+    {
+        public ITimerScheduler Timers { get; set; } = null!;
+
+        protected override void OnReceive(object message)
+        {
+            if (message is IActorRef peer)
+            {
+                peer.Tell("ping");
+                Timers.StartSingleTimer("heartbeat", peer, CretoSettings.Reference.Session.KeepAlive);
+            }
+            else if (message is "ping")
+                Sender.Tell("pong");
+        }
     }
 
     /// <summary>Two nodes in one process. To each of them, the other is as many peers as it should have.</summary>

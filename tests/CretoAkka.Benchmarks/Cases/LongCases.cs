@@ -39,54 +39,44 @@ internal sealed class LongCases
     {
         var bare = Work.Sync("the operation alone", Bare);
         yield return new Comparison(
-            "call-share/success", "share of 150 us, success", Work.Sync("through a circuit", Succeed), bare, 0.00043)
+            "call-share/success", "share of 150 us, success", Work.Sync("through a circuit", Succeed), bare, null)
         {
             Ratio = Comparison.ShareOf(Operation),
             Check = Counted,
         };
         yield return new Comparison(
             "call-share/failure", "share of 200 us, failure", Work.Sync("through a circuit", Fail),
-            Work.Sync("the operation alone", BareFailure), 0.00083)
+            Work.Sync("the operation alone", BareFailure), null)
         {
             Ratio = Comparison.ShareOf(Failing),
             Check = Counted,
         };
         yield return new Comparison(
             "call-share/both", "share of both", Work.Sync("through a circuit", Both),
-            Work.Sync("the operations alone", BareBoth), 0.00083)
+            Work.Sync("the operations alone", BareBoth), null)
         {
             Ratio = Comparison.ShareOf(Operation + Failing),
             Check = Counted,
         };
+
+        // Shares of a fixed time depend on the machine's speed, so this row and the group "call" hold the bounds.
+        yield return new Comparison(
+            "call-share/failure-to-success", "a call that fails", Work.Sync("a failure", Fail), Work.Sync("a success", Succeed), 2.9);
     }
 
     private IEnumerable<Comparison> OfManyCallers()
     {
         var one = Work.Parallel("16 callers of one peer", Callers, times => Call(times, _ => 0));
         var each = Work.Parallel("16 callers of 16 peers", Callers, times => Call(times, caller => caller));
-        var alone = Work.Parallel("16 callers of the operation alone", Callers, BareTogether);
-        yield return new Comparison(
-            "contention/one-peer", "share of 150 us, 16 callers of one peer", one, alone, 0.00071)
+        var locks = Work.Parallel("16 callers, each with a lock and a counter", Callers, CallWithLocks);
+        yield return Row("contention/one-peer", one, locks, 1.9);
+        yield return Row("contention/many-peers", each, locks, 1.9);
+        yield return Row("contention/one-to-many", one, each, 1.0);
+
+        Comparison Row(string name, Work ours, Work theirs, double baseline) => new(name, ours.Name, ours, theirs, baseline)
         {
             Times = ManyCalls,
             IsWarmedUp = true,
-            Ratio = Comparison.ShareOf(Operation),
-            Check = Counted,
-        };
-        yield return new Comparison(
-            "contention/many-peers", "share of 150 us, 16 callers of 16 peers", each, alone, 0.00068)
-        {
-            Times = ManyCalls,
-            IsWarmedUp = true,
-            Ratio = Comparison.ShareOf(Operation),
-            Check = Counted,
-        };
-        yield return new Comparison(
-            "contention/one-to-many", "a call of 150 us, 16 callers of one peer", one, each, 1.0)
-        {
-            Times = ManyCalls,
-            IsWarmedUp = true,
-            Ratio = Comparison.Around(Operation),
             Check = Counted,
         };
     }
@@ -147,7 +137,12 @@ internal sealed class LongCases
     private void Call(int times, Func<int, int> peerOf) => Together(
         times, caller => Call(times / Callers, PeerOf(peerOf(caller))));
 
-    private static void BareTogether(int times) => Together(times, _ => Bare(times / Callers));
+    private static void CallWithLocks(int times) => Together(times, _ =>
+    {
+        var breaker = new NaiveBreaker(threshold: 5);
+        for (var i = 0; i < times / Callers; i++)
+            Operations.Result(breaker.ExecuteAsync(Operations.AtOnce, i));
+    });
 
     private static void Together(int times, Action<int> caller)
     {

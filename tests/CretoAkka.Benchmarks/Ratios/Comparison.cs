@@ -53,8 +53,4 @@ internal sealed record Comparison(string Name, string What, Work Ours, Work Thei
     /// <summary>What ours adds to theirs, as a share of an operation that takes so long.</summary>
     public static Func<double, double, double> ShareOf(TimeSpan operation) =>
         (ours, theirs) => (ours - theirs) / operation.TotalNanoseconds;
-
-    /// <summary>Ours to theirs, each with an operation that takes so long.</summary>
-    public static Func<double, double, double> Around(TimeSpan operation) =>
-        (ours, theirs) => (operation.TotalNanoseconds + ours) / (operation.TotalNanoseconds + theirs);
 }
