@@ -10,9 +10,9 @@ internal sealed record RoundShape(string Name, string What, int Nodes, RoundPatt
     public static readonly RoundShape[] All =
     [
         new("ask", "one Ask at a time", 2, RoundPattern.Ask),
-        new("leader-4", "one leader, 4 nodes", 4, RoundPattern.Leader),
-        new("leader-16", "one leader, 16 nodes", 16, RoundPattern.Leader),
-        new("all-16", "all to all, 16 nodes", 16, RoundPattern.AllToAll),
+        new("leader-4", "one leader, 4 nodes", 4, RoundPattern.Leader) { Baseline = 0.83 },
+        new("leader-16", "one leader, 16 nodes", 16, RoundPattern.Leader) { Baseline = 1.0 },
+        new("all-16", "all to all, 16 nodes", 16, RoundPattern.AllToAll) { Baseline = 1.3 },
         new("paced", "five requests a second", 2, RoundPattern.Ask) { Pause = TimeSpan.FromMilliseconds(200) },
     ];
 
