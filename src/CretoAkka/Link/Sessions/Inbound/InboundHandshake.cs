@@ -66,17 +66,9 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
     /// </returns>
     public PrimaryReport? Open(AuthenticatedPrimaryReport m)
     {
-        if (Find(m.Nonce) is not { } session
-            || !Mac.Verify(session.Keys.Reports, m.Bytes)
-            || Mac.PrimaryReport(m) is not
-            {
-                Primary.Length: <= PeerId.MaxLength,
-                Failing.Length: <= PrimaryReport.MaxFailing,
-            } report
-            || report.Number <= session.LastReport)
+        if (sessions.Find(m.Nonce) is not { Proof: { } proof } session || !Mac.Verify(proof.Keys.Reports, m.Bytes))
             return null;
-        session.LastReport = report.Number;
-        return report;
+        return Mac.PrimaryReport(m) is { } report && session.TryAccept(report) ? report : null;
     }
 
     /// <summary>Reads one hop of a detour.</summary>
@@ -135,9 +127,6 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
 internal sealed record AgreedKeys(
     HandshakeData HandshakeData, int Version, ReadOnlyMemory<byte> OwnKey, SessionKeys Keys)
 {
-    /// <summary>The number of the latest report about other peers, or 0 if no report has arrived.</summary>
-    public long LastReport { get; set; }
-
     /// <summary>The number of the latest hop of a detour, or 0 if none has arrived.</summary>
     public long LastDetoured { get; set; }
 

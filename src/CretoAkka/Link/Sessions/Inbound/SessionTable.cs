@@ -82,6 +82,8 @@ internal sealed class SessionTable(int maxRemoved)
 /// <summary>One inbound session. Change it only under the lock of its <see cref="Owner"/>.</summary>
 internal sealed class SessionRecord(ulong nonce, long process, PeerSessions owner)
 {
+    private long _lastReport;
+
     public ulong Nonce => nonce;
 
     /// <summary>The incarnation of the sender, as its hello said.</summary>
@@ -97,6 +99,17 @@ internal sealed class SessionRecord(ulong nonce, long process, PeerSessions owne
 
     /// <summary>Null before the first frame, and after the end.</summary>
     public Inbox? Inbox { get; set; }
+
+    /// <summary>Returns whether a report is well-formed, and newer than all that this session has accepted.</summary>
+    public bool TryAccept(SessionProtocol.PrimaryReport report)
+    {
+        if (report.Number <= _lastReport
+            || report.Primary.Length > PeerId.MaxLength
+            || report.Failing.Length > SessionProtocol.PrimaryReport.MaxFailing)
+            return false;
+        _lastReport = report.Number;
+        return true;
+    }
 }
 
 /// <summary>The states of an inbound session.</summary>
