@@ -71,8 +71,8 @@ public sealed partial class PeerCircuits
     /// protocol can then replace its primary at once, without waiting for its own timeout.
     /// </summary>
     /// <remarks>
-    /// <see cref="PrimarySuspected"/> is published only if members are declared and the nodes have authenticators. Call
-    /// this method on every node, as soon as the node enters the view.
+    /// <see cref="PrimarySuspected"/> is published only if members are declared. Unless the fault model is crash, the
+    /// nodes also need authenticators. Call this method on every node, as soon as the node enters the view.
     /// </remarks>
     /// <param name="primary">The name of the primary. It may be this node.</param>
     /// <param name="view">

@@ -83,7 +83,7 @@ public sealed class PrimaryAdvice
         isSuspected == IsSuspectedHere ? this : new(this) { IsSuspectedHere = isSuspected };
 
     /// <summary>Records a report, which replaces its author's previous report.</summary>
-    /// <param name="author">The name of the authenticated member that sent the report.</param>
+    /// <param name="author">The name of the member that sent the report.</param>
     /// <param name="report">The report. Null withdraws the author's earlier report.</param>
     /// <returns>The same object if the author is this node or is not a member, or if nothing changed.</returns>
     public PrimaryAdvice Take(string author, PrimaryReport? report)

@@ -26,6 +26,7 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
     private const string RelayManifest = "R";
     private const string AuthenticatedFrameManifest = "FC";
     private const string AuthenticatedAcknowledgedManifest = "AC";
+    private const string PrimaryReportManifest = "P";
     private const string AuthenticatedPrimaryReportManifest = "PC";
     private const string DetouredManifest = "D";
     private const string AuthenticatedDetouredManifest = "DC";
@@ -43,7 +44,8 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
         Acknowledged { Key: null } => AcknowledgedManifest,
         Frame or AuthenticatedFrame => AuthenticatedFrameManifest,
         Acknowledged or AuthenticatedAcknowledged => AuthenticatedAcknowledgedManifest,
-        PrimaryReport { Key: not null } or AuthenticatedPrimaryReport => AuthenticatedPrimaryReportManifest,
+        PrimaryReport { Key: null } => PrimaryReportManifest,
+        PrimaryReport or AuthenticatedPrimaryReport => AuthenticatedPrimaryReportManifest,
         Detoured { Key: null } => DetouredManifest,
         IDetoured => AuthenticatedDetouredManifest,
         Hello => HelloManifest,
@@ -71,7 +73,7 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
         Unknown m when IsNext => Encode(NextVersion.HeaderOf(m), room),
         AuthenticatedFrame m => [.. new byte[room], .. m.Bytes.Span],
         AuthenticatedAcknowledged m => [.. new byte[room], .. m.Bytes.Span],
-        PrimaryReport { Key: { } key } m => Encode(WireMapping.ToWire(m), room, key),
+        PrimaryReport m => Encode(WireMapping.ToWire(m), room, m.Key),
         Detoured m => Encode(WireMapping.ToWire(m), room, m.Key),
         AuthenticatedDetoured m => [.. new byte[room], .. m.Bytes.Span],
         AuthenticatedPrimaryReport m => [.. new byte[room], .. m.Bytes.Span],
@@ -147,6 +149,7 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
         RelayManifest => WireMapping.FromWire(Proto.Relay.Parser.ParseFrom(bytes)),
         AuthenticatedFrameManifest => UnverifiedFrame(bytes),
         AuthenticatedAcknowledgedManifest => UnverifiedAck(bytes),
+        PrimaryReportManifest => WireMapping.FromWire(Proto.PrimaryReport.Parser.ParseFrom(bytes)),
         AuthenticatedPrimaryReportManifest => UnverifiedReport(bytes),
         DetouredManifest => WireMapping.FromWire(Proto.Detoured.Parser.ParseFrom(bytes)),
         AuthenticatedDetouredManifest => UnverifiedDetoured(bytes),

@@ -179,8 +179,8 @@ internal static class SessionProtocol
     public sealed record AuthenticatedAcknowledged(string From, ulong Nonce, ReadOnlyMemory<byte> Bytes) : IAck;
 
     /// <summary>
-    /// Reports which peers the sender cannot reach, and whether the sender suspects the primary of a view. Every report
-    /// has an authentication code, so that it cannot be forged. <paramref name="Number"/> increases with each report of
+    /// Reports which peers the sender cannot reach, and whether the sender suspects the primary of a view. A report
+    /// without an authentication code names only the primary. <paramref name="Number"/> increases with each report of
     /// a session.
     /// </summary>
     public sealed record PrimaryReport(
@@ -192,7 +192,7 @@ internal static class SessionProtocol
         /// <summary>The peers whose circuits are open at the sender.</summary>
         public ImmutableArray<string> Failing { get; init; } = [];
 
-        /// <summary>The key with which the serializer computes the report's MAC. Null in a received report.</summary>
+        /// <summary>The key for the report's MAC. Null in a session without keys, and in a received report.</summary>
         public SessionKey? Key { get; init; }
     }
 

@@ -1,4 +1,5 @@
 using CretoAkka.Core.Circuits;
+using CretoAkka.Core.Quorums;
 using CretoAkka.Quorums;
 using CretoAkka.Sessions;
 using CretoAkka.Tests.Support.Virtual;
@@ -15,10 +16,12 @@ public sealed class PrimarySuspicionTests : FourMembersTest
     private readonly Dictionary<string, List<IEvent>> _events =
         Names.ToDictionary(name => name, _ => new List<IEvent>());
 
-    [Fact]
-    public void All_others_suspect_a_primary_that_hangs_until_it_is_back()
+    [Theory]
+    [InlineData(true, FaultModel.Byzantine)]
+    [InlineData(false, FaultModel.Crash)]
+    public void All_others_suspect_a_primary_that_hangs_until_it_is_back(bool hasKeys, FaultModel model)
     {
-        Start();
+        Start(hasKeys, model);
         Network.Nodes["a"].IsPaused = true;
         Network.PassUntil(() => Names.Skip(1).All(IsSuspectedBy), KeepAlive + (T * 2));
         Network.Pass(Ms(10_000));
@@ -64,10 +67,12 @@ public sealed class PrimarySuspicionTests : FourMembersTest
         Assert.All(Names, name => Assert.Empty(_events[name]));
     }
 
-    [Fact]
-    public void A_repeated_report_does_not_count_after_its_author_has_withdrawn_it()
+    [Theory]
+    [InlineData(true, FaultModel.Byzantine)]
+    [InlineData(false, FaultModel.Crash)]
+    public void A_repeated_report_does_not_count_after_its_author_has_withdrawn_it(bool hasKeys, FaultModel model)
     {
-        Start();
+        Start(hasKeys, model);
         Cut(true);
         Network.PassUntil(() => Network.Nodes["b"].Circuits.GetState(A) == CircuitState.Open, Ms(4000));
         Report("c", "b", "a");
@@ -85,10 +90,12 @@ public sealed class PrimarySuspicionTests : FourMembersTest
         Assert.True(IsSuspectedBy("b"));
     }
 
-    [Fact]
-    public void A_report_that_is_not_repeated_lapses()
+    [Theory]
+    [InlineData(true, FaultModel.Byzantine)]
+    [InlineData(false, FaultModel.Crash)]
+    public void A_report_that_is_not_repeated_lapses(bool hasKeys, FaultModel model)
     {
-        Start();
+        Start(hasKeys, model);
         Cut(true);
         Network.PassUntil(() => Network.Nodes["b"].Circuits.GetState(A) == CircuitState.Open, Ms(4000));
         Report("c", "b", "a");
@@ -98,10 +105,12 @@ public sealed class PrimarySuspicionTests : FourMembersTest
         Assert.Empty(_events["b"]);
     }
 
-    [Fact]
-    public void A_late_report_of_an_earlier_view_does_not_count_in_the_next()
+    [Theory]
+    [InlineData(true, FaultModel.Byzantine)]
+    [InlineData(false, FaultModel.Crash)]
+    public void A_late_report_of_an_earlier_view_does_not_count_in_the_next(bool hasKeys, FaultModel model)
     {
-        Start();
+        Start(hasKeys, model);
         Network.Wire("c", "b").Delay = m => m is SessionProtocol.PrimaryReport ? Ms(6000) : Ms(5);
         Network.Nodes["a"].IsPaused = true;
         Network.PassUntil(() => IsSuspectedBy("c"), KeepAlive + (T * 2));
@@ -112,10 +121,12 @@ public sealed class PrimarySuspicionTests : FourMembersTest
         Assert.Equal([new PrimarySuspected(A, 1), new PrimarySuspicionEnded(A, 1)], _events["c"]);
     }
 
-    [Fact]
-    public void A_next_primary_that_hangs_already_is_suspected_at_once()
+    [Theory]
+    [InlineData(true, FaultModel.Byzantine)]
+    [InlineData(false, FaultModel.Crash)]
+    public void A_next_primary_that_hangs_already_is_suspected_at_once(bool hasKeys, FaultModel model)
     {
-        Start();
+        Start(hasKeys, model);
         Network.Nodes["a"].IsPaused = true;
         Network.PassUntil(() => Names.Skip(1).All(IsSuspectedBy), KeepAlive + (T * 2));
         Lead("a", 2);
@@ -146,6 +157,44 @@ public sealed class PrimarySuspicionTests : FourMembersTest
         Assert.True(IsSuspectedBy("b"));
     }
 
+    [Theory]
+    [InlineData(false, FaultModel.Crash, "its own", true)]
+    [InlineData(false, FaultModel.Crash, "unknown", false)]
+    [InlineData(false, FaultModel.Crash, "another member's", false)]
+    [InlineData(false, FaultModel.Byzantine, "its own", false)]
+    [InlineData(true, FaultModel.Crash, "its own", false)]
+    public void An_unproven_report_counts_only_without_keys_under_crash_and_in_its_authors_session(
+        bool hasKeys, FaultModel model, string session, bool counts)
+    {
+        Start(hasKeys, model);
+        Cut(true);
+        Network.PassUntil(() => Network.Nodes["b"].Circuits.GetState(A) == CircuitState.Open, Ms(4000));
+
+        foreach (var (author, other) in new[] { ("c", "d"), ("d", "c") })
+        {
+            Assert.False(IsSuspectedBy("b")); // Two of four are no quorum.
+            TellUnproven(author, session == "unknown" ? 1 : NonceOf(session == "its own" ? author : other));
+        }
+
+        Assert.Equal(counts, IsSuspectedBy("b"));
+    }
+
+    [Fact]
+    [Trait("Decision", "D24")]
+    public void Without_keys_only_the_primary_is_reported()
+    {
+        Start(hasKeys: false, FaultModel.Crash);
+        Network.Nodes["d"].IsPaused = true;
+        Network.Pass(Ms(5000));
+        Assert.Empty(Network.LogOf<SessionProtocol.PrimaryReport>("b"));
+
+        Lead("d", 2);
+        Network.PassUntil(() => IsSuspectedBy("b"), Ms(100));
+
+        Assert.All(Network.LogOf<SessionProtocol.PrimaryReport>("b"), report => Assert.Empty(report.What.Failing));
+        Assert.DoesNotContain(Network.Nodes["b"].Warnings, text => text.Contains("no keys", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void Without_an_authenticator_there_is_no_advice_and_the_log_says_so_once()
     {
@@ -157,12 +206,22 @@ public sealed class PrimarySuspicionTests : FourMembersTest
         Assert.Empty(Network.LogOf<SessionProtocol.PrimaryReport>("b"));
     }
 
-    private void Start(bool hasKeys = true)
+    private void Start(bool hasKeys = true, FaultModel model = FaultModel.Byzantine)
     {
-        StartMembers(hasKeys, started: node => node.System.EventStream.Subscribe(
+        StartMembers(hasKeys, model: model, started: node => node.System.EventStream.Subscribe(
             new RecordingRef(node.System, e => Note(node.Name, (IEvent)e)), typeof(IEvent)));
         Lead("a", 1);
         Network.Pass(Ms(3000));
+    }
+
+    private ulong NonceOf(string author) => Network.Log.Where(entry => (entry.Node, entry.To) == (author, "b"))
+        .Select(entry => entry.What).OfType<SessionProtocol.Hello>().Last().Nonce;
+
+    private void TellUnproven(string author, ulong nonce)
+    {
+        var report = new SessionProtocol.PrimaryReport(author, nonce, Number: 1, "a", View: 1, IsWithdrawn: false);
+        Network.Send(author, "b", report, Network.Nodes[author].Circuits.GetActor("b"));
+        Network.Pass(Ms(20));
     }
 
     private void Lead(string primary, long view)

@@ -71,7 +71,6 @@ public class GoldenProofsTests
         Assert.Equal("c d", string.Join(' ', opened.Failing));
         Assert.Equal(report with { Key = null }, opened with { Failing = report.Failing });
         Assert.Equal(Written(report), Written(read));
-        Assert.Throws<ArgumentException>(() => Serializer.Manifest(report with { Key = null }));
     }
 
     [Theory]
@@ -121,6 +120,16 @@ public class GoldenProofsTests
             Label + "00000008" + Hex("stranger") + "00000001" + "62" + "00000001" + "61"
                 + "000000080000000000000005" + "000000080000000000000003",
             Convert.ToHexString(HandshakeData.UnknownSession("b", "a", 5, 3)));
+    }
+
+    [Fact]
+    public void A_report_without_a_key_has_its_own_manifest_and_is_unknown_to_a_node_that_lacks_it()
+    {
+        var report = new PrimaryReport("a", 5, 7, "b", 9, IsWithdrawn: false);
+
+        Assert.Equal(("P", "0801" + "120161" + "190500000000000000" + "2007" + "2A0162" + "310900000000000000"), Written(report));
+        Assert.Equal(Written(report), Written(Serializer.FromBinary(Serializer.ToBinary(report), "P")));
+        Assert.Equal(new Unknown("a"), Serializer.FromBinary(Serializer.ToBinary(report), "?"));
     }
 
     [Fact]

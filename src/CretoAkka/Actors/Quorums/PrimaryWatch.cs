@@ -63,6 +63,10 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
+    private bool HasKeys => _node.Authentication.Authenticator is not null;
+
+    private bool CanReport => HasKeys || _node.Settings.Quorum.FaultModel == FaultModel.Crash;
+
     private void BeginView(PeerId primary, long view)
     {
         var next = _advice.Begin(primary.Value, view);
@@ -111,7 +115,7 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
 
     private void CheckCircuits(CircuitChanged changed)
     {
-        if (_node.Authentication.Authenticator is not null || changed.Peer.Value == _advice.Primary)
+        if (IsReportable(changed.Peer.Value))
             CheckCircuits();
     }
 
@@ -133,7 +137,9 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
     // chosen peers get enough reports.
     private ImmutableArray<string> Failing() => _budget.Now.Membership is not { } members
         ? []
-        : [.. members.Weights.Keys.Where(IsFailing).Order(StringComparer.Ordinal).Take(MaxFailing)];
+        : [.. members.Weights.Keys.Where(IsReportable).Where(IsFailing).Order(StringComparer.Ordinal).Take(MaxFailing)];
+
+    private bool IsReportable(string peer) => HasKeys || peer == _advice.Primary;
 
     private void Repeat()
     {
@@ -147,8 +153,8 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
     }
 
     private string? MissingSetup() =>
-        _node.Authentication.Authenticator is null
-            ? "reports of other nodes count only in sessions with keys, and this node has no keys"
+        !CanReport
+            ? "members may lie, and this node has no keys. Give the nodes keys, or set creto.quorum.fault-model = crash"
             : _advice.Membership is null
                 ? "only reports of members count, and no members are declared (creto.quorum.members, or SetMembership)"
                 : null;
@@ -164,7 +170,7 @@ internal sealed class PrimaryWatch : ReceiveActor, IWithTimers
     // report. That copy may be lost, so it is repeated until the earlier report has expired at the member.
     private void Report()
     {
-        if (_node.Authentication.Authenticator is null || _advice.Membership is not { } members)
+        if (!CanReport || _advice.Membership is not { } members)
             return;
         if (_failing.Length > 0)
             BeginRepeating();

@@ -24,7 +24,7 @@ internal static class MemberReports
         };
     }
 
-    /// <summary>A report that was received from a peer, and whose MAC has been verified.</summary>
+    /// <summary>A report that was received from a peer. If this node has keys, its MAC is verified.</summary>
     internal sealed record Reported(
         PeerId Author, string Primary, long View, bool IsWithdrawn, ImmutableArray<string> Failing) : ILocalMessage;
 

@@ -1,5 +1,6 @@
 using CretoAkka.Authentication;
 using CretoAkka.Configuration;
+using CretoAkka.Core.Quorums;
 using CretoAkka.Sessions;
 
 namespace CretoAkka.Tests.Support.Virtual;
@@ -16,14 +17,16 @@ public abstract class FourMembersTest : VirtualNetworkTest
     private protected void StartMembers(
         bool hasKeys = true,
         Func<SessionSettings, SessionSettings>? session = null,
-        Action<VirtualNode>? started = null)
+        Action<VirtualNode>? started = null,
+        FaultModel model = FaultModel.Byzantine)
     {
         if (hasKeys)
             Network.Authenticators = static name => new Ed25519PeerAuthenticator(
                 Keys[name].PrivateKey, Names.ToDictionary(n => (PeerId)n, n => Keys[n].PublicKey));
         foreach (var name in Names)
         {
-            var node = Network.Start(name, With(session ?? (static s => s)));
+            var settings = With(session ?? (static s => s));
+            var node = Network.Start(name, settings with { Quorum = settings.Quorum with { FaultModel = model } });
             node.Circuits.SetMembership(1, Names.Select(n => (PeerId)n));
             started?.Invoke(node);
         }

@@ -207,6 +207,9 @@ internal sealed class InboundSession(
             case Hello or Unknown:
                 anomalies.Increment(SessionAnomaly.UnknownMessage);
                 break;
+            case PrimaryReport m:
+                HandleUnprovenReport(m, now);
+                break;
             case Frame m when m.Payloads.Length > policy.FrameMessages:
                 anomalies.Increment(SessionAnomaly.OversizedFrame);
                 break;
@@ -228,6 +231,17 @@ internal sealed class InboundSession(
                 break;
         }
         return PeerActivity.Alive;
+    }
+
+    // Without keys, one lying member could report in the names of all. So these reports count only if nobody lies.
+    private void HandleUnprovenReport(PrimaryReport m, TimeSpan now)
+    {
+        if (node.Settings.Quorum.FaultModel != Core.Quorums.FaultModel.Crash)
+            anomalies.Increment(SessionAnomaly.Unauthenticated);
+        else if (_sessions.Find(m.Nonce) is { } session && session.Owner == _sessions && session.TryAccept(m))
+            (_reports ??= new(gate.Peer)).Add(new(gate.Peer.Id, m.Primary, m.View, m.IsWithdrawn, Failing: []), now);
+        else
+            anomalies.Increment(SessionAnomaly.WrongNonce);
     }
 
     private static bool HasCommonVersion(Hello m) => CommonVersion(m.LowestVersion, m.HighestVersion) is not null;

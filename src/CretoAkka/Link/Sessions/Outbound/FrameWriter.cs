@@ -90,13 +90,14 @@ internal sealed class FrameWriter(
 
     public void Tell(LinkFrame<Outgoing> frame) => Dialect!.Tell(Write(frame), transport, gate.Peer.Actor);
 
-    /// <summary>Tells the peer which members this node cannot reach. Does nothing in a session without keys.</summary>
+    /// <summary>Tells the peer which members this node cannot reach. Without keys, it names only the primary.</summary>
     public void Report(MemberReports.SendReport report, ulong nonce)
     {
-        if (Handshake?.Keys is not { } keys)
-            return;
         var written = new PrimaryReport(node.Name, nonce, ++_reports, report.Primary, report.View, report.IsWithdrawn);
-        transport.Tell(written with { Failing = report.Failing, Key = keys.Reports }, gate.Peer.Actor);
+        if (node.Authentication.Authenticator is null)
+            transport.Tell(written, gate.Peer.Actor);
+        else if (Handshake?.Keys is { } keys)
+            transport.Tell(written with { Failing = report.Failing, Key = keys.Reports }, gate.Peer.Actor);
     }
 
     public void Left()
