@@ -152,6 +152,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
     private void Begin(CretoSettings settings, PeerCircuitsSetup setup)
     {
         TlsDefaults.Check(_system.Settings.Config, _log);
+        DowningCheck.Run(_system.Settings, settings.Session, _log);
         _registrations.CheckNow(
             [.. setup.Messages.Types, .. MessageNames.NamedIn(settings.Session, setup.Application).Types]);
         foreach (var peer in settings.SortedPeers.Where(peer => !IsSelf(peer, settings.Peers[peer])))

@@ -449,6 +449,21 @@ public sealed class ClusterSensorTests : TestKit
         await GreetAsync(next, a);
     }
 
+    [Theory]
+    [InlineData("on", "", "downing-provider-class = \"\"")]
+    [InlineData("on", "downing-provider-class = \"\", auto-down-unreachable-after = 9s", "auto-down-unreachable-after = off")]
+    [InlineData("on", "downing-provider-class = \"\"", null)]
+    [InlineData("off", "", null)]
+    [Trait("Category", "Long")]
+    public async Task A_node_warns_at_its_start_if_detours_and_downing_are_both_on(string detours, string cluster, string? remedy)
+    {
+        var warnings = await WarningsAtStartAsync(
+            $"creto {{ session.detours = {detours}, quorum.fault-model = crash }}\nakka.cluster {{ {cluster} }}");
+
+        var warning = warnings.SingleOrDefault(text => text.Contains("Detours are on", StringComparison.Ordinal));
+        Assert.Equal(remedy, warning?.Split("set akka.cluster.")[1]);
+    }
+
     [Fact]
     [Trait("Category", "Long")]
     public async Task A_peer_that_stops_without_ever_coming_up_is_removed_after_two_minutes()
