@@ -16,14 +16,55 @@ public sealed class PreviousReleaseTests(PackageFeed feed)
     [Fact]
     public Task A_binary_of_1_0_0_behaves_the_same_on_the_assemblies_of_today() => CompareAsync("5db55b18");
 
-    private async Task CompareAsync(string commit)
+    [Fact]
+    public async Task A_raft_whose_other_follower_runs_1_1_0_elects_by_its_timer_and_logs_no_error()
+    {
+        var sources = WorkingCopy.FilesIn("src/samples/ActorRaft", ".cs").ToArray();
+        var (before, today) = await BuildBothAsync("4a1982ae", ["CretoAkka"], sources);
+        var ports = string.Join(',', Enumerable.Range(0, 3).Select(_ => Samples.Tests.NodeFiles.FreePort()));
+        RunningCommand Start(string program, string name) =>
+            RunningCommand.DotNet(Path.GetDirectoryName(program)!, program, "member", name, ports);
+        await using RunningCommand first = Start(today, "node-1"), second = Start(today, "node-2");
+        await NextToCommitAsync([first, second]);
+        await using var old = Start(before, "node-3");
+        await old.SaysAsync("this node has no keys");
+        RunningCommand[] members = [first, second, old];
+
+        var leader = await NextToCommitAsync(members);
+        var others = Array.FindAll(members, member => member != leader);
+        leader.Kill();
+        await NextToCommitAsync(others);
+
+        // Akka logs the end of the killed leader's connection as an error, also without the library.
+        var lines = others.SelectMany(member => member.Output)
+            .Where(line => !line.EndsWith("/endpointWriter] Disassociated", StringComparison.Ordinal)).ToList();
+        Assert.All(lines, line => Assert.DoesNotContain("[ERROR]", line, StringComparison.Ordinal));
+        if (leader != old) // On a busy machine the old node can take the lead, and the others then do get advice.
+            Assert.DoesNotContain(lines, line => line.Contains("seems to have failed", StringComparison.Ordinal));
+    }
+
+    private static async Task<RunningCommand> NextToCommitAsync(RunningCommand[] members)
+    {
+        var commits = Array.ConvertAll(members, member => member.SaysAsync("committed", skip: member.Output.Count));
+        var first = await Task.WhenAny(commits);
+        await first;
+        return members[Array.IndexOf(commits, first)];
+    }
+
+    private async Task<(string Before, string Today)> BuildBothAsync(string commit, string[] libraries, params string[] sources)
     {
         var release = feed.NewFolder($"release-{commit}");
         var archive = Path.Combine(release, "sources.tar");
         await Command.RunAsync("git", WorkingCopy.Root, "archive", "-o", archive, commit, "src", "hocon", "docs/package.md");
         await TarFile.ExtractToDirectoryAsync(archive, release, overwriteFiles: false);
-        var before = await BuildAsync($"before-{commit}", name => $"""<ProjectReference Include="{release}/src/{name}/{name}.csproj" />""");
-        var today = await BuildAsync($"today-{commit}", name => $"""<PackageReference Include="{name}" Version="{PackageFeed.Version}" />""");
+        var projects = libraries.Select(name => $"""<ProjectReference Include="{release}/src/{name}/{name}.csproj" />""");
+        var packages = libraries.Select(name => $"""<PackageReference Include="{name}" Version="{PackageFeed.Version}" />""");
+        return (await BuildAsync($"before-{commit}", sources, projects), await BuildAsync($"today-{commit}", sources, packages));
+    }
+
+    private async Task CompareAsync(string commit)
+    {
+        var (before, today) = await BuildBothAsync(commit, Libraries, "tests/CretoAkka.Packages.Tests/PreviousRelease.cs.in");
         File.Copy(before, today, overwrite: true);
 
         var expected = await RunAsync(before);
@@ -38,11 +79,11 @@ public sealed class PreviousReleaseTests(PackageFeed feed)
             .Where(line => line.StartsWith("> ", StringComparison.Ordinal)),
     ];
 
-    private async Task<string> BuildAsync(string name, Func<string, string> reference)
+    private async Task<string> BuildAsync(string name, string[] sources, IEnumerable<string> references)
     {
         var folder = feed.NewFolder(name);
-        await File.WriteAllTextAsync(
-            Path.Combine(folder, "Program.cs"), WorkingCopy.Read("tests/CretoAkka.Packages.Tests/PreviousRelease.cs.in"));
+        foreach (var source in sources)
+            await File.WriteAllTextAsync(Path.Combine(folder, $"{Path.GetFileName(source)}.cs"), WorkingCopy.Read(source));
         await File.WriteAllTextAsync(Path.Combine(folder, "program.csproj"), $"""
             <Project Sdk="Microsoft.NET.Sdk.Web">
               <PropertyGroup>
@@ -50,7 +91,7 @@ public sealed class PreviousReleaseTests(PackageFeed feed)
                 <ImplicitUsings>enable</ImplicitUsings>
                 <RestoreAdditionalProjectSources>{feed.Folder}</RestoreAdditionalProjectSources>
               </PropertyGroup>
-              <ItemGroup>{string.Concat(Libraries.Select(reference))}</ItemGroup>
+              <ItemGroup>{string.Concat(references)}</ItemGroup>
             </Project>
             """);
         await Command.DotNetAsync(folder, "build", "-nologo", "-v:q", "-c", "Release");

@@ -1,4 +1,6 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
+using CretoAkka.Node.Tests;
 
 namespace CretoAkka.Packages.Tests;
 
@@ -6,34 +8,37 @@ namespace CretoAkka.Packages.Tests;
 internal sealed class RunningCommand : IAsyncDisposable
 {
     private readonly Process _process;
-    private readonly List<string> _said = [];
+    private readonly ConcurrentQueue<string> _said = [];
 
     private RunningCommand(ProcessStartInfo start)
     {
         start.RedirectStandardError = false;
+        start.RedirectStandardInput = true; // Some programs end with their input.
         _process = Process.Start(start)!;
+        _process.OutputDataReceived += (_, line) => _said.Enqueue(line.Data ?? "");
+        _process.BeginOutputReadLine();
     }
+
+    public IReadOnlyCollection<string> Output => _said;
 
     /// <summary>Starts the .NET command line.</summary>
     public static RunningCommand DotNet(string folder, params string[] arguments) =>
         new(Command.Begin(Command.DotNet, folder, arguments));
 
-    /// <summary>Reads what it says up to a line with this text.</summary>
-    public async Task SaysAsync(string what)
+    /// <summary>Waits for a line with this text, after skipping some lines.</summary>
+    public async Task SaysAsync(string what, int skip = 0)
     {
-        using var limit = new CancellationTokenSource(Command.Limit);
-        while (await _process.StandardOutput.ReadLineAsync(limit.Token) is { } line)
-        {
-            _said.Add(line);
-            if (line.Contains(what, StringComparison.Ordinal))
-                return;
-        }
-        Assert.Fail($"It ended without '{what}':\n{string.Join('\n', _said)}");
+        bool HasSaid() => _said.Skip(skip).Any(line => line.Contains(what, StringComparison.Ordinal));
+        await Await.ThatAsync(() => HasSaid() || _process.HasExited, $"it said '{what}'", Command.Limit);
+        Assert.True(HasSaid(), $"It ended without '{what}':\n{string.Join('\n', _said)}");
     }
+
+    // The command line starts the program as a process of its own.
+    public void Kill() => _process.Kill(entireProcessTree: true);
 
     public async ValueTask DisposeAsync()
     {
-        _process.Kill(entireProcessTree: true); // The command line starts the program as a process of its own.
+        Kill();
         await _process.WaitForExitAsync();
         _process.Dispose();
     }

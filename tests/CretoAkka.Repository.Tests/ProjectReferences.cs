@@ -31,6 +31,7 @@ internal static class ProjectReferences
         ["CretoAkka.Node"] = ["CretoAkka.Experiments", "CretoAkka.Hosting", "CretoAkka.Replicas", "CretoAkka.Simulation"],
 
         // The samples, which nothing references: each what its reader would.
+        ["ActorRaft"] = ["CretoAkka"],
         ["BareNode"] = ["CretoAkka", "CretoAkka.Persistence", "CretoAkka.Sockets"],
         ["CallingClient"] = ["CretoAkka"],
         ["ClusteredNode"] = ["CretoAkka.Clustering", "CretoAkka.Hosting", "CretoAkka.Sockets"],

@@ -115,6 +115,20 @@ public sealed class SamplesTests
         Assert.True(node.HasSaid("'node-4' did not answer within"), string.Join('\n', node.Output));
     }
 
+    [Theory]
+    [InlineData]
+    [InlineData("--plain")]
+    public async Task The_actor_raft_commits_again_under_another_leader_and_prints_the_pause(params string[] arguments)
+    {
+        await using var sample = SampleProcess.Start("ActorRaft", arguments);
+
+        Assert.Equal(0, await sample.ExitAsync());
+
+        Assert.Matches(
+            @"(?s)no Raft for production.*(node-.) committed entry \d+, and is killed\n.*(?!\1)node-. committed entry \d+ after a pause of \d+ ms",
+            string.Join('\n', sample.Output));
+    }
+
     [Fact]
     public async Task Calls_go_to_the_best_of_the_others_at_once_when_a_circuit_is_open()
     {

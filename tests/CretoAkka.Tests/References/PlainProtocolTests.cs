@@ -1,10 +1,11 @@
+using ActorRaft;
 using Akka.Actor;
 using Akka.Remote;
 using Akka.Remote.Transport;
 using CretoAkka.Authentication;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Tests.Support;
-using static CretoAkka.Tests.References.Raft;
+using static ActorRaft.RaftProtocol;
 
 namespace CretoAkka.Tests.References;
 
@@ -26,6 +27,9 @@ public sealed class PlainProtocolTests : RemoteNetworkTest
     private static readonly TimeSpan Wait = TimeSpan.FromSeconds(60);
     private static readonly string[] Names = ["a", "b", "c"];
 
+    // So long that no heartbeat repairs a loss during a test.
+    private static readonly TimeSpan NoTimeout = TimeSpan.FromDays(1);
+
     [Theory]
     [InlineData(false, false)]
     [InlineData(true, false)]
@@ -33,21 +37,21 @@ public sealed class PlainProtocolTests : RemoteNetworkTest
     public async Task An_election_and_a_log_run_with_only_the_lookup_changed_and_survive_a_hung_follower(bool overCircuits, bool isProtected)
     {
         var (nodes, replicas) = await StartAsync(overCircuits, isProtected);
-        Command[] commands = [.. Enumerable.Range(0, 20).Select(i => i % 3 == 2 ? new Delete("k") : (Command)new Put("k", $"{i}"))];
+        string[] commands = [.. Enumerable.Range(0, 20).Select(i => $"{i}")];
 
-        Assert.Equal(new Elected(1), await replicas[0].Ask<Elected>(new Campaign(), Wait));
+        await ElectAsync(replicas[0]);
         foreach (var (i, command) in commands[..10].Index())
-            Assert.Equal(new Committed(i + 1), await replicas[0].Ask<Committed>(new Submit(command), Wait));
+            Assert.Equal(new Committed(i + 2, command), await replicas[0].Ask<Committed>(new Write(command), Wait));
         await AwaitLogAsync(replicas[1], commands[..10]);
         await AwaitLogAsync(replicas[2], commands[..10]);
         await SetAsync(nodes[2], nodes[..2], Blackhole.Instance);
         // The follower forwards these to the leader, and the leader's reply must find the client.
         foreach (var (i, command) in commands[10..].Index())
-            Assert.Equal(new Committed(i + 11), await replicas[1].Ask<Committed>(new Submit(command), Wait));
+            Assert.Equal(new Committed(i + 12, command), await replicas[1].Ask<Committed>(new Write(command), Wait));
 
-        Assert.Equal(commands, (await (await FindAsync(nodes[0], nodes[1], overCircuits)).Ask<Log>(new Read(), Wait)).Entries);
+        Assert.Equal(commands, await ReadAsync(await FindAsync(nodes[0], nodes[1], overCircuits)));
         if (!overCircuits)
-            return; // Akka.Remote has lost the messages to the follower, and this protocol does not send them again.
+            return; // Akka.Remote has lost the messages to the follower, and no heartbeat makes the leader send them again.
         await AwaitAssertAsync(() => Assert.Equal(CircuitState.Open, nodes[0].Circuits.GetState("c")), Wait);
         await SetAsync(nodes[2], nodes[..2], Unthrottled.Instance);
         await AwaitLogAsync(replicas[2], commands);
@@ -59,15 +63,15 @@ public sealed class PlainProtocolTests : RemoteNetworkTest
     public async Task A_log_reaches_a_follower_by_detour_when_its_link_to_the_leader_is_cut(bool isProtected)
     {
         var (nodes, replicas) = await StartAsync(overCircuits: true, isProtected, detours: true);
-        Command[] commands = [.. Enumerable.Range(0, 20).Select(i => new Put("k", $"{i}"))];
-        Assert.Equal(new Elected(1), await replicas[0].Ask<Elected>(new Campaign(), Wait));
+        string[] commands = [.. Enumerable.Range(0, 20).Select(i => $"{i}")];
+        await ElectAsync(replicas[0]);
         await SetAsync(nodes[2], nodes[..1], Blackhole.Instance);
 
         // The follower forwards these to the leader, so they and their replies take the detour too.
-        await replicas[0].Ask<Committed>(new Submit(commands[0]), Wait);
+        await replicas[0].Ask<Committed>(new Write(commands[0]), Wait);
         await AwaitLogAsync(replicas[2], commands[..1]);
         foreach (var command in commands[1..])
-            await replicas[2].Ask<Committed>(new Submit(command), Wait);
+            await replicas[2].Ask<Committed>(new Write(command), Wait);
 
         await AwaitLogAsync(replicas[2], commands);
         await AwaitAssertAsync(() => Assert.Equal("b", nodes[0].Circuits.GetPeers().Single(peer => peer.Peer == "c").Via?.Value), Wait);
@@ -79,14 +83,14 @@ public sealed class PlainProtocolTests : RemoteNetworkTest
         var known = keys.ToDictionary(pair => new PeerId(pair.Key), pair => pair.Value.Item2);
         var nodes = Array.ConvertAll(Names, name => Node(
             name, by: isProtected ? new Ed25519PeerAuthenticator(keys[name].Item1, known) : null, more: isProtected ? Filter : Throttle, detours: detours));
-        var replicas = Array.ConvertAll(nodes, node => node.System.ActorOf(Props.Create(() => new Raft(null)), "replica"));
+        var replicas = Array.ConvertAll(nodes, node => node.System.ActorOf(Raft.Props(NoTimeout, new Random(1)), "replica"));
         Array.ForEach(nodes, node => node.Circuits.RegisterMessages(typeof(Raft).Assembly));
         if (detours)
             Array.ForEach(nodes, node => node.Circuits.SetMembership(1, known.Keys));
         foreach (var (node, replica) in nodes.Zip(replicas))
         {
             var peers = await Task.WhenAll(nodes.Where(other => other != node).Select(other => FindAsync(node, other, overCircuits)));
-            await replica.Ask(new Raft.Peers([.. peers]), Wait);
+            replica.Tell(new Start(peers));
         }
         return (nodes, replicas);
     }
@@ -104,6 +108,15 @@ public sealed class PlainProtocolTests : RemoteNetworkTest
         ((IRemoteActorRefProvider)((ExtendedActorSystem)node.System).Provider).Transport.ManagementCommand(
             new SetThrottle(other.Address.WithProtocol("akka"), ThrottleTransportAdapter.Direction.Both, mode))));
 
-    private Task AwaitLogAsync(IActorRef replica, Command[] expected) =>
-        AwaitAssertAsync(async () => Assert.Equal(expected, (await replica.Ask<Log>(new Read(), Wait)).Entries), Wait);
+    private static async Task<string[]> ReadAsync(IActorRef replica) =>
+        [.. (await replica.Ask<LogContents>(new GetLog(), Wait)).Entries.Select(entry => entry.Value).OfType<string>()];
+
+    private Task ElectAsync(IActorRef replica)
+    {
+        replica.Tell(new StandAfter(TimeSpan.Zero, Term: 0));
+        return AwaitAssertAsync(async () => Assert.Equal(1, (await replica.Ask<LogContents>(new GetLog(), Wait)).CommitIndex), Wait);
+    }
+
+    private Task AwaitLogAsync(IActorRef replica, string[] expected) =>
+        AwaitAssertAsync(async () => Assert.Equal(expected, await ReadAsync(replica)), Wait);
 }

@@ -1,0 +1,208 @@
+using Akka.Actor;
+using static ActorRaft.RaftProtocol;
+
+namespace ActorRaft;
+
+/// <summary>
+/// Elects a leader and replicates a log, after "In Search of an Understandable Consensus Algorithm" by Ongaro and
+/// Ousterhout. It knows its peers only as actor references, and nothing of circuits.
+/// </summary>
+/// <remarks>
+/// This is no Raft for production. It keeps its term, vote and log in memory, so a stopped member must never return.
+/// It has no snapshots, pre-vote or membership changes, and does not recognize a repeated write.
+/// </remarks>
+public sealed class Raft : ReceiveActor, IWithTimers
+{
+    private readonly TimeSpan _electionTimeout;
+    private readonly Random _random;
+    private readonly RaftLog _log = new();
+    private IActorRef[] _peers = [];
+
+    // The state of the current term.
+    private readonly HashSet<IActorRef> _voters = [];
+    private readonly Dictionary<IActorRef, Progress> _followers = [];
+    private readonly Queue<(IActorRef Client, Committed Reply)> _pendingWrites = [];
+    private long _term;
+    private IActorRef? _votedFor;
+    private IActorRef? _leader;
+
+    /// <summary>Describes a member, which waits for <see cref="Start"/>.</summary>
+    /// <param name="electionTimeout">A follower waits for its leader at least this long, and at most twice.</param>
+    /// <param name="random">Draws the timeouts.</param>
+    public static Props Props(TimeSpan electionTimeout, Random random) =>
+        Akka.Actor.Props.Create(() => new Raft(electionTimeout, random));
+
+    public Raft(TimeSpan electionTimeout, Random random)
+    {
+        (_electionTimeout, _random) = (electionTimeout, random);
+        Receive<Start>(OnStart);
+        Receive<StandAfter>(OnStandAfter);
+        Receive<ElectionDue>(_ => StartElection());
+        Receive<RequestVote>(OnRequestVote);
+        Receive<VoteGranted>(OnVote);
+        Receive<HeartbeatDue>(_ => Array.ForEach(_peers, Replicate));
+        Receive<Write>(OnWrite);
+        Receive<Append>(OnAppend);
+        Receive<AppendReply>(OnAppendReply);
+        Receive<GetLog>(_ => Sender.Tell(_log.Contents));
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    private bool IsLeader => Self.Equals(_leader);
+
+    // This many peers form a majority with this node.
+    private int PeersNeeded => (_peers.Length + 1) / 2;
+
+    private void OnStart(Start start)
+    {
+        _peers = start.Peers;
+        RestartElectionTimer();
+    }
+
+    // Terms and elections.
+
+    private void RestartElectionTimer()
+    {
+        Timers.CancelAll();
+        Timers.StartSingleTimer("election", new ElectionDue(), _electionTimeout * (1 + _random.NextDouble()));
+    }
+
+    private void OnStandAfter(StandAfter stand)
+    {
+        if (stand.Term == _term && !IsLeader)
+            Timers.StartSingleTimer("early-election", new ElectionDue(), stand.Delay);
+    }
+
+    // Makes this node a follower if the term is new to it.
+    private void AdvanceTerm(long term)
+    {
+        if (term <= _term)
+            return;
+        if (IsLeader)
+            RestartElectionTimer();
+        Timers.Cancel("early-election");
+        (_term, _votedFor, _leader) = (term, null, null);
+        _voters.Clear();
+        _followers.Clear();
+        while (_pendingWrites.TryDequeue(out var write))
+            write.Client.Tell(new NoLeader());
+    }
+
+    private void StartElection()
+    {
+        AdvanceTerm(_term + 1);
+        _votedFor = Self;
+        RestartElectionTimer();
+        Context.System.EventStream.Publish(new ElectionStarted(_term));
+        foreach (var peer in _peers)
+            peer.Tell(new RequestVote(_term, _log.LastIndex, _log.LastTerm));
+    }
+
+    // One vote in each term allows only one leader. The check of the log ensures that it has all committed entries.
+    private void OnRequestVote(RequestVote request)
+    {
+        AdvanceTerm(request.Term);
+        if (request.Term < _term || _votedFor is not null || _log.IsNewerThan(request))
+            return;
+        _votedFor = Sender;
+        RestartElectionTimer();
+        Sender.Tell(new VoteGranted(_term));
+    }
+
+    private void OnVote(VoteGranted vote)
+    {
+        if (vote.Term != _term || !_voters.Add(Sender) || _voters.Count != PeersNeeded)
+            return;
+        SetLeader(Self);
+        foreach (var peer in _peers)
+            _followers[peer] = new Progress { SentIndex = _log.LastIndex };
+        Timers.CancelAll();
+        Timers.StartPeriodicTimer("heartbeat", new HeartbeatDue(), _electionTimeout / 10);
+        AddEntry(value: null); // Committing this entry also commits those of earlier terms.
+    }
+
+    private void SetLeader(IActorRef leader)
+    {
+        if (_leader is null)
+            Context.System.EventStream.Publish(new LeaderChanged(leader, _term));
+        _leader = leader;
+    }
+
+    // Replication.
+
+    private void OnWrite(Write write)
+    {
+        if (_leader is null)
+            Sender.Tell(new NoLeader());
+        else if (!IsLeader)
+            _leader.Forward(write);
+        else
+        {
+            AddEntry(write.Value);
+            _pendingWrites.Enqueue((Sender, new Committed(_log.LastIndex, write.Value)));
+        }
+    }
+
+    private void AddEntry(string? value)
+    {
+        _log.Add(new Entry(_term, value));
+        Array.ForEach(_peers, Replicate);
+    }
+
+    // The leader does not wait for the reply. If a message is lost, the follower rejects the next one.
+    private void Replicate(IActorRef peer)
+    {
+        var append = _log.CreateAppend(_term, after: _followers[peer].SentIndex);
+        _followers[peer].SentIndex += append.Entries.Length;
+        peer.Tell(append);
+    }
+
+    private void OnAppend(Append append)
+    {
+        AdvanceTerm(append.Term);
+        if (append.Term == _term)
+        {
+            SetLeader(Sender);
+            RestartElectionTimer();
+        }
+        Sender.Tell(append.Term == _term && _log.TryAppend(append)
+            ? new AppendReply(_term, IsAccepted: true, append.After + append.Entries.Length)
+            : new AppendReply(_term, IsAccepted: false, _log.CommitIndex));
+    }
+
+    private void OnAppendReply(AppendReply reply)
+    {
+        AdvanceTerm(reply.Term);
+        if (reply.Term < _term || !_followers.TryGetValue(Sender, out var follower))
+            return;
+        follower.MatchIndex = Math.Max(follower.MatchIndex, reply.MatchIndex);
+        if (!reply.IsAccepted)
+            follower.SentIndex = reply.MatchIndex;
+        if (follower.SentIndex < _log.LastIndex)
+            Replicate(Sender);
+        Commit();
+    }
+
+    private void Commit()
+    {
+        var matches = _followers.Values.Select(follower => follower.MatchIndex);
+        var onMajority = matches.OrderDescending().ElementAt(PeersNeeded - 1);
+        if (_log.TermAt(onMajority) == _term) // An entry of an earlier term can be replaced even on a majority.
+            _log.Commit(onMajority);
+        while (_pendingWrites.TryPeek(out var write) && write.Reply.Index <= _log.CommitIndex)
+            _pendingWrites.Dequeue().Client.Tell(write.Reply);
+    }
+
+    /// <summary>How much of its log the leader has sent to a follower, and how much that follower confirmed.</summary>
+    private sealed class Progress
+    {
+        public int SentIndex { get; set; }
+
+        public int MatchIndex { get; set; }
+    }
+
+    private sealed record ElectionDue : INoSerializationVerificationNeeded;
+
+    private sealed record HeartbeatDue : INoSerializationVerificationNeeded;
+}
