@@ -22,6 +22,19 @@ public sealed class PagesTests
         Assert.Contains(shown.Text, WorkingCopy.Read("src/samples/ClusteredNode/Program.cs"), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("DeclareTraits")]
+    [InlineData("PrimarySuspected")]
+    public void The_traits_and_the_advice_for_raft_are_those_of_the_sample(string topic)
+    {
+        var shown = Pages.Fences("docs/raft.md", WorkingCopy.Read("docs/raft.md"))
+            .Single(fence => fence.Text.Contains(topic, StringComparison.Ordinal));
+
+        Assert.Subset(Lines(WorkingCopy.Read("src/samples/ActorRaft/RaftCircuits.cs")), Lines(shown.Text));
+
+        static HashSet<string> Lines(string text) => [.. text.Split('\n', StringSplitOptions.TrimEntries)];
+    }
+
     [Fact]
     public void Every_fence_is_of_a_language_that_is_checked_or_shown_only() => Assert.All(
         Pages.All.SelectMany(page => Pages.Fences(page, WorkingCopy.Read(page))),
