@@ -24,7 +24,7 @@ internal sealed class SourceFile(string path, string text)
     // From the project's folder down, without the folders that only group projects or layers.
     private string[] Folders => Path.Split('/')[1..^1] switch
     {
-        ["demo", .. var rest] => rest,
+        ["demo" or "samples", .. var rest] => rest,
         ["CretoAkka", "Actors" or "Link" or "Breaker", .. var rest] => ["CretoAkka", .. rest],
         var all => all,
     };
