@@ -51,7 +51,7 @@ public static class CircuitDashboardExtensions
         ArgumentNullException.ThrowIfNull(pattern);
         var path = "/" + pattern.Trim('/');
         var earlierPages = MappedPages.Add(routes, path);
-        var options = new CircuitDashboardOptions();
+        var options = new CircuitDashboardOptions { PagePath = path };
         configure?.Invoke(options);
         var services = routes.ServiceProvider;
         var time = services.GetService<TimeProvider>() ?? TimeProvider.System;

@@ -26,6 +26,9 @@ public sealed class CircuitDashboardOptions
     /// only if <see cref="DashboardSettings.AllowControl"/> is true.
     /// </summary>
     public DashboardPanel? Panel { get; set; }
+
+    /// <summary>The path at which the page is mapped.</summary>
+    internal string PagePath { get; init; } = "/";
 }
 
 /// <summary>A group of buttons that run commands of the application. Immutable.</summary>

@@ -52,6 +52,7 @@ internal sealed class CircuitSource(
             return new NodeJson(Node, Instance, [], Running: false, Timeline.Now, Quorum: null, [])
             {
                 Runbook = runbook,
+                Page = options.PagePath,
             };
         var (peers, quorum) = (found.GetPeers(), found.GetQuorum());
         return new NodeJson(
@@ -64,6 +65,7 @@ internal sealed class CircuitSource(
             [.. peers.Select(Read)])
         {
             Runbook = runbook,
+            Page = options.PagePath,
         };
 
         CircuitJson Read(PeerReport peer)

@@ -23,6 +23,9 @@ internal sealed record NodeJson(
 {
     /// <summary>The location of the runbook for this node.</summary>
     public required string Runbook { get; init; }
+
+    /// <summary>The path at which the page is mapped. The node serves a copy of the runbook below it.</summary>
+    public required string Page { get; init; }
 }
 
 /// <summary>The membership and the isolation budget, as JSON. The values are weights.</summary>

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using CretoAkka.Configuration;
 
 namespace CretoAkka.Node.Operators;
 
@@ -27,6 +28,14 @@ internal sealed record NodeReading
 
     /// <summary>The URL of the runbook. Empty if the node's version does not report it.</summary>
     public string Runbook { get; set; } = "";
+
+    /// <summary>The path of the live page. Older nodes do not report it, and usually have the default.</summary>
+    public string Page { get; set; } = "/circuits";
+
+    /// <summary>Replaces the default runbook, which is a file of the repository, by the node's own copy.</summary>
+    public NodeReading WithRunbookOf(NodeUrl node) => Runbook == DashboardSettings.ReadOnly.Runbook
+        ? this with { Runbook = $"{node}/" + $"{Page}/runbook.html".TrimStart('/') }
+        : this;
 
     /// <summary>Parses the JSON. Returns null if it is not a valid report.</summary>
     public static NodeReading? TryParse(string json)

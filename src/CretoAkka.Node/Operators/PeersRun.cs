@@ -64,7 +64,7 @@ internal sealed class PeersRun(
         try
         {
             var json = await client.ReadAsync(cancellation);
-            var node = NodeReading.TryParse(json)
+            var node = NodeReading.TryParse(json)?.WithRunbookOf(url)
                 ?? throw new OperatorException($"{url} did not send the state of circuits. Check the address.");
             if (options.Json)
                 await output.WriteLineAsync(json);

@@ -63,7 +63,7 @@ internal sealed class WatchRun(IReadOnlyList<NodeUrl> nodes, IWatchView view, Ti
         {
             await foreach (var json in client.StreamAsync(cancellation))
             {
-                if (NodeReading.TryParse(json) is not { } reading)
+                if (NodeReading.TryParse(json)?.WithRunbookOf(node) is not { } reading)
                     return new OperatorException($"{node} did not send the state of circuits. Check the address.");
                 came();
                 lock (_viewing)

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Dashboard;
 using CretoAkka.Dashboard.Tests;
 using CretoAkka.Experiments;
 using CretoAkka.Node.Commands;
@@ -32,7 +33,23 @@ public sealed class PeersRunTests
         Assert.Matches("^node-2  Open    [0-9]{2}:[0-9]{2} .*ConsecutiveFailures \\(Reported\\)", lines[2]);
         Assert.StartsWith("node-3  Closed  ", lines[3], StringComparison.Ordinal);
         Assert.EndsWith("  1", lines[2], StringComparison.Ordinal); // trips
-        Assert.Equal("what to do: docs/runbook.md#circuitopen", lines[4]);
+        Assert.Equal($"what to do: {host.Url}circuits/runbook.html#circuitopen", lines[4]);
+    }
+
+    [Theory]
+    [InlineData("/")]
+    [InlineData("/ops/peers")]
+    public async Task The_link_to_the_runbook_works_wherever_the_page_is_mapped(string path)
+    {
+        await using var host = await Host.StartAsync(map: app => app.MapCircuitDashboard(path));
+        for (var i = 0; i < CircuitPolicy.Default.FailureThreshold; i++)
+            host.Circuits.RecordFailure("node-2");
+
+        await RunAsync(host);
+
+        using var http = new HttpClient();
+        var link = new Uri(Lines(_output)[^1]["what to do: ".Length..]);
+        Assert.Contains($"id=\"{link.Fragment[1..]}\"", await http.GetStringAsync(link), StringComparison.Ordinal);
     }
 
     [Fact]
