@@ -36,7 +36,8 @@ internal sealed class NodeCommands
 
     private readonly Option<TourKind> _tour = new("--tour")
     {
-        Description = "Faults on node-4: none, or default (hang, recover, kill, restart, lie). [default: default]",
+        Description = "Faults on node-4: none, or default (hang, recover, kill, restart, lie, cut a link). "
+            + "[default: default]",
         HelpName = "none|default",
         DefaultValueFactory = _ => TourKind.Default,
         CustomParser = TourText.Parse,

@@ -112,7 +112,7 @@ public sealed class NodeCommandsTests
 
         Assert.Contains("--duration", _output.ToString(), StringComparison.Ordinal);
         Assert.Contains("curl -X PUT", _output.ToString(), StringComparison.Ordinal);
-        Assert.Contains("restart, lie)", _output.ToString(), StringComparison.Ordinal);
+        Assert.Contains("lie, cut a link)", _output.ToString(), StringComparison.Ordinal);
         Assert.Null(_asked);
     }
 
