@@ -13,8 +13,11 @@ internal static class Banner
         var urls = Enumerable.Range(ports.First, Cluster.Size)
             .Select(port => Invariant($"http://127.0.0.1:{port}")).ToArray();
         var (circuit, adaptive) = (creto.Default.Circuit, creto.Default.AdaptiveTimeout);
-        yield return $"{urls[0]}  (node-1; the others: {string.Join(' ', urls.Skip(1))})";
-        yield return $"  curl -X PUT -d 1 {urls[0]}/kv/a; curl {urls[1]}/kv/a; curl {urls[2]}/api/circuits";
+        yield return $"{urls[0]}  (node-1)";
+        yield return $"others:   {string.Join(' ', urls.Skip(1))}";
+        yield return $"write:    curl -X PUT -d 1 {urls[0]}/kv/a";
+        yield return $"read:     curl {urls[1]}/kv/a";
+        yield return $"status:   curl {urls[2]}/api/circuits";
         yield return Page(ports.First, token: null);
         if (token is not null)
             yield return Page(ports.First, token);
@@ -22,14 +25,16 @@ internal static class Banner
             $"circuits: open after {circuit.FailureThreshold} failures for {Text(circuit.OpenTimeout)}, ")
             + Invariant($"closed after {circuit.SuccessThreshold} successes");
         yield return $"sessions: acknowledged within {Text(creto.Session.MinTimeout)} to "
-            + $"{Text(adaptive?.MaxTimeout ?? creto.Default.RequestTimeout)}, "
-            + $"kept alive every {Text(creto.Session.KeepAlive)}, "
+            + $"{Text(adaptive?.MaxTimeout ?? creto.Default.RequestTimeout)},";
+        yield return $"          kept alive every {Text(creto.Session.KeepAlive)}, "
             + $"probed every {Text(creto.Session.ProbeInterval)} while open";
         if (options.Tour != TourKind.None)
-            yield return $"tour:     node-4 hangs after {Text(demo.Before)} for at least {Text(demo.HangFor)}, "
-                + $"is killed {Text(demo.Between)} after it is back, "
-                + $"restarts with empty memory after at least {Text(demo.DownFor)}, "
-                + $"lies {Text(demo.Between)} after that, and then loses its link to node-1";
+        {
+            yield return $"tour:     node-4 hangs after {Text(demo.Before)} for at least {Text(demo.HangFor)},";
+            yield return $"          is killed {Text(demo.Between)} after it is back,";
+            yield return $"          restarts with empty memory after at least {Text(demo.DownFor)},";
+            yield return $"          lies {Text(demo.Between)} after that, and then loses its link to node-1";
+        }
         yield return options.Duration is { } duration
             ? $"ends:     after {Text(duration)}, or with Ctrl-C"
             : "ends:     with Ctrl-C" + (options.Input is null ? "" : ", or the end of the input");

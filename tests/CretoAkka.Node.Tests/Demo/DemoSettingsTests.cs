@@ -1,5 +1,7 @@
 using Akka.Configuration;
+using CretoAkka.Configuration;
 using CretoAkka.Node.Demo;
+using CretoAkka.Replicas.Http;
 
 namespace CretoAkka.Node.Tests.Demo;
 
@@ -80,6 +82,16 @@ public sealed class DemoSettingsTests
         usesSockets,
         DemoConfiguration.Load(profile is null ? null : new FileInfo(profile)).ToConfig()
             .HasPath("akka.remote.dot-netty.tcp.transport-class"));
+
+    [Fact]
+    public void The_banner_fits_into_80_columns()
+    {
+        using var ports = HttpPorts.TakeFree(Cluster.Size, from: 19_080);
+
+        var lines = Banner.Lines(ports, CretoSettings.From(Demo), DemoSettings.From(Demo, "demo.conf"), new(), new string('f', 32));
+
+        Assert.All(lines, line => Assert.InRange(line.Length, 1, 80));
+    }
 
     [Theory]
     [InlineData("demo = 1")]
