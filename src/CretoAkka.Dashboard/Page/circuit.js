@@ -7,7 +7,7 @@ export const positions = {
   open: { word: "Open", tone: "open" },
   half: { word: "Half-open", tone: "half" },
   suspected: { word: "Suspected", tone: "suspected" },
-  detoured: { word: "Closed", tone: "half" },
+  detoured: { word: "Detour", tone: "half" },
   notHeard: { word: "No answer yet", tone: "idle" },
   quarantined: { word: "Quarantined", tone: "open" },
   forcedOpen: { word: "Forced open", tone: "open" },

@@ -59,8 +59,9 @@ public sealed class TroublePageTests(Chromium chromium)
         await using var host = await Host.StartAsync(system: network.Nodes["node-1"].System);
         await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
 
-        await Expect(page.Page.Locator("table.matrix td[title='node-1 to node-3: Closed via node-2']")).ToContainTextAsync("via node-2", Patient);
+        await Expect(page.Page.Locator("table.matrix td[title='node-1 to node-3: Detour via node-2']")).ToContainTextAsync("via node-2", Patient);
         await Expect(page.Page.Locator("#troubles li a[href$='#linkcut']")).ToHaveTextAsync("What to do: LinkCut", new() { Timeout = Patient.Timeout });
+        await Expect(page.Page.Locator("#troubles .pill")).ToHaveTextAsync("Detour");
         await Expect(page.Page.GetByText("Degraded", new() { Exact = true })).ToBeVisibleAsync();
         await page.PictureAsync("detour");
         Assert.Empty(page.Errors);
