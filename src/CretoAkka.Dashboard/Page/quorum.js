@@ -101,8 +101,9 @@ const viewOf = (state) => `as ${state.node} sees it${state.instance ? ` · insta
 
 function loose(state, opened, stale, hasTrouble) {
   const reached = state.circuits.filter(isReached).length;
+  const missing = reached === 0 ? "None reachable" : "Some cut off";
   return {
-    verdict: stale ? "Stale" : reached === state.circuits.length ? "All reachable" : "Some cut off",
+    verdict: stale ? "Stale" : reached === state.circuits.length ? "All reachable" : missing,
     tone: stale ? "idle" : reached === state.circuits.length && !hasTrouble ? "closed" : "half",
     sentence: `${reached} of ${plural(state.circuits.length, "peer", "peers")} reachable, ${opened}`,
     detail: `${viewOf(state)} · no members are declared, so any number of circuits may open`,

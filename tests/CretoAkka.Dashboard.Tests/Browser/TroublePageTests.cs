@@ -68,6 +68,20 @@ public sealed class TroublePageTests(Chromium chromium)
     }
 
     [ChromiumFact]
+    public async Task Without_members_the_verdict_says_whether_any_peer_is_still_reached()
+    {
+        await using var host = await Host.StartAsync();
+        host.Circuits.AddPeer("node-2");
+        host.Circuits.ForceOpen("node-3");
+        await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
+        await Expect(page.Page.Locator(".verdict")).ToContainTextAsync("Some cut off", Patient);
+
+        host.Circuits.ForceOpen("node-2");
+
+        await Expect(page.Page.Locator(".verdict")).ToContainTextAsync("None reachable", Patient);
+    }
+
+    [ChromiumFact]
     public async Task Refused_trips_are_explained_in_a_sentence_and_only_if_there_are_some()
     {
         await using var host = await Host.StartAsync();
