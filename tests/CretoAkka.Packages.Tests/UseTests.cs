@@ -28,6 +28,7 @@ public sealed class UseTests(PackageFeed feed)
         await using var two = RunningCommand.DotNet(folder, "run", "--no-build", "node-2.conf");
 
         await one.SaysAsync(" INF] PeerCircuits "); // The end of a time, a level and a source.
+        await one.SaysAsync(" INF] host: Application started");
         await one.SaysAsync("node-2 votes for ");
         await two.SaysAsync("node-1 votes for ");
         using var http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{Port(ports, "5101")}") };
