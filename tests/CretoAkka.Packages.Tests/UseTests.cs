@@ -37,6 +37,7 @@ public sealed class UseTests(PackageFeed feed)
             "circuit_breaker_state{peer_id=\"node-2\"} 0", await http.GetStringAsync("/metrics"),
             StringComparison.Ordinal);
         Assert.Contains("<html", await http.GetStringAsync("/circuits"), StringComparison.Ordinal);
+        Assert.Equal(await http.GetStringAsync("/circuits"), await http.GetStringAsync("/"));
     }
 
     [Fact]
