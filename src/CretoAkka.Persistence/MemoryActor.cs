@@ -139,7 +139,7 @@ internal sealed class MemoryActor : ReceiveActor, IWithTimers
         {
             _memory.Restore(open, charged);
             _log.Warning(
-                "Restored {Open} open circuits and {Charged} quarantines of the last process",
+                "Restored the circuits of the last process: {Open} open, {Charged} quarantined",
                 open.Count, charged.Count);
         }
         _backoff = FirstBackoff;

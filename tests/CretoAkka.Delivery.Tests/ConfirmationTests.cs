@@ -27,7 +27,7 @@ public sealed class ConfirmationTests : TwoNodes
         Assert.Empty(A.EventsOf<CircuitOpened>());
         Assert.Equal((1, sent - 1), (Stats.Ledger.Exhausted, Stats.Ledger.Delivered));
         Assert.Contains("did not confirm it", Assert.Single(A.Warnings), StringComparison.Ordinal);
-        Assert.Contains("were not confirmed", Assert.Single(B.Warnings), StringComparison.Ordinal);
+        Assert.Contains("did not confirm", Assert.Single(B.Warnings), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -4,7 +4,7 @@ namespace CretoAkka.Delivery.Tests;
 public sealed class DropWarningTests : TwoNodes
 {
     private IEnumerable<string> Counts =>
-        A.Warnings.Where(warning => warning.Contains("were dropped:", StringComparison.Ordinal)).Select(warning => warning.Split(':')[0]);
+        A.Warnings.Where(warning => warning.Contains(" dropped:", StringComparison.Ordinal)).Select(warning => warning.Split(':')[0]);
 
     [Fact]
     public void The_warnings_count_every_dropped_message_and_come_at_most_once_a_minute()
@@ -25,15 +25,17 @@ public sealed class DropWarningTests : TwoNodes
         Assert.Equal(["2000 messages for b were dropped", "12 messages for b were dropped"], Counts);
     }
 
-    [Fact]
-    public void Messages_that_expire_are_counted_in_a_warning()
+    [Theory]
+    [InlineData(1, "1 message for b was dropped")]
+    [InlineData(40, "40 messages for b were dropped")]
+    public void Messages_that_expire_are_counted_in_a_warning(int count, string expected)
     {
         Start("creto.circuit-breaker.fallback.max-queue-time = 10s");
         CutUntilOpen();
-        Send(0, 40, Bulk);
+        Send(0, count, Bulk);
         Pass(12);
 
-        Assert.Equal(["40 messages for b were dropped"], Counts);
+        Assert.Equal([expected], Counts);
         Assert.Contains(A.Warnings, warning => warning.Contains("max-queue-time", StringComparison.Ordinal));
     }
 }

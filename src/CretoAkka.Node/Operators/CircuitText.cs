@@ -85,7 +85,8 @@ internal static class CircuitText
     public static string Head(NodeReading node) => node switch
     {
         { Running: false } => $"{Name(node)} is down",
-        { Quorum: not { } } => Text($"{Name(node)}: {node.Circuits.Length} peers"),
+        { Quorum: null, Circuits.Length: 1 } => $"{Name(node)}: 1 peer",
+        { Quorum: null } => Text($"{Name(node)}: {node.Circuits.Length} peers"),
         { Quorum: { } q } => Text($"{Name(node)}: {q.Reached} of {q.Total} reached, {q.Quorum} needed; ")
             + Text($"{q.Cut} of {q.Limit} cut off{(q.LocalIsolation ? "; this node seems to be cut off" : "")}"),
     };
@@ -99,7 +100,7 @@ internal static class CircuitText
         $"{node.Time.UtcDateTime:HH:mm:ss.f}  {Printable(node.Node)}: {Printable(circuit.Peer)} is ")
         + $"{Position(circuit)}{(circuit.Cause is "" or "None" ? "" : " because of " + Printable(circuit.Cause))}"
         + (Since(circuit, node.Time) is { Length: > 0 } since ? $", in trouble since {since}" : "")
-        + (FailedProbes(circuit) is { Length: > 0 } failed ? $", {failed} probes failed" : "");
+        + FailedProbes(circuit) switch { "" => "", "1" => ", 1 probe failed", var count => $", {count} probes failed" };
 
     /// <summary>Replaces terminal control characters and truncates the text.</summary>
     public static string Printable(string text, int longest = NameLength)

@@ -66,7 +66,7 @@ internal sealed class RegistrationCheck(PayloadCodec codec, IScheduler scheduler
         var flaws = types.Select(codec.FlawOf).OfType<string>().ToList();
         if (flaws.Count > 0)
             log.Warning(
-                "{Count} registered types cannot be sent. {Reasons} Mark types that stay on this node with "
+                "{Count} of the registered types cannot be sent. {Reasons} Mark types that stay on this node with "
                 + "INoSerializationVerificationNeeded",
                 flaws.Count,
                 string.Join(' ', flaws.Take(MaxListed)) + (flaws.Count > MaxListed ? " There are more." : ""));

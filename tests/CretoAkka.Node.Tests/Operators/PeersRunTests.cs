@@ -162,7 +162,7 @@ public sealed class PeersRunTests
         bulk.AddPeer("node-3");
 
         Assert.Equal(0, await RunAsync(host, "--instance", "bulk"));
-        Assert.Equal("node-1, bulk: 1 peers", Lines(_output)[0]);
+        Assert.Equal("node-1, bulk: 1 peer", Lines(_output)[0]);
         Assert.Equal(0, await ActAsync(host, "--instance", "bulk", "--force-open", "node-3"));
         Assert.Equal(CircuitMode.ForcedOpen, bulk.GetStats("node-3").Mode);
 

@@ -141,7 +141,7 @@ public sealed class LostMessageTests : VirtualNetworkTest
         Network.Settle();
         Assert.Equal([1, 2], dropped.Messages.Cast<Dropped>().Select(d => d.Message));
         Assert.Contains(
-            "2 messages for b did not arrive: b was removed before it had acknowledged it.", a.Warnings);
+            "2 of the messages for b did not arrive: b was removed before it had acknowledged it.", a.Warnings);
     }
 
     [Fact]

@@ -134,7 +134,7 @@ internal sealed class CircuitMailbox(ITimeProvider time, Action<int>? reportUnse
         public override IMessageQueue Create(IActorRef owner, ActorSystem system) => new CircuitMailbox(
             system.Scheduler,
             count => system.Log.Info(
-                "{Count} messages did not arrive: they were still in the mailbox of {Circuit} when it stopped. Before "
+                "{Count} of the messages in the mailbox of {Circuit} did not arrive, because it stopped. Before "
                 + "a shutdown, send bursts with SendAsync, or raise creto.session.flush-timeout",
                 count, owner.Path));
     }

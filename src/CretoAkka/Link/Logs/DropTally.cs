@@ -54,7 +54,9 @@ internal sealed class DropTally(TimeProvider time, ILoggingAdapter log)
     private void Log(PeerId peer, string reason, Entry entry)
     {
         entry.Timer.Dispose();
-        if (entry.Count > 0)
+        if (entry.Count == 1)
+            log.Warning("{Count} message for {Peer} was dropped: {Reason}", entry.Count, peer, reason);
+        else if (entry.Count > 1)
             log.Warning("{Count} messages for {Peer} were dropped: {Reason}", entry.Count, peer, reason);
     }
 

@@ -141,8 +141,8 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
     {
         if (ShouldLog(_unread, peer.Value, "", nameof(Unconfirmed), out _))
             _log.Warning(
-                "{Count} messages of {Peer} were not confirmed within creto.session.delivery-timeout. The target "
-                + "must answer each Delivery with Processed, also after an exception",
+                "The target did not confirm {Count} of the messages from {Peer} within creto.session.delivery-timeout. "
+                + "It must answer each Delivery with Processed, also after an exception",
                 count, peer);
     }
 
@@ -178,9 +178,9 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
     public void Ended(PeerId peer, int count, string reason, bool isExpected)
     {
         if (isExpected)
-            _log.Info("{Count} messages for {Peer} did not arrive: {Reason}", count, peer, reason);
+            _log.Info("{Count} of the messages for {Peer} did not arrive: {Reason}", count, peer, reason);
         else
-            _log.Warning("{Count} messages for {Peer} did not arrive: {Reason}", count, peer, reason);
+            _log.Warning("{Count} of the messages for {Peer} did not arrive: {Reason}", count, peer, reason);
     }
 
     /// <summary>
