@@ -18,10 +18,26 @@ internal static class CircuitGraph
         {
             if (Changes(step, automaticOnly))
                 lock (guard)
-                    Add(edges, step);
+                    Add(edges, (Name(step.Before), Name(step.After)), step.After.Cause);
             return true;
         });
+        foreach (var (before, after) in automaticOnly ? [] : BeyondTheSpecification(numbers.Policy))
+            Add(causes, (before.State.ToString(), after.State.ToString()), after.Cause);
         return Draw(causes);
+    }
+
+    // The specification has no kinds of failure, early probes or returning peers, so the real circuit takes these steps.
+    private static IEnumerable<(Circuit Before, Circuit After)> BeyondTheSpecification(CircuitPolicy policy)
+    {
+        var closed = Circuit.Create(policy);
+        Circuit Fail(FailureCause cause) =>
+            closed.Step(CircuitInput.Fail(closed.Generation, cause: cause, rateExceeded: true), TimeSpan.Zero, policy).Next;
+        var open = Fail(FailureCause.Disconnected);
+        yield return (closed, open);
+        yield return (closed, Fail(FailureCause.Stuck));
+        yield return (closed, Fail(FailureCause.Slow));
+        yield return (closed, closed.Recall(open, TimeSpan.Zero, policy, mayOpen: true));
+        yield return (open, open.Step(CircuitInput.EarlyProbe(), TimeSpan.Zero, policy).Next);
     }
 
     private static bool Changes(Transition<SpecState> step, bool automaticOnly)
@@ -34,12 +50,11 @@ internal static class CircuitGraph
     }
 
     private static void Add(
-        SortedDictionary<(string From, string To), SortedSet<string>> edges, Transition<SpecState> step)
+        SortedDictionary<(string From, string To), SortedSet<string>> edges, (string, string) edge, TransitionCause cause)
     {
-        var edge = (Name(step.Before), Name(step.After));
         if (!edges.TryGetValue(edge, out var causes))
             edges.Add(edge, causes = new SortedSet<string>(StringComparer.Ordinal));
-        causes.Add(step.After.Cause.ToString());
+        causes.Add(cause.ToString());
     }
 
     private static string Draw(SortedDictionary<(string From, string To), SortedSet<string>> causes)

@@ -1,3 +1,4 @@
+using CretoAkka.Core.Circuits;
 using CsCheck;
 using Xunit.Abstractions;
 
@@ -90,11 +91,13 @@ public class CircuitSpecTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void The_graph_with_operators_has_every_mode()
+    public void The_graph_with_operators_has_every_mode_and_every_cause()
     {
         var graph = CircuitGraph.Mermaid(SpecNumbers.Defaults, automaticOnly: false);
 
         output.WriteLine(graph);
+        var causes = graph.Split('\n').SelectMany(line => line.Split([": ", ", "], StringSplitOptions.None).Skip(1));
+        Assert.Equal([nameof(TransitionCause.None)], Enum.GetNames<TransitionCause>().Except(causes, StringComparer.Ordinal));
         Assert.Contains("    ForcedOpen --> HalfOpen: ForceExpired\n", graph, StringComparison.Ordinal);
         Assert.Contains("    Quarantined --> HalfOpen: QuarantineReleased\n", graph, StringComparison.Ordinal);
     }
