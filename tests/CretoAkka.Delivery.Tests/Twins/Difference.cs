@@ -2,7 +2,7 @@ namespace CretoAkka.Delivery.Tests.Twins;
 
 /// <summary>
 /// The ways in which a peer's reference may differ from a remote reference. Each is a row of the table "Differences
-/// from Akka.Remote" in docs/embedding.md, and the twin test allows no others.
+/// from Akka.Remote" in docs/messages.md, and the twin test allows no others.
 /// </summary>
 internal static class Difference
 {
@@ -34,7 +34,7 @@ internal static class Difference
     public const string Hashing = "Consistent-hashing routers";
 
     /// <summary>No program has keys.</summary>
-    public const string ThirdNode = "With keys, a reply from a third node";
+    public const string ThirdNode = "With signing keys, a reply from a third node";
 
     /// <summary>No program blocks a thread.</summary>
     public const string Dispatcher = "Actors that block the default dispatcher";
