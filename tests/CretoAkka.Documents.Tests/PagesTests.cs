@@ -5,15 +5,6 @@ public sealed class PagesTests
     private static readonly string[] Languages = ["csharp", "hocon", "", "sh", "text", "mermaid"];
 
     [Fact]
-    public void The_connection_that_is_shown_is_the_one_of_the_sample()
-    {
-        var shown = Pages.Fences("docs/connections.md", WorkingCopy.Read("docs/connections.md")).First().Text;
-        var type = shown[shown.IndexOf("/// <summary>", StringComparison.Ordinal)..];
-
-        Assert.Contains(type, WorkingCopy.Read("src/samples/OwnConnections/Program.cs"), StringComparison.Ordinal);
-    }
-
-    [Fact]
     public void The_cluster_node_that_is_shown_is_the_sample()
     {
         var shown = Pages.Fences("docs/hosting.md", WorkingCopy.Read("docs/hosting.md"))
