@@ -15,6 +15,7 @@ internal sealed class Snippet
         global using System.Collections.Generic;
         global using System.IO;
         global using System.Linq;
+        global using System.Net.Http;
         global using System.Threading;
         global using System.Threading.Tasks;
         global using static ReadersOwn;

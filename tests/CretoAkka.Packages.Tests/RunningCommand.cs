@@ -30,6 +30,8 @@ internal sealed class RunningCommand : IAsyncDisposable
     {
         bool HasSaid() => _said.Skip(skip).Any(line => line.Contains(what, StringComparison.Ordinal));
         await Await.ThatAsync(() => HasSaid() || _process.HasExited, $"it said '{what}'", Command.Limit);
+        if (!HasSaid())
+            await _process.WaitForExitAsync().WaitAsync(Command.Limit); // This also waits for its last lines.
         Assert.True(HasSaid(), $"It ended without '{what}':\n{string.Join('\n', _said)}");
     }
 

@@ -9,7 +9,7 @@ namespace CretoAkka.Packages.Tests;
 [Trait("Category", "Long")]
 public sealed class UseTests(PackageFeed feed)
 {
-    private const string Arrived = "node-2 sent Accepted { Number = 7 }";
+    private const string Arrived = "Accepted { Number = 2 }";
 
     private static readonly string[] ShownPorts = ["2551", "2552", "5101", "5102"];
 

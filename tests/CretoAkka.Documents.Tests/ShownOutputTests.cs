@@ -4,21 +4,26 @@ using CretoAkka.Samples.Tests;
 
 namespace CretoAkka.Documents.Tests;
 
-public sealed class ReadmeProgramTests
+public sealed class ShownOutputTests
 {
-    private const string Reply = "node-2 sent Accepted { Number = 7 }";
-
-    [Fact]
-    public async Task The_program_of_the_README_gets_its_reply_over_Akka_Remote()
+    [Theory]
+    [InlineData("README.md")]
+    [InlineData("docs/calls.md")]
+    public async Task The_first_program_of_a_page_prints_the_lines_that_the_page_shows(string page)
     {
-        var code = Pages.FencesIn("csharp").First(fence => fence.Page == "README.md").Text
+        var shown = Pages.FencesIn("text").First(fence => fence.Page == page).Text.Split('\n');
+        var code = Pages.FencesIn("csharp").First(fence => fence.Page == page).Text
             .Replace("2551", "0", StringComparison.Ordinal)
             .Replace("2552", $"{NodeFiles.FreePort()}", StringComparison.Ordinal);
 
         using var program = Start(new Snippet(code));
         try
         {
-            Assert.Contains(Reply, await ReadUntilReplyAsync(program.StandardOutput).WaitAsync(Await.Limit));
+            var output = await program.StandardOutput.ReadToEndAsync().WaitAsync(Await.Limit);
+            await program.WaitForExitAsync().WaitAsync(Await.Limit);
+
+            Assert.Equal(shown, output.Split(Environment.NewLine).Where(shown.Contains));
+            Assert.Equal(0, program.ExitCode);
         }
         finally
         {
@@ -29,17 +34,9 @@ public sealed class ReadmeProgramTests
     // The program lies beside this assembly, and so finds the same dependencies.
     private static Process Start(Snippet snippet)
     {
-        var program = Path.Combine(AppContext.BaseDirectory, "ReadmeProgram.exe");
+        var program = Path.Combine(AppContext.BaseDirectory, "ShownProgram.exe");
         var runtime = Path.ChangeExtension(typeof(Snippet).Assembly.Location, "runtimeconfig.json");
         snippet.Save(program);
         return Process.Start(new ProcessStartInfo("dotnet", ["exec", "--runtimeconfig", runtime, program]) { UseShellExecute = false, RedirectStandardOutput = true })!;
-    }
-
-    private static async Task<List<string>> ReadUntilReplyAsync(StreamReader output)
-    {
-        List<string> lines = [];
-        while (lines is not [.., Reply] && await output.ReadLineAsync() is { } line)
-            lines.Add(line);
-        return lines;
     }
 }
