@@ -17,6 +17,9 @@ public sealed class PreviousReleaseTests(PackageFeed feed)
     public Task A_binary_of_1_0_0_behaves_the_same_on_the_assemblies_of_today() => CompareAsync("5db55b18");
 
     [Fact]
+    public Task A_binary_of_1_1_0_behaves_the_same_on_the_assemblies_of_today() => CompareAsync("4a1982ae");
+
+    [Fact]
     public async Task A_raft_whose_other_follower_runs_1_1_0_elects_by_its_timer_and_logs_no_error()
     {
         var sources = WorkingCopy.FilesIn("src/samples/ActorRaft", ".cs").ToArray();
@@ -53,13 +56,14 @@ public sealed class PreviousReleaseTests(PackageFeed feed)
 
     private async Task<(string Before, string Today)> BuildBothAsync(string commit, string[] libraries, params string[] sources)
     {
-        var release = feed.NewFolder($"release-{commit}");
+        var suffix = $"{commit}-{Path.GetFileName(sources[0]).Split('.')[0]}"; // Several programs use one release.
+        var release = feed.NewFolder($"release-{suffix}");
         var archive = Path.Combine(release, "sources.tar");
         await Command.RunAsync("git", WorkingCopy.Root, "archive", "-o", archive, commit, "src", "hocon", "docs/package.md");
         await TarFile.ExtractToDirectoryAsync(archive, release, overwriteFiles: false);
         var projects = libraries.Select(name => $"""<ProjectReference Include="{release}/src/{name}/{name}.csproj" />""");
         var packages = libraries.Select(name => $"""<PackageReference Include="{name}" Version="{PackageFeed.Version}" />""");
-        return (await BuildAsync($"before-{commit}", sources, projects), await BuildAsync($"today-{commit}", sources, packages));
+        return (await BuildAsync($"before-{suffix}", sources, projects), await BuildAsync($"today-{suffix}", sources, packages));
     }
 
     private async Task CompareAsync(string commit)
