@@ -28,6 +28,8 @@ internal sealed class Snippet
             public static readonly CancellationToken cancellationToken = default;
             public static ValueTask<Reply> PrepareAsync(CretoAkka.PeerId peer, CancellationToken ct) => default;
             public static bool TryPrepare(CretoAkka.PeerId peer) => true;
+            public sealed record Proposal(int Number);
+            public sealed record Accepted(int Number);
         }
 
         internal sealed record Vote(long View, long Number);
