@@ -410,11 +410,14 @@ internal sealed class VirtualTransport(VirtualNetwork network, string from, stri
 
 /// <summary>
 /// Represents the sender of a message from another node. Replies to this reference are sent back over the virtual
-/// network.
+/// network. As with Akka.Remote, its path has the address of that node.
 /// </summary>
 internal sealed class RemoteSender(VirtualNetwork network, VirtualNode at, string from, IActorRef origin)
-    : DirectActorRef(origin.Path, ((ExtendedActorSystem)at.System).Provider)
+    : DirectActorRef(PathOf(origin, from), ((ExtendedActorSystem)at.System).Provider)
 {
     protected override void TellInternal(object message, IActorRef sender) =>
         network.Send(at.Name, from, message, origin);
+
+    private static ActorPath PathOf(IActorRef actor, string node) =>
+        (new RootActorPath(new Address("akka.tcp", node, node, 1)) / actor.Path.Elements).WithUid(actor.Path.Uid);
 }
