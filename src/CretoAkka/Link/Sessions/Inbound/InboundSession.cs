@@ -26,31 +26,20 @@ internal sealed class InboundSession(
     // About one packet. On a slow link a larger frame would delay an acknowledgement by more than it can report.
     private const int MaxUrgentRideBytes = 1400;
 
-    // The real peer loses nothing by this limit, because its next frame makes it a sender again.
-    private static readonly TimeSpan MaxSecondSenderSilence = TimeSpan.FromSeconds(3);
-
     private readonly PeerSessions _sessions = node.InboundSessions.Acquire(gate.Peer.Id, node);
     private InboundAuthenticator? _authenticator;
     private ReportThrottle? _reports;
-    private IActorRef _sender = ActorRefs.Nobody;
+    private readonly AckRecipients _recipients = new();
     private TimeSpan? _nextWork;
     private TimeSpan? _nextAck;
-
-    // Set when authenticated frames arrive from two senders. The peer may have changed its path, or somebody replays
-    // its frames. This node cannot tell which, so both get the acknowledgements until one has fallen silent.
-    private IActorRef _secondSender = ActorRefs.Nobody;
-    private TimeSpan _secondSenderSeenAt;
 
     /// <summary>
     /// When <see cref="Advance"/> and <see cref="SendAck"/> must be called next. Null if nothing is scheduled.
     /// </summary>
     public TimeSpan? NextDue => Times.Earliest(_nextWork, _nextAck);
 
-    /// <summary>When the waiting acknowledgement must leave. Null if there is none.</summary>
-    public TimeSpan? AckDueAt => _nextAck;
-
     /// <summary>The address of the node that sends the frames. Null before the first frame.</summary>
-    public Address? Address => _sender.IsNobody() ? null : _sender.Path.Address;
+    public Address? Address => _recipients.Address;
 
     /// <summary>Identifies the process that sends the frames, with or without keys. 0 before the first frame.</summary>
     public long Process => _sessions.Active?.Process ?? gate.Peer.Session.Incarnation;
@@ -153,7 +142,7 @@ internal sealed class InboundSession(
             _sessions.Inbox?.CheckStuckTarget(now); // The frame may carry the first request of a target that has gone on.
             if (_sessions.Inbox is not { AckDueAt: { } due } inbox)
                 return null;
-            var mayRide = inbox.AcksMayRide && _secondSender.IsNobody() && transport.LeadsTo(_sender);
+            var mayRide = inbox.AcksMayRide && _recipients.AreReachedBy(transport);
             if (!mayRide && due > now)
                 return null;
             if (inbox.OwesAnswer || due <= now)
@@ -183,12 +172,7 @@ internal sealed class InboundSession(
         return new(node.Name, session.Inbox!.CreateAck(now)) { Key = session.Proof?.Keys.Acknowledgements };
     }
 
-    private void Send(Acknowledged acknowledged)
-    {
-        _sender.Tell(acknowledged, gate.Peer.Actor);
-        if (!_secondSender.IsNobody())
-            _secondSender.Tell(acknowledged, gate.Peer.Actor);
-    }
+    private void Send(Acknowledged acknowledged) => _recipients.Tell(acknowledged, gate.Peer.Actor);
 
     private PeerActivity HandleUnauthenticated(IInbound message, SessionRecord? session, IActorRef sender, TimeSpan now)
     {
@@ -217,7 +201,7 @@ internal sealed class InboundSession(
                 _sessions.Activate(session);
                 if (gate.Peer.Session.Incarnation != session.Process)
                     gate.Peer.Session = gate.Peer.Session with { Incarnation = session.Process };
-                _sender = sender;
+                _recipients.Reset(sender);
                 return Deliver(m, now) ? PeerActivity.NewData : PeerActivity.Alive;
             case Frame m when _sessions.IsActive(m.Nonce):
                 // The frame belongs to the active session but names another incarnation of this node, so it is damaged.
@@ -319,8 +303,7 @@ internal sealed class InboundSession(
         {
             CheckAddress(sender.Path.Address);
             Authenticator.BeginSession(message.Nonce);
-            _sender = sender;
-            _secondSender = ActorRefs.Nobody;
+            _recipients.Reset(sender);
         }
         if (Authenticator.Read(message) is not { } frame)
             return PeerActivity.Alive;
@@ -333,23 +316,8 @@ internal sealed class InboundSession(
         var hasNewMarker = Authenticator.TryAdvanceMarker(frame.Marker, now);
         if (!hasNewData && Authenticator.IsOutdated(frame.Marker))
             return PeerActivity.None; // With copies of the acknowledgements, its sender could hide a failed link.
-        AnswerTo(sender, isFresh: hasNewData || hasNewMarker, now);
+        _recipients.Add(sender, isFresh: hasNewData || hasNewMarker, now);
         return hasNewData ? PeerActivity.NewData : hasNewMarker ? PeerActivity.Alive : PeerActivity.None;
-    }
-
-    // Chooses who gets the acknowledgements. If a frame comes from a new sender, both that sender and the current
-    // sender get them. Either could be the real peer, because an attacker's copy of a frame may arrive before the
-    // original.
-    private void AnswerTo(IActorRef sender, bool isFresh, TimeSpan now)
-    {
-        if (!sender.Equals(_sender))
-        {
-            _secondSender = isFresh ? _sender : sender;
-            _sender = isFresh ? sender : _sender;
-            _secondSenderSeenAt = now;
-        }
-        else if (now - _secondSenderSeenAt > MaxSecondSenderSilence)
-            _secondSender = ActorRefs.Nobody;
     }
 }
 
