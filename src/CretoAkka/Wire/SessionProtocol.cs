@@ -78,6 +78,9 @@ internal static class SessionProtocol
         /// </summary>
         public bool IsUnnamed { get; init; }
 
+        /// <summary>The name under which the sender has added the receiver. Empty if it does not say.</summary>
+        public string To { get; init; } = "";
+
         /// <summary>How often the sender checks an idle session. Zero if it does not say.</summary>
         public TimeSpan KeepAlive { get; init; }
 

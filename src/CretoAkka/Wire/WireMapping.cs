@@ -25,6 +25,7 @@ internal static class WireMapping
         LowestVersion = (uint)m.LowestVersion,
         HighestVersion = (uint)m.HighestVersion,
         Unnamed = m.IsUnnamed,
+        To = m.To,
         KeepAlive = (uint)m.KeepAlive.TotalMilliseconds,
         Cluster = m.Cluster is null ? null : new() { Uid = m.Cluster.Uid, Roles = { m.Cluster.Roles } },
         Key = ToWire(m.Proof?.Key),
@@ -100,6 +101,7 @@ internal static class WireMapping
         new(m.From, m.Nonce, m.Incarnation, m.Ping, VersionOf(m.LowestVersion), VersionOf(m.HighestVersion))
         {
             IsUnnamed = m.Unnamed,
+            To = PeerId.IsValid(m.To) ? m.To : "",
             KeepAlive = TimeSpan.FromMilliseconds(m.KeepAlive),
             Cluster = m.Cluster is null ? null : new(m.Cluster.Uid, [.. m.Cluster.Roles]),
             Proof = ProofOf(m.Key, m.Signature),

@@ -655,6 +655,8 @@ public sealed class CarrierTests : DetourNetworkTest
 
         public string WhyNoAddress(PeerId peer) => throw new NotSupportedException();
 
+        public IEnumerable<CircuitGate> SiblingsOf(Peer peer) => [];
+
         public IEnumerable<Peer> FormerNamesOf(Peer peer) => throw new NotSupportedException();
 
         public bool TryTakeOver(Peer peer, long incarnation) => throw new NotSupportedException();

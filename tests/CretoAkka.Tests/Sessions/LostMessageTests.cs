@@ -49,7 +49,7 @@ public sealed class LostMessageTests : VirtualNetworkTest
     public void The_warning_for_a_misspelt_peer_suggests_the_intended_name()
     {
         var (a, _) = Joined();
-        a.Circuits.AddPeer("node-2", VirtualNode.AddressOf("b"));
+        a.Circuits.AddPeer("node-2", VirtualNode.AddressOf("node-2"));
         a.Circuits.Send("nod-2", "vote");
         Network.Settle();
         Assert.Equal(

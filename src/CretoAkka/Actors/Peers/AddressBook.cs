@@ -9,7 +9,7 @@ namespace CretoAkka.Peers;
 /// </summary>
 internal sealed class AddressBook
 {
-    private readonly Dictionary<PeerId, Address> _addresses = [];
+    private readonly ConcurrentDictionary<PeerId, Address> _addresses = [];
     private readonly ConcurrentDictionary<Address, ImmutableList<PeerId>> _peers = [];
 
     /// <summary>Sets the address of a peer.</summary>
@@ -25,7 +25,7 @@ internal sealed class AddressBook
     /// <summary>Removes a peer.</summary>
     public void Remove(PeerId peer)
     {
-        if (!_addresses.Remove(peer, out var address))
+        if (!_addresses.TryRemove(peer, out var address))
             return;
         if (At(address).Remove(peer) is { IsEmpty: false } others)
             _peers[address] = others;
@@ -37,4 +37,8 @@ internal sealed class AddressBook
     /// Returns the peers that have this address, in the order in which the address was assigned to them.
     /// </summary>
     public ImmutableList<PeerId> At(Address address) => _peers.GetValueOrDefault(address, []);
+
+    /// <summary>Returns the other peers that have the address of a peer.</summary>
+    public ImmutableList<PeerId> Beside(PeerId peer) =>
+        _addresses.TryGetValue(peer, out var address) && At(address) is { Count: > 1 } all ? all.Remove(peer) : [];
 }

@@ -45,6 +45,7 @@ internal sealed class PeerTable : IPeerLookup, IPeerDirectory
     private readonly PeerRecords _records;
     private long _actors;
     private bool _hasLoggedEviction;
+    private bool _hasLoggedSiblings;
 
     // Used to list and count the peers. The order of _peers differs between processes, and its Count takes all locks.
     private volatile ImmutableSortedSet<CircuitGate> _sorted = ImmutableSortedSet.Create<CircuitGate>(
@@ -308,6 +309,10 @@ internal sealed class PeerTable : IPeerLookup, IPeerDirectory
 
     /// <inheritdoc/>
     public IEnumerable<Peer> FormerNamesOf(Peer peer) => Successions.FormerNamesOf(peer);
+
+    /// <inheritdoc/>
+    public IEnumerable<CircuitGate> SiblingsOf(Peer peer) =>
+        Addresses.Beside(peer.Id) is { IsEmpty: false } others ? others.Select(Find).OfType<CircuitGate>() : [];
 
     /// <inheritdoc/>
     public void OnHandedOver(Peer client) => Successions.OnHandedOver(client);
@@ -602,6 +607,15 @@ internal sealed class PeerTable : IPeerLookup, IPeerDirectory
                 "The address of {Peer}, {Address}, is not one actor below /user, so its messages will not arrive. "
                 + "Name one of your actors without wildcards, such as /user/replica, and let it forward them",
                 peer.Id, Printable.Line(address));
+        if (_hasLoggedSiblings || !peer.HasSession
+            || SiblingsOf(peer).FirstOrDefault(gate => gate.Peer.HasSession) is not { } sibling)
+            return;
+        _hasLoggedSiblings = true;
+        _log.Warning(
+            "The peers {Other} and {Peer} are on one node. That does not work with signing keys, and messages can "
+            + "arrive twice if the node runs CretoAkka 1.2.0 or older, or is added more than eight times. Add the "
+            + "node once, and reach its other actors with GetActor(peer, path)",
+            sibling.Peer.Id, peer.Id);
     }
 
     // Returns the configured settings of a peer, but without the address in two cases:

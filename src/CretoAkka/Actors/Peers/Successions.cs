@@ -10,9 +10,9 @@ namespace CretoAkka.Peers;
 /// Thread-safe.
 /// </summary>
 /// <remarks>
-/// A node keeps one session for each sender. Two circuits to it would keep ending each other's session, and their
-/// unacknowledged messages would arrive twice. So the client's circuit sends its last replies, and only then does the
-/// successor open its session. The client stays a peer, because the application may keep or watch its references.
+/// Two circuits to one node have no common order, and on a node of 1.2.0 or older they keep ending each other's
+/// session. So the client's circuit sends its last replies, and only then does the successor open its session. The
+/// client stays a peer, because the application may keep or watch its references.
 /// </remarks>
 /// <param name="gates">The gates of all peers.</param>
 internal sealed class Successions(IEnumerable<CircuitGate> gates)

@@ -89,9 +89,11 @@ internal sealed class PeerChannel
     public bool NeedsProbeMessage => _session?.NeedsProbeMessage == true;
 
     // The actor of this node that the peer sends to. A peer whose frames have stopped may have restarted or removed
-    // this node, and then no longer knows that actor.
+    // this node, and then no longer knows that actor. One that uses an alias may have several targets on this node.
     private IActorRef? LocalTarget =>
-        _gate.Now - _gate.Peer.Liveness.HeardAt <= 2 * _policy.KeepAlive ? _targets?.Last : null;
+        _gate.Now - _gate.Peer.Liveness.HeardAt <= 2 * _policy.KeepAlive && _inbound is { UsesAlias: false }
+            ? _targets?.Last
+            : null;
 
     private IChannelSender? Sender => (IChannelSender?)_session ?? Plain;
 

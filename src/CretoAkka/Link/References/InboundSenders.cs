@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using CretoAkka.Gates;
 using CretoAkka.Logs;
@@ -11,13 +12,17 @@ namespace CretoAkka.References;
 /// <param name="gate">The gate of the peer that the messages come from.</param>
 /// <param name="codec">Serializes the replies.</param>
 /// <param name="log">Reports attempts to stop a sender.</param>
+/// <param name="siblingsOf">Returns the other peers on the node of a peer.</param>
 /// <param name="isProven">Whether the peer's session is authenticated with keys.</param>
-internal sealed class InboundSenders(CircuitGate gate, PayloadCodec codec, MessageLog log, bool isProven)
+internal sealed class InboundSenders(
+    CircuitGate gate, PayloadCodec codec, MessageLog log, Func<Peer, IEnumerable<CircuitGate>> siblingsOf,
+    bool isProven)
 {
+    // Keyed by the identity of an address, so that an entry ends when its peer moves or is removed.
+    private static readonly ConditionalWeakTable<string, object> TargetHashes = [];
+
     private readonly IActorRef _target =
         isProven ? PeerRef.SenderOf(gate, codec, log, 0, isAsk: false, isProven) : PeerRef.Of(gate, codec);
-
-    private (string? Address, ulong Hash) _targetPath;
 
     // The last envelope is cached: an actor often sends many messages of one type.
     private (string? Enveloped, RouteEnvelope Envelope, string Manifest, IActorRef? Sender) _last;
@@ -37,23 +42,28 @@ internal sealed class InboundSenders(CircuitGate gate, PayloadCodec codec, Messa
             _last = (payload.Manifest, read, manifest, null);
         }
         var envelope = _last.Envelope;
-        var sender = envelope.From == 0 || envelope.FromPath == TargetHash()
+        var sender = envelope.From == 0 || envelope.FromPath == TargetHashOf(gate.Peer)
             ? _target
-            : _last.Sender ??= PeerRef.SenderOf(gate, codec, log, envelope.From, envelope.IsAsk, isProven);
+            : SiblingAt(envelope.FromPath)
+                ?? (_last.Sender ??= PeerRef.SenderOf(gate, codec, log, envelope.From, envelope.IsAsk, isProven));
         return (payload with { Serializer = envelope.Serializer, Manifest = _last.Manifest }, sender, envelope.To);
     }
 
-    private ulong? TargetHash()
+    // All messages of a node arrive under one name, even if the application has added several of its actors as peers.
+    private IActorRef? SiblingAt(ulong pathHash)
     {
-        if ((gate.Peer.OwnTransport?.Target ?? gate.Peer.Address) is not { } address)
-            return null;
-        if (address != _targetPath.Address)
+        foreach (var sibling in isProven ? [] : siblingsOf(gate.Peer))
         {
-            var hash = ActorPath.TryParse(address, out var path)
-                ? RouteEnvelope.HashOf(path)
-                : RouteEnvelope.HashOf(address);
-            _targetPath = (address, hash);
+            if (sibling.Peer.HasSession && TargetHashOf(sibling.Peer) == pathHash)
+                return PeerRef.Of(sibling, codec);
         }
-        return _targetPath.Hash;
+        return null;
     }
+
+    private static ulong? TargetHashOf(Peer peer) => (peer.OwnTransport?.Target ?? peer.Address) is { } address
+        ? (ulong)TargetHashes.GetValue(address, static text => HashOf(text))
+        : null;
+
+    private static ulong HashOf(string address) =>
+        ActorPath.TryParse(address, out var path) ? RouteEnvelope.HashOf(path) : RouteEnvelope.HashOf(address);
 }

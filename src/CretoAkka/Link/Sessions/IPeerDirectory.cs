@@ -19,6 +19,9 @@ internal interface IPeerDirectory
     /// <summary>Returns the peers under whose names a peer's process may have got messages before.</summary>
     IEnumerable<Peer> FormerNamesOf(Peer peer);
 
+    /// <summary>Returns the other peers whose addresses name actors on a peer's node.</summary>
+    IEnumerable<CircuitGate> SiblingsOf(Peer peer);
+
     /// <summary>
     /// Makes a peer the successor of the clients that are the same process, given by its incarnation. Returns false
     /// while they still have replies on their way.

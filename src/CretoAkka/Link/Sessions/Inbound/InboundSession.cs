@@ -13,9 +13,9 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Sessions.Inbound;
 
 /// <summary>
-/// The receiving side of one peer's session: it answers hellos, passes frames to its <see cref="Inbox"/>, and sends the
-/// acknowledgements. <see cref="InboundAuthenticator"/> verifies the author of each message. Used only by the circuit's
-/// actor.
+/// The receiving side of one peer's sessions: it answers hellos, passes frames to their <see cref="Inbox"/>, and sends
+/// the acknowledgements. <see cref="InboundAuthenticator"/> verifies the author of each message. Used only by the
+/// circuit's actor.
 /// </summary>
 internal sealed class InboundSession(
     CircuitGate gate, NodeContext node, SessionPolicy policy, TargetDispatcher dispatcher, AnomalyLog anomalies)
@@ -29,7 +29,7 @@ internal sealed class InboundSession(
     private readonly PeerSessions _sessions = node.InboundSessions.Acquire(gate.Peer.Id, node);
     private InboundAuthenticator? _authenticator;
     private ReportThrottle? _reports;
-    private readonly AckRecipients _recipients = new();
+    private AckRecipients _recipients = new(); // Those of the latest frame's session.
     private TimeSpan? _nextWork;
     private TimeSpan? _nextAck;
 
@@ -43,6 +43,9 @@ internal sealed class InboundSession(
 
     /// <summary>Identifies the process that sends the frames, with or without keys. 0 before the first frame.</summary>
     public long Process => _sessions.Active?.Process ?? gate.Peer.Session.Incarnation;
+
+    /// <summary>Whether the sender of the latest frame knows this node under another name.</summary>
+    public bool UsesAlias => _sessions.Active is { Alias.Length: > 0 };
 
     private InboundAuthenticator Authenticator => _authenticator ??= new(gate, node, _sessions, anomalies);
 
@@ -58,11 +61,10 @@ internal sealed class InboundSession(
             SessionRecord? session;
             lock (_sessions.Lock)
             {
-                if (IsOfOtherNode(message, sender))
-                    SendAck(now, mayWait: false); // A displaced session sends no acknowledgements.
                 if (_sessions.Handshake is not null)
                     return HandleAuthenticated(message, sender, now);
                 session = message is Frame frame && frame.To == node.Incarnation ? _sessions.Find(frame.Nonce) : null;
+                session?.Target = ((Frame)message).Target;
                 if (session is null || session.Owner == _sessions)
                     return HandleUnauthenticated(message, session, sender, now);
             }
@@ -103,26 +105,30 @@ internal sealed class InboundSession(
         {
             var wasPaused = now - _nextWork > MaxTimerDelay;
             _nextWork = _reports?.NextDue;
-            if (_sessions.Inbox is not { } inbox)
-                return;
-            if (wasPaused)
-                inbox.OnLocalPause(now);
-            if (inbox.NextExpiry(Timeout) <= now && inbox.Expire(Timeout, now) is > 0 and var count)
-                dispatcher.ReportUnconfirmed(count);
-            _nextWork = Times.Earliest(_nextWork, Times.Earliest(inbox.CheckMailbox(now), inbox.NextExpiry(Timeout)));
+            foreach (var session in _sessions.All)
+            {
+                if (session.Inbox is { } inbox)
+                    _nextWork = Times.Earliest(_nextWork, AdvanceInbox(inbox, wasPaused, now));
+            }
         }
     }
 
-    /// <summary>Sends the pending acknowledgement by itself, if it is due. Thread-safe.</summary>
+    /// <summary>Sends each pending acknowledgement by itself, if it is due. Thread-safe.</summary>
     /// <param name="now">The current time.</param>
     /// <param name="mayWait">False sends it even if it is not due, because the actor may not get to it.</param>
     public void SendAck(TimeSpan now, bool mayWait)
     {
         lock (_sessions.Lock)
         {
-            _nextAck = _sessions.Inbox?.AckDueAt;
-            if (_nextAck <= (mayWait ? now : TimeSpan.MaxValue))
-                Send(CreateAck(now));
+            _nextAck = null;
+            foreach (var session in _sessions.All)
+            {
+                var due = session.Inbox?.AckDueAt;
+                if (due <= (mayWait ? now : TimeSpan.MaxValue))
+                    session.Recipients.Tell(CreateAck(session, now), gate.Peer.Actor);
+                else
+                    _nextAck = Times.Earliest(_nextAck, due);
+            }
         }
     }
 
@@ -140,17 +146,17 @@ internal sealed class InboundSession(
         lock (_sessions.Lock)
         {
             _sessions.Inbox?.CheckStuckTarget(now); // The frame may carry the first request of a target that has gone on.
-            if (_sessions.Inbox is not { AckDueAt: { } due } inbox)
+            if (_sessions.Active is not { Inbox: { AckDueAt: { } due } inbox } session)
                 return null;
-            var mayRide = inbox.AcksMayRide && _recipients.AreReachedBy(transport);
+            var mayRide = inbox.AcksMayRide && session.Recipients.AreReachedBy(transport);
             if (!mayRide && due > now)
                 return null;
             if (inbox.OwesAnswer || due <= now)
                 maxBytes = Math.Min(maxBytes, MaxUrgentRideBytes);
-            var ack = CreateAck(now);
+            var ack = CreateAck(session, now);
             if (mayRide && bytes + AckCodec.SizeOf(ack) <= maxBytes)
                 return ack;
-            Send(ack);
+            session.Recipients.Tell(ack, gate.Peer.Actor);
             return null;
         }
     }
@@ -160,19 +166,18 @@ internal sealed class InboundSession(
     /// </summary>
     public void Retire() => node.InboundSessions.Release(gate.Peer.Id);
 
-    // Two processes of one name overlap if the successor starts first. Their sessions then take turns.
-    private bool IsOfOtherNode(IInbound message, IActorRef sender) =>
-        ((message as Frame)?.Nonce ?? (message as AuthenticatedFrame)?.Nonce) is { } nonce && !_sessions.IsActive(nonce)
-        && Address is { } active && active != sender.Path.Address;
-
-    private Acknowledged CreateAck(TimeSpan now)
+    // Returns when the inbox has work next.
+    private TimeSpan? AdvanceInbox(Inbox inbox, bool wasPaused, TimeSpan now)
     {
-        _nextAck = null;
-        var session = _sessions.Active!;
-        return new(node.Name, session.Inbox!.CreateAck(now)) { Key = session.Proof?.Keys.Acknowledgements };
+        if (wasPaused)
+            inbox.OnLocalPause(now);
+        if (inbox.NextExpiry(Timeout) <= now && inbox.Expire(Timeout, now) is > 0 and var count)
+            dispatcher.ReportUnconfirmed(count);
+        return Times.Earliest(inbox.CheckMailbox(now), inbox.NextExpiry(Timeout));
     }
 
-    private void Send(Acknowledged acknowledged) => _recipients.Tell(acknowledged, gate.Peer.Actor);
+    private Acknowledged CreateAck(SessionRecord session, TimeSpan now) =>
+        new(node.Name, session.Inbox!.CreateAck(now)) { Key = session.Proof?.Keys.Acknowledgements };
 
     private PeerActivity HandleUnauthenticated(IInbound message, SessionRecord? session, IActorRef sender, TimeSpan now)
     {
@@ -201,6 +206,7 @@ internal sealed class InboundSession(
                 _sessions.Activate(session);
                 if (gate.Peer.Session.Incarnation != session.Process)
                     gate.Peer.Session = gate.Peer.Session with { Incarnation = session.Process };
+                _recipients = session.Recipients;
                 _recipients.Reset(sender);
                 return Deliver(m, now) ? PeerActivity.NewData : PeerActivity.Alive;
             case Frame m when _sessions.IsActive(m.Nonce):
@@ -235,7 +241,7 @@ internal sealed class InboundSession(
         if (_sessions.Find(hello.Nonce) is not { State: not SessionState.Displaced } known || known.Owner != _sessions)
             CheckAddress(sender.Path.Address);
         if (!PathPings.Includes(hello.Ping))
-            _sessions.Propose(hello.Nonce, hello.Incarnation);
+            _sessions.Propose(hello.Nonce, hello.Incarnation, alias: hello.To == node.Name ? "" : hello.To);
         var version = CommonVersion(hello.LowestVersion, hello.HighestVersion)!.Value;
         Answer(new Welcome(node.Name, hello.Nonce, node.Incarnation, hello.Ping, version), sender);
     }
@@ -299,6 +305,7 @@ internal sealed class InboundSession(
     // The MAC is valid, so the peer wrote the frame. But the frame may be old, or replayed by somebody else.
     private PeerActivity HandleVerified(AuthenticatedFrame message, IActorRef sender, TimeSpan now)
     {
+        _recipients = _sessions.Active!.Recipients;
         if (!Authenticator.IsCurrent(message.Nonce))
         {
             CheckAddress(sender.Path.Address);

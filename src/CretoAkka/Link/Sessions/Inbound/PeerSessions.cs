@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.InteropServices;
 
 namespace CretoAkka.Sessions.Inbound;
 
@@ -8,13 +9,14 @@ namespace CretoAkka.Sessions.Inbound;
 /// </summary>
 internal sealed class PeerSessions
 {
-    /// <summary>The most sessions of other processes that are kept beside the active one.</summary>
+    /// <summary>The most sessions that are kept beside the active one.</summary>
     public const int MaxDisplaced = 7;
 
     private const int MaxEnded = 16;
 
-    // The carrier of a detour sees signed hellos, and must not be able to crowd out the real one by replaying them.
-    private const int MaxSignedProposals = 64;
+    // A process may open several sessions at once. And the carrier of a detour sees signed hellos, and must not be able
+    // to crowd out the real one by replaying them.
+    private const int MaxProposals = 64;
 
     private readonly string? _provenName;
     private readonly ConcurrentDictionary<(string? ProvenName, ulong Nonce), SessionRecord> _index;
@@ -42,6 +44,9 @@ internal sealed class PeerSessions
     public SessionRecord? Active =>
         _latest is { State: SessionState.Active } latest && latest.Owner == this ? latest : null;
 
+    /// <summary>The sessions in all states. No state may change while you enumerate them.</summary>
+    public ReadOnlySpan<SessionRecord> All => CollectionsMarshal.AsSpan(_records);
+
     /// <summary>The inbox of the active session. Null before the first frame.</summary>
     public Inbox? Inbox => Active?.Inbox;
 
@@ -58,16 +63,16 @@ internal sealed class PeerSessions
         : null;
 
     /// <summary>Adds the session of a hello, unless it is known.</summary>
-    public void Propose(ulong nonce, long process, AgreedKeys? proof = null)
+    public void Propose(ulong nonce, long process, AgreedKeys? proof = null, string alias = "")
     {
-        var session = new SessionRecord(nonce, process, this) { Proof = proof };
+        var session = new SessionRecord(nonce, process, this) { Proof = proof, Alias = alias };
         if (!_index.TryAdd((_provenName, nonce), session))
             return;
         _records.Add(session);
-        Forget(Oldest(SessionState.Proposed, keep: proof is null ? 1 : MaxSignedProposals).Contains);
+        Forget(Oldest(SessionState.Proposed, keep: MaxProposals).Contains);
     }
 
-    /// <summary>Makes a session the active one. A process has one session, so its earlier one ends.</summary>
+    /// <summary>Makes a session the active one. A circuit has one session, so its earlier one ends.</summary>
     public void Activate(SessionRecord session)
     {
         if (Active == session)
@@ -81,7 +86,7 @@ internal sealed class PeerSessions
         Enter(session, SessionState.Active);
         _latest = session;
         _records.FindAll(
-            other => other.State == SessionState.Displaced && (other.Process == session.Process || other.Inbox is null))
+            other => other.State == SessionState.Displaced && (other.HasCircuitOf(session) || other.Inbox is null))
             .ForEach(End);
         Oldest(SessionState.Displaced, keep: MaxDisplaced).ForEach(End);
         Forget(Oldest(SessionState.Ended, keep: MaxEnded).Contains);

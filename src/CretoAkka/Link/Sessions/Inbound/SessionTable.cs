@@ -94,11 +94,26 @@ internal sealed class SessionRecord(ulong nonce, long process, PeerSessions owne
 
     public SessionState State { get; set; }
 
+    /// <summary>
+    /// The name under which the sender has added this node, if that is not its own name. Empty with keys, and if the
+    /// sender is too old to say.
+    /// </summary>
+    public string Alias { get; init; } = "";
+
+    /// <summary>The actor that the latest frame was for. Null with keys.</summary>
+    public string? Target { get; set; }
+
+    public AckRecipients Recipients { get; } = new();
+
     /// <summary>The keys. Null if this node has no authenticator, or the session has ended.</summary>
     public AgreedKeys? Proof { get; set; }
 
     /// <summary>Null before the first frame, and after the end.</summary>
     public Inbox? Inbox { get; set; }
+
+    /// <summary>Returns whether two sessions come from one circuit. A process may have several to this node.</summary>
+    public bool HasCircuitOf(SessionRecord other) =>
+        (Process, Alias, Target) == (other.Process, other.Alias, other.Target);
 
     /// <summary>Returns whether a report is well-formed, and newer than all that this session has accepted.</summary>
     public bool TryAccept(SessionProtocol.PrimaryReport report)
@@ -121,7 +136,7 @@ internal enum SessionState
     /// <summary>The latest frame under its name belongs to it.</summary>
     Active,
 
-    /// <summary>Another process of the same name has sent since. This one may still go on.</summary>
+    /// <summary>Another session of the same name has sent since. This one may still go on.</summary>
     Displaced,
 
     /// <summary>It is remembered only so that a delayed hello cannot start it again.</summary>

@@ -18,8 +18,9 @@ internal sealed class TargetDispatcher(
     private static readonly object Done = new();
 
     private readonly RelayLog _relayLog = new();
-    private readonly InboundSenders _inbound =
-        new(gate, node.Codec, node.MessageLog, isProven: node.Authentication.Authenticator is not null);
+    private readonly InboundSenders _inbound = new(
+        gate, node.Codec, node.MessageLog, node.Peers.SiblingsOf,
+        isProven: node.Authentication.Authenticator is not null);
     private RefusingRef? _relayed;
 
     /// <inheritdoc cref="TargetFinder.Find"/>
@@ -118,7 +119,7 @@ internal sealed class TargetDispatcher(
     // A reply whose recipient is gone is dropped without a warning. That is normal after an Ask has timed out.
     private Dispatched Reply(object message, IActorRef sender, ulong token)
     {
-        var recipient = gate.Peer.Channel.ReplyTargets?.ResolveRecipient(token) ?? ResolveUnderFormerName(token);
+        var recipient = gate.Peer.Channel.ReplyTargets?.ResolveRecipient(token) ?? ResolveUnderOtherName(token);
         if (recipient is not null)
             recipient.Tell(AskFailures.Translate(message, recipient, gate.Peer.Id), sender);
         else
@@ -126,11 +127,12 @@ internal sealed class TargetDispatcher(
         return Dispatched.Elsewhere;
     }
 
-    // Without keys, the name of a node changes when the application adds or moves a peer. Only a process that was sent
-    // a token knows it.
-    private IActorRef? ResolveUnderFormerName(ulong token) => node.Authentication.Authenticator is not null
+    // Without keys, a node may be several peers, and its name changes when the application adds or moves a peer. Only
+    // a process that was sent a token knows it.
+    private IActorRef? ResolveUnderOtherName(ulong token) => node.Authentication.Authenticator is not null
         ? null
-        : node.Peers.FormerNamesOf(gate.Peer).Select(former => former.Channel.ReplyTargets?.ResolveRecipient(token))
+        : node.Peers.SiblingsOf(gate.Peer).Select(sibling => sibling.Peer).Concat(node.Peers.FormerNamesOf(gate.Peer))
+            .Select(other => other.Channel.ReplyTargets?.ResolveRecipient(token))
             .FirstOrDefault(recipient => recipient is not null);
 }
 

@@ -81,7 +81,7 @@ internal sealed class FrameWriter(
         };
         if (node.Authentication.Authenticator is { } authenticator)
             return (Handshake ??= new(authenticator, gate.Peer.Id, node, nonce)).Sign(hello);
-        return node.Settings.Node.Length == 0 ? hello with { IsUnnamed = true } : hello;
+        return hello with { IsUnnamed = node.Settings.Node.Length == 0, To = gate.Peer.Id.Value };
     }
 
     /// <summary>Makes a message the next hop of a detour, from this node to the peer.</summary>
