@@ -217,7 +217,8 @@ public sealed class LostMessageTests : VirtualNetworkTest
         a.Circuits.AddPeer("c", VirtualNode.AddressOf("c"));
         c.Circuits.AddPeer(B, VirtualNode.AddressOf("b"));
         Network.Pass(Ms(1000));
-        Quarantine(a, B);
+        a.Circuits.ForceOpen(B);
+        Network.Settle();
         Quarantine(c, B);
         a.Circuits.Relay(B, "vote");
         Network.Pass(Ms(1000));

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using CretoAkka.Channels;
+using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
 using CretoAkka.Metrics;
 using CretoAkka.Payloads;
@@ -150,8 +151,10 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
     }
 
     // Returns the addressee if it is healthy again, otherwise the healthiest other peer that should take the message.
+    // Nothing is relayed to a quarantined addressee, so such a message waits in that peer's own queue.
     private CircuitGate? Recipient(HeldMessage held, IEnumerable<CircuitGate> candidates, TimeSpan waited) =>
         RankingFor(held).IsEligible(held.Gate)
+        || held is { Relayed: not null, Gate.Circuit.Mode: CircuitMode.Quarantined }
             ? held.Gate
             : candidates.FirstOrDefault(standIn => _peers.ShouldTake(standIn, held.Message.Traits!, waited));
 
