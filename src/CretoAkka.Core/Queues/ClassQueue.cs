@@ -12,11 +12,12 @@ internal sealed class ClassQueue<TItem>(
     // enough.
     private readonly PendingList<TItem> _simple = new();
 
-    // Every other waiting message is stored twice: in sending order in one of the next three chains, and in expiry
+    // Every other waiting message is stored twice: in sending order in one of the next four chains, and in expiry
     // order in _due. The two orders can differ, for example when a newer version takes the position of an older one.
     private readonly SortedChain<Pending<TItem>> _keyed = new(steps);
     private readonly SortedChain<Pending<TItem>> _unkeyed = new(steps);
     private readonly SortedChain<Pending<TItem>> _reserved = new(steps);
+    private readonly SortedChain<Pending<TItem>> _relayed = new(steps);
     private readonly DueOrder<TItem> _due = new(steps);
     private readonly PendingList<TItem> _inFlight = new();
     private readonly KeyVersionTable<TItem> _keys = new(steps);
@@ -32,14 +33,15 @@ internal sealed class ClassQueue<TItem>(
 
     public PendingLedger Ledger => _ledger with { Queued = Waiting, InFlight = _inFlight.Count };
 
-    public Pending<TItem>? Head => Earlier(Earlier(FirstUnkeyed, _keyed.First?.Value), _reserved.First?.Value);
+    public Pending<TItem>? Head =>
+        Earlier(Earlier(FirstUnkeyed, _keyed.First?.Value), Earlier(_reserved.First?.Value, _relayed.First?.Value));
 
     public Pending<TItem>? FirstInFlight => _inFlight.First;
 
     /// <summary>No waiting message expires before this time.</summary>
     public TimeSpan NextExpiry => FirstDue?.DueAt ?? TimeSpan.MaxValue;
 
-    public int Waiting => _simple.Count + _keyed.Count + _unkeyed.Count + _reserved.Count;
+    public int Waiting => _simple.Count + _keyed.Count + _unkeyed.Count + _reserved.Count + _relayed.Count;
 
     public int InFlight => _inFlight.Count;
 
@@ -93,6 +95,8 @@ internal sealed class ClassQueue<TItem>(
         for (var link = _unkeyed.First; link is not null; link = link.Next)
             yield return link.Value;
         for (var link = _keyed.First; link is not null; link = link.Next)
+            yield return link.Value;
+        for (var link = _relayed.First; link is not null; link = link.Next)
             yield return link.Value;
     }
 
@@ -224,10 +228,24 @@ internal sealed class ClassQueue<TItem>(
             Drop(oldest, now, ref ended);
     }
 
+    /// <summary>Drops the oldest relayed messages beyond a number, if a limit on the count applies to them.</summary>
+    public void LimitRelayed(int maxCount, TimeSpan now)
+    {
+        List<Ended<TItem>>? ended = null;
+        while (_relayed.Count > maxCount && _relayed.First!.Value is var oldest && IsCounted(oldest.EnqueuedAt))
+            Drop(oldest, now, ref ended);
+        if (ended is not null)
+            UpdateBusy();
+    }
+
+    /// <summary>Returns whether a limit on the count applies to a message that is accepted at a time.</summary>
+    public bool IsCounted(TimeSpan acceptedAt) => Bounds == QueueBounds.BytesAndCount
+        && (Recent is not { } recent || acceptedAt < recent.Since || recent.Bounds == Bounds);
+
     /// <summary>
     /// Returns the message to drop when the queue is full: the oldest message without a key, or else the oldest with a
     /// key. Keys mark messages that a protocol needs, such as votes, so other traffic must not displace them. A reply
-    /// to an Ask counts as a message with a key, because the peer waits for it.
+    /// to an Ask counts as a message with a key, because the peer waits for it. Relayed messages go before all others.
     /// </summary>
     /// <param name="spared">
     /// The message that was just added. If it has a key, any other unreserved message is dropped before it. If it has
@@ -236,7 +254,7 @@ internal sealed class ClassQueue<TItem>(
     /// <returns>Null if the queue is empty or holds only reserved messages.</returns>
     // FirstUnkeyed need not skip `spared`: a new message is last, so it is first only if all other messages have keys.
     public Pending<TItem>? FirstToDrop(Pending<TItem>? spared = null) =>
-        FirstUnkeyed ?? Oldest(_keyed, spared) ?? _keyed.First?.Value;
+        _relayed.First?.Value ?? FirstUnkeyed ?? Oldest(_keyed, spared) ?? _keyed.First?.Value;
 
     /// <summary>
     /// Drops a message to make room. The outcome is Expired instead of Overflowed if the message has already expired.
@@ -317,6 +335,7 @@ internal sealed class ClassQueue<TItem>(
 
     private SortedChain<Pending<TItem>> OrderOf(Pending<TItem> message) =>
         message.Label.IsReserved ? _reserved
+        : message.Label.IsRelayed ? _relayed
         : message.Key is null && message.Reply != ReplyKind.ToAsk ? _unkeyed
         : _keyed;
 

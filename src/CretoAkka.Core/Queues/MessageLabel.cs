@@ -46,6 +46,9 @@ public readonly record struct MessageLabel
     /// </summary>
     internal bool IsReserved { get; init; }
 
+    /// <summary>Whether this node only relays the message. A full queue drops such messages first.</summary>
+    internal bool IsRelayed { get; init; }
+
     /// <summary>Whom the message answers, if it is a reply.</summary>
     internal ReplyKind Reply { get; init; }
 }

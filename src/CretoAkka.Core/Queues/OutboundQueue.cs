@@ -155,6 +155,12 @@ public sealed class OutboundQueue<TItem>
         Shrink(now, null);
     }
 
+    /// <inheritdoc cref="ClassQueue{TItem}.LimitRelayed"/>
+    internal void LimitRelayed(int maxCount, TimeSpan now) => _bulk.LimitRelayed(maxCount, now);
+
+    /// <inheritdoc cref="ClassQueue{TItem}.IsCounted"/>
+    internal bool IsCounted(TimeSpan acceptedAt) => _bulk.IsCounted(acceptedAt);
+
     /// <inheritdoc cref="ClassQueue{TItem}.Unreserved"/>
     internal IEnumerable<TItem> Unreserved() =>
         _classes.SelectMany(static queue => queue.Unreserved()).Select(static message => message.Item);

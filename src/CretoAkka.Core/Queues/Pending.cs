@@ -33,7 +33,7 @@ public sealed class Pending<TItem>
     {
         (Item, Bytes, Sequence, EnqueuedAt, Class) = (item, bytes, sequence, enqueuedAt, label.Class);
         if (label is not { Key: null, Version: 0, Lane: null, Instance: 0, ExpiresAt: null, IsReserved: false }
-            || label.Reply != ReplyKind.None)
+            || label.Reply != ReplyKind.None || label.IsRelayed)
             _details = new(label) { Position = sequence };
     }
 

@@ -71,6 +71,9 @@ public sealed record MessageTraits
     /// <summary>Whether the message was meant for another peer than the one whose queue gets it.</summary>
     internal bool IsRedirected { get; init; }
 
+    /// <inheritdoc cref="MessageLabel.IsRelayed"/>
+    internal bool IsRelayed { get; init; }
+
     /// <summary>Returns the queue label for a message with these traits that is sent now.</summary>
     internal MessageLabel ToLabel(TimeSpan now) => new()
     {
@@ -80,6 +83,7 @@ public sealed record MessageTraits
         Lane = Lane,
         Instance = Instance,
         IsReserved = IsReserved,
+        IsRelayed = IsRelayed,
         // An expiry that would overflow TimeSpan counts as no expiry.
         ExpiresAt = Expiry is { } span && span < TimeSpan.MaxValue - now ? now + span : null,
     };

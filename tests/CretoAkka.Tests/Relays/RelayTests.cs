@@ -41,12 +41,13 @@ public sealed class RelayTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void A_relaying_peer_that_cannot_reach_the_addressee_keeps_its_share_of_the_votes_until_it_can()
+    public void After_the_grace_period_a_relaying_peer_keeps_its_share_of_the_votes_until_the_addressee_is_back()
     {
         var (a, b, c) = Mesh();
         CutAlready(a);
-        Network.Wire("c", "b").IsCut = true;
+        Network.Wire("c", "b").IsCut = Network.Wire("b", "c").IsCut = true; // A peer that is heard gets new grace.
         Network.PassUntil(() => c.Circuits.GetState(B) == CircuitState.Open, Ms(60_000));
+        Network.Pass(c.Circuits.Settings.Fallback.GracePeriod);
         for (var i = 0; i < 400; i++)
         {
             a.Circuits.Relay(B, i);
@@ -54,7 +55,7 @@ public sealed class RelayTests : VirtualNetworkTest
         }
         var kept = c.Circuits.GetMessages(B).Queued;
 
-        Network.Wire("c", "b").IsCut = false;
+        Network.Wire("c", "b").IsCut = Network.Wire("b", "c").IsCut = false;
         Network.PassUntil(() => c.Circuits.GetMessages(B).Ledger.Pending == 0, Ms(60_000));
 
         Assert.InRange(kept, 100, 250);

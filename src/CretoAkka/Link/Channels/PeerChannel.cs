@@ -45,7 +45,7 @@ internal sealed class PeerChannel
     private const int BurstFrames = 4;
 
     // Messages that are relayed for other peers wait behind this node's own messages.
-    private static readonly MessageTraits RelayedTraits = new() { Class = MessageClass.Bulk };
+    private static readonly MessageTraits RelayedTraits = new() { Class = MessageClass.Bulk, IsRelayed = true };
 
     private readonly CircuitGate _gate;
     private readonly NodeContext _node;

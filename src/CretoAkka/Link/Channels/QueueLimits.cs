@@ -55,6 +55,7 @@ internal sealed class QueueLimits(
     public void Apply(bool isStoppedActor, TimeSpan now)
     {
         Choose(isStoppedActor, now);
+        queue.LimitRelayed(RedirectedShare.MessagesOf(Settings), now);
         Count();
         while (account.IsExceeded(Times.Since(Grace?.Began, now)) && queue.DropOldest(now) is not null)
             Count();

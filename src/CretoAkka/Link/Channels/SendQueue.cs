@@ -65,7 +65,7 @@ internal sealed class SendQueue
     /// <summary>Whether there is room for a message that this node relays for another peer.</summary>
     /// <remarks>What <c>SendAsync</c> has accepted cannot be displaced, and so does not count.</remarks>
     public bool HasRoomToRelay => Messages.DroppableOf(MessageClass.Bulk) is var (messages, footprint)
-        && (_gate.Circuit.AdmitsFreely || messages < RedirectedShare.MessagesOf(_node.Settings.Fallback))
+        && (!Messages.IsCounted(_gate.Now) || messages < RedirectedShare.MessagesOf(_node.Settings.Fallback))
         && footprint < _node.Settings.Fallback.QueueBytes / RedirectedShare.Divisor;
 
     // Null while the peer has no address.
