@@ -56,6 +56,9 @@ internal sealed class ClassQueue<TItem>(
     /// <summary>The number of waiting messages that may be dropped.</summary>
     public int Droppable => Waiting - _reserved.Count;
 
+    /// <summary>How many reserved messages have expired by the maximum age, and not by a time of their own.</summary>
+    public long AgedOut { get; private set; }
+
     /// <summary>The limits that apply now.</summary>
     public QueueBounds Bounds { get; set; } = QueueBounds.BytesAndCount;
 
@@ -445,6 +448,8 @@ internal sealed class ClassQueue<TItem>(
             (message.Key, message.InOrder, message.InLane) = (null, null, null);
         message.State = PendingState.Ended;
         _ledger = _ledger.Count(outcome);
+        if (outcome == PendingOutcome.Expired && message.Label.IsReserved && message.ExpiresAt != message.DueAt)
+            AgedOut++;
         steps.Value++;
         whenEnded?.Invoke(message, outcome);
     }

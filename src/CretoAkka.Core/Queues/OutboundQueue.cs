@@ -142,6 +142,12 @@ public sealed class OutboundQueue<TItem>
         return (queue.Droppable, queue.Footprint - queue.ReservedFootprint);
     }
 
+    /// <inheritdoc cref="ClassQueue{TItem}.AgedOut"/>
+    internal long AgedOut => _critical.AgedOut + _normal.AgedOut + _bulk.AgedOut;
+
+    /// <inheritdoc cref="ClassQueue{TItem}.AgedOut"/>
+    internal long AgedOutOf(MessageClass of) => _classes[of.Index].AgedOut;
+
     /// <summary>Returns which messages of a class are held back for a full mailbox.</summary>
     internal ref readonly MailboxHold HoldOf(MessageClass of) => ref _classes[of.Index].Hold;
 

@@ -23,6 +23,9 @@ internal sealed class Alternatives(
     /// <summary>The router's published status. Only <see cref="HeldMessages"/> sets it.</summary>
     public MessageStats Held { get => _held; set => _held = value; }
 
+    /// <inheritdoc/>
+    public long AgedOut { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>The maximum number of redirected messages that a peer gets in one batch.</summary>
     public int Room { get; } = RedirectedShare.MessagesOf(bounds);
 

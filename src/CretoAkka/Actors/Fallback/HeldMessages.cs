@@ -221,6 +221,7 @@ internal sealed class HeldMessages
             && (_forAnswers.DropOldest(now) ?? _forRelays.DropOldest(now)) is not null)
             Count();
         var ledger = _forAnswers.Ledger + _forRelays.Ledger;
+        _standIns.AgedOut = _forAnswers.AgedOut; // First, so that a sender which sees the room also sees its cause.
         _standIns.Held =
             new(_forAnswers.Count + _forRelays.Count, _forAnswers.Bytes + _forRelays.Bytes, 0, false, 0, ledger);
     }

@@ -119,7 +119,7 @@ internal sealed class SendQueue
 
     /// <summary>Holds a message of <c>SendAsync</c> until <see cref="TryAdmit"/> finds room for it.</summary>
     public void AwaitRoom(Send message) =>
-        (_waiting ??= new(_gate, _node, _limits)).Add(message, SizeOf(message), _gate.Now);
+        (_waiting ??= new(_gate, _node, _limits, Messages)).Add(message, SizeOf(message), _gate.Now);
 
     /// <summary>Returns the next message of <c>SendAsync</c> for which there is room now.</summary>
     public bool TryAdmit([NotNullWhen(true)] out Send? message)

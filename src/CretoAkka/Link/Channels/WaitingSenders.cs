@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
+using CretoAkka.Payloads;
 using CretoAkka.Sessions;
 using static CretoAkka.Circuits.CircuitProtocol;
 
@@ -11,7 +12,8 @@ namespace CretoAkka.Channels;
 /// Holds the messages of the <c>SendAsync</c> calls that wait for room in one peer's queue. Within each message class,
 /// the messages keep the order of the calls. Used only by the actor of the peer's circuit.
 /// </summary>
-internal sealed class WaitingSenders(CircuitGate gate, NodeContext node, QueueLimits limits)
+internal sealed class WaitingSenders(
+    CircuitGate gate, NodeContext node, QueueLimits limits, OutboundQueue<Outgoing> queue)
 {
     /// <summary>
     /// How often to poll for room. Polling is needed because no notification arrives when another peer's queue frees
@@ -40,7 +42,8 @@ internal sealed class WaitingSenders(CircuitGate gate, NodeContext node, QueueLi
     public void Add(Send message, int? bytes, TimeSpan now)
     {
         var isRefused = bytes is null || message.Traits!.Expiry <= TimeSpan.Zero;
-        (isRefused ? _unmeasured : _classes[message.Traits!.Class.Index]).Enqueue(new(message, bytes ?? 0, now));
+        var waiter = new Waiter(message, bytes ?? 0, now, AgedOut(message.Traits!));
+        (isRefused ? _unmeasured : _classes[message.Traits!.Class.Index]).Enqueue(waiter);
         _patience.OnCall(now);
         if (Count >= _purgeAt)
             Purge();
@@ -109,6 +112,8 @@ internal sealed class WaitingSenders(CircuitGate gate, NodeContext node, QueueLi
             && (first.Message.Request!.IsOver || waiters == _unmeasured || HasRoom(first)))
         {
             waiters.Dequeue();
+            if (AgedOut(first.Message.Traits!) != first.AgedOut)
+                first.Message.Request.Fail(new TimeoutException(DropReporter.RoomByExpiry(gate.Peer.Id)));
             if (!first.Message.Request.TryClaim())
                 continue;
             message = first.Message.Traits is { Expiry: { } expiry } traits
@@ -119,6 +124,11 @@ internal sealed class WaitingSenders(CircuitGate gate, NodeContext node, QueueLi
         message = null;
         return false;
     }
+
+    // If this number has grown during a wait, the room may be that of a lost message. A producer that took it would run
+    // to its end, and never learn that nothing arrives.
+    private long AgedOut(MessageTraits traits) =>
+        queue.AgedOutOf(traits.Class) + (traits.Substitutable ? node.StandIns.AgedOut : 0);
 
     // While the peer is cut off, a substitutable message goes to the fallback router instead of this peer's queue. So
     // the room that matters is the router's.
@@ -143,5 +153,5 @@ internal sealed class WaitingSenders(CircuitGate gate, NodeContext node, QueueLi
         _purgeAt = Math.Max(MinPurge, 2 * Count);
     }
 
-    private readonly record struct Waiter(Send Message, int Bytes, TimeSpan Since);
+    private readonly record struct Waiter(Send Message, int Bytes, TimeSpan Since, long AgedOut);
 }

@@ -42,6 +42,11 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
         $"The queue of {peer} had no room within the message's Expiry, or creto.circuit-breaker.fallback"
         + ".max-queue-time. The message was not sent.";
 
+    /// <summary>Returns the explanation for a call of <c>SendAsync</c> that waited while others expired.</summary>
+    public static string RoomByExpiry(PeerId peer) =>
+        $"Earlier messages of SendAsync did not reach {peer} within creto.circuit-breaker.fallback.max-queue-time, and"
+        + " were dropped. This message was not sent.";
+
     /// <summary>The explanation for a message to a peer that has no address.</summary>
     public string NoAddress => _whyNoAddress ??= node.Peers.WhyNoAddress(Peer);
 

@@ -38,6 +38,9 @@ internal interface IStandIns
     /// <summary>The statistics of the messages that wait for any healthy peer.</summary>
     MessageStats Held { get; }
 
+    /// <summary>How many messages of <c>SendAsync</c> have waited there for all of <c>max-queue-time</c>.</summary>
+    long AgedOut { get; }
+
     /// <summary>Returns whether a healthy peer can take over the messages of a peer that is cut off.</summary>
     bool HasStandIn();
 
