@@ -32,6 +32,8 @@ internal abstract class StandInRef(ActorPath path, IActorRef first)
     /// <inheritdoc/>
     public override void SendSystemMessage(ISystemMessage message)
     {
+        if (message is Watch)
+            OnWatched();
         var actor = (IInternalActorRef)Actor;
         actor.SendSystemMessage(message switch
         {
@@ -39,6 +41,11 @@ internal abstract class StandInRef(ActorPath path, IActorRef first)
             Unwatch unwatch => new Unwatch(actor, new Watcher(unwatch.Watcher, this)),
             _ => message,
         });
+    }
+
+    /// <summary>Called when somebody begins to watch this reference.</summary>
+    protected virtual void OnWatched()
+    {
     }
 
     /// <summary>

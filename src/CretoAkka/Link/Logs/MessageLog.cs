@@ -48,6 +48,7 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
     private int _published;
     private long _suppressed;
     private long _unknownPeerRefusals;
+    private bool _hasLoggedWatch;
 
     /// <summary>Reports a message of this node that was refused here or not accepted by its peer.</summary>
     /// <param name="peer">The peer that the message was for.</param>
@@ -155,6 +156,16 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
                 "{Actor} has taken no message within creto.session.stuck-timeout, although messages wait. The circuits "
                 + "of its senders are open until it goes on. Find what it waits for",
                 path);
+    }
+
+    /// <summary>Reports, once for this node, that a watch will not notice the end of a peer's actor.</summary>
+    public void Watched(PeerId peer)
+    {
+        if (!Interlocked.Exchange(ref _hasLoggedWatch, true))
+            _log.Warning(
+                "A Watch on an actor of {Peer} gets no Terminated when that actor or its node ends, because it watches "
+                + "the local circuit. Subscribe to CircuitOpened, IsolationRefused and PeerRecovered instead",
+                peer);
     }
 
     /// <summary>Reports that the application is asked to replace a connection.</summary>

@@ -106,6 +106,9 @@ internal sealed class PeerRef : AskAwareRef
         peer.Send(isAsked ? AsAsk(gate, send, sender) : send);
     }
 
+    /// <inheritdoc/>
+    protected override void OnWatched() => Actor.Tell(new ReferenceWatched(), ActorRefs.NoSender);
+
     /// <summary>Returns the route of a message that is refused at once. It matters only for a direct Ask.</summary>
     public static Route? RouteOfRefused(IActorRef sender, bool isAsked) =>
         isAsked && !IsRouterOnStack() ? Route.Of(sender)! with { IsDirectAsk = true } : null;
@@ -128,6 +131,9 @@ internal sealed class PeerRef : AskAwareRef
         return send with { Route = send.Route! with { IsDirectAsk = true } };
     }
 }
+
+/// <summary>Tells a circuit that the application watches a reference of its peer.</summary>
+internal sealed record ReferenceWatched : ILocalMessage, Akka.Event.IDeadLetterSuppression;
 
 /// <summary>
 /// A reference from which no message reaches a peer: the sender of a relayed message, or the result of resolving a path
