@@ -70,7 +70,7 @@ public readonly record struct PeerCircuit
         object payload, MessageTraits? traits = null, CancellationToken cancellationToken = default) =>
         _circuits.SendAsync(Peer, payload, traits, cancellationToken);
 
-    /// <summary>The actor of the circuit. See <see cref="PeerCircuits.GetActor"/>.</summary>
+    /// <summary>The actor of the circuit. See <see cref="PeerCircuits.GetActor(PeerId)"/>.</summary>
     public IActorRef Actor => _circuits.GetActor(Peer);
 
     /// <inheritdoc cref="PeerCircuits.RecordSuccess(PeerId)"/>

@@ -21,6 +21,7 @@ using CretoAkka.Queues;
 using CretoAkka.Quorums;
 using CretoAkka.References;
 using CretoAkka.Sessions;
+using CretoAkka.Sessions.Inbound;
 using CretoAkka.Transports;
 using CretoAkka.Wire;
 
@@ -244,13 +245,34 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
     /// </remarks>
     /// <param name="peer">The name of the peer.</param>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
-    public IActorRef GetActor(PeerId peer) => peer == Self && _peers.Find(peer) is null
-        ? new OwnNameRef(peer, _peers, _node.Codec, Supervisor)
-        : PeerRef.Of(_peers.GetOrAdd(peer), _node.Codec);
+    public IActorRef GetActor(PeerId peer) => ReferenceTo(peer, path: null);
+
+    /// <summary>
+    /// Like <see cref="GetActor(PeerId)"/>, but for any actor of a peer that has a session. All references of a peer
+    /// share its circuit, its queue and the order of its messages.
+    /// </summary>
+    /// <remarks>
+    /// Messages wait until the peer's target exists. If there is then no actor at the path, the message is dropped and
+    /// reported. Two references to one path are equal, but only that of the target equals a <c>Sender</c>.
+    /// </remarks>
+    /// <param name="peer">The name of the peer.</param>
+    /// <param name="path">The path of the actor on the peer's node, such as <c>/user/log</c>.</param>
+    /// <exception cref="ArgumentException">The path cannot name an actor of the application.</exception>
+    /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
+    public IActorRef GetActor(PeerId peer, string path)
+    {
+        ArgumentNullException.ThrowIfNull(path);
+        return TargetFinder.NamesOneActor(path) ? ReferenceTo(peer, path) : throw new ArgumentException(
+            $"'{Printable.Line(path)}' is not the path of one of your actors, such as /user/log.", nameof(path));
+    }
+
+    private IActorRef ReferenceTo(PeerId peer, string? path) => peer == Self && _peers.Find(peer) is null
+        ? new OwnNameRef(peer, path, _peers, _node.Codec, _node.MessageLog, Supervisor)
+        : PeerRef.At(_peers.GetOrAdd(peer), _node.Codec, _node.MessageLog, path);
 
     /// <summary>Returns the peer that a message came from, whichever actor of that peer sent it.</summary>
     /// <remarks>Without an authenticator, the peer's name may be forged: see <see cref="ProvenSender"/>.</remarks>
-    /// <param name="sender">The <c>Sender</c> of the message, or a reference from <see cref="GetActor"/>.</param>
+    /// <param name="sender">The <c>Sender</c> of the message, or a reference from <c>GetActor</c>.</param>
     /// <returns>
     /// The peer, or null if another peer relayed the message or the message did not come through a circuit.
     /// </returns>

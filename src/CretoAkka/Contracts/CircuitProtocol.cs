@@ -15,7 +15,7 @@ namespace CretoAkka.Circuits;
 /// </summary>
 /// <remarks>
 /// Send commands to <see cref="PeerCircuits.Supervisor"/>, which forwards them, or to the actor of the circuit
-/// (<see cref="PeerCircuits.GetActor"/>). Commands and events are local to this node. Sessions never carry them, and
+/// (<c>PeerCircuits.GetActor</c>). Commands and events are local to this node. Sessions never carry them, and
 /// with <c>akka.remote.untrusted-mode = on</c> Akka rejects them if another node sends them.
 /// </remarks>
 public static class CircuitProtocol

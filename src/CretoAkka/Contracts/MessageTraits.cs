@@ -75,10 +75,12 @@ public sealed record MessageTraits
     internal bool IsRelayed { get; init; }
 
     /// <summary>Returns the queue label for a message with these traits that is sent now.</summary>
-    internal MessageLabel ToLabel(TimeSpan now) => new()
+    /// <param name="now">The current time.</param>
+    /// <param name="recipient">Limits the supersede key to one recipient, if the queue has several.</param>
+    internal MessageLabel ToLabel(TimeSpan now, string? recipient = null) => new()
     {
         Class = Class,
-        Key = SupersedeKey,
+        Key = recipient is null || SupersedeKey is null ? SupersedeKey : $"{recipient}\n{SupersedeKey}",
         Version = Version,
         Lane = Lane,
         Instance = Instance,

@@ -31,6 +31,9 @@ internal sealed record Route(IActorRef? Origin, ulong To = 0)
     /// </summary>
     public bool IsDirectAsk { get; init; }
 
+    /// <summary>The path of the recipient on the peer's node, if the application has named one.</summary>
+    public string? ToPath { get; init; }
+
     /// <summary>Returns whether a sender on any node is the temporary actor of an Ask, or stands in for one.</summary>
     public static bool IsAsk(IActorRef? sender) => sender?.Path is { } path
         && (path is { Depth: 2, Parent.Name: "temp" } || path.Name.StartsWith(AskPrefix, StringComparison.Ordinal));

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using CretoAkka.Payloads;
 using CretoAkka.Sessions;
 
 namespace CretoAkka.Wire;
@@ -29,6 +30,9 @@ internal interface IPeerTransport
     /// <summary>Returns whether a message on this transport goes the same way as an answer to a sender.</summary>
     /// <param name="sender">The sender of a frame that has arrived.</param>
     bool LeadsTo(IActorRef sender) => false;
+
+    /// <summary>Returns the path that a route names, or null if it names none or the <see cref="Target"/>.</summary>
+    string? OtherPathOf(Route? route) => route?.ToPath is { } path && path != Target ? path : null;
 
     /// <summary>Sends a session message to the circuits of the peer.</summary>
     void Tell(SessionProtocol.IInbound message, IActorRef sender);

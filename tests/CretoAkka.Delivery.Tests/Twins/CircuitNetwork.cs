@@ -7,7 +7,7 @@ using CretoAkka.Node.Tests;
 
 namespace CretoAkka.Delivery.Tests.Twins;
 
-/// <summary>Nodes that use <see cref="PeerCircuits.GetActor"/>, with default settings and no traits.</summary>
+/// <summary>Nodes that use <see cref="PeerCircuits.GetActor(PeerId)"/>, with default settings and no traits.</summary>
 internal sealed class CircuitNetwork(CretoConfiguration defaults) : Network(defaults)
 {
     private readonly Dictionary<char, PeerCircuits> _circuits = [];

@@ -93,9 +93,7 @@ internal sealed class HeldMessages
         var once = message.SerializeOnce ?? new(_node.Codec, message.Payload);
         if (!TryMeasure(held, once, out var bytes))
             return null;
-        // Prefix the key with the addressee's name, so that a newer version supersedes only messages for that peer.
-        var label = traits.ToLabel(now);
-        label = label with { Key = label.Key is { } key ? $"{message.Peer.Value}\n{key}" : null };
+        var label = traits.ToLabel(now, $"{message.Peer.Value}\n{message.Route?.ToPath}");
         held = Compact(held, once);
         _entering = held;
         _enteringEnded = null;

@@ -2,6 +2,7 @@ using Akka.Actor;
 using CretoAkka.AkkaInternals;
 using CretoAkka.References;
 using CretoAkka.Sessions;
+using CretoAkka.Sessions.Inbound;
 using CretoAkka.Transports;
 
 namespace CretoAkka.Peers;
@@ -23,10 +24,11 @@ internal sealed class PathEntryPoint(PeerTable peers, NodeContext node, bool isP
 
     private IActorRef? Find(string[] elements)
     {
-        if (PeerPaths.Parse(elements) is not var (peer, token, isAsk) || peers.Find(peer) is not { } gate)
+        if (PeerPaths.Parse(elements) is not var (peer, token, isAsk, path) || peers.Find(peer) is not { } gate
+            || (path is not null && !TargetFinder.IsValid(path)))
             return null;
         var found = token == 0
-            ? PeerRef.Of(gate, node.Codec)
+            ? PeerRef.At(gate, node.Codec, node.MessageLog, path)
             : PeerRef.SenderOf(gate, node.Codec, node.MessageLog, token, isAsk, isProven: false);
         // Without the UID, the refusing reference does not equal GetActor(peer), and so cannot pose as its sender.
         return isProtected

@@ -601,8 +601,7 @@ internal sealed class PeerTable : IPeerLookup, IPeerDirectory
     private void PutAddress(Peer peer, string address)
     {
         Addresses.Put(peer.Id, address);
-        var target = "/" + string.Join('/', RemoteTransport.Parse(address).Elements);
-        if (peer.HasSession && (!TargetFinder.IsValid(target) || address.AsSpan().ContainsAny('*', '?')))
+        if (peer.HasSession && (!TargetFinder.IsValid(peer.Target!) || address.AsSpan().ContainsAny('*', '?')))
             _log.Warning(
                 "The address of {Peer}, {Address}, is not one actor below /user, so its messages will not arrive. "
                 + "Name one of your actors without wildcards, such as /user/replica, and let it forward them",

@@ -24,6 +24,7 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     private volatile ChannelStatus _channel = ChannelStatus.Idle;
     private volatile SessionStatus _session = SessionStatus.None;
     private volatile RemoteQuarantine _quarantine;
+    private volatile ParsedTarget? _target;
     private IActorRef? _reference;
     private volatile HealthCheck? _healthCheck;
     private SendCredit? _credit;
@@ -51,6 +52,9 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// connections. Null if messages go to <see cref="Address"/>.
     /// </summary>
     public IPeerTransport? OwnTransport { get => _ownTransport; set => _ownTransport = value; }
+
+    /// <summary>The path of the target actor on the peer's node. Null if the peer is used only for calls.</summary>
+    public string? Target => OwnTransport?.Target ?? (Address is { } address ? TargetOf(address) : null);
 
     /// <summary>Whether messages can be sent to the peer. False if the peer is used only for calls.</summary>
     public bool TakesMessages => Address is not null || OwnTransport is not null;
@@ -140,6 +144,15 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
 
     /// <summary>Returns <see cref="Credit"/>, and creates it if there is none.</summary>
     public SendCredit EnsureCredit() => LazyInitializer.EnsureInitialized(ref _credit, static () => new());
+
+    private string TargetOf(string address)
+    {
+        if (_target is not { } known || !ReferenceEquals(known.Address, address))
+            _target = known = new(address, "/" + string.Join('/', ActorPath.Parse(address).Elements));
+        return known.Path;
+    }
+
+    private sealed record ParsedTarget(string Address, string Path);
 }
 
 /// <summary>What a node has said about itself in a hello. Nothing of it is proven.</summary>

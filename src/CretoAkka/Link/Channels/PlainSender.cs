@@ -50,7 +50,7 @@ internal sealed class PlainSender(
     /// <returns>Whether the message was sent. If false, the caller must queue it.</returns>
     public bool TrySendDirectly(object payload, MessageTraits traits, Route? route)
     {
-        if (!PassesThrough || pace.NextAt > TimeSpan.Zero
+        if (!PassesThrough || pace.NextAt > TimeSpan.Zero || transport.OtherPathOf(route) is not null
             || traits is not { SupersedeKey: null, Lane: null, Expiry: null } || PayloadCodec.IsControlMessage(payload))
             return false;
         gate.Peer.Counters.Passed(traits.Class); // Counted first, because sending may throw.

@@ -213,6 +213,8 @@ internal sealed class SendQueue
         (outgoing, refusal) = (null, null);
         if (Sender is null || (!_gate.Peer.TakesMessages && message.Route is not { To: not 0 }))
             refusal = _drops.NoAddress;
+        else if (!Sender.HasSession && Sender.Transport.OtherPathOf(message.Route) is { } path)
+            refusal = _drops.NoSessionFor(path);
         else if (traits.Expiry <= TimeSpan.Zero)
             refusal = DropReporter.AlreadyExpired(payload);
         else if (leavesPlain || (Sender.Transport is LocalTransport && !PayloadCodec.IsControlMessage(payload)))
@@ -253,13 +255,15 @@ internal sealed class SendQueue
     };
 
     // If the sender is the local target actor, the message needs no envelope: the peer's replies go there by default.
-    private Outgoing WithRoute(Outgoing message, Route? route, IActorRef? localTarget) => route switch
+    private Outgoing WithRoute(Outgoing message, Route? route, IActorRef? localTarget)
     {
-        null or { Origin: null, To: 0 } => message,
-        _ when !Sender!.HasSession || (route.To == 0 && route.Origin!.Equals(localTarget)) =>
-            new RoutedMessage(message, route, enveloped: null),
-        _ => (ReplyTargets ?? CreateReplyTargets()).Wrap(message, route),
-    };
+        if (route is null or { Origin: null, To: 0, ToPath: null })
+            return message;
+        var path = Sender!.Transport.OtherPathOf(route);
+        return !Sender.HasSession || (route.To == 0 && (route.Origin is null || route.Origin.Equals(localTarget)))
+            ? new RoutedMessage(message, route, PathHeader.Write(message, path)) { Path = path }
+            : (ReplyTargets ?? CreateReplyTargets()).Wrap(message, route, path);
+    }
 
     private SenderTable CreateReplyTargets()
     {
@@ -279,7 +283,8 @@ internal sealed class SendQueue
         if (!traits.IsReserved)
             _gate.Peer.Credit?.Revoke();
         _limits.Choose(IsStoppedActor, now);
-        var result = Messages.Enqueue(message, message.Bytes, traits.ToLabel(now) with { Reply = reply }, now);
+        var label = traits.ToLabel(now, (message as RoutedMessage)?.Path) with { Reply = reply };
+        var result = Messages.Enqueue(message, message.Bytes, label, now);
         if (traits.Substitutable && result.Message is { } accepted)
             (_substitutable ??= new(_gate, _node, Messages)).Add(accepted, traits);
         if (traits.IsRedirected && result.Message is { State: PendingState.Queued } queued)

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Akka.Actor;
 using CretoAkka.Gates;
 using CretoAkka.Logs;
@@ -18,9 +17,6 @@ internal sealed class InboundSenders(
     CircuitGate gate, PayloadCodec codec, MessageLog log, Func<Peer, IEnumerable<CircuitGate>> siblingsOf,
     bool isProven)
 {
-    // Keyed by the identity of an address, so that an entry ends when its peer moves or is removed.
-    private static readonly ConditionalWeakTable<string, object> TargetHashes = [];
-
     private readonly IActorRef _target =
         isProven ? PeerRef.SenderOf(gate, codec, log, 0, isAsk: false, isProven) : PeerRef.Of(gate, codec);
 
@@ -60,10 +56,5 @@ internal sealed class InboundSenders(
         return null;
     }
 
-    private static ulong? TargetHashOf(Peer peer) => (peer.OwnTransport?.Target ?? peer.Address) is { } address
-        ? (ulong)TargetHashes.GetValue(address, static text => HashOf(text))
-        : null;
-
-    private static ulong HashOf(string address) =>
-        ActorPath.TryParse(address, out var path) ? RouteEnvelope.HashOf(path) : RouteEnvelope.HashOf(address);
+    private static ulong? TargetHashOf(Peer peer) => peer.Target is { } path ? RouteEnvelope.HashOf(path) : null;
 }

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using CretoAkka.AkkaInternals;
 using CretoAkka.Gates;
+using CretoAkka.Logs;
 using CretoAkka.Payloads;
 using static CretoAkka.Circuits.CircuitProtocol;
 
@@ -12,8 +13,9 @@ namespace CretoAkka.References;
 /// as its own peer.
 /// </summary>
 [SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
-internal sealed class OwnNameRef(PeerId self, IPeerLookup peers, PayloadCodec codec, IActorRef supervisor)
-    : AskAwareRef(PeerPaths.OfSelf(supervisor.Path, self), supervisor)
+internal sealed class OwnNameRef(
+    PeerId self, string? path, IPeerLookup peers, PayloadCodec codec, MessageLog log, IActorRef supervisor)
+    : AskAwareRef(PeerPaths.OfActor(PeerPaths.OfSelf(supervisor.Path, self), path), supervisor)
 {
     private readonly IActorRef _supervisor = supervisor;
 
@@ -27,7 +29,9 @@ internal sealed class OwnNameRef(PeerId self, IPeerLookup peers, PayloadCodec co
     protected override void TellInternal(object message, IActorRef sender)
     {
         var isAsked = WasJustAsked() && Route.IsAsk(sender);
-        if (message is ICommand)
+        if (path is not null && peers.Find(self) is { Peer.TakesMessages: true } added)
+            PeerRef.At(added, codec, log, path).Tell(message, sender);
+        else if (message is ICommand)
             _supervisor.Tell(message, sender);
         else if (PeerRef.IsForCircuit(message))
             TellActor(message, sender);

@@ -7,8 +7,9 @@ namespace CretoAkka.References;
 
 /// <summary>Writes and parses the paths of the references that stand in for a peer's actors.</summary>
 /// <remarks>
-/// The target actor of node-2 is at <c>/creto/node-2</c>. Its other actors and its Asks are below that path, and are
-/// named by their tokens. A path thus holds all that is needed to make the reference again.
+/// The target actor of node-2 is at <c>/creto/node-2</c>. Its other senders and its Asks are below that path, and are
+/// named by their tokens. An actor that the application has named is at, for example, <c>/creto/node-2/user/log</c>. A
+/// path thus holds all that is needed to make the reference again.
 /// </remarks>
 internal static class PeerPaths
 {
@@ -33,19 +34,23 @@ internal static class PeerPaths
     public static ActorPath OfSender(ActorPath target, ulong token, bool isAsk) =>
         target / string.Create(CultureInfo.InvariantCulture, $"{(isAsk ? Route.AskPrefix : "")}{token:x16}");
 
+    /// <summary>Returns the path for the actor at a path on the peer's node. Null means the target.</summary>
+    public static ActorPath OfActor(ActorPath target, string? path) =>
+        path is null ? target : target / path.Split('/').Skip(1);
+
     /// <summary>Parses the elements of a path below <c>/creto</c>. Returns null if they name no reference.</summary>
-    public static (PeerId Peer, ulong Token, bool IsAsk)? Parse(string[] elements)
+    public static (PeerId Peer, ulong Token, bool IsAsk, string? Path)? Parse(string[] elements)
     {
-        if (elements.Length is not (1 or 2)
+        if (elements.Length == 0
             || Uri.UnescapeDataString(elements[0].Replace('~', '%')) is not { Length: <= PeerId.MaxLength } peer)
             return null;
         if (elements is not [_, var sender])
-            return (peer, 0, false);
+            return (peer, 0, false, elements.Length == 1 ? null : "/" + string.Join('/', elements[1..]));
         var isAsk = sender.StartsWith(Route.AskPrefix, StringComparison.Ordinal);
         var digits = sender.AsSpan(isAsk ? Route.AskPrefix.Length : 0);
         return ulong.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var token)
             && token != 0
-                ? (peer, token, isAsk)
+                ? (peer, token, isAsk, null)
                 : null;
     }
 

@@ -11,7 +11,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.References;
 
 /// <summary>
-/// A local proxy for an actor on a peer: either the peer's target actor, or the sender of a message from the peer.
+/// A local proxy for an actor on a peer: its target actor, an actor at a path, or the sender of a message from it.
 /// Application messages told to this reference are sent to the peer through the circuit. All other messages go to the
 /// circuit's actor.
 /// </summary>
@@ -41,21 +41,33 @@ internal sealed class PeerRef : AskAwareRef
 
     private bool IsAsk { get; init; }
 
+    private string? ToPath { get; init; }
+
     private MessageLog? Log { get; init; }
 
     // All references of a peer share the circuit's actor, so stopping it would report every watched one as terminated.
     protected override Action<object>? RefuseStop =>
-        _token == 0 ? null : request => Log!.Refuse(Peer, request, CannotStop, this);
+        _token == 0 && ToPath is null ? null : request => Log!.Refuse(Peer, request, CannotStop, this);
 
     /// <inheritdoc/>
     protected override IActorRef Actor => (Gate ?? _gate).Peer.Actor;
 
-    // The reference for a target follows its peer, if that is removed and added again. Other tokens end with the peer.
+    // A reference without a token follows its peer, if that is removed and added again. Tokens end with the peer.
     private CircuitGate? Gate => _gate.RemovedFrom is { } node && _token == 0 ? node.Find(Peer) : _gate;
 
     /// <summary>Returns the reference for the target actor of a peer.</summary>
     public static IActorRef Of(CircuitGate gate, PayloadCodec codec) => gate.Peer.Reference
         ?? gate.Peer.KeepReference(new PeerRef(gate, codec, PeerPaths.OfTarget(gate.Peer), token: 0));
+
+    /// <summary>Returns the reference for the actor at a valid path on a peer's node. Null means its target.</summary>
+    public static IActorRef At(CircuitGate gate, PayloadCodec codec, MessageLog log, string? path)
+    {
+        var target = Of(gate, codec);
+        if (path is null)
+            return target;
+        var local = path == gate.Peer.Target ? target.Path : PeerPaths.OfActor(target.Path, path);
+        return new PeerRef(gate, codec, local, token: 0) { ToPath = path, Log = log };
+    }
 
     /// <summary>Returns the reference that appears as the sender of a message received from a peer.</summary>
     /// <param name="gate">The gate of the peer that the message came from.</param>
@@ -90,6 +102,8 @@ internal sealed class PeerRef : AskAwareRef
         {
             if (message is Processed processed && _gate.RemovedFrom is { } node)
                 node.ConfirmAfterRemoval(Peer, processed);
+            else if (ToPath is not null && message is Send command)
+                TellActor(command with { Route = WithPath(Route.OfCommand(sender, command.Receipt)) }, sender);
             else
                 TellActor(message, sender);
             return;
@@ -100,7 +114,7 @@ internal sealed class PeerRef : AskAwareRef
             return;
         }
         var peer = gate.Peer.Successor ?? gate.Peer;
-        var send = new Send(peer.Id, message) { Route = Route.Of(sender, _token, IsAsk) };
+        var send = new Send(peer.Id, message) { Route = WithPath(Route.Of(sender, _token, IsAsk)) };
         if (gate.Circuit.State == CircuitState.HalfOpen)
             send = send with { IsOfProbe = ProbeFlow.IsOfProbe(gate, isAsked) };
         peer.Send(isAsked ? AsAsk(gate, send, sender) : send);
@@ -113,6 +127,8 @@ internal sealed class PeerRef : AskAwareRef
     public static Route? RouteOfRefused(IActorRef sender, bool isAsked) =>
         isAsked && !IsRouterOnStack() ? Route.Of(sender)! with { IsDirectAsk = true } : null;
 
+    private Route? WithPath(Route? route) => ToPath is null ? route : (route ?? Route.None) with { ToPath = ToPath };
+
     // Akka's routers ask too, and cannot handle a refusal: scatter-gather prefers it to a healthy peer's answer, and
     // tail-chopping ends the process. Looking for a router is slow, so it is done only if a refusal is in sight. To see
     // one, the message is serialized here instead of in the circuit's actor.
@@ -123,6 +139,7 @@ internal sealed class PeerRef : AskAwareRef
             send = send with { SerializeOnce = gate.Peer.IsPinged ? new(_codec, send.Payload) : null };
             var mayBeRefused = gate.Circuit.State == CircuitState.Open
                 || !gate.Peer.TakesMessages
+                || ToPath is not null
                 || (send.SerializeOnce is { } once
                     && !(once.TryWrite(isPlain: false, out var written, out _) && written!.Bytes < LargeBytes));
             if (!mayBeRefused || IsRouterOnStack())

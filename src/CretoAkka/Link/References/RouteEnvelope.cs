@@ -40,8 +40,13 @@ internal readonly record struct RouteEnvelope(int Serializer, ulong From, ulong 
     /// <summary>
     /// Returns the 64-bit FNV-1a hash of a path that has no address. The hash is the same in every process.
     /// </summary>
-    public static ulong HashOf(string path) =>
-        path.Aggregate(0xcbf29ce484222325, static (hash, c) => unchecked((hash ^ c) * 0x100000001b3));
+    public static ulong HashOf(string path)
+    {
+        var hash = 0xcbf29ce484222325;
+        foreach (var c in path)
+            hash = unchecked((hash ^ c) * 0x100000001b3);
+        return hash;
+    }
 
     /// <summary>Returns the hash of a path, ignoring its address.</summary>
     public static ulong HashOf(ActorPath path) => HashOf("/" + string.Join('/', path.Elements));
@@ -88,28 +93,29 @@ internal readonly record struct RouteEnvelope(int Serializer, ulong From, ulong 
     }
 }
 
-/// <summary>An outgoing message that has a sender or is a reply.</summary>
+/// <summary>An outgoing message that has a sender, or a recipient other than the target.</summary>
 internal sealed record RoutedMessage : Outgoing
 {
     /// <summary>Adds a route to a message.</summary>
     /// <param name="message">The message.</param>
     /// <param name="route">The sender and the recipient of the message.</param>
-    /// <param name="enveloped">The manifest with the envelope prepended. Null if the message needs no envelope.</param>
-    public RoutedMessage(Outgoing message, Route route, string? enveloped)
+    /// <param name="header">The serializer ID and the manifest with which the message is sent.</param>
+    public RoutedMessage(Outgoing message, Route route, (int Serializer, string Manifest) header)
         : base(message)
     {
-        (Route, Enveloped) = (route, enveloped);
-        Bytes += enveloped is null ? 0 : RouteEnvelope.Characters;
+        (Route, Header) = (route, header);
+        Bytes += header.Manifest.Length - message.Manifest.Length;
     }
 
     /// <summary>The sender and the recipient.</summary>
     public Route Route { get; }
 
-    private string? Enveloped { get; }
+    /// <summary>The path in the message's <see cref="PathHeader"/>. Null if it has none.</summary>
+    public string? Path { get; init; }
+
+    private (int Serializer, string Manifest) Header { get; }
 
     /// <summary>Returns the serializer ID and the manifest of a message, with its envelope if it has one.</summary>
     public static (int Serializer, string Manifest) HeaderOf(Outgoing message) =>
-        message is RoutedMessage { Enveloped: { } enveloped }
-            ? (RouteEnvelope.Number, enveloped)
-            : (message.Serializer, message.Manifest);
+        message is RoutedMessage routed ? routed.Header : (message.Serializer, message.Manifest);
 }

@@ -54,14 +54,16 @@ internal sealed class SenderTable : IReplyTargets
     public int Count => _byToken.Count;
 
     /// <summary>Wraps a message in an envelope for its route, and assigns a token to its sender if necessary.</summary>
-    public RoutedMessage Wrap(Outgoing message, Route route)
+    public RoutedMessage Wrap(Outgoing message, Route route, string? path = null)
     {
         Entry? entry;
         lock (_lock)
             entry = route.Origin is { } origin ? Add(origin, Route.IsAsk(origin)) : null;
+        var (serializer, manifest) = PathHeader.Write(message, path);
         var envelope = new RouteEnvelope(
-            message.Serializer, entry?.Token ?? 0, entry?.PathHash ?? 0, route.To, entry?.IsAsk ?? false);
-        return new(message, route, entry?.Write(envelope, message.Manifest) ?? envelope.Write(message.Manifest));
+            serializer, entry?.Token ?? 0, entry?.PathHash ?? 0, route.To, entry?.IsAsk ?? false);
+        var enveloped = entry?.Write(envelope, manifest) ?? envelope.Write(manifest);
+        return new(message, route, (RouteEnvelope.Number, enveloped)) { Path = path };
     }
 
     /// <inheritdoc/>

@@ -50,6 +50,10 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
     /// <summary>The explanation for a message to a peer that has no address.</summary>
     public string NoAddress => _whyNoAddress ??= node.Peers.WhyNoAddress(Peer);
 
+    /// <summary>Returns the explanation for a message to another actor of a peer without a session.</summary>
+    public string NoSessionFor(string path) =>
+        $"{Peer} has no session, so only its target gets messages. Add the actor at {path} as a peer of its own.";
+
     /// <summary>The explanation for a message to a peer that was removed.</summary>
     public static string WasRemoved(PeerId peer) => $"Peer '{peer}' was removed.";
 
@@ -157,6 +161,7 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
             node.MessageLog.GaveUp(Peer, message, reason, Circuit);
             return;
         }
+        var routed = message as RoutedMessage;
         var refusal = Refuse(message.Message, dialect?.WhyUndelivered(message, status, target) ?? status switch
         {
             DeliveryStatus.Unconfirmed =>
@@ -164,7 +169,12 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
                 + " It may have thrown an exception, or stopped.",
             DeliveryStatus.TooLarge =>
                 $"It is larger than {PayloadCodec.MessageSizeKey} on {Peer}. Raise that on all nodes.",
+            DeliveryStatus.NoTarget when routed?.Path is { } path =>
+                $"{Peer} has no actor at {path}, or its target {target} is missing.",
             DeliveryStatus.NoTarget => $"{Peer} has no actor at {target}.",
+            _ when routed?.Path is { } path =>
+                $"{Peer} cannot read a message for {path}. It needs a later version of CretoAkka than 1.2.0, and the"
+                + " same type, registration and serializer. Its log says more.",
             _ when message.Serializer == PayloadCodec.JsonMessage && node.Codec.IsValue(message.Message) =>
                 $"{Peer} cannot read a {NameOf(message.Message)}. It needs the same type, and a later version of"
                 + " CretoAkka than 1.0.0. Its log says more.",
@@ -173,8 +183,8 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
                 + " another assembly has it, RegisterMessage or creto.session.messages. Its log says more.",
             _ => $"{Peer} cannot read it: it needs the same type and the same serializer. Its log says more.",
         });
-        if (message is RoutedMessage { Route: { AnswersAsk: true } route })
-            AskFailures.OnRefused(gate.Peer, message.Message, route, refusal.Reason);
+        if (routed is { Route.AnswersAsk: true } or { Path: not null })
+            AskFailures.OnRefused(gate.Peer, message.Message, routed.Route, refusal.Reason);
     }
 
     /// <summary>Returns the explanation for a reply that arrived at this node after its recipient had ended.</summary>

@@ -185,6 +185,8 @@ internal sealed class OrderedInbox : Inbox
         var dispatched = arrival.Dispatcher.Dispatch(message, arrival.Target, delivery);
         if (dispatched == Dispatched.Unreadable)
             return DeliveryStatus.Unreadable;
+        if (dispatched == Dispatched.NoActor)
+            return DeliveryStatus.NoTarget;
         if (dispatched == Dispatched.ToTarget)
             _watch?.Add(message.Bytes);
         if (dispatched != Dispatched.ToTarget || delivery is null)

@@ -40,7 +40,8 @@ internal sealed class TargetDispatcher(
     }
 
     /// <summary>
-    /// Deserializes a message and delivers it to the target. A reply goes to the actor that sent the request instead.
+    /// Deserializes a message and delivers it to the target, or to the actor whose path it names. A reply goes to the
+    /// actor that sent the request.
     /// </summary>
     /// <param name="payload">The message.</param>
     /// <param name="target">The actor that receives the message. May be null if the message is a reply.</param>
@@ -50,7 +51,8 @@ internal sealed class TargetDispatcher(
     /// </param>
     public Dispatched Dispatch(in Payload payload, IActorRef? target, long? delivery)
     {
-        var (opened, sender, to) = _inbound.Open(payload);
+        var (inner, sender, to) = _inbound.Open(payload);
+        var (opened, path) = PathHeader.Read(inner);
         if (Read(opened, ref sender) is not { } message)
             return Dispatched.Unreadable;
         if (message == Done)
@@ -62,6 +64,8 @@ internal sealed class TargetDispatcher(
             ReportUnreadable(opened.Manifest, "it answers no Ask");
             return Dispatched.Unreadable;
         }
+        if (path is not null)
+            return TellOther(path, message, sender);
         message = AskFailures.Translate(message, target!, gate.Peer.Id);
         var told = delivery is { } number ? new CircuitProtocol.Delivery(gate.Peer.Id, message, number) : message;
         target!.Tell(told, sender);
@@ -113,6 +117,14 @@ internal sealed class TargetDispatcher(
         return node.Codec.Read(relayed.Payload, out refusal) is { } message and not RelayedMessage ? message : null;
     }
 
+    private Dispatched TellOther(string path, object message, IActorRef sender)
+    {
+        if (targets.Resolve(path) is not { } recipient)
+            return Dispatched.NoActor;
+        recipient.Tell(AskFailures.Translate(message, recipient, gate.Peer.Id), sender);
+        return Dispatched.Elsewhere;
+    }
+
     private void RefuseReply(object reply) =>
         node.MessageLog.Refuse(gate.Peer.Id, reply, DropReporter.ReplyToRelayed, gate.Peer.Actor);
 
@@ -143,11 +155,14 @@ internal enum Dispatched
     ToTarget,
 
     /// <summary>
-    /// The message is not for the target: it is a reply, must be relayed to another peer, or is a duplicate of a
-    /// relayed message.
+    /// The message is not for the target: it is for another actor, must be relayed to another peer, or is a duplicate
+    /// of a relayed message.
     /// </summary>
     Elsewhere,
 
     /// <summary>This node cannot read the message, or the peer may not send it.</summary>
     Unreadable,
+
+    /// <summary>There is no actor at the path that the message names.</summary>
+    NoActor,
 }

@@ -40,7 +40,11 @@ internal sealed class TargetFinder(ExtendedActorSystem system)
         && !SupervisorName.Is(first)
         && elements.Skip(1).All(IsName);
 
-    private IActorRef? Resolve(string path)
+    /// <summary>Returns whether a path is valid, and was not meant as a selection with wildcards.</summary>
+    public static bool NamesOneActor(string path) => IsValid(path) && !path.Contains('*', StringComparison.Ordinal);
+
+    /// <summary>Like <see cref="Find"/>, but does not change <see cref="Last"/>.</summary>
+    public IActorRef? Resolve(string path)
     {
         if (!IsValid(path))
             return null;

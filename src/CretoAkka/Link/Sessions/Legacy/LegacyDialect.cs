@@ -2,6 +2,7 @@ using Akka.Actor;
 using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Payloads;
+using CretoAkka.References;
 using CretoAkka.Wire;
 using static System.FormattableString;
 using static CretoAkka.Sessions.SessionProtocol;
@@ -32,8 +33,9 @@ internal sealed class LegacyDialect(int version, PeerId peer, NodeContext node) 
     public override bool LeavesAtOnce(MessageClass of, OutboundQueue<Outgoing> queue) =>
         of != MessageClass.Bulk || queue.Stats(of) is { InFlight: 0, Waiting: 1 };
 
+    // A message for another actor may have been queued before the version was known. The target must not get it.
     public override (int Serializer, string Manifest) HeaderOf(Outgoing message) =>
-        (message.Serializer, message.Manifest);
+        message is RoutedMessage { Path: not null } ? (PathHeader.Number, "") : (message.Serializer, message.Manifest);
 
     public override void Tell(Frame frame, IPeerTransport transport, IActorRef sender)
     {
@@ -48,6 +50,8 @@ internal sealed class LegacyDialect(int version, PeerId peer, NodeContext node) 
 
     public override string? WhyTooNew(Outgoing message)
     {
+        if (message is RoutedMessage { Path: { } path })
+            return $"{peer} runs an older version of CretoAkka, which cannot deliver to {path}. Upgrade it.";
         var maxBytes = node.Codec.MaxFrameBytes;
         if (message.Data.Length + message.Manifest.Length > maxBytes)
             return $"{peer} runs an older version of CretoAkka, which takes messages of at most"
