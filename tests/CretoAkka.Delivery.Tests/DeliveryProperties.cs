@@ -51,6 +51,30 @@ public sealed class DeliveryProperties(ITestOutputHelper output)
         Check(FirstLongSeed, runs: 50, CutLink);
     }
 
+    [Theory]
+    [InlineData(Layout.ByPath)]
+    [InlineData(Layout.AsPeers)]
+    public void Delivery_guarantees_hold_for_several_actors_of_a_node(Layout layout) =>
+        Check(firstSeed: 1, runs: 1, random => SeveralActors(layout, random));
+
+    [Theory]
+    [Trait("Category", "Long")]
+    [InlineData(Layout.ByPath)]
+    [InlineData(Layout.AsPeers)]
+    public void Delivery_guarantees_hold_for_several_actors_and_many_other_seeds(Layout layout) =>
+        Check(FirstLongSeed, runs: 40, random => SeveralActors(layout, random));
+
+    // Keys, relays and the application's own connections need one name for each node.
+    private static (Group, Traffic, IFaults) SeveralActors(Layout layout, Random random)
+    {
+        var scenario = Scenario.Draw(random) with { Layout = layout };
+        return WithAnyFault(
+            layout == Layout.ByPath
+                ? scenario with { Detours = scenario.Nodes > 2 && random.Next(2) == 0 }
+                : scenario with { HasKeys = false, Relays = false, OwnConnections = false, TotalBytes = null },
+            random);
+    }
+
     private static (Group, Traffic, IFaults) AnyFault(Random random) => WithAnyFault(Scenario.Draw(random), random);
 
     private static (Group, Traffic, IFaults) AnyFaultWithDetours(Random random) =>
@@ -85,7 +109,7 @@ public sealed class DeliveryProperties(ITestOutputHelper output)
         var last = traffic.SendOneOfEach();
         problems.AddRange(Heal(group));
         foreach (var (from, to) in group.Links)
-            group.Journal.EndLink(from, to, group[from].GetMessages(to).Ledger, isKilled: true);
+            group.Journal.EndLink(from, to, group.LedgerOf(from, to), isKilled: true);
         foreach (var node in group.Network.Nodes.Values)
             group.Journal.AddErrors(node);
         problems.AddRange(group.Journal.Check(group.Scenario, last, faults.Killed));
@@ -113,10 +137,11 @@ public sealed class DeliveryProperties(ITestOutputHelper output)
 
     private static IEnumerable<string> Unhealed(Group group) =>
         from link in @group.Links
-        let state = @group[link.From].GetState(link.To)
-        let pending = @group[link.From].GetMessages(link.To).Ledger.Pending + @group[link.From].GetHeldMessages().Queued
+        from peer in @group.PeersAt(link.To)
+        let state = @group[link.From].GetState(peer)
+        let pending = @group[link.From].GetMessages(peer).Ledger.Pending + @group[link.From].GetHeldMessages().Queued
         where state != CircuitState.Closed || pending > 0
-        select $"stuck: the circuit from {link.From} to {link.To} is {state}, and {pending} messages are pending";
+        select $"stuck: the circuit from {link.From} to {peer} is {state}, and {pending} messages are pending";
 
     private void Check(long firstSeed, int runs, Func<Random, (Group, Traffic, IFaults)> create)
     {

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using CretoAkka.Authentication;
+using CretoAkka.Core.Queues;
 using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Delivery.Tests;
@@ -8,7 +9,8 @@ namespace CretoAkka.Delivery.Tests;
 /// <summary>Real nodes in virtual time, with an application that sends each message once and records all.</summary>
 internal sealed class Group : IDisposable
 {
-    private const string TargetName = "target";
+    public const string TargetName = "target";
+    public const string LogName = "log";
 
     private readonly Dictionary<(string From, string To), Pipe> _pipes = [];
     private readonly List<(TimeSpan At, Action Act)> _agenda = [];
@@ -47,6 +49,12 @@ internal sealed class Group : IDisposable
 
     public PeerCircuits this[string name] => Network.Nodes[name].Circuits;
 
+    /// <summary>Returns the peers that stand for a node. The last one leads to its log.</summary>
+    public string[] PeersAt(string node) => Scenario.Layout == Layout.AsPeers ? [node, $"{node}-{LogName}"] : [node];
+
+    public PendingLedger LedgerOf(string from, string to) =>
+        PeersAt(to).Select(peer => this[from].GetMessages(peer).Ledger).Aggregate((sum, ledger) => sum + ledger);
+
     public Pipe Pipe(string from, string to) => _pipes[(from, to)];
 
     public void After(TimeSpan delay, Action act) => _agenda.Add((Network.Now + delay, act));
@@ -59,7 +67,10 @@ internal sealed class Group : IDisposable
         if (Scenario.OwnConnections)
             this[from].Connect(to, $"/user/{TargetName}", _pipes[(from, to)] = new(_random));
         else
-            this[from].AddPeer(to, VirtualNode.AddressOf(to).Replace("replica", TargetName, StringComparison.Ordinal));
+        {
+            foreach (var (peer, actor) in PeersAt(to).Zip([TargetName, LogName]))
+                this[from].AddPeer(peer, VirtualNode.AddressOf(to).Replace("replica", actor, StringComparison.Ordinal));
+        }
     }
 
     /// <summary>Ends a node's process without notice, and starts another.</summary>
@@ -67,7 +78,7 @@ internal sealed class Group : IDisposable
     {
         Network.Settle();
         foreach (var peer in Names.Where(peer => peer != name))
-            Journal.EndLink(name, peer, this[name].GetMessages(peer).Ledger, isKilled: true);
+            Journal.EndLink(name, peer, LedgerOf(name, peer), isKilled: true);
         Journal.AddErrors(Network.Nodes[name]);
         Start(name);
         foreach (var (from, to) in Links.Where(link => link.From == name || (link.To == name && Scenario.OwnConnections)))
@@ -93,6 +104,8 @@ internal sealed class Group : IDisposable
         var inbox = Journal.StartProcess(name);
         node.System.EventStream.Subscribe(
             new RecordingRef(node.System, dropped => Journal.AddDropped(((Dropped)dropped).Message)), typeof(Dropped));
+        if (Scenario.Layout != Layout.OneActor)
+            node.System.ActorOf(Props.Create(() => new Target(inbox)), LogName);
         After(TimeSpan.FromMilliseconds(_random.Next(2) * _random.Next(1500)), () =>
         {
             if (!node.IsDead)
@@ -119,7 +132,7 @@ internal sealed class Group : IDisposable
         protected override void OnReceive(object message)
         {
             var delivery = message as Circuits.CircuitProtocol.Delivery;
-            var isConfirmed = inbox.Add(delivery?.Payload ?? message);
+            var isConfirmed = inbox.Add(delivery?.Payload ?? message, Self.Path.Name);
             if (delivery is not null && isConfirmed)
                 Sender.Tell(new Processed(delivery.Peer, delivery.Number));
         }

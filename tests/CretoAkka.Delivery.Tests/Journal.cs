@@ -19,7 +19,7 @@ internal sealed class Journal
 
     /// <summary>Creates a message whose bytes begin with its number.</summary>
     public Message Add(
-        string from, string to, int size, MessageTraits traits, bool isRelayed, bool isIgnored, Random random)
+        string from, string to, string actor, int size, MessageTraits traits, bool isRelayed, bool isIgnored, Random random)
     {
         var bytes = new byte[size];
         var filler = random.Next();
@@ -27,7 +27,7 @@ internal sealed class Journal
             BitConverter.TryWriteBytes(bytes.AsSpan(i), i == 0 ? _sent.Count : filler + i);
         if (isIgnored)
             _ignored[_sent.Count] = true;
-        _sent.Add(new(_sent.Count, from, _inboxes.FindLastIndex(p => p.Node == from), to, traits, isRelayed, bytes));
+        _sent.Add(new(_sent.Count, from, _inboxes.FindLastIndex(p => p.Node == from), to, actor, traits, isRelayed, bytes));
         return _sent[^1];
     }
 
@@ -77,11 +77,11 @@ internal sealed class Journal
     private IEnumerable<string> CheckArrivals(Inbox inbox, HashSet<int> arrived)
     {
         var here = new HashSet<int>();
-        var latest = new Dictionary<(int Process, MessageClass Class), Message>();
-        foreach (var got in inbox.Messages)
+        var latest = new Dictionary<(int Process, string Actor, MessageClass Class), Message>();
+        foreach (var (got, actor) in inbox.Messages)
         {
             if (_sent.ElementAtOrDefault(NumberOf(got) ?? -1) is not { } sent
-                || sent.To != inbox.Node
+                || (sent.To, sent.Actor) != (inbox.Node, actor)
                 || !sent.Bytes.AsSpan().SequenceEqual((byte[])got))
             {
                 yield return $"content: {inbox.Node} got a message that nobody sent to it";
@@ -92,9 +92,9 @@ internal sealed class Journal
                 yield return $"duplicate: {sent} arrived twice at one process";
             if (sent is not { IsRelayed: false, Traits.SupersedeKey: null })
                 continue;
-            if (latest.GetValueOrDefault((sent.Process, sent.Traits.Class)) is { } before && before.Number > sent.Number)
+            if (latest.GetValueOrDefault((sent.Process, actor, sent.Traits.Class)) is { } before && before.Number > sent.Number)
                 yield return $"order: {sent} arrived after {before}";
-            latest[(sent.Process, sent.Traits.Class)] = sent;
+            latest[(sent.Process, actor, sent.Traits.Class)] = sent;
         }
     }
 
@@ -123,12 +123,12 @@ internal sealed class Journal
     {
         public string Node => node;
 
-        public ConcurrentQueue<object> Messages { get; } = [];
+        public ConcurrentQueue<(object Message, string Actor)> Messages { get; } = [];
 
         /// <summary>Records a message, and returns whether the target confirms it.</summary>
-        public bool Add(object message)
+        public bool Add(object message, string actor)
         {
-            Messages.Enqueue(message);
+            Messages.Enqueue((message, actor));
             return !ignored.ContainsKey(NumberOf(message) ?? -1);
         }
     }
@@ -136,7 +136,7 @@ internal sealed class Journal
 
 /// <summary>A message that was sent. The process identifies one run of its sender.</summary>
 internal sealed record Message(
-    int Number, string From, int Process, string To, MessageTraits Traits, bool IsRelayed, byte[] Bytes)
+    int Number, string From, int Process, string To, string Actor, MessageTraits Traits, bool IsRelayed, byte[] Bytes)
 {
     public bool MayBeReplaced => Traits is not { SupersedeKey: null, Lane: null };
 

@@ -15,6 +15,8 @@ internal sealed record Scenario(
     /// <summary>Whether the nodes are members, and reach each other by detour.</summary>
     public bool Detours { get; init; }
 
+    public Layout Layout { get; init; }
+
     public string Hocon => FormattableString.Invariant($"""
         creto.session.detours = {(Detours ? "on" : "off")}
         creto.quorum.fault-model = {(HasKeys ? "byzantine" : "crash")}

@@ -72,11 +72,14 @@ internal sealed class Traffic(Group group, Random random)
     {
         var isRelayed = !isPlain && group.Scenario.Relays && bytes < 1000 && random.Next(50) == 0;
         var isIgnored = !isPlain && group.Scenario is { Confirms: true, IsGentle: false } && random.Next(2000) == 0;
-        var message = group.Journal.Add(from, to, bytes, traits, isRelayed, isIgnored, random);
+        var isForLog = group.Scenario.Layout != Layout.OneActor && !isRelayed && random.Next(2) == 0;
+        var message = group.Journal.Add(from, to, isForLog ? Group.LogName : Group.TargetName, bytes, traits, isRelayed, isIgnored, random);
         if (isRelayed)
             group[from].Relay(to, message.Bytes, traits);
+        else if (isForLog && group.Scenario.Layout == Layout.ByPath)
+            group[from].GetActor(to, $"/user/{Group.LogName}").Tell(new Circuits.CircuitProtocol.Send(to, message.Bytes, traits), null);
         else
-            group[from].Send(to, message.Bytes, traits);
+            group[from].Send(isForLog ? group.PeersAt(to)[^1] : to, message.Bytes, traits);
         return message;
     }
 }

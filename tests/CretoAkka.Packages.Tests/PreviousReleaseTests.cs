@@ -46,6 +46,29 @@ public sealed class PreviousReleaseTests(PackageFeed feed)
             Assert.DoesNotContain(lines, line => line.Contains("seems to have failed", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task A_node_of_1_2_0_refuses_a_message_for_another_actor_and_its_target_does_not_get_it()
+    {
+        var (before, today) = await BuildBothAsync("808ebde5", ["CretoAkka"], "tests/CretoAkka.Packages.Tests/SeveralActors.cs.in");
+
+        Assert.Equal(["> log got 1", "> votes got 1"], await AnswersAsync(today, today));
+        Assert.Equal(["> votes got 1"], await AnswersAsync(before, today));
+        Assert.Collection(
+            await AnswersAsync(today, before),
+            refusal => Assert.Contains("a later version of CretoAkka than 1.2.0", refusal, StringComparison.Ordinal),
+            answer => Assert.Equal("> votes got 1", answer));
+    }
+
+    private static async Task<string[]> AnswersAsync(string sender, string receiver)
+    {
+        var port = $"{Samples.Tests.NodeFiles.FreePort()}";
+        await using var receiving = RunningCommand.DotNet(Path.GetDirectoryName(receiver)!, receiver, "receiver", port);
+        await receiving.SaysAsync("started");
+        await using var sending = RunningCommand.DotNet(Path.GetDirectoryName(sender)!, sender, "sender", "0", port);
+        await sending.SaysAsync("> votes got");
+        return [.. sending.Output.Where(line => line.StartsWith("> ", StringComparison.Ordinal))];
+    }
+
     private static async Task<RunningCommand> NextToCommitAsync(RunningCommand[] members)
     {
         var commits = Array.ConvertAll(members, member => member.SaysAsync("committed", skip: member.Output.Count));

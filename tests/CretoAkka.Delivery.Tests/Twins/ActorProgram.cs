@@ -26,7 +26,7 @@ internal sealed record Death(char Node, bool IsNoticed)
 /// <summary>The steps that one actor runs at the start of a round.</summary>
 internal sealed record Flow(ActorName Actor, IReadOnlyList<Step> Steps);
 
-/// <summary>An actor of a program. Other nodes know only the target; they reach a helper by replying to it.</summary>
+/// <summary>An actor of a program. The <see cref="Layout"/> says whether other nodes know the helpers too.</summary>
 /// <param name="Number">0 for the target, and from 1 for the helpers.</param>
 internal readonly record struct ActorName(char Node, int Number)
 {
@@ -39,6 +39,9 @@ internal readonly record struct ActorName(char Node, int Number)
     public static ActorName TargetOf(char node) => new(node, 0);
 
     public static IEnumerable<ActorName> AllOf(char node) => [new(node, 0), new(node, 1), new(node, 2)];
+
+    public static IEnumerable<ActorName> KnownOf(char node, Layout layout) =>
+        layout == Layout.OneActor ? [TargetOf(node)] : AllOf(node);
 
     public override string ToString() => $"{Node}/{LocalName}";
 }

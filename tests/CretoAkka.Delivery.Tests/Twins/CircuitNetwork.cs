@@ -8,7 +8,7 @@ using CretoAkka.Node.Tests;
 namespace CretoAkka.Delivery.Tests.Twins;
 
 /// <summary>Nodes that use <see cref="PeerCircuits.GetActor(PeerId)"/>, with default settings and no traits.</summary>
-internal sealed class CircuitNetwork(CretoConfiguration defaults) : Network(defaults)
+internal sealed class CircuitNetwork(CretoConfiguration defaults, Layout layout) : Network(defaults, layout)
 {
     private readonly Dictionary<char, PeerCircuits> _circuits = [];
 
@@ -22,13 +22,13 @@ internal sealed class CircuitNetwork(CretoConfiguration defaults) : Network(defa
     {
         await base.StopAsync(death);
         foreach (var node in ActorName.Nodes.Where(node => death.IsNoticed && IsAlive(node)))
-            await Await.ThatAsync(() => !IsClosed(Stats(node, death.Node)), $"{node} cuts {death.Node} off", Deadline);
+            await Await.ThatAsync(() => !Stats(node, death.Node).IsClosed, $"{node} cuts {death.Node} off", Deadline);
     }
 
     public override async Task BeginRoundAsync()
     {
         foreach (var link in Links)
-            _closedGeneration[link] = (await ClosedStatsAsync(link.From, link.To)).Generation;
+            _closedGeneration[link] = await ClosedGenerationAsync(link.From, link.To);
         Volatile.Write(ref _roundBegan, Stopwatch.GetTimestamp());
     }
 
@@ -37,9 +37,9 @@ internal sealed class CircuitNetwork(CretoConfiguration defaults) : Network(defa
         || Stopwatch.GetElapsedTime(Volatile.Read(ref _roundBegan)) >= _circuits[to].Settings.Session.StuckTimeout);
 
     public override bool MayRefuse(char from, char to, CircuitOpenException refusal) =>
-        refusal.Peer == PeerOf(to) && refusal.State == CircuitState.Open && HasTripped(from, to);
+        PeersAt(to).Contains(refusal.Peer) && refusal.State == CircuitState.Open && HasTripped(from, to);
 
-    public override Task WaitUntilClosedAsync(char from, char to) => ClosedStatsAsync(from, to);
+    public override Task WaitUntilClosedAsync(char from, char to) => ClosedGenerationAsync(from, to);
 
     protected override void OnStarted()
     {
@@ -47,27 +47,34 @@ internal sealed class CircuitNetwork(CretoConfiguration defaults) : Network(defa
             _circuits[node] = PeerCircuits.Get(SystemOf(node));
     }
 
-    protected override async Task<IActorRef> ConnectAsync(char from, char to, string address)
+    protected override async Task<IActorRef> ConnectAsync(char from, ActorName to, string address)
     {
         var circuits = _circuits[from];
+        if (Layout == Layout.ByPath && to != to.Target)
+            return circuits.GetActor(PeerOf(to), $"/user/{to.LocalName}");
         circuits.AddPeer(PeerOf(to), address);
         await Await.ThatAsync(() => circuits.GetMessages(PeerOf(to)).IsEstablished, $"{from} finds {to}", Deadline);
         return circuits.GetActor(PeerOf(to));
     }
 
-    private static PeerId PeerOf(char node) => node.ToString();
+    private PeerId PeerOf(ActorName actor) => Layout == Layout.AsPeers ? $"{actor}" : $"{actor.Node}";
 
-    private static bool IsClosed(CircuitStats stats) => stats.State == CircuitState.Closed;
+    private IEnumerable<PeerId> PeersAt(char node) => ActorName.AllOf(node).Select(PeerOf).Distinct();
 
-    private CircuitStats Stats(char from, char to) => _circuits[from].GetStats(PeerOf(to));
+    // Sums up all circuits from one node to another.
+    private (bool IsClosed, long Generation) Stats(char from, char to)
+    {
+        var all = PeersAt(to).Select(_circuits[from].GetStats).ToList();
+        return (all.TrueForAll(stats => stats.State == CircuitState.Closed), all.Sum(stats => stats.Generation));
+    }
 
     private bool HasTripped(char from, char to) =>
         !_closedGeneration.TryGetValue((from, to), out var generation) || Stats(from, to).Generation != generation;
 
-    private async Task<CircuitStats> ClosedStatsAsync(char from, char to)
+    private async Task<long> ClosedGenerationAsync(char from, char to)
     {
-        CircuitStats stats = default;
-        await Await.ThatAsync(() => IsClosed(stats = Stats(from, to)), $"{from} reaches {to} again", Deadline);
-        return stats;
+        (bool IsClosed, long Generation) stats = default;
+        await Await.ThatAsync(() => (stats = Stats(from, to)).IsClosed, $"{from} reaches {to} again", Deadline);
+        return stats.Generation;
     }
 }

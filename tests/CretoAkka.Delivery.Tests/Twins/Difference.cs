@@ -27,6 +27,9 @@ internal static class Difference
     /// <summary>It may pass them, but only in a round in which the link was blocked.</summary>
     public const string BlockedReply = "A reply behind blocked messages";
 
+    /// <summary>A reply may pass a message to another actor, if each actor is a peer.</summary>
+    public const string SeveralPeers = "Several peers on one node";
+
     /// <summary>Programs send only <see cref="Note"/>, with the shapes of <see cref="IEnclosure"/>.</summary>
     public const string MessageTypes = "Message types";
 
@@ -44,7 +47,7 @@ internal static class Difference
 
     public static IReadOnlyList<string> All { get; } =
     [
-        DirectAsk, Restart, Watch, SenderPath, ForwardedReply, BlockedReply, MessageTypes, Hashing, ThirdNode, Dispatcher,
-        ClusterWatch,
+        DirectAsk, Restart, Watch, SenderPath, ForwardedReply, BlockedReply, SeveralPeers, MessageTypes, Hashing, ThirdNode,
+        Dispatcher, ClusterWatch,
     ];
 }

@@ -49,7 +49,9 @@ internal sealed class Inbox(World world, ActorName owner)
     {
         if (!_received.Contains(earlier))
         {
-            var allowed = reply.IsDetour ? Difference.ForwardedReply : IfBlocked(reply.Author);
+            var allowed = reply.IsDetour ? Difference.ForwardedReply
+                : world.Network is CircuitNetwork { Layout: Layout.AsPeers } ? Difference.SeveralPeers
+                : IfBlocked(reply.Author);
             var text = $"{reply.Id} passed {earlier}, which {reply.Author} had told {owner} before";
             world.Log.AddFault(new("Causal order", text, allowed));
         }

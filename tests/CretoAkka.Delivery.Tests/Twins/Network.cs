@@ -8,7 +8,8 @@ namespace CretoAkka.Delivery.Tests.Twins;
 
 /// <summary>Three actor systems on real Akka.Remote. A subclass says how a node finds its peers.</summary>
 /// <param name="defaults">The settings below those of each node.</param>
-internal abstract class Network(CretoConfiguration defaults)
+/// <param name="layout">Which actors of other nodes are known, and how.</param>
+internal abstract class Network(CretoConfiguration defaults, Layout layout)
 {
     /// <summary>How long a wait for the network may take. It only turns a hang into a failure.</summary>
     protected static readonly TimeSpan Deadline = CretoAkka.Node.Tests.Await.Limit;
@@ -22,6 +23,8 @@ internal abstract class Network(CretoConfiguration defaults)
     /// <summary>All ordered pairs of living nodes.</summary>
     protected IEnumerable<(char From, char To)> Links =>
         from first in _alive.Keys from second in _alive.Keys where first != second select (first, second);
+
+    public Layout Layout => layout;
 
     public bool IsAlive(char node) => _alive.ContainsKey(node);
 
@@ -39,8 +42,11 @@ internal abstract class Network(CretoConfiguration defaults)
         OnStarted();
         await Task.WhenAll(Links.Select(async link =>
         {
-            var address = $"{_alive[link.To].Provider.DefaultAddress}/user/target";
-            _references[(link.From, ActorName.TargetOf(link.To))] = await ConnectAsync(link.From, link.To, address);
+            foreach (var actor in ActorName.KnownOf(link.To, layout))
+            {
+                var address = $"{_alive[link.To].Provider.DefaultAddress}/user/{actor.LocalName}";
+                _references[(link.From, actor)] = await ConnectAsync(link.From, actor, address);
+            }
         }));
     }
 
@@ -77,8 +83,8 @@ internal abstract class Network(CretoConfiguration defaults)
     {
     }
 
-    /// <summary>Returns a reference to the target of another node, when the link works.</summary>
-    protected abstract Task<IActorRef> ConnectAsync(char from, char to, string address);
+    /// <summary>Returns a reference to an actor of another node, when the link works.</summary>
+    protected abstract Task<IActorRef> ConnectAsync(char from, ActorName to, string address);
 
     // The survivors keep dialling the dead node. A socket that is bound and does not listen refuses them, and keeps the
     // port from being given to another test.

@@ -5,14 +5,14 @@ using CretoAkka.Node.Tests;
 namespace CretoAkka.Delivery.Tests.Twins;
 
 /// <summary>Nodes that use Akka's remote references, and never start their circuits.</summary>
-internal sealed class PlainNetwork() : Network(CretoConfiguration.Reference)
+internal sealed class PlainNetwork(Layout layout) : Network(CretoConfiguration.Reference, layout)
 {
     private static readonly TimeSpan Attempt = TimeSpan.FromSeconds(5);
 
     public override char NodeOf(IActorRef sender, char receiver) => sender.Path.Address.System[0];
 
     // On a busy machine, the first connection can time out. Akka.Remote then drops the question.
-    protected override async Task<IActorRef> ConnectAsync(char from, char to, string address)
+    protected override async Task<IActorRef> ConnectAsync(char from, ActorName to, string address)
     {
         Task<IActorRef> found = null!;
         await Await.ThatAsync(TryResolveAsync, $"{from} finds {to}", Deadline);

@@ -10,14 +10,15 @@ internal sealed class ProgramGenerator
     private const int MaxDepth = 2;
 
     private readonly Random _random;
+    private readonly Layout _layout;
     private char? _dead;
     private ActorName _blocker;
 
-    private ProgramGenerator(long seed) => _random = new((int)(seed % int.MaxValue));
+    private ProgramGenerator(long seed, Layout layout) => (_random, _layout) = (new((int)(seed % int.MaxValue)), layout);
 
     private IEnumerable<char> Living => ActorName.Nodes.Where(node => node != _dead);
 
-    public static ActorProgram Draw(long seed) => new ProgramGenerator(seed).Program();
+    public static ActorProgram Draw(long seed, Layout layout) => new ProgramGenerator(seed, layout).Program();
 
     private ActorProgram Program()
     {
@@ -38,7 +39,7 @@ internal sealed class ProgramGenerator
 
     // A last message on every link, so that a duplicate has arrived before the run ends.
     private Round ClosingRound() => new(null, [.. Living.Select(ActorName.TargetOf).Select(target =>
-        new Flow(target, [.. RemoteTargets(target).Select(other => new TellStep(other))]))]);
+        new Flow(target, [.. RemoteActors(target).Select(other => new TellStep(other))]))]);
 
     private List<Step> Handler(ActorName at, int depth)
     {
@@ -148,7 +149,7 @@ internal sealed class ProgramGenerator
     // Two of three receivers are on another node.
     private ActorName Receiver(ActorName at, bool avoidsBlocker = false)
     {
-        var remote = RemoteTargets(at).Where(IsFree).ToList();
+        var remote = RemoteActors(at).Where(IsFree).ToList();
         return Pick(remote.Count == 0 || OneIn(3) ? Neighbours(at).Where(IsFree) : remote);
 
         bool IsFree(ActorName actor) => !avoidsBlocker || actor != _blocker;
@@ -157,6 +158,9 @@ internal sealed class ProgramGenerator
     private static IEnumerable<ActorName> Neighbours(ActorName at) => ActorName.AllOf(at.Node).Except([at]);
 
     private IEnumerable<ActorName> RemoteTargets(ActorName at) => Living.Except([at.Node]).Select(ActorName.TargetOf);
+
+    private IEnumerable<ActorName> RemoteActors(ActorName at) =>
+        RemoteTargets(at).SelectMany(target => ActorName.KnownOf(target.Node, _layout));
 
     private int Count() => Pick([1, 3, 20, 100]);
 

@@ -15,18 +15,19 @@ internal static class TwinProcess
     // The child has shorter deadlines of its own. This one applies if the whole process hangs.
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(10);
 
-    /// <summary>Runs in the child. The arguments are seeds, and the names of profiles for the circuits.</summary>
+    /// <summary>Runs in the child. The arguments are seeds, profiles for the circuits, and perhaps a layout.</summary>
     public static async Task<int> CompareAsync(string[] arguments)
     {
         var exitCode = 0;
         var profiles = arguments.Intersect(CretoConfiguration.ProfileNames).ToList();
         var defaults = profiles.Aggregate(CretoConfiguration.Reference, (below, name) => below.WithProfile(name));
-        foreach (var seed in arguments.Except(profiles).Select(argument => long.Parse(argument, CultureInfo.InvariantCulture)))
+        var layout = LayoutOf(arguments);
+        foreach (var seed in arguments.Except([.. profiles, $"{layout}"]).Select(argument => long.Parse(argument, CultureInfo.InvariantCulture)))
         {
-            var program = ProgramGenerator.Draw(seed);
+            var program = ProgramGenerator.Draw(seed, layout);
             var comparison = new Comparison(
-                await new World(new PlainNetwork()).RunAsync(program),
-                await new World(new CircuitNetwork(defaults)).RunAsync(program));
+                await new World(new PlainNetwork(layout)).RunAsync(program),
+                await new World(new CircuitNetwork(defaults, layout)).RunAsync(program));
             foreach (var problem in comparison.Problems)
             {
                 Console.WriteLine(problem);
@@ -37,13 +38,16 @@ internal static class TwinProcess
         return exitCode;
     }
 
+    public static Layout LayoutOf(string[] arguments) =>
+        arguments.Intersect(Enum.GetNames<Layout>()).Select(Enum.Parse<Layout>).SingleOrDefault();
+
     /// <summary>Returns a verdict for each seed. If a seed ends the child, a new child runs the rest.</summary>
-    public static async IAsyncEnumerable<Verdict> RunAsync(IEnumerable<long> seeds, string[] profiles)
+    public static async IAsyncEnumerable<Verdict> RunAsync(IEnumerable<long> seeds, string[] options)
     {
         var remaining = new Queue<long>(seeds);
         while (remaining.Count > 0)
         {
-            using var child = ChildProcess.Start(remaining.Select(seed => seed.ToString(CultureInfo.InvariantCulture)).Concat(profiles));
+            using var child = ChildProcess.Start(remaining.Select(seed => seed.ToString(CultureInfo.InvariantCulture)).Concat(options));
             try
             {
                 var errors = child.StandardError.ReadToEndAsync();
@@ -51,7 +55,7 @@ internal static class TwinProcess
                 {
                     var verdict = await ReadVerdictAsync(seed, child.StandardOutput, errors).WaitAsync(Deadline);
                     isRunning = verdict.Summary is not null;
-                    yield return verdict with { Profiles = profiles };
+                    yield return verdict with { Options = options };
                 }
             }
             finally
@@ -78,11 +82,11 @@ internal static class TwinProcess
 /// <param name="Summary">Null if the seed ended the process.</param>
 internal sealed record Verdict(long Seed, IReadOnlyList<string> Problems, string? Summary)
 {
-    public string[] Profiles { get; init; } = [];
+    public string[] Options { get; init; } = [];
 
     public override string ToString() => $"""
         {string.Join('\n', Problems.Select(problem => $"Seed {Seed}: {problem}"))}
-        Repeat it with: dotnet run -c Release --project tests/CretoAkka.Delivery.Tests -- {Seed} {string.Join(' ', Profiles)}
-        {ProgramGenerator.Draw(Seed)}
+        Repeat it with: dotnet run -c Release --project tests/CretoAkka.Delivery.Tests -- {Seed} {string.Join(' ', Options)}
+        {ProgramGenerator.Draw(Seed, TwinProcess.LayoutOf(Options))}
         """;
 }

@@ -48,6 +48,13 @@ public sealed class TwinProperties(ITestOutputHelper output)
     public Task Circuits_on_sockets_match_remote_references_on_dotnetty() =>
         CheckAsync([.. Seeds, .. Enumerable.Range(1000, 14)], "sockets");
 
+    [Theory]
+    [Trait("Category", "Long")]
+    [InlineData(Layout.ByPath)]
+    [InlineData(Layout.AsPeers)]
+    public Task Circuits_match_remote_references_to_several_actors_of_each_node(Layout layout) =>
+        CheckAsync([.. Enumerable.Range(1, 15)], $"{layout}");
+
     [Fact]
     public void The_manual_lists_exactly_the_differences_that_the_test_allows()
     {
@@ -59,10 +66,10 @@ public sealed class TwinProperties(ITestOutputHelper output)
         Assert.Equal(Difference.All, rows.Skip(2).Select(row => row.Split('|')[1].Trim()));
     }
 
-    private async Task CheckAsync(IEnumerable<long> seeds, params string[] profiles)
+    private async Task CheckAsync(IEnumerable<long> seeds, params string[] options)
     {
         var failures = new List<Verdict>();
-        await foreach (var verdict in TwinProcess.RunAsync(seeds, profiles))
+        await foreach (var verdict in TwinProcess.RunAsync(seeds, options))
         {
             output.WriteLine(verdict.Summary ?? $"Seed {verdict.Seed} ended the process");
             if (verdict.Problems.Count > 0)
