@@ -3,7 +3,6 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Akka.Util;
-using Newtonsoft.Json.Serialization;
 
 namespace CretoAkka.Payloads;
 
@@ -18,7 +17,6 @@ internal static class DataClasses
 
     private static readonly ConditionalWeakTable<Type, StrongBox<bool>> Known = [];
     private static readonly DefaultJsonTypeInfoResolver Contracts = new() { Modifiers = { MemberContract.Apply } };
-    private static readonly DefaultContractResolver AkkaContracts = new();
 
     private static readonly JsonSerializerOptions Options =
         new() { IncludeFields = true, RespectRequiredConstructorParameters = true };
@@ -64,10 +62,7 @@ internal static class DataClasses
 
     // Akka's default serializer has more ways to hold a member back, such as [IgnoreDataMember], and runs callbacks.
     private static bool WouldAkkaSend(Type type, List<JsonPropertyInfo> members) =>
-        AkkaContracts.ResolveContract(type) is JsonObjectContract
-        {
-            Converter: null, OnSerializingCallbacks: [], OnDeserializedCallbacks: [],
-        } akka
+        AkkaState.ContractOf(type) is { Converter: null, OnSerializingCallbacks: [], OnDeserializedCallbacks: [] } akka
         && !akka.Properties.Where(one => one is not { Ignored: false, ShouldSerialize: null, GetIsSpecified: null })
             .Any(held => members.Exists(member => ((MemberInfo)member.AttributeProvider!).Name == held.UnderlyingName));
 

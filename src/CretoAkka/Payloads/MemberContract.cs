@@ -58,8 +58,12 @@ internal static class MemberContract
             select field;
         // The constructor of a struct may change a member that has no setter of its own.
         return StateFields.SentOf(type.Type).Except(carried).FirstOrDefault() is null
+            && AkkaState.Of(type.Type).All(state => type.Properties.Any(member => Sends(member, state.Info)))
             && !(type.Type.IsValueType && type.Properties.Any(IsSetByConstructorOnly));
     }
+
+    private static bool Sends(JsonPropertyInfo member, MemberInfo info) =>
+        member.Get is not null && info.Equals(member.AttributeProvider);
 
     private static bool IsComputed(JsonPropertyInfo member) => member is { Set: null, AssociatedParameter: null };
 

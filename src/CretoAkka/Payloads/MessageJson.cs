@@ -56,15 +56,15 @@ internal sealed class MessageJson(MessageTable table, MessageTypes? previous = n
 
     private static void ReadBack(object message, object copy, bool mayHaveBrokenText)
     {
-        if (StateComparer.AreEqual(message, copy, out var field))
+        if (StateComparer.AreEqual(message, copy, out var member))
             return;
-        var what = field is null
+        var what = member is null
             ? "it"
-            : $"the member '{StateFields.NameOf(field)}' of {TypeNames.Of(field.DeclaringType!)}";
-        var fix = field switch
+            : $"the member '{StateFields.NameOf(member)}' of {TypeNames.Of(member.DeclaringType!)}";
+        var fix = member switch
         {
             _ when mayHaveBrokenText => "use bytes for a text that holds half of a surrogate pair",
-            _ when field is null || MemberTypes.IsOfFramework(field.DeclaringType!) => null,
+            _ when member is null || MemberTypes.IsOfFramework(member.DeclaringType!) => null,
             _ => "make that member a constructor parameter that is stored unchanged, or mark it with [JsonInclude]"
                 + " (with [JsonIgnore], if it is a cache)",
         };

@@ -15,15 +15,18 @@ internal sealed class StateComparer
     // The objects that are being compared, to detect cycles: a member may refer back to its owner.
     private readonly HashSet<object> _visiting = new(ReferenceEqualityComparer.Instance);
 
-    private FieldInfo? _different;
+    // A getter may lead to the same object as a field. Comparing that object twice would double the work at each level.
+    private Dictionary<object, object>? _equalCopies;
+
+    private MemberInfo? _different;
 
     /// <summary>Returns whether two messages have the same state.</summary>
     /// <param name="sent">The original message.</param>
     /// <param name="read">The copy.</param>
     /// <param name="different">
-    /// The innermost field of an application type in which the messages differ. Null if no such field differs.
+    /// The innermost member of an application type in which the messages differ. Null if no such member differs.
     /// </param>
-    public static bool AreEqual(object sent, object read, out FieldInfo? different)
+    public static bool AreEqual(object sent, object read, out MemberInfo? different)
     {
         var comparer = new StateComparer();
         var areEqual = comparer.AreEqual(sent, read);
@@ -64,15 +67,29 @@ internal sealed class StateComparer
     {
         if (_visiting.Count == MaxDepth)
             return false;
-        if (!_visiting.Add(sent))
+        if (ReferenceEquals(_equalCopies?.GetValueOrDefault(sent), read) || !_visiting.Add(sent))
             return true;
         // Private fields of a runtime type, such as StringBuilder, hold state and must not be skipped as caches.
         var type = sent.GetType();
         var different = (MemberTypes.IsOfRuntime(type) ? StateFields.AllOf(type) : StateFields.SentOf(type))
-            .FirstOrDefault(field => !AreEqual(field.GetValue(sent), field.GetValue(read)));
+            .FirstOrDefault(field => !AreEqual(field.GetValue(sent), field.GetValue(read)))
+            ?? FindDifferentAkkaState(sent, read);
         _visiting.Remove(sent);
         if (!MemberTypes.IsOfRuntime(type) || _visiting.Count == 0)
             _different ??= different;
         return different is null;
+    }
+
+    private MemberInfo? FindDifferentAkkaState(object sent, object read)
+    {
+        var members = AkkaState.Of(sent.GetType());
+        foreach (var member in members)
+        {
+            if (!AreEqual(member.ValueIn(sent), member.ValueIn(read)))
+                return member.Info;
+        }
+        if (members.Length > 0)
+            (_equalCopies ??= new(ReferenceEqualityComparer.Instance))[sent] = read;
+        return null;
     }
 }

@@ -43,9 +43,17 @@ internal static class StateFields
         _ => null,
     };
 
-    /// <summary>Returns the name of a field as it is written in the source code.</summary>
-    public static string NameOf(FieldInfo field) =>
-        field.Name.Split('<', '>') is ["", var name, _] ? name : field.Name;
+    /// <summary>Returns the name of a member as it is written in the source code.</summary>
+    public static string NameOf(MemberInfo member) =>
+        member.Name.Split('<', '>') is ["", var name, _] ? name : member.Name;
+
+    /// <summary>Returns whether members of a type never hold state.</summary>
+    public static bool IsCacheType(Type type) =>
+        type == typeof(Lock) || (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(Lazy<>));
+
+    /// <summary>Returns whether a member has the <c>[JsonIgnore]</c> of System.Text.Json.</summary>
+    public static bool IsIgnored(MemberInfo member) =>
+        member.GetCustomAttribute<JsonIgnoreAttribute>() is { Condition: JsonIgnoreCondition.Always };
 
     // Returns the property that a backing field belongs to, or else the field.
     private static MemberInfo MemberOf(FieldInfo field) => field.Name.EndsWith(Backing, StringComparison.Ordinal)
@@ -58,8 +66,7 @@ internal static class StateFields
         var property = MemberOf(field) as PropertyInfo;
         return IsIgnored(field)
             || (property is not null && IsIgnored(property))
-            || field.FieldType == typeof(Lock)
-            || (field.FieldType.IsGenericType && field.FieldType.GetGenericTypeDefinition() == typeof(Lazy<>))
+            || IsCacheType(field.FieldType)
             || (field is { IsPrivate: true, IsInitOnly: false, DeclaringType.IsValueType: false }
                 && !field.IsDefined(typeof(JsonIncludeAttribute))
                 && !AkkaJsonAttributes.IsAdded(MemberOf(field))
@@ -68,7 +75,4 @@ internal static class StateFields
 
     private static bool IsPrivateOrLazy(PropertyInfo property) =>
         property.SetMethod is null || property.GetAccessors(nonPublic: true).All(accessor => accessor.IsPrivate);
-
-    private static bool IsIgnored(MemberInfo member) =>
-        member.GetCustomAttribute<JsonIgnoreAttribute>() is { Condition: JsonIgnoreCondition.Always };
 }
