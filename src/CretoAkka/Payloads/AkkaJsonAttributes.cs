@@ -43,6 +43,28 @@ internal static class AkkaJsonAttributes
         }
     }
 
+    /// <summary>Keeps the added members whose types cannot travel off the wire.</summary>
+    /// <remarks>
+    /// A peer with more registrations may send such a member. Skipping it would lose state, so its message is refused.
+    /// </remarks>
+    public static void LeaveOut(JsonTypeInfo type, Func<MemberInfo, Obstacles> obstaclesOf)
+    {
+        foreach (var (at, member) in type.Properties.Index().ToList())
+        {
+            if (member is not { AssociatedParameter: null, IsRequired: false, AttributeProvider: MemberInfo info }
+                || !IsAdded(info)
+                || obstaclesOf(info) is not { IsEmpty: false } obstacles)
+                continue;
+            var guard = type.CreateJsonPropertyInfo(typeof(JsonElement), member.Name);
+            guard.AttributeProvider = info;
+            guard.Set = (_, _) => throw new ObstacleException(obstacles);
+            type.Properties[at] = guard;
+        }
+    }
+
+    /// <summary>Returns whether <see cref="LeaveOut"/> has kept a member off the wire.</summary>
+    public static bool IsLeftOut(JsonPropertyInfo member) => member.Get is null && IsAdded(member.AttributeProvider);
+
     /// <summary>Keeps ignored members off the wire, except those that nodes of 1.1.0 need.</summary>
     /// <remarks>The members stay in the contract, because the constructor may take them.</remarks>
     public static void SkipIgnored(JsonTypeInfo type)

@@ -16,7 +16,9 @@ internal static class DataClasses
         BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
     private static readonly ConditionalWeakTable<Type, StrongBox<bool>> Known = [];
-    private static readonly DefaultJsonTypeInfoResolver Contracts = new() { Modifiers = { MemberContract.Apply } };
+
+    private static readonly DefaultJsonTypeInfoResolver Contracts =
+        new() { Modifiers = { static type => MemberContract.Apply(type, static _ => Obstacles.None) } };
 
     private static readonly JsonSerializerOptions Options =
         new() { IncludeFields = true, RespectRequiredConstructorParameters = true };

@@ -3,8 +3,8 @@ using System.Text.Json;
 namespace CretoAkka.Payloads;
 
 /// <summary>
-/// Recognizes the messages whose JSON a node of 1.1.0 cannot read whole. With <c>trusted-peers = on</c> such a node
-/// expects them in Akka's form.
+/// Recognizes the messages whose JSON a node of 1.1.0 or 1.2.0 cannot read whole. With <c>trusted-peers = on</c> such a
+/// node expects them in Akka's form.
 /// </summary>
 internal static class ExtendedShapes
 {

@@ -19,7 +19,9 @@ internal static class MemberContract
     private const int MaxNameLength = 4096;
 
     /// <summary>Changes the default contract of a type.</summary>
-    public static void Apply(JsonTypeInfo type)
+    /// <param name="type">The contract.</param>
+    /// <param name="obstaclesOf">Returns what keeps a private member with <c>[JsonProperty]</c> from traveling.</param>
+    public static void Apply(JsonTypeInfo type, Func<MemberInfo, Obstacles> obstaclesOf)
     {
         if (MessageTable.NameOf(type.Type).Length > MaxNameLength)
             throw new NotSupportedException("Its type arguments nest too deeply.");
@@ -34,6 +36,7 @@ internal static class MemberContract
         var construct = type.Type.IsValueType ? StructConstructor.Apply(type) : null;
         foreach (var member in type.Properties.Where(IsComputed).ToList())
             type.Properties.Remove(member);
+        AkkaJsonAttributes.LeaveOut(type, obstaclesOf);
         AkkaJsonAttributes.SkipIgnored(type);
         foreach (var member in type.Properties.Where(member => MayOmitDefaultArray(type, member)))
             member.ShouldSerialize ??= static (_, value) => !MemberTypes.IsDefaultArray(value!);

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Reflection;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -28,6 +29,12 @@ internal sealed class MessageJson(MessageTable table, MessageTypes? previous = n
     // Created on first use, because many nodes have serializers for all their messages.
     private JsonSerializerOptions Options => LazyInitializer.EnsureInitialized(ref field, MakeOptions);
 
+    // Judges the types of private members while Options builds the contract of their owner. Such a type may contain
+    // that owner, so the judge needs contracts of its own. They leave all those members out, which ends the recursion.
+    private MessageJson Judge => LazyInitializer.EnsureInitialized(ref field, () => new(table) { IsJudge = true });
+
+    private bool IsJudge { get; init; }
+
     /// <summary>Returns how messages of a type are serialized, or null if no message may have the type.</summary>
     public MessageShape? ShapeOf(Type type) => Types.CanName(type) ? Inspect(type) : null;
 
@@ -38,6 +45,10 @@ internal sealed class MessageJson(MessageTable table, MessageTypes? previous = n
     /// <exception cref="InvalidOperationException">System.Text.Json does not support the type.</exception>
     /// <exception cref="NotSupportedException">System.Text.Json does not support the type.</exception>
     public JsonTypeInfo TypeOf(Type type) => Options.GetTypeInfo(type);
+
+    /// <summary>Returns what keeps a private member with <c>[JsonProperty]</c> from traveling.</summary>
+    public Obstacles ObstaclesOf(MemberInfo member) =>
+        IsJudge ? Obstacles.None.With(new Flaw("it is private")) : MessageRules.ObstaclesOf(member, Judge);
 
     /// <summary>Writes a message.</summary>
     /// <exception cref="JsonException">
@@ -50,17 +61,17 @@ internal sealed class MessageJson(MessageTable table, MessageTypes? previous = n
         // The JSON writer replaces an unpaired surrogate with this escape, so the text may have been changed.
         var mayHaveBrokenText = written.AsSpan().IndexOf("\\uFFFD"u8) >= 0;
         if (shape.NeedsReadBack || mayHaveBrokenText)
-            ReadBack(message, JsonSerializer.Deserialize(written, shape.Json!)!, mayHaveBrokenText);
+            ReadBack(message, JsonSerializer.Deserialize(written, shape.Json!)!, shape, mayHaveBrokenText);
         return written;
     }
 
-    private static void ReadBack(object message, object copy, bool mayHaveBrokenText)
+    private static void ReadBack(object message, object copy, MessageShape shape, bool mayHaveBrokenText)
     {
         if (StateComparer.AreEqual(message, copy, out var member))
             return;
-        var what = member is null
-            ? "it"
-            : $"the member '{StateFields.NameOf(member)}' of {TypeNames.Of(member.DeclaringType!)}";
+        var what = member is null ? "it" : StateFields.Describe(member);
+        if (shape.LeftOut?.GetValueOrDefault(what) is { } obstacles)
+            throw new ObstacleException(obstacles);
         var fix = member switch
         {
             _ when mayHaveBrokenText => "use bytes for a text that holds half of a surrogate pair",
@@ -80,7 +91,10 @@ internal sealed class MessageJson(MessageTable table, MessageTypes? previous = n
     {
         var options = new JsonSerializerOptions
         {
-            TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { MemberContract.Apply } },
+            TypeInfoResolver = new DefaultJsonTypeInfoResolver
+            {
+                Modifiers = { type => MemberContract.Apply(type, ObstaclesOf) },
+            },
             Converters =
             {
                 new PeerIdConverter(),
@@ -125,4 +139,7 @@ internal sealed record MessageShape(string Name, JsonTypeInfo? Json, Obstacles O
 
     /// <summary>Names the members that older nodes need, and that travel although Newtonsoft would ignore them.</summary>
     public IReadOnlyList<string> SentDespiteIgnore { get; init; } = [];
+
+    /// <summary>The obstacles of each private member that stays behind, by the member's description.</summary>
+    public IReadOnlyDictionary<string, Obstacles>? LeftOut { get; init; }
 }

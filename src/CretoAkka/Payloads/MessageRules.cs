@@ -14,6 +14,7 @@ internal sealed class MessageRules
     private readonly MessageJson _json;
     private readonly Queue<Type> _subtypes = [];
     private readonly List<string> _sentDespiteIgnore = [];
+    private readonly Dictionary<string, Obstacles> _leftOut = new(StringComparer.Ordinal);
     private HashSet<Type> _seen = [];
     private Obstacles _found = Obstacles.None;
     private bool _needsReadBack;
@@ -38,7 +39,17 @@ internal sealed class MessageRules
             IsExtended = isExtended,
             MayBeExtended = rules._isExtended,
             SentDespiteIgnore = rules._sentDespiteIgnore,
+            LeftOut = rules._leftOut,
         };
+    }
+
+    /// <summary>Returns what keeps JSON from carrying the type of a field or a property.</summary>
+    public static Obstacles ObstaclesOf(MemberInfo member, MessageJson json)
+    {
+        var rules = new MessageRules(member.DeclaringType!, json);
+        var type = member is FieldInfo field ? field.FieldType : ((PropertyInfo)member).PropertyType;
+        rules.InspectMember(type, StateFields.Describe(member));
+        return rules._found;
     }
 
     private void InspectMessage()
@@ -100,10 +111,18 @@ internal sealed class MessageRules
         _isExtended |= AkkaJsonAttributes.WasMissed(member);
         if (isIgnored && member.Get is null)
             InspectIgnored(member.PropertyType, name);
+        else if (AkkaJsonAttributes.IsLeftOut(member))
+            InspectLeftOut((MemberInfo)member.AttributeProvider!);
         else if (member.CustomConverter is not null)
             Add($"{name} has a JSON converter of its own");
         else
             InspectMember(member.PropertyType, name);
+    }
+
+    private void InspectLeftOut(MemberInfo member)
+    {
+        (_needsReadBack, _isExtended) = (true, true);
+        _leftOut[StateFields.Describe(member)] = _json.ObstaclesOf(member);
     }
 
     // An ignored member may have any type, but an older node would refuse the whole message for it.

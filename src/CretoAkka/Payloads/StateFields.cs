@@ -47,6 +47,10 @@ internal static class StateFields
     public static string NameOf(MemberInfo member) =>
         member.Name.Split('<', '>') is ["", var name, _] ? name : member.Name;
 
+    /// <summary>Names a member and its class for a refusal.</summary>
+    public static string Describe(MemberInfo member) =>
+        $"the member '{NameOf(member)}' of {TypeNames.Of(member.DeclaringType!)}";
+
     /// <summary>Returns whether members of a type never hold state.</summary>
     public static bool IsCacheType(Type type) =>
         type == typeof(Lock) || (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(Lazy<>));
