@@ -7,15 +7,19 @@ using Akka.Util;
 namespace CretoAkka.Payloads;
 
 /// <summary>
-/// Recognizes classes that only hold data: their constructor and setters only store, all their state travels, and they
-/// have no finalizer. Creating one has no effect, whatever values a peer chooses. Thread-safe.
+/// Recognizes classes that only hold data: all their state travels, and they have no finalizer. Thread-safe.
 /// </summary>
+/// <remarks>
+/// Either the IL proves that the constructor and the setters only store, or the class has the shape of data: it is not
+/// disposable, and is a singleton or keeps its state in auto-properties and public fields. A null check or a coverage
+/// tool defeats the proof, but leaves the shape.
+/// </remarks>
 internal static class DataClasses
 {
     private const BindingFlags Declared =
         BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
-    private static readonly ConditionalWeakTable<Type, StrongBox<bool>> Known = [];
+    private static readonly ConditionalWeakTable<Type, StrongBox<Admission>> Known = [];
 
     private static readonly DefaultJsonTypeInfoResolver Contracts =
         new() { Modifiers = { static type => MemberContract.Apply(type, static _ => Obstacles.None) } };
@@ -23,43 +27,73 @@ internal static class DataClasses
     private static readonly JsonSerializerOptions Options =
         new() { IncludeFields = true, RespectRequiredConstructorParameters = true };
 
-    /// <summary>Returns whether a class only holds data.</summary>
-    public static bool Contains(Type type) => Known.GetValue(type, static one => new(Inspect(one))).Value;
+    private enum Admission
+    {
+        None,
+        ByCode,
+        ByShape,
+    }
 
-    private static bool Inspect(Type type)
+    /// <summary>Returns whether a class only holds data.</summary>
+    public static bool Contains(Type type) => AdmissionOf(type) != Admission.None;
+
+    /// <summary>Returns whether a class holds data, but its constructor or setters may do more than store.</summary>
+    public static bool IsAdmittedByShape(Type type) => AdmissionOf(type) == Admission.ByShape;
+
+    private static Admission AdmissionOf(Type type) => Known.GetValue(type, static one => new(Inspect(one))).Value;
+
+    private static Admission Inspect(Type type)
     {
         try
         {
-            return !type.IsAssignableTo(typeof(ISurrogated))
-                && HasOnlyPlainMembers(type)
-                && type.GetConstructors(Declared).Any(constructor => FieldStores.Of(constructor) is not null)
-                && CarriesAllState(Contracts.GetTypeInfo(type, Options));
+            if (type.IsAssignableTo(typeof(ISurrogated)) || HasFinalizer(type))
+                return Admission.None;
+            if (MayOnlyStore(type) && CarriesAllState(type, FieldsStoredBy))
+                return Admission.ByCode;
+            return HasShapeOfData(type)
+                && CarriesAllState(type, (_, sent) => sent.Select(one => StateFields.Behind(one.AttributeProvider)))
+                    ? Admission.ByShape
+                    : Admission.None;
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            return false; // The class needs a missing assembly, or JSON refuses it. The advice to its sender says so.
+            // The class needs a missing assembly, or JSON refuses it. The advice to its sender says so.
+            return Admission.None;
         }
     }
 
-    private static bool HasOnlyPlainMembers(Type type) => type == typeof(object)
-        || (type.GetMethod("Finalize", Declared, []) is null
-            && type.GetProperties(Declared).All(
-                property => property.SetMethod is not { IsAbstract: false } set || FieldStores.Of(set) is not null)
-            && HasOnlyPlainMembers(type.BaseType!));
+    private static bool HasFinalizer(Type type) => type != typeof(object)
+        && (type.GetMethod("Finalize", Declared, []) is not null || HasFinalizer(type.BaseType!));
 
-    private static bool CarriesAllState(JsonTypeInfo json)
+    private static bool MayOnlyStore(Type type) => HasOnlyPlainSetters(type)
+        && type.GetConstructors(Declared).Any(constructor => FieldStores.Of(constructor) is not null);
+
+    private static bool HasOnlyPlainSetters(Type type) => type == typeof(object)
+        || (type.GetProperties(Declared).All(
+                property => property.SetMethod is not { IsAbstract: false } set || FieldStores.Of(set) is not null)
+            && HasOnlyPlainSetters(type.BaseType!));
+
+    private static bool HasShapeOfData(Type type) => !type.IsAssignableTo(typeof(IDisposable))
+        && !type.IsAssignableTo(typeof(IAsyncDisposable))
+        && (StateOf(type).Any() || Singletons.InstanceOf(type) is not null)
+        && StateOf(type).All(field => field.IsPublic || StateFields.IsAutoProperty(StateFields.MemberOf(field)));
+
+    private static IEnumerable<FieldInfo> StateOf(Type type) =>
+        StateFields.AllOf(type).Where(field => !StateFields.IsMarkedIgnored(field));
+
+    private static bool CarriesAllState(
+        Type type, Func<ConstructorInfo, List<JsonPropertyInfo>, IEnumerable<FieldInfo?>?> findCarried)
     {
+        var json = Contracts.GetTypeInfo(type, Options);
         var constructor = json.CreateObject is null
             ? json.ConstructorAttributeProvider as ConstructorInfo
-            : Singletons.ConstructorOf(json.Type);
-        if (json is not { Kind: JsonTypeInfoKind.Object, OnDeserializing: null }
-            || constructor is null
-            || FieldStores.Of(constructor) is not { } stores)
+            : Singletons.ConstructorOf(type);
+        if (json is not { Kind: JsonTypeInfoKind.Object, OnDeserializing: null } || constructor is null)
             return false;
         var sent = json.Properties.Where(member => member.Get is not null).ToList();
-        var carried = sent.SelectMany(member => FieldsSetBy(member, stores));
-        return StateFields.AllOf(json.Type).Except(carried).All(StateFields.IsMarkedIgnored)
-            && WouldAkkaSend(json.Type, sent);
+        return findCarried(constructor, sent) is { } carried
+            && !StateOf(type).Except(carried).Any()
+            && WouldAkkaSend(type, sent);
     }
 
     // Akka's default serializer has more ways to hold a member back, such as [IgnoreDataMember], and runs callbacks.
@@ -67,6 +101,10 @@ internal static class DataClasses
         AkkaState.ContractOf(type) is { Converter: null, OnSerializingCallbacks: [], OnDeserializedCallbacks: [] } akka
         && !akka.Properties.Where(one => one is not { Ignored: false, ShouldSerialize: null, GetIsSpecified: null })
             .Any(held => members.Exists(member => ((MemberInfo)member.AttributeProvider!).Name == held.UnderlyingName));
+
+    // Returns null if the constructor does more than store.
+    private static IEnumerable<FieldInfo>? FieldsStoredBy(ConstructorInfo constructor, List<JsonPropertyInfo> sent) =>
+        FieldStores.Of(constructor) is { } stores ? sent.SelectMany(member => FieldsSetBy(member, stores)) : null;
 
     private static IEnumerable<FieldInfo> FieldsSetBy(
         JsonPropertyInfo member, IReadOnlyDictionary<FieldInfo, int> byConstructor) => member switch

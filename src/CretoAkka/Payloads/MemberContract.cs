@@ -1,5 +1,4 @@
 using System.Reflection;
-using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
@@ -76,8 +75,8 @@ internal static class MemberContract
         AttributeProvider: PropertyInfo { SetMethod: null } or FieldInfo { IsInitOnly: true },
     };
 
-    private static bool IsAutomatic(JsonPropertyInfo member) => member.AttributeProvider is not PropertyInfo property
-        || property.GetAccessors(nonPublic: true).All(one => one.IsDefined(typeof(CompilerGeneratedAttribute)));
+    private static bool IsAutomatic(JsonPropertyInfo member) =>
+        member.AttributeProvider is not PropertyInfo || StateFields.IsAutoProperty(member.AttributeProvider);
 
     // JSON cannot represent a default ImmutableArray, so such a value can be sent only by omitting the member. Returns
     // whether that is safe: the receiver must leave the missing member at its default, and not initialize it.

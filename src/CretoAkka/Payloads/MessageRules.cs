@@ -96,8 +96,10 @@ internal sealed class MessageRules
             Add($"{name} is a collection, or has a JSON converter of its own");
             return;
         }
-        _needsReadBack |= !MemberContract.CarriesAllFields(json);
-        _isExtended |= _json.Table.IsUnregisteredClass(json.Type) || Singletons.HasPrivateConstructor(json.Type);
+        var isUnregistered = _json.Table.IsUnregisteredClass(json.Type);
+        _needsReadBack |= !MemberContract.CarriesAllFields(json)
+            || (isUnregistered && DataClasses.IsAdmittedByShape(json.Type));
+        _isExtended |= isUnregistered || Singletons.HasPrivateConstructor(json.Type);
         InspectConstructor(name, json);
         foreach (var member in json.Properties)
             InspectProperty(member, $"the member '{member.Name}' of {name}");

@@ -59,8 +59,12 @@ internal static class StateFields
     public static bool IsIgnored(MemberInfo member) =>
         member.GetCustomAttribute<JsonIgnoreAttribute>() is { Condition: JsonIgnoreCondition.Always };
 
-    // Returns the property that a backing field belongs to, or else the field.
-    private static MemberInfo MemberOf(FieldInfo field) => field.Name.EndsWith(Backing, StringComparison.Ordinal)
+    /// <summary>Returns whether a member is a property whose accessors the compiler has written.</summary>
+    public static bool IsAutoProperty(ICustomAttributeProvider? member) => member is PropertyInfo property
+        && property.GetAccessors(nonPublic: true).All(one => one.IsDefined(typeof(CompilerGeneratedAttribute)));
+
+    /// <summary>Returns the property that a backing field belongs to, or else the field.</summary>
+    public static MemberInfo MemberOf(FieldInfo field) => field.Name.EndsWith(Backing, StringComparison.Ordinal)
         && Array.Find(field.DeclaringType!.GetProperties(Declared), one => one.Name == NameOf(field)) is { } property
             ? property
             : field;

@@ -168,7 +168,7 @@ public sealed class DataClassTests : CodecTest
 
     private sealed class Allocating(int size)
     {
-        public int Size { get; } = size;
+        public int Size => size;
 
         public List<int> Items { get; set; } = new(size);
     }
