@@ -41,6 +41,28 @@ internal sealed class BigIntegerConverter : JsonConverter<BigInteger>
         writer.WritePropertyName(Convert.ToBase64String(value.ToByteArray()));
 }
 
+/// <summary>
+/// Writes a <see cref="Uri"/> as its original text. That text does not say how it was parsed: "/data" may be a file, or
+/// relative. A value that the receiver would parse differently is refused.
+/// </summary>
+internal sealed class UriConverter : JsonConverter<Uri>
+{
+    public override Uri Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        Parse(reader.GetString()) ?? throw new JsonException();
+
+    public override void Write(Utf8JsonWriter writer, Uri value, JsonSerializerOptions options)
+    {
+        // Uri.Equals is true for two values of the same string object, even if only one of them is absolute.
+        if (Parse(value.OriginalString) is not { } copy || copy.IsAbsoluteUri != value.IsAbsoluteUri || copy != value)
+            throw new ObstacleException(
+                new Flaw("it has a Uri that would arrive changed", "use a string instead") { DefeatsAkka = true });
+        writer.WriteStringValue(value.OriginalString);
+    }
+
+    private static Uri? Parse(string? text) =>
+        Uri.TryCreate(text, UriKind.RelativeOrAbsolute, out var uri) ? uri : null;
+}
+
 /// <summary>Writes a type that has only one instance as an empty object.</summary>
 internal sealed class SingletonConverter<T>(T instance) : JsonConverter<T>
 {

@@ -99,6 +99,7 @@ internal sealed class MessageJson(MessageTable table, MessageTypes? previous = n
             {
                 new PeerIdConverter(),
                 new BigIntegerConverter(),
+                new UriConverter(),
                 new NativeIntegerConverter<nint>(),
                 new NativeIntegerConverter<nuint>(),
                 new SingletonConverter<Akka.Done>(Akka.Done.Instance),

@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Text.Json.Serialization.Metadata;
+using Akka.Actor;
 using Google.Protobuf;
 
 namespace CretoAkka.Payloads;
@@ -169,6 +170,8 @@ internal sealed class MessageRules
         }
         else if (MemberTypes.HasSubtypes(type))
             InspectSubtypes(type, member);
+        else if ((type == typeof(Uri) || type == typeof(Address)) && type != MemberTypes.InnermostOf(_message))
+            _isExtended |= type == typeof(Uri) || !_json.Table.Contains(type); // 1.2.0 reads a registered Address.
         else if (MemberTypes.IsTuple(type) || _json.Table.Contains(type))
             InspectObject(type);
         else

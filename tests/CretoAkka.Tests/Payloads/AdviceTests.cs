@@ -42,7 +42,7 @@ public sealed class AdviceTests() : CodecTest("""
         ["a list of actor references"] = new(actor => new List<IActorRef> { actor }, [], Trust: true, Serializer: true),
         ["an object member"] = new(_ => new Box<object>("a"), [], Trust: true, Serializer: true),
         ["a subtype with an object member"] = new(_ => new IVote[] { new Loose(1) }, [], Trust: true, Serializer: true),
-        ["a member of .NET"] = new(_ => new Box<Uri>(new("urn:a")), [], Trust: true, Serializer: true),
+        ["a member of .NET"] = new(_ => new Box<Version>(new(1, 2)), [], Trust: true, Serializer: true),
         ["a large dictionary"] = new(_ => Enumerable.Range(0, 2000).ToDictionary(i => i), [typeof(Dictionary<int, int>)], Trust: true),
         ["a type of .NET"] = new(_ => new Uri("urn:a"), [], Serializer: true),
         ["a delegate"] = new(_ => new Box<Action>(() => { }), [], Serializer: true),
