@@ -20,9 +20,7 @@ internal static class DataClasses
         BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
     private static readonly ConditionalWeakTable<Type, StrongBox<Admission>> Known = [];
-
-    private static readonly DefaultJsonTypeInfoResolver Contracts =
-        new() { Modifiers = { static type => MemberContract.Apply(type, static _ => Obstacles.None) } };
+    private static readonly IJsonTypeInfoResolver Contracts = MemberContract.Resolver(static _ => Obstacles.None);
 
     private static readonly JsonSerializerOptions Options =
         new() { IncludeFields = true, RespectRequiredConstructorParameters = true };
@@ -84,7 +82,7 @@ internal static class DataClasses
     private static bool CarriesAllState(
         Type type, Func<ConstructorInfo, List<JsonPropertyInfo>, IEnumerable<FieldInfo?>?> findCarried)
     {
-        var json = Contracts.GetTypeInfo(type, Options);
+        var json = Contracts.GetTypeInfo(type, Options)!;
         var constructor = json.CreateObject is null
             ? json.ConstructorAttributeProvider as ConstructorInfo
             : Singletons.ConstructorOf(type);

@@ -17,10 +17,12 @@ internal static class MemberContract
     // A generic type can have a member of an ever larger type. Following those members would overflow the stack.
     private const int MaxNameLength = 4096;
 
-    /// <summary>Changes the default contract of a type.</summary>
-    /// <param name="type">The contract.</param>
+    /// <summary>Returns a resolver of the contracts of messages.</summary>
     /// <param name="obstaclesOf">Returns what keeps a private member with <c>[JsonProperty]</c> from traveling.</param>
-    public static void Apply(JsonTypeInfo type, Func<MemberInfo, Obstacles> obstaclesOf)
+    public static IJsonTypeInfoResolver Resolver(Func<MemberInfo, Obstacles> obstaclesOf) =>
+        new MarkedConstructor().WithAddedModifier(type => Apply(type, obstaclesOf));
+
+    private static void Apply(JsonTypeInfo type, Func<MemberInfo, Obstacles> obstaclesOf)
     {
         if (MessageTable.NameOf(type.Type).Length > MaxNameLength)
             throw new NotSupportedException("Its type arguments nest too deeply.");

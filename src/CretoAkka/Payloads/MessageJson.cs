@@ -91,10 +91,7 @@ internal sealed class MessageJson(MessageTable table, MessageTypes? previous = n
     {
         var options = new JsonSerializerOptions
         {
-            TypeInfoResolver = new DefaultJsonTypeInfoResolver
-            {
-                Modifiers = { type => MemberContract.Apply(type, ObstaclesOf) },
-            },
+            TypeInfoResolver = MemberContract.Resolver(ObstaclesOf),
             Converters =
             {
                 new PeerIdConverter(),

@@ -100,7 +100,9 @@ internal sealed class MessageRules
         var isUnregistered = _json.Table.IsUnregisteredClass(json.Type);
         _needsReadBack |= !MemberContract.CarriesAllFields(json)
             || (isUnregistered && DataClasses.IsAdmittedByShape(json.Type));
-        _isExtended |= isUnregistered || Singletons.HasPrivateConstructor(json.Type);
+        _isExtended |= isUnregistered
+            || Singletons.HasPrivateConstructor(json.Type)
+            || MarkedConstructor.Of(json.Type) is not null;
         InspectConstructor(name, json);
         foreach (var member in json.Properties)
             InspectProperty(member, $"the member '{member.Name}' of {name}");
