@@ -1,11 +1,12 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Remote;
 using CretoAkka.AkkaInternals;
 using CretoAkka.Authentication;
 using CretoAkka.Configuration;
 using CretoAkka.Sessions;
-using CretoAkka.Transports;
 using CretoAkka.Wire;
+using RemoteTransport = CretoAkka.Transports.RemoteTransport;
 
 namespace CretoAkka.Testing;
 
@@ -93,7 +94,10 @@ public sealed class VirtualNetwork : IDisposable
         if (_nodes.TryGetValue(name, out var before))
             before.Dispose();
         var config = ConfigurationFactory.ParseString(hocon).WithFallback(ConfigurationFactory.ParseString(Hocon));
-        return _nodes[name] = new VirtualNode(this, name, settings, config, Authenticators(name), replica);
+        var node = _nodes[name] = new VirtualNode(this, name, settings, config, Authenticators(name), replica);
+        if (before is { IsKilled: true })
+            Announce(name, static (here, there) => new AssociatedEvent(here, there, inbound: false));
+        return node;
     }
 
     /// <summary>Adds every node as a peer of every other node.</summary>
@@ -298,6 +302,14 @@ public sealed class VirtualNetwork : IDisposable
         }
     }
 
+    /// <summary>Ends the connections of a killed node. What was on its way to that node is lost.</summary>
+    internal void Disconnect(string node)
+    {
+        lock (_lock)
+            _inTransit.RemoveAll(message => message.To == node);
+        Announce(node, static (here, there) => new DisassociatedEvent(here, there, inbound: false));
+    }
+
     internal void Record(string node, object what)
     {
         lock (_lock)
@@ -312,9 +324,23 @@ public sealed class VirtualNetwork : IDisposable
     {
         var at = _nodes[node];
         if (message is SessionProtocol.IInbound)
-            at.Circuits.Supervisor.Tell(message, new RemoteSender(this, at, "b", ActorRefs.Nobody));
+            at.Circuits.Supervisor.Tell(message, new RemoteSender(at, "b", ActorRefs.Nobody));
         else
             at.System.ActorSelection("/user/creto/circuit-b-*").Tell(message, ActorRefs.NoSender);
+    }
+
+    // Lets the other nodes publish what Akka.Remote would. The news travels like a message.
+    private void Announce(string from, Func<Address, Address, AssociationEvent> create)
+    {
+        lock (_lock)
+        {
+            foreach (var to in _nodes.Keys.Where(other => other != from && !_nodes[other].IsDead))
+            {
+                var (wire, change) = (Wire(from, to), create(VirtualNode.RootOf(to), VirtualNode.RootOf(from)));
+                if (!wire.IsCut)
+                    _inTransit.Add(new(Now + wire.Latency, ++_sent, from, to, wire, () => change, ActorRefs.Nobody));
+            }
+        }
     }
 
     private bool Deliver()
@@ -349,9 +375,11 @@ public sealed class VirtualNetwork : IDisposable
             return;
         var message = m.Read();
         if (message is SessionProtocol.IInbound)
-            node.Circuits.Supervisor.Tell(message, new RemoteSender(this, node, m.From, m.Sender));
+            node.Circuits.Supervisor.Tell(message, new RemoteSender(node, m.From, m.Sender));
         else if (message is SessionProtocol.ISessionMessage)
             m.Sender.Tell(message, ActorRefs.NoSender);
+        else if (message is AssociationEvent)
+            node.System.EventStream.Publish(message);
         else
             node.Replica.Tell(message, ActorRefs.NoSender);
     }
@@ -379,7 +407,7 @@ public sealed class VirtualNetwork : IDisposable
 }
 
 /// <summary>Sends the messages of a circuit over the virtual network.</summary>
-internal sealed class VirtualTransport(VirtualNetwork network, string from, string address) : IPeerTransport
+internal sealed class VirtualTransport(VirtualNetwork network, VirtualNode from, string address) : IPeerTransport
 {
     private ActorPath _target = RemoteTransport.Parse(address);
 
@@ -390,18 +418,18 @@ internal sealed class VirtualTransport(VirtualNetwork network, string from, stri
     public bool LeadsTo(IActorRef sender) => sender.Path.Address.System == _target.Address.System;
 
     public void Tell(SessionProtocol.IInbound message, IActorRef sender) =>
-        network.Send(from, _target.Address.System, message, sender);
+        from.Send(_target.Address.System, message, sender);
 
     public void TellPlain(object payload, IActorRef sender) =>
-        network.Send(from, _target.Address.System, payload, sender);
+        from.Send(_target.Address.System, payload, sender);
 
     public void MoveTo(string address) => _target = RemoteTransport.Parse(address);
 
     public void Resolve()
     {
-        if (network.Wire(from, _target.Address.System).ResolveThrows)
+        if (network.Wire(from.Name, _target.Address.System).ResolveThrows)
             throw new InvalidOperationException("The address cannot be resolved.");
-        network.Record(from, new Resolved(_target.Address.System));
+        network.Record(from.Name, new Resolved(_target.Address.System));
     }
 
     /// <summary>Logged when a transport resolves the address of its peer again.</summary>
@@ -412,12 +440,12 @@ internal sealed class VirtualTransport(VirtualNetwork network, string from, stri
 /// Represents the sender of a message from another node. Replies to this reference are sent back over the virtual
 /// network. As with Akka.Remote, its path has the address of that node.
 /// </summary>
-internal sealed class RemoteSender(VirtualNetwork network, VirtualNode at, string from, IActorRef origin)
+internal sealed class RemoteSender(VirtualNode at, string from, IActorRef origin)
     : DirectActorRef(PathOf(origin, from), ((ExtendedActorSystem)at.System).Provider)
 {
     protected override void TellInternal(object message, IActorRef sender) =>
-        network.Send(at.Name, from, message, origin);
+        at.Send(from, message, origin);
 
     private static ActorPath PathOf(IActorRef actor, string node) =>
-        (new RootActorPath(new Address("akka.tcp", node, node, 1)) / actor.Path.Elements).WithUid(actor.Path.Uid);
+        (new RootActorPath(VirtualNode.RootOf(node)) / actor.Path.Elements).WithUid(actor.Path.Uid);
 }

@@ -45,7 +45,7 @@ public sealed class VirtualNode : IDisposable
             Time = time,
             Authenticator = authenticator,
             WireVersion = network.WireVersion,
-            Connect = (_, address) => new VirtualTransport(network, name, address),
+            Connect = (_, address) => new VirtualTransport(network, this, address),
             NextNonce = network.Queue?.CreateNonces(),
         };
         // Running actors can be counted only with the default replica and dispatchers. A test's own actor may be
@@ -54,6 +54,8 @@ public sealed class VirtualNode : IDisposable
             _running = new();
         System = CreateSystem(config.WithFallback(Quiet), ActorSystemSetup.Create(circuits));
         time.Follow(System);
+        if (network.Nodes.GetValueOrDefault(name) is { IsKilled: true })
+            Scheduler.Step(network.Now);
         Time = time;
         Events = Record(typeof(CircuitProtocol.IEvent), e => network.Record(name, e));
         System.EventStream.Subscribe(Events, typeof(QuorumProtocol.IEvent));
@@ -109,8 +111,10 @@ public sealed class VirtualNode : IDisposable
     /// </summary>
     public bool IsPaused { get; set; }
 
-    /// <summary>Whether the node was stopped.</summary>
+    /// <summary>Whether the node was stopped or killed.</summary>
     public bool IsDead { get; private set; }
+
+    internal bool IsKilled { get; private set; }
 
     internal ProblemLog Problems { get; }
 
@@ -122,6 +126,22 @@ public sealed class VirtualNode : IDisposable
     /// <summary>Returns the events of one type, in order.</summary>
     public IReadOnlyList<T> EventsOf<T>() => [.. Events.Messages.OfType<T>()];
 
+    /// <summary>Ends the node as an operating system ends a process. Does nothing if the node is dead.</summary>
+    /// <remarks>
+    /// The node sends nothing more, not even acknowledgements. Peers whose wire from it works see the connection end,
+    /// and see the next node of this name connect. The clock of that node shows the time of the network.
+    /// </remarks>
+    /// <inheritdoc cref="Dispose" path="/exception"/>
+    public void Kill()
+    {
+        if (IsDead)
+            return;
+        IsKilled = true;
+        IsPaused = false; // Otherwise messages would wait for its successor.
+        Dispose();
+        _network.Disconnect(Name);
+    }
+
     /// <summary>Stops the node, without notice to its peers.</summary>
     /// <exception cref="CircuitAssertionException">The actor system did not stop within 20 s of real time.</exception>
     public void Dispose()
@@ -132,6 +152,16 @@ public sealed class VirtualNode : IDisposable
         var hasStopped = _network.Queue?.TryTerminate(System, StopTimeout) ?? System.Terminate().Wait(StopTimeout);
         if (!hasStopped)
             throw _network.Failure($"{Name} did not terminate.");
+    }
+
+    /// <summary>Returns the address of a node's actor system.</summary>
+    internal static Address RootOf(string node) => new("akka.tcp", node, node, 1);
+
+    /// <summary>Sends a message over the network, unless the node was killed.</summary>
+    internal void Send(string to, object message, IActorRef sender)
+    {
+        if (!IsKilled)
+            _network.Send(Name, to, message, sender);
     }
 
     /// <summary>Returns the time until the node's next timer, or null if no timer will fire.</summary>

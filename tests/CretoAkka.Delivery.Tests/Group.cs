@@ -73,13 +73,21 @@ internal sealed class Group : IDisposable
         }
     }
 
-    /// <summary>Ends a node's process without notice, and starts another.</summary>
-    public void Restart(string name)
+    public void Kill(string name)
     {
+        if (Network.Nodes[name].IsDead)
+            return;
         Network.Settle();
         foreach (var peer in Names.Where(peer => peer != name))
             Journal.EndLink(name, peer, LedgerOf(name, peer), isKilled: true);
         Journal.AddErrors(Network.Nodes[name]);
+        Network.Nodes[name].Kill();
+    }
+
+    /// <summary>Kills a node's process if it still runs, and starts another.</summary>
+    public void Restart(string name)
+    {
+        Kill(name);
         Start(name);
         foreach (var (from, to) in Links.Where(link => link.From == name || (link.To == name && Scenario.OwnConnections)))
             Join(from, to);

@@ -629,7 +629,7 @@ public sealed class CarrierTests : DetourNetworkTest
     {
         switch (fault)
         {
-            case "dies": Network.Nodes[carrier].Dispose(); break;
+            case "dies": Network.Nodes[carrier].Kill(); break;
             case "hangs": Network.Nodes[carrier].IsPaused = true; break;
             case "drops data": Lie(carrier, "b", hop => HasMessages(hop) ? [] : [hop]); break;
             case "drops frames": Lie(carrier, "b", hop => hop.Manifest is "F" or "FC" ? [] : [hop]); break;

@@ -61,16 +61,7 @@ internal sealed class VirtualRaft : IDisposable
         return Network.Now - start;
     }
 
-    /// <summary>Kills a node for good. Its operating system closes its connections.</summary>
-    public void Kill(string node)
-    {
-        foreach (var peer in Living.Where(peer => peer != node))
-        {
-            Cut(node, peer);
-            Publish(peer, new DisassociatedEvent(AddressOf(peer), AddressOf(node), inbound: false));
-        }
-        Network.Nodes[node].Dispose();
-    }
+    public void Kill(string node) => Network.Nodes[node].Kill();
 
     /// <summary>Resets the connection between two nodes. Akka gates it for a second, and then connects again.</summary>
     public void Reset(string first, string second)
