@@ -10,7 +10,7 @@ namespace CretoAkka.Testing;
 /// Runs the actors of several systems on the test's thread, one message at a time. A seed picks the next mailbox. Any
 /// thread may send messages to the actors.
 /// </summary>
-internal sealed class RunQueue(int seed)
+internal sealed class RunQueue(int seed, ForeignWakeUps wakeUps)
 {
     /// <summary>How many messages the actors may handle while the time stands still.</summary>
     public const int MaxRuns = 2_000_000;
@@ -47,11 +47,17 @@ internal sealed class RunQueue(int seed)
     public ActorSystem CreateSystem(string name, Config config, ActorSystemSetup setup)
     {
         config = ConfigurationFactory.ParseString(Hocon).WithFallback(config);
-        setup = setup.And(BootstrapSetup.Create().WithConfig(config)).And(new MailboxExecutor(Execute));
+        ActorSystem? system = null;
+        var executor = new MailboxExecutor((dispatcher, mailbox) =>
+        {
+            wakeUps.OnWoken(system, mailbox);
+            Execute(dispatcher, mailbox);
+        });
+        setup = setup.And(BootstrapSetup.Create().WithConfig(config)).And(executor);
         _startingThread = Thread.CurrentThread;
         try
         {
-            return ActorSystem.Create(name, setup);
+            return system = ActorSystem.Create(name, setup);
         }
         finally
         {

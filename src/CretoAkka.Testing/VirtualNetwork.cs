@@ -35,6 +35,7 @@ public sealed class VirtualNetwork : IDisposable
     private readonly Lock _lock = new();
     private readonly Dictionary<string, VirtualNode> _nodes = [];
     private readonly Dictionary<(string, string), VirtualWire> _wires = [];
+    private readonly ForeignWakeUps _wakeUps = new();
 
     /// <summary>The virtual time since the start.</summary>
     public TimeSpan Now { get; private set; }
@@ -54,9 +55,15 @@ public sealed class VirtualNetwork : IDisposable
         init
         {
             field = value;
-            Queue = value is { } seed ? new(seed) : null;
+            Queue = value is { } seed ? new(seed, _wakeUps) : null;
         }
     }
+
+    /// <summary>
+    /// The paths of your actors that another thread has woken while time passed, for example with
+    /// <c>Ask(...).PipeTo</c>. They ran late, and the test may not repeat. Always empty without a <see cref="Seed"/>.
+    /// </summary>
+    public IReadOnlyList<string> WokenByOtherThreads => _wakeUps.Paths;
 
     /// <summary>Runs the actors if there is a seed.</summary>
     internal RunQueue? Queue { get; private init; }
@@ -137,7 +144,7 @@ public sealed class VirtualNetwork : IDisposable
     /// <param name="span">How much virtual time passes.</param>
     /// <param name="each">An optional action that is called before each step of 10 ms.</param>
     /// <inheritdoc cref="Settle" path="/exception"/>
-    public void Pass(TimeSpan span, Action? each = null)
+    public void Pass(TimeSpan span, Action? each = null) => _wakeUps.WatchDuring(() =>
     {
         Settle();
         for (var (end, isBusy) = (Now + span, true); Now < end;)
@@ -149,7 +156,7 @@ public sealed class VirtualNetwork : IDisposable
             else
                 StepByEvents(Queue, Now + step);
         }
-    }
+    });
 
     /// <summary>Advances the time until a condition is true.</summary>
     /// <param name="holds">Returns true when the condition to wait for is met.</param>
@@ -159,7 +166,7 @@ public sealed class VirtualNetwork : IDisposable
     /// The condition was still false after <paramref name="atMost"/>, or <see cref="Settle"/> failed. In the first
     /// case, the message lists the warnings, the errors and the refused messages.
     /// </exception>
-    public void PassUntil(Func<bool> holds, TimeSpan atMost, Action? each = null)
+    public void PassUntil(Func<bool> holds, TimeSpan atMost, Action? each = null) => _wakeUps.WatchDuring(() =>
     {
         Settle();
         for (var end = Now + atMost; !holds();)
@@ -168,7 +175,7 @@ public sealed class VirtualNetwork : IDisposable
                 throw GiveUp(atMost);
             Pass(Step, each);
         }
-    }
+    });
 
     /// <summary>
     /// Lets all circuits and replicas handle their messages, while no time passes. With a <see cref="Seed"/>, that
@@ -199,8 +206,13 @@ public sealed class VirtualNetwork : IDisposable
     }
 
     /// <summary>Returns an exception that names the seed, so that the failure can be repeated.</summary>
-    internal CircuitAssertionException Failure(string message) =>
-        new(Seed is { } seed ? FormattableString.Invariant($"Seed {seed}: {message}") : message);
+    internal CircuitAssertionException Failure(string message)
+    {
+        if (WokenByOtherThreads.Count > 0)
+            message += "\nThese actors ran late, because another thread woke them, as PipeTo does "
+                + $"({nameof(WokenByOtherThreads)}): {string.Join(", ", WokenByOtherThreads)}";
+        return new(Seed is { } seed ? FormattableString.Invariant($"Seed {seed}: {message}") : message);
+    }
 
     private CircuitAssertionException GiveUp(TimeSpan waited)
     {

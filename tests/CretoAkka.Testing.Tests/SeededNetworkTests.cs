@@ -14,6 +14,30 @@ public sealed class SeededNetworkTests : IDisposable
     public void Dispose() => _network.Dispose();
 
     [Fact]
+    public void An_actor_that_another_thread_wakes_while_time_passes_is_named()
+    {
+        var (a, b) = (_network.Start("a"), _network.Start("b"));
+        _network.Introduce();
+        OnAnotherThread(() => a.Replica.Tell("while time stands still"));
+        _network.Pass(TimeSpan.FromSeconds(0.1), () => OnAnotherThread(() => a.Circuits.Send("b", "to a circuit")));
+        _network.Pass(TimeSpan.FromSeconds(0.1), b.Kill);
+        Assert.Empty(_network.WokenByOtherThreads);
+
+        var failure = Assert.Throws<CircuitAssertionException>(
+            () => _network.PassUntil(() => false, TimeSpan.FromSeconds(0.1), () => OnAnotherThread(() => a.Replica.Tell("piped"))));
+
+        Assert.Equal(["akka://a/user/replica"], _network.WokenByOtherThreads);
+        Assert.EndsWith("(WokenByOtherThreads): akka://a/user/replica", failure.Message, StringComparison.Ordinal);
+
+        static void OnAnotherThread(ThreadStart action)
+        {
+            var thread = new Thread(action);
+            thread.Start();
+            thread.Join();
+        }
+    }
+
+    [Fact]
     public void A_heartbeat_keeps_its_exact_times_while_each_keeps_its_steps()
     {
         List<double> beats = [], steps = [];

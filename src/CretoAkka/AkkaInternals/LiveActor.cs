@@ -30,6 +30,12 @@ internal sealed class LiveActor
         ((ActorRefWithCell)parent).Children.OfType<ActorRefWithCell>().SelectMany(
             child => child.Underlying.HasMessages ? WithMessages(child).Prepend(child) : WithMessages(child));
 
+    /// <summary>Returns the owner of a mailbox among a local actor and its descendants, or null.</summary>
+    public static IActorRef? OwnerOf(IRunnable mailbox, IActorRef root) =>
+        root is not ActorRefWithCell { Underlying: ActorCell cell } local ? null
+        : ReferenceEquals(cell.Mailbox, mailbox) ? root
+        : local.Children.Select(child => OwnerOf(mailbox, child)).FirstOrDefault(owner => owner is not null);
+
     /// <summary>
     /// Captures a running actor. Returns null if the actor has stopped, or has no mailbox in this process.
     /// </summary>
