@@ -64,6 +64,12 @@ public sealed class FallbackOptions
     /// sends as fast as the peer acknowledges, or 500 per second if the peer has no session. Key <c>drain-rate</c>.
     /// </summary>
     public int? DrainRate { get; set; }
+
+    /// <summary>
+    /// Whether messages of all classes wait while a circuit is open. By default they leave at a limited rate. Key
+    /// <c>hold-while-open</c>.
+    /// </summary>
+    public bool? HoldWhileOpen { get; set; }
 }
 
 /// <summary>

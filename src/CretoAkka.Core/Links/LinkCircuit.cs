@@ -37,6 +37,9 @@ internal abstract class LinkCircuit(LinkPolicy policy)
     /// </summary>
     public bool SendsForCalls => Circuit.OpenedBy == OutcomeSource.Calls;
 
+    /// <summary>Whether the application's messages wait. Pings and empty markers still leave.</summary>
+    public bool HoldsMessages => Policy.HoldsWhileOpen && State == CircuitState.Open && !SendsForCalls;
+
     public CircuitMode Mode => Circuit.Mode;
 
     /// <summary>How long the peer may take to answer.</summary>

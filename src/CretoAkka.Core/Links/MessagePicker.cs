@@ -92,6 +92,8 @@ internal sealed class MessagePicker<TItem>(
     // only fill the mailbox.
     private Pending<TItem>? NextOf(MessageClass of)
     {
+        if (outbox.Circuit.HoldsMessages && !IsFlushing)
+            return null;
         if (of != MessageClass.Critical && !IsClosed && !IsFlushing)
         {
             if (Mailbox == MailboxState.Stuck || (of == MessageClass.Bulk && !MayProbeWithBulk))

@@ -47,7 +47,8 @@ internal sealed class OpenCircuitSender<TItem>(LinkCircuit circuit, IPeerWay<TIt
     {
         while (transport.IsUp && WorkDueAt(session) <= now && _pace.Allowance(now) is > 0 and var allowance)
         {
-            var frames = session.BuildBatch(Math.Min(allowance, circuit.Policy.Session.FrameBytes), now, out var bytes);
+            var (room, bytes) = (Math.Min(allowance, circuit.Policy.Session.FrameBytes), 0);
+            var frames = circuit.HoldsMessages ? [] : session.BuildBatch(room, now, out bytes);
             if (frames.Count == 0 && !Times.IsDue(MarkerDueAt(session), now))
                 continue;
             (_marker, _markedAt) = (session.Mark(frames, circuit.Timeout, now), now);
@@ -58,7 +59,8 @@ internal sealed class OpenCircuitSender<TItem>(LinkCircuit circuit, IPeerWay<TIt
         }
     }
 
-    private TimeSpan? WorkDueAt(FrameBuilder<TItem> session) => session.HasBatch ? TimeSpan.Zero : MarkerDueAt(session);
+    private TimeSpan? WorkDueAt(FrameBuilder<TItem> session) =>
+        session.HasBatch && !circuit.HoldsMessages ? TimeSpan.Zero : MarkerDueAt(session);
 
     // Returns when to send a marker even if there is no message to send. No probes are sent while the circuit is forced
     // open, or while it is open because of calls or a stuck target. This marker is then the only way to learn that

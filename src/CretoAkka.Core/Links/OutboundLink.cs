@@ -678,4 +678,8 @@ public sealed class OutboundLink<TItem, TPermit>
 /// to the open timeout.
 /// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LinkPolicy(SessionPolicy Session, QueuePolicy Bounds, TimeSpan ProbeInterval);
+public sealed record LinkPolicy(SessionPolicy Session, QueuePolicy Bounds, TimeSpan ProbeInterval)
+{
+    /// <summary>Whether messages wait while the circuit is open, instead of leaving at a limited rate.</summary>
+    internal bool HoldsWhileOpen { get; init; }
+}

@@ -343,6 +343,12 @@ public sealed record FallbackSettings
     /// </summary>
     public required int DrainRate { get; init; }
 
+    /// <summary>
+    /// Whether messages of all classes wait while a circuit is open. By default they leave at a limited rate. Key
+    /// <c>hold-while-open</c>.
+    /// </summary>
+    public bool HoldWhileOpen { get; init; }
+
     /// <summary>The value of <see cref="GracePeriod"/> that the user has set. Null for <c>auto</c>.</summary>
     internal TimeSpan? GivenGrace { get; init; }
 

@@ -49,6 +49,7 @@ public sealed class ReferenceTests
         { "circuit-breaker.fallback.max-queue-time", "299s" },
         { "circuit-breaker.fallback.max-retries", "0" },
         { "circuit-breaker.fallback.drain-rate", "501" },
+        { "circuit-breaker.fallback.hold-while-open", "on" },
         { "circuit-breaker.max-peers", "999" },
         { "session.enabled", "off" },
         { "session.window.messages", "2047" },

@@ -68,6 +68,8 @@ internal static class CretoKeys
             d => d.Fallback.MaxRetries, (d, v) => d.With(d.Fallback with { MaxRetries = v })),
         Key("circuit-breaker.fallback.drain-rate", new WholeNumber<int>(0, 1_000_000),
             d => d.Fallback.DrainRate, (d, v) => d.With(d.Fallback with { DrainRate = v })),
+        Key("circuit-breaker.fallback.hold-while-open", Choices.Switch,
+            d => d.Fallback.HoldWhileOpen, (d, v) => d.With(d.Fallback with { HoldWhileOpen = v })),
     ];
 
     private static readonly ImmutableArray<SettingKey<CretoDraft>> Session =

@@ -470,7 +470,10 @@ internal sealed class PeerChannel
     private void Connect(IPeerTransport transport)
     {
         var (settings, hasSession) = (_node.Settings, _gate.Peer.HasSession);
-        var policy = new LinkPolicy(_policy, settings.Fallback.Bounds.Normal, settings.Session.ProbeInterval);
+        var policy = new LinkPolicy(_policy, settings.Fallback.Bounds.Normal, settings.Session.ProbeInterval)
+        {
+            HoldsWhileOpen = settings.Fallback.HoldWhileOpen,
+        };
         var rate = settings.Fallback.DrainRate;
         _pace = new(rate > 0 || hasSession ? rate : DefaultPlainDrainRate);
         if (hasSession)
