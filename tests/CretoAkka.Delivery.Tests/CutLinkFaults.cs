@@ -38,12 +38,7 @@ internal sealed class CutLinkFaults(Group group, Random random) : IFaults
     {
         (_isCut, Count) = (isCut, Count + (isCut && !_isCut ? 1 : 0));
         foreach (var (from, to) in _cut)
-        {
-            if (group.Scenario.OwnConnections)
-                group.Pipe(from, to).Loss = isCut ? 1 : 0;
-            else
-                group.Network.Wire(from, to).IsCut = isCut;
-        }
+            group.Cut(from, to, isCut);
     }
 
     private void Break(string carrier)

@@ -1,4 +1,3 @@
-using System.Globalization;
 using CretoAkka.Core.Circuits;
 using Xunit.Abstractions;
 
@@ -13,10 +12,6 @@ public sealed class DeliveryProperties(ITestOutputHelper output)
 {
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan TimeToHeal = TimeSpan.FromSeconds(90);
-
-    private static long FirstLongSeed => Environment.GetEnvironmentVariable("CRETO_SEED") is { Length: > 0 } seed
-        ? long.Parse(seed, CultureInfo.InvariantCulture)
-        : 1000;
 
     [Fact]
     public void Messages_arrive_unchanged_in_order_and_once_and_every_link_heals() => Check(firstSeed: 1, runs: 2, AnyFault);
@@ -41,14 +36,14 @@ public sealed class DeliveryProperties(ITestOutputHelper output)
 
     [Fact]
     [Trait("Category", "Long")]
-    public void Delivery_guarantees_hold_for_hundreds_of_other_seeds() => Check(FirstLongSeed, runs: 300, AnyFault);
+    public void Delivery_guarantees_hold_for_hundreds_of_other_seeds() => Check(LongSeeds.First, runs: 300, AnyFault);
 
     [Fact]
     [Trait("Category", "Long")]
     public void Detours_keep_their_promises_for_many_other_seeds()
     {
-        Check(FirstLongSeed, runs: 50, AnyFaultWithDetours);
-        Check(FirstLongSeed, runs: 50, CutLink);
+        Check(LongSeeds.First, runs: 50, AnyFaultWithDetours);
+        Check(LongSeeds.First, runs: 50, CutLink);
     }
 
     [Theory]
@@ -62,7 +57,7 @@ public sealed class DeliveryProperties(ITestOutputHelper output)
     [InlineData(Layout.ByPath)]
     [InlineData(Layout.AsPeers)]
     public void Delivery_guarantees_hold_for_several_actors_and_many_other_seeds(Layout layout) =>
-        Check(FirstLongSeed, runs: 40, random => SeveralActors(layout, random));
+        Check(LongSeeds.First, runs: 40, random => SeveralActors(layout, random));
 
     // Keys, relays and the application's own connections need one name for each node.
     private static (Group, Traffic, IFaults) SeveralActors(Layout layout, Random random)

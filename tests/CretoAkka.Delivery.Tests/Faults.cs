@@ -25,9 +25,9 @@ internal sealed class Faults(Group group, Random random, Random timing) : IFault
         switch (random.Next(isGentle ? 5 : 11))
         {
             case 0: Stall(from, to, duration * (random.Next(2) == 0 ? 1 : 8)); break;
-            case 1: Cut(from, to, duration); break;
+            case 1: group.Cut(from, to, duration); break;
             case 2: ChangeLatency(from, to); break;
-            case 3: Pause(from, duration); break;
+            case 3: group.Pause(from, duration); break;
             case 4: ReplaceConnection(from, to, duration); break;
             case 5: Garble(from, to, duration); break;
             case 6: Operate(from, to, duration); break;
@@ -35,16 +35,10 @@ internal sealed class Faults(Group group, Random random, Random timing) : IFault
             case 8: group.RemoveAndAdd(from, to); break;
             case 9: group.Restart(from); break;
             default:
-                Cut(from, to, duration);
-                Cut(to, from, duration);
+                group.Cut(from, to, duration);
+                group.Cut(to, from, duration);
                 break;
         }
-    }
-
-    private void For(TimeSpan duration, Action<bool> set)
-    {
-        set(true);
-        group.After(duration, () => set(false));
     }
 
     // Failed calls open the circuit although the link works, so that the other faults also meet such a circuit.
@@ -55,11 +49,13 @@ internal sealed class Faults(Group group, Random random, Random timing) : IFault
             group.After(at, () => _ = Call());
     }
 
-    private void Stall(string from, string to, TimeSpan duration) => OnLink(
-        from, to, duration, (pipe, on) => pipe.IsStalled = on, (wire, on) => wire.IsFrozen = on);
-
-    private void Cut(string from, string to, TimeSpan duration) => OnLink(
-        from, to, duration, (pipe, on) => pipe.Loss = on ? 1 : 0, (wire, on) => wire.IsCut = on);
+    private void Stall(string from, string to, TimeSpan duration)
+    {
+        if (group.Scenario.OwnConnections && group.Pipe(from, to) is var pipe)
+            group.For(duration, on => pipe.IsStalled = on);
+        else
+            group.For(duration, on => group.Network.Wire(from, to).IsFrozen = on);
+    }
 
     // Frames that leave after the latency has fallen overtake earlier ones.
     private void ChangeLatency(string from, string to)
@@ -76,37 +72,18 @@ internal sealed class Faults(Group group, Random random, Random timing) : IFault
         if (!group.Scenario.OwnConnections)
         {
             for (var at = TimeSpan.Zero; at < duration; at += TimeSpan.FromMilliseconds(random.Next(30, 300)))
-                group.After(at, () => Cut(from, to, TimeSpan.FromMilliseconds(10)));
+                group.After(at, () => group.Cut(from, to, TimeSpan.FromMilliseconds(10)));
             return;
         }
         var (pipe, loss) = (group.Pipe(from, to), random.NextDouble() / 3);
-        For(duration, on => (pipe.Loss, pipe.Repetition, pipe.Reordering) = on ? (loss, 0.2, 0.2) : (0, 0, 0));
-    }
-
-    private void OnLink(
-        string from, string to, TimeSpan duration, Action<Pipe, bool> ofPipe, Action<VirtualWire, bool> ofWire)
-    {
-        var pipe = group.Scenario.OwnConnections ? group.Pipe(from, to) : null;
-        For(duration, on =>
-        {
-            if (pipe is null)
-                ofWire(group.Network.Wire(from, to), on);
-            else
-                ofPipe(pipe, on);
-        });
-    }
-
-    private void Pause(string name, TimeSpan duration)
-    {
-        var node = group.Network.Nodes[name];
-        For(duration, on => node.IsPaused = on);
+        group.For(duration, on => (pipe.Loss, pipe.Repetition, pipe.Reordering) = on ? (loss, 0.2, 0.2) : (0, 0, 0));
     }
 
     // Either the connection breaks with what is in it, or a second one is opened and closed again.
     private void ReplaceConnection(string from, string to, TimeSpan duration)
     {
         if (!group.Scenario.OwnConnections)
-            Cut(from, to, TimeSpan.FromMilliseconds(20));
+            group.Cut(from, to, TimeSpan.FromMilliseconds(20));
         else if (random.Next(3) == 0)
         {
             var second = new Pipe(random);

@@ -59,6 +59,29 @@ internal sealed class Group : IDisposable
 
     public void After(TimeSpan delay, Action act) => _agenda.Add((Network.Now + delay, act));
 
+    /// <summary>Turns a fault on, and off again after a while.</summary>
+    public void For(TimeSpan duration, Action<bool> set)
+    {
+        set(true);
+        After(duration, () => set(false));
+    }
+
+    public void Cut(string from, string to, bool isCut)
+    {
+        if (Scenario.OwnConnections)
+            Pipe(from, to).Loss = isCut ? 1 : 0;
+        else
+            Network.Wire(from, to).IsCut = isCut;
+    }
+
+    public void Cut(string from, string to, TimeSpan duration) => For(duration, on => Cut(from, to, on));
+
+    public void Pause(string name, TimeSpan duration)
+    {
+        var node = Network.Nodes[name];
+        For(duration, on => node.IsPaused = on);
+    }
+
     public void Pass(TimeSpan span) => Network.Pass(span, Step);
 
     /// <summary>Gives a node its peer: by its address, or with a new connection.</summary>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Xunit.Abstractions;
 
 namespace CretoAkka.Delivery.Tests.Twins;
@@ -35,13 +34,8 @@ public sealed class TwinProperties(ITestOutputHelper output)
 
     [Fact]
     [Trait("Category", "Long")]
-    public Task Circuits_match_remote_references_for_a_hundred_other_seeds()
-    {
-        var first = Environment.GetEnvironmentVariable("CRETO_SEED") is { Length: > 0 } seed
-            ? long.Parse(seed, CultureInfo.InvariantCulture)
-            : 1000;
-        return CheckAsync(Enumerable.Range(0, 100).Select(i => first + i));
-    }
+    public Task Circuits_match_remote_references_for_a_hundred_other_seeds() =>
+        CheckAsync(Enumerable.Range(0, 100).Select(i => LongSeeds.First + i));
 
     [Fact]
     [Trait("Category", "Long")]
