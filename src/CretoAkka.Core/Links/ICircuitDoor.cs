@@ -101,4 +101,9 @@ public interface ICircuitDoor<TPermit>
     /// </summary>
     internal void FailByStuckTarget(TPermit permit, TimeSpan? latency, TimeSpan now) =>
         FailByLoss(permit, latency, now);
+
+    /// <summary>Reports that a ping without a permit got no answer in time. That is not an outcome.</summary>
+    internal void OnPingUnanswered(TimeSpan now)
+    {
+    }
 }

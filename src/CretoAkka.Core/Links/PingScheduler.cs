@@ -168,6 +168,8 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
         {
             if (ping.IsProbe)
                 Gate.FailBySilence(ping.Permit!, ping.Deadline!.Value - ping.SentAt, now);
+            else
+                Gate.OnPingUnanswered(now);
         }
     }
 

@@ -100,7 +100,11 @@ public sealed class IsolationBudget
     /// </remarks>
     /// <param name="request">The peer to isolate.</param>
     /// <param name="now">The current monotonic time.</param>
-    public IsolationPlan Plan(IsolationRequest request, TimeSpan now)
+    public IsolationPlan Plan(IsolationRequest request, TimeSpan now) =>
+        PlanWithout(static (_, _) => false, request, now);
+
+    /// <summary>Like <see cref="Plan"/>, but an automatic trip evicts no peer that is known to fail now.</summary>
+    internal IsolationPlan PlanWithout(Func<string, TimeSpan, bool> isFailing, IsolationRequest request, TimeSpan now)
     {
         if (IsLocalIsolationSuspected && request.Rank == IsolationRank.Open)
             return new(IsolationRefusal.LocalIsolation, []);
@@ -110,7 +114,7 @@ public sealed class IsolationBudget
         if (missing <= 0)
             return new(IsolationRefusal.None, []);
 
-        var evicted = ChooseEvictions(missing, EvictionCandidates(request, now));
+        var evicted = ChooseEvictions(missing, EvictionCandidates(request, isFailing, now));
         return evicted is null ? new(IsolationRefusal.BudgetSpent, []) : new(IsolationRefusal.None, evicted);
     }
 
@@ -212,12 +216,13 @@ public sealed class IsolationBudget
         return weight == 0 ? 0 : Used + weight - limit;
     }
 
-    private IEnumerable<IsolationHolder> EvictionCandidates(IsolationRequest request, TimeSpan now) =>
+    private IEnumerable<IsolationHolder> EvictionCandidates(
+        IsolationRequest request, Func<string, TimeSpan, bool> isFailing, TimeSpan now) =>
         request.Rank != IsolationRank.Open
             ? _isolated.Evictable
             : _isolated.Evictable.TakeWhile(holder => now - holder.HeldSince >= _policy.Hold).Where(holder =>
                 (holder.Rank == IsolationRank.HalfOpen && now - holder.RankedSince >= _policy.Hold)
-                || request.Badness - holder.Badness >= _policy.Margin);
+                || request.Badness - holder.Badness >= _policy.Margin).Where(holder => !isFailing(holder.Peer, now));
 
     // Chooses candidates in eviction order until enough weight is free, and then spares each candidate whose eviction
     // turns out to be unnecessary. Returns null if evicting all candidates would not free enough weight.

@@ -83,6 +83,9 @@ internal sealed class CircuitGate
     /// <inheritdoc cref="IsolationLease.IsFromCluster"/>
     public bool IsFromCluster => _lease.IsFromCluster;
 
+    /// <summary>How the latest ping, check or probe of the peer has ended.</summary>
+    public LatestProbe LatestProbe { get; } = new();
+
     /// <summary>The calls that probe the half-open circuit. Null until the first of them arrives.</summary>
     public CallProbes? Probes => _probes;
 
@@ -126,6 +129,7 @@ internal sealed class CircuitGate
         lock (_lock)
         {
             var now = AdvanceTime();
+            LatestProbe.Record(Outcome.Success, now);
             if (generation == _circuit.Generation)
                 Answer(now);
         }
@@ -157,6 +161,7 @@ internal sealed class CircuitGate
             if (reply == CircuitReply.Recorded)
             {
                 _average = default;
+                LatestProbe.Record(Outcome.Success, now);
                 Tell(new TripsForgotten(Peer.Id));
             }
             return reply;
@@ -548,6 +553,8 @@ internal sealed class CircuitGate
             _counters.IncrementStale();
         else if (_circuit.Mode != CircuitMode.Off)
             _counters.Increment(outcome, cause);
+        if (step.Reply != CircuitReply.Stale && _circuit.State == CircuitState.HalfOpen)
+            LatestProbe.Record(outcome, now);
         Commit(step, now);
         return step.Reply == CircuitReply.Stale ? CompletionReply.Stale : CompletionReply.Recorded;
     }
@@ -601,6 +608,7 @@ internal sealed class CircuitGate
         {
             var now = AdvanceTime();
             var generation = admission.Generation;
+            LatestProbe.Record(outcome, now);
             if (outcome == Outcome.Failure)
                 return Fail(CircuitInput.Fail(generation, cause, OutcomeSource.Session), now);
 
@@ -624,6 +632,7 @@ internal sealed class CircuitGate
         lock (_lock)
         {
             var now = AdvanceTime();
+            LatestProbe.Record(outcome, now);
             if (admission.Generation != _circuit.Generation)
                 return CompletionReply.Stale;
             if (outcome == Outcome.Success)

@@ -59,7 +59,7 @@ internal sealed class SharedBudget(
             var budget = Now;
             var plan = WouldLoseQuorum(request, budget)
                 ? new IsolationPlan(IsolationRefusal.BudgetSpent, [])
-                : budget.Plan(request, now);
+                : budget.PlanWithout(IsFailing, request, now);
             if (!plan.IsGranted)
             {
                 Interlocked.Increment(ref _refusals);
@@ -70,6 +70,9 @@ internal sealed class SharedBudget(
                 return IsolationRefusal.None;
         }
     }
+
+    private bool IsFailing(string peer, TimeSpan now) => find(peer) is { } gate
+        && gate.LatestProbe.HasFailed(gate.Circuit, gate.Peer.Settings.Circuit.OpenTimeout, now);
 
     // The local isolation check reads every member, so running it on every trip would take quadratic time when all
     // circuits open. A large group therefore runs the check only once every few trips. Between two checks, a circuit

@@ -67,6 +67,8 @@ internal sealed class ProbeReporter(CircuitGate gate, Action newIncarnation) : I
     void ICircuitDoor<Admission>.FailByStuckTarget(Admission permit, TimeSpan? latency, TimeSpan now) =>
         Fail(permit, FailureCause.Stuck, latency, now);
 
+    void ICircuitDoor<Admission>.OnPingUnanswered(TimeSpan now) => gate.LatestProbe.Record(Outcome.Failure, now);
+
     private void Fail(Admission permit, FailureCause cause, TimeSpan? latency, TimeSpan now)
     {
         if (latency is { } measured)
