@@ -88,6 +88,7 @@ internal sealed class GateWorld
         SettingsApplied => $"{notice.Peer}: other settings",
         DeadlineMoved => $"{notice.Peer}: deadline",
         TripsForgotten => $"{notice.Peer}: trips forgotten",
+        SuspectRecovered => $"{notice.Peer}: recovered",
         SuccessWhileOpen => $"{notice.Peer}: success while open",
         _ => throw new ArgumentOutOfRangeException(nameof(notice)),
     };

@@ -49,6 +49,10 @@ internal sealed class CircuitAnnouncer(CircuitContext shared, Subscriptions subs
                 shared.Primary.Tell(new PrimaryWatch.CircuitChanged(t.Peer));
                 shared.Node.Publish(new IsolationRefused(t.Peer, t.Cause, t.Refusal, t.Stats));
                 break;
+            case SuspectRecovered:
+                log.Info("Circuit {Peer} works again, and is no longer suspected", notice.Peer);
+                shared.Node.Publish(new PeerRecovered(notice.Peer));
+                break;
             case SettingsApplied s:
                 if (!s.IsOneOfMany)
                     log.Warning("Circuit {Peer}: settings {Before} -> {After}", s.Peer, s.Before, s.After);

@@ -33,6 +33,7 @@ internal sealed class CircuitGate
     private IsolationRefusal _lastRefusal;
     private OutageRecord _outage = OutageRecord.Empty;
     private long _flushed;
+    private bool _isSuspectedOfFailing; // False if only evidence or a restored record has caused the suspicion.
     private volatile Published _published;
     private volatile IPeerLookup? _removedFrom;
 
@@ -745,8 +746,12 @@ internal sealed class CircuitGate
     // Clears the suspicion once the peer's average has recovered, unless the peer is proven faulty.
     private void Trust(TimeSpan now)
     {
-        if (_circuit.IsSuspected && _average.Value < IsolationPolicy.TrustBelow && !_lease.IsCharged)
-            Commit(_circuit.Step(CircuitInput.Trust(), now, _policy), now);
+        if (!_circuit.IsSuspected || _average.Value >= IsolationPolicy.TrustBelow || _lease.IsCharged)
+            return;
+        var hasRecovered = _isSuspectedOfFailing;
+        Commit(_circuit.Step(CircuitInput.Trust(), now, _policy), now);
+        if (hasRecovered)
+            Tell(new SuspectRecovered(Peer.Id));
     }
 
     // Settings that change while the circuit is in use.
@@ -884,6 +889,8 @@ internal sealed class CircuitGate
         if (ReferenceEquals(before, after))
             return step.Reply;
 
+        _isSuspectedOfFailing =
+            after.IsSuspected && (_isSuspectedOfFailing || _average.Value >= IsolationPolicy.TrustBelow);
         _circuit = after;
         _outage = _outage.After(before, after, step.Observed, now);
         if (before.Generation == after.Generation)

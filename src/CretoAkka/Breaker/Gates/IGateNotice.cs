@@ -46,6 +46,9 @@ internal sealed record TripRefused(PeerId Peer, TransitionCause Cause, Isolation
         : "no more members may be cut off. Repair one, or check creto.quorum.fault-model and creto.quorum.max-open";
 }
 
+/// <summary>A peer that was suspected answers again.</summary>
+internal sealed record SuspectRecovered(PeerId Peer) : IGateNotice;
+
 /// <summary>The gate has applied new settings.</summary>
 internal sealed record SettingsApplied(
     CircuitGate Gate, PeerSettings Before, PeerSettings After, bool IsOneOfMany) : IGateNotice
