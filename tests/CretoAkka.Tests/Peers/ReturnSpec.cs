@@ -83,7 +83,7 @@ public class ReturnSpec() : CircuitTestKit(Settings)
         Circuits.AddPeer("node-3");
         Fail(Node2, 3);
         Circuits.RemovePeer(Node2);
-        Circuits.ForceOpen("node-3");
+        Circuits.ForceOpen("node-3", overrideBudget: true); // Without node-2, this costs the quorum.
 
         Circuits.AddPeer(Node2);
         Assert.True(Circuits.GetStats(Node2) is { State: CircuitState.Closed, IsSuspected: true });

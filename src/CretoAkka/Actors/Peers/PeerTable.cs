@@ -116,8 +116,17 @@ internal sealed class PeerTable : IPeerLookup, IPeerDirectory
     /// explicitly by the application. Null means that the peer is added implicitly, on first use.
     /// </param>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers can be added.</exception>
-    public CircuitGate GetOrAdd(PeerId peer, Func<PeerSettings, PeerSettings>? named = null) =>
-        TryGetOrAdd(peer, named) ?? throw Full(peer);
+    public CircuitGate GetOrAdd(PeerId peer, Func<PeerSettings, PeerSettings>? named = null)
+    {
+        if (named is null)
+            return TryGetOrAdd(peer) ?? throw Full(peer);
+        lock (_changing)
+        {
+            var gate = TryGetOrAdd(peer, named) ?? throw Full(peer);
+            _budget.Removed.OnAdded(peer.Value);
+            return gate;
+        }
+    }
 
     /// <summary>
     /// Adds a peer with its configured settings, even if the application had removed the peer earlier.
@@ -267,6 +276,16 @@ internal sealed class PeerTable : IPeerLookup, IPeerDirectory
     {
         lock (_changing)
         {
+            if (_peers.ContainsKey(peer))
+                _budget.Removed.OnRemoved(peer.Value, Membership);
+            return Discard(peer);
+        }
+    }
+
+    private bool Discard(PeerId peer)
+    {
+        lock (_changing)
+        {
             if (!_peers.TryRemove(peer, out var entry))
                 return false;
             var gate = entry.Gate;
@@ -335,7 +354,7 @@ internal sealed class PeerTable : IPeerLookup, IPeerDirectory
             foreach (var peer in _unnamed.Sweep(_clock.Now))
             {
                 _log.Info("{Peer} was added on first use, and is forgotten because it is no longer used", peer);
-                Remove(peer);
+                Discard(peer);
                 _records.Remove(peer, _clock.Now);
             }
         }
@@ -686,7 +705,7 @@ internal sealed class PeerTable : IPeerLookup, IPeerDirectory
                 + "is gone or idle, such as {Peer} (creto.circuit-breaker.max-peers, creto.quorum.max-unknown-peers)",
                 evicted.Peer.Id);
         _hasLoggedEviction = true;
-        return Remove(evicted.Peer.Id);
+        return Discard(evicted.Peer.Id);
     }
 
     // Any thread may read the gate. The lock _changing protects the rest.

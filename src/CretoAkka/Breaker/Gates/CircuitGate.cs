@@ -81,8 +81,8 @@ internal sealed class CircuitGate
     /// <summary>The latencies and the adaptive timeout of each kind of call.</summary>
     public CallKinds Kinds { get; } = new();
 
-    /// <inheritdoc cref="IsolationLease.IsFromCluster"/>
-    public bool IsFromCluster => _lease.IsFromCluster;
+    /// <inheritdoc cref="IsolationLease.IsPresumedAbsent"/>
+    public bool IsPresumedAbsent => _lease.IsPresumedAbsent;
 
     /// <summary>How the latest ping, check or probe of the peer has ended.</summary>
     public LatestProbe LatestProbe { get; } = new();

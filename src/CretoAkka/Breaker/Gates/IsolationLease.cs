@@ -20,8 +20,8 @@ internal sealed class IsolationLease(PeerId peer, SharedBudget? budget)
     /// <summary>Whether the peer is proven faulty.</summary>
     public bool IsCharged => budget?.Charges.Contains(peer.Value) is true;
 
-    /// <summary>Whether the peer is a member whose address a cluster sensor is to supply. Needs no lock.</summary>
-    public bool IsFromCluster => budget?.IsFromCluster(peer.Value) is true;
+    /// <summary>Whether the peer is a member that counts as absent without an address. Needs no lock.</summary>
+    public bool IsPresumedAbsent => budget?.IsPresumedAbsent(peer.Value) is true;
 
     /// <summary>
     /// Whether the peer is a member, and the members that answer this node's calls are no quorum. Needs no lock.

@@ -14,7 +14,7 @@ internal static class Reachability
             { State: not CircuitState.Closed } => PeerReach.CutOff,
             { IsSuspected: true } => PeerReach.Suspected,
             _ when gate.Peer is { IsPinged: true, Liveness.LastAckAt: null } => PeerReach.NotHeard,
-            _ when gate.IsFromCluster && gate.Peer is { TakesMessages: false, HealthCheck: null }
+            _ when gate.IsPresumedAbsent && gate.Peer is { TakesMessages: false, HealthCheck: null }
                 && gate.Latency.LastAnswer is null => PeerReach.NotHeard,
             _ => PeerReach.Reached,
         };

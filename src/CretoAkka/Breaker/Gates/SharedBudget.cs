@@ -40,6 +40,9 @@ internal sealed class SharedBudget(
     /// <summary>The peers that are proven faulty. Removing a peer does not clear its entry.</summary>
     public Charges Charges => Volatile.Read(ref _charges);
 
+    /// <inheritdoc cref="RemovedPeers"/>
+    public RemovedPeers Removed { get; } = new();
+
     /// <summary>The number of requests for a slot that the budget has refused.</summary>
     public long Refusals => Volatile.Read(ref _refusals);
 
@@ -89,15 +92,18 @@ internal sealed class SharedBudget(
 
     /// <summary>Returns whether this node reaches a member.</summary>
     /// <remarks>
-    /// A member that is no peer counts as reached, because this node knows of no failure of it. But if a cluster
-    /// supplies the peers, such a member is not running.
+    /// A member that is no peer counts as reached, because this node knows of no failure of it, unless it
+    /// <see cref="IsPresumedAbsent"/>.
     /// </remarks>
     public bool IsReached(string member, bool mustAnswer = false) => find(member) is { } gate
         ? gate.Reach == PeerReach.Reached && !(mustAnswer && gate.HasLatestCallFailed)
-        : !IsFromCluster(member);
+        : !IsPresumedAbsent(member);
 
-    /// <summary>Returns whether a peer is another member, whose address a cluster sensor is to supply.</summary>
-    public bool IsFromCluster(string peer) => cluster is { AddsPeers: true }
+    /// <summary>
+    /// Returns whether a peer is another member that counts as absent while it has no address: it was removed, or a
+    /// cluster sensor would have supplied the address.
+    /// </summary>
+    public bool IsPresumedAbsent(string peer) => (cluster is { AddsPeers: true } || Removed.Contains(peer))
         && Now.Membership is { } members && peer != members.Self && members.WeightOf(peer) > 0;
 
     // Whether an operator's command would cut off a reachable peer and leave less than a quorum. A peer counts as cut

@@ -1,0 +1,38 @@
+namespace CretoAkka.Delivery.Tests;
+
+[Trait("Decision", "D13")]
+public sealed class RemovedMemberTests : ThreeMembers
+{
+    [Fact]
+    public void A_removed_member_is_not_reached_until_it_is_added_again_and_answers()
+    {
+        Start(Members + "\ncreto.quorum.retain-record = 5s", "abc");
+        for (var removal = 0; removal < 2; removal++)
+        {
+            C.Kill();
+            A.Circuits.RemovePeer("b"); // Its frames make it a peer again, but without an address.
+            A.Circuits.RemovePeer("c");
+            Pass(10);
+            Assert.Equal(["b", "c"], A.Circuits.GetQuorum().Missing);
+            A.Circuits.Send("c", "adds it on first use");
+            Assert.False(A.Circuits.GetQuorum().IsQuorumReached);
+
+            Network.Start("c");
+            Network.Introduce();
+            Pass(3);
+            Assert.Empty(A.Circuits.GetQuorum().Missing);
+        }
+    }
+
+    [Fact]
+    public void A_member_that_the_settings_remove_is_missing_and_one_that_was_never_used_is_not()
+    {
+        Start(Members + "\ncreto.circuit-breaker.peers.b.failure-threshold = 3", "a");
+
+        A.Circuits.UpdateSettings(A.Circuits.Settings with { Peers = A.Circuits.Settings.Peers.Clear() });
+        Assert.Equal(["b"], A.Circuits.GetQuorum().Missing);
+
+        A.Circuits.RecordSuccess("b");
+        Assert.Empty(A.Circuits.GetQuorum().Missing);
+    }
+}
