@@ -102,6 +102,11 @@ public interface ICircuitDoor<TPermit>
     internal void FailByStuckTarget(TPermit permit, TimeSpan? latency, TimeSpan now) =>
         FailByLoss(permit, latency, now);
 
+    /// <summary>Discards the latencies so far. The timeout stays until there are enough new ones.</summary>
+    internal void ForgetLatencies()
+    {
+    }
+
     /// <summary>Reports that a ping without a permit got no answer in time. That is not an outcome.</summary>
     internal void OnPingUnanswered(TimeSpan now)
     {

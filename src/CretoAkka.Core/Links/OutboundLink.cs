@@ -40,6 +40,7 @@ public sealed class OutboundLink<TItem, TPermit>
     // The open session. Null until the peer has answered a ping of this session.
     private FrameBuilder<TItem>? _session;
     private TimeSpan? _wakeAt;
+    private bool _isWarm;
 
     // Once pings have taken a detour, a carrier may hold back an answer from before the session opened. Such an answer
     // proves no restart. _lastEarlyPing is the last of those pings.
@@ -612,6 +613,18 @@ public sealed class OutboundLink<TItem, TPermit>
             _circuit.Timeouts.RecordLatency(latency, now);
         if (_markers.Settle(marker, IsTargetStuck, now))
             OnSuccess();
+        if (!_isWarm && marker.Number > _circuit.Policy.Session.FirstMarkers)
+            EndWarmUp();
+    }
+
+    // The first round trips include connecting and compiling. If they were slow, measure again, as after an outage.
+    private void EndWarmUp()
+    {
+        _isWarm = true;
+        if (_circuit.Timeout == _circuit.Policy.Session.MinTimeout)
+            return;
+        _circuit.Gate.ForgetLatencies();
+        _session!.Markers.RestartMeasurement();
     }
 
     private void OnSuccess()
@@ -663,6 +676,7 @@ public sealed class OutboundLink<TItem, TPermit>
         if (!_restarts.DetectRestart(incarnation, now))
             return;
         _outbox.OnProcessReplaced();
+        _isWarm = false;
         _pings.PingAt(_restarts.IsDistrusted ? now + _circuit.MarkerInterval : now);
     }
 }

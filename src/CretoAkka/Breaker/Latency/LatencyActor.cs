@@ -64,7 +64,7 @@ internal sealed class LatencyActor : ReceiveActor
     /// <summary>A peer was removed.</summary>
     internal sealed record Forget(PeerId Peer) : ILocalMessage;
 
-    /// <summary>A new process runs at the peer's address, or the peer has recovered from an outage.</summary>
+    /// <summary>The peer has restarted, has recovered from an outage, or is past a slow start.</summary>
     internal sealed record Begin(PeerId Peer) : ILocalMessage;
 
     private sealed class Tick : ILocalMessage

@@ -478,21 +478,16 @@ internal sealed class PeerChannel
         _pace = new(rate > 0 || hasSession ? rate : DefaultPlainDrainRate);
         if (hasSession)
         {
+            var probes = new ProbeReporter(
+                _gate, () => Queue.Grace?.OnProcessGone(), () => _latency.Tell(new LatencyActor.Begin(_gate.Peer.Id)));
             _session = new(
-                _gate, _node, policy, transport, Queue.Messages, _pace, OnRestart, Drops, _anomalies, () => _inbound);
+                _gate, _node, policy, transport, Queue.Messages, _pace, probes, Drops, _anomalies, () => _inbound);
         }
         else
             Plain = new(_gate, _node.Codec, transport, Queue.Messages, _pace, () => _owner.State);
         if (_owner.State != CircuitState.Closed)
             Enter(_owner.State, _gate.Circuit.Cause);
         ScheduleFlush();
-    }
-
-    // The latencies of the peer's previous process say nothing about the new process.
-    private void OnRestart()
-    {
-        _latency.Tell(new LatencyActor.Begin(_gate.Peer.Id));
-        Queue.Grace?.OnProcessGone();
     }
 
     // The flush is handled when the application's turn in the mailbox ends, so the messages of that turn share frames.

@@ -28,7 +28,7 @@ internal sealed class PlainSender(
     DrainPace pace,
     Func<CircuitState> actorState) : IChannelSender
 {
-    private readonly ProbeReporter _report = new(gate, static () => { });
+    private readonly ProbeReporter _report = new(gate);
     private Admission? _probe;
     private TimeSpan _probeEnds;
     private bool _resolve;

@@ -9,7 +9,9 @@ namespace CretoAkka.Sessions;
 /// <summary>Reports the results of pings and markers to the circuit. Used by the actor of one circuit only.</summary>
 /// <param name="gate">The gate of the circuit.</param>
 /// <param name="newIncarnation">Called when the peer turns out to have restarted.</param>
-internal sealed class ProbeReporter(CircuitGate gate, Action newIncarnation) : ICircuitDoor<Admission>
+/// <param name="forgetLatencies">Called when the latencies so far are not typical.</param>
+internal sealed class ProbeReporter(CircuitGate gate, Action? newIncarnation = null, Action? forgetLatencies = null)
+    : ICircuitDoor<Admission>
 {
     /// <inheritdoc/>
     public Circuit Circuit => gate.Circuit;
@@ -69,6 +71,8 @@ internal sealed class ProbeReporter(CircuitGate gate, Action newIncarnation) : I
 
     void ICircuitDoor<Admission>.OnPingUnanswered(TimeSpan now) => gate.LatestProbe.Record(Outcome.Failure, now);
 
+    void ICircuitDoor<Admission>.ForgetLatencies() => forgetLatencies?.Invoke();
+
     private void Fail(Admission permit, FailureCause cause, TimeSpan? latency, TimeSpan now)
     {
         if (latency is { } measured)
@@ -119,7 +123,8 @@ internal sealed class ProbeReporter(CircuitGate gate, Action newIncarnation) : I
     /// <inheritdoc/>
     public void Renew(bool isTrusted, TimeSpan now)
     {
-        newIncarnation();
+        forgetLatencies?.Invoke();
+        newIncarnation?.Invoke();
         if (isTrusted)
             gate.Renew();
     }

@@ -47,7 +47,7 @@ internal sealed class OutboundSession : IChannelSender
         IPeerTransport transport,
         OutboundQueue<Outgoing> queue,
         DrainPace pace,
-        Action newIncarnation,
+        ProbeReporter probes,
         DropReporter drops,
         AnomalyLog anomalies,
         Func<InboundSession?> inbound)
@@ -60,7 +60,7 @@ internal sealed class OutboundSession : IChannelSender
         _queue = queue;
         var detours = node.Settings.Session.Detours ? new DetourTransport(transport) : null;
         _writer = new(gate, node, detours ?? transport, drops, inbound);
-        _link = new(new ProbeReporter(gate, newIncarnation), _writer, queue, pace, policy);
+        _link = new(probes, _writer, queue, pace, policy);
         _paths = detours is null ? null : new(gate, node, detours, _writer, _link, () => ApplyPolicy(_policy));
         _watch = new(gate, transport, _paths);
         _names = new(gate.Peer, node);
