@@ -29,7 +29,7 @@ public sealed class SessionOptions
 
     /// <summary>
     /// The first interval between pings to a peer whose circuit is open: default 1 s. It doubles with each failed
-    /// probe, up to <see cref="CircuitOptions.Timeout"/>. Key <c>probe-interval</c>.
+    /// probe, up to five times this value while the peer is silent. Key <c>probe-interval</c>.
     /// </summary>
     public TimeSpan? ProbeInterval { get; set; }
 

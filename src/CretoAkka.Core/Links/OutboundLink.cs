@@ -689,7 +689,7 @@ public sealed class OutboundLink<TItem, TPermit>
 /// </param>
 /// <param name="ProbeInterval">
 /// The initial interval between pings to a peer whose circuit is open. The interval doubles with each failed probe, up
-/// to the open timeout.
+/// to five times this value. A peer that answers pings but fails probes waits up to the open timeout.
 /// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LinkPolicy(SessionPolicy Session, QueuePolicy Bounds, TimeSpan ProbeInterval)

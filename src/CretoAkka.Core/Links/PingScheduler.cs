@@ -9,6 +9,9 @@ namespace CretoAkka.Core.Links;
 /// </summary>
 internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit, IPeerWay<TItem> transport)
 {
+    // Pings of a silent peer are at most this many probe intervals apart, so that a long outage ends quickly too.
+    private const int MaxSilentIntervals = 5;
+
     private readonly PingLog<TPermit> _log = new();
 
     // For each kind of hint, the generation in which it last brought a ping forward. Each kind may do so once per
@@ -24,6 +27,10 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
     // The number of trips in the current outage. The ping interval doubles with each trip.
     private int _trips;
     private bool _mustResolve;
+
+    // Whether the peer has answered no ping since the circuit last opened in this outage.
+    private bool _isSilent;
+    private TimeSpan _lastSentAt;
 
     // The lower bound of NextPing. No hint or report can schedule a ping before this time.
     private TimeSpan _earliestPing;
@@ -47,6 +54,8 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
 
     private ICircuitDoor<TPermit> Gate => circuit.Gate;
 
+    private TimeSpan MaxSilentInterval => circuit.Policy.ProbeInterval * MaxSilentIntervals;
+
     private bool MayPingEarly => circuit.State == CircuitState.Open;
 
     /// <summary>Handles a new state of the circuit. Call it before <see cref="LinkCircuit.State"/> changes.</summary>
@@ -64,6 +73,7 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
         else
         {
             NextPing = now + WaitForTurn();
+            _isSilent &= circuit.Circuit.Cause != TransitionCause.PeerAnswered;
             _mustResolve = true;
             IsFirstProbeDue = true;
         }
@@ -111,7 +121,7 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
     {
         if (now < NextPing)
             return;
-        NextPing = now + Interval(_trips - 1);
+        NextPing = now + Times.Min(Interval(_trips - 1), MaxSilentInterval);
         // A circuit that is forced open pings only to establish the session that its rate-limited sending needs.
         if (circuit.Mode == CircuitMode.Automatic || (circuit.Mode == CircuitMode.ForcedOpen && !hasSession))
             SendPing(nonce, circuit.Timeout, isProbe: false, default, now);
@@ -147,6 +157,7 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
     /// </summary>
     public void Settle(in Ping<TPermit> ping, bool isDistrusted, bool isStuck, TimeSpan now)
     {
+        _isSilent = false;
         if (!ping.IsProbe)
         {
             Gate.Late(now - ping.SentAt, now);
@@ -218,6 +229,7 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
     private void BeginOutage(TimeSpan now)
     {
         _trips = 0;
+        _isSilent = false;
         var failingFor = circuit.Circuit.LastFailure == FailureCause.Disconnected ? TimeSpan.Zero : circuit.Timeout * 2;
         // Calls that fail during a detour say nothing about how stable the peer is.
         if (circuit.Mode != CircuitMode.Automatic || circuit is { IsDetoured: true, SendsForCalls: true })
@@ -236,6 +248,12 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
         // otherwise make the circuit change its state twice per round trip.
         if (isDistrusted && circuit.Circuit is { Cause: TransitionCause.ProbeFailed, LastFailure: FailureCause.Loss })
             _earliestPing = NextPing;
+        if (_isSilent)
+        {
+            _earliestPing = Times.Min(_earliestPing, _lastSentAt + MaxSilentInterval);
+            NextPing = Times.Min(NextPing, _lastSentAt + MaxSilentInterval);
+        }
+        _isSilent = true;
         if (Interval(_trips - 1) < circuit.OpenTimeout)
             _trips++;
     }
@@ -246,6 +264,7 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
     private void SendPing(ulong nonce, TimeSpan timeout, bool isProbe, TPermit? permit, TimeSpan now)
     {
         var number = _log.Add(new(now, now + timeout, circuit.Circuit.Generation, isProbe, permit));
+        _lastSentAt = now;
         var resolve = _mustResolve;
         _mustResolve = false;
         transport.SayHello(nonce, number, resolve);

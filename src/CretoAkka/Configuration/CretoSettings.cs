@@ -220,8 +220,8 @@ public sealed record SessionSettings
     public required TimeSpan KeepAlive { get; init; }
 
     /// <summary>
-    /// The first interval between pings to a peer whose circuit is open. It doubles with each failed probe, up to the
-    /// open period. Key <c>probe-interval</c>.
+    /// The first interval between pings to a peer whose circuit is open. It doubles with each failed probe, up to five
+    /// times this value while the peer is silent. Key <c>probe-interval</c>.
     /// </summary>
     public required TimeSpan ProbeInterval { get; init; }
 

@@ -10,7 +10,7 @@ public sealed class OpenPeerTests : VirtualNetworkTest
 {
     [Fact]
     [Trait("Decision", "D4")]
-    public void An_open_peer_is_pinged_at_the_probe_interval_which_doubles_from_trip_to_trip_up_to_the_timeout()
+    public void An_open_peer_is_pinged_at_the_probe_interval_which_doubles_from_trip_to_trip_up_to_five_times_that()
     {
         var (a, _) = Joined();
         CutUntilOpen(a);
@@ -19,13 +19,14 @@ public sealed class OpenPeerTests : VirtualNetworkTest
         Network.Pass(Ms(4500));
         Assert.Equal([1, 2, 3, 4], PingsAfter(opened).Select(at => (at - opened).TotalSeconds));
 
-        foreach (var intervals in (int[][])[[2, 4], [4], []])
+        // The last ping comes 5 s after the last probe of the half-open circuit.
+        foreach (var intervals in (double[][])[[2, 4], [4], [4.24]])
         {
             var trips = Network.LogOf<CircuitOpened>("a").Count;
             Network.PassUntil(() => Network.LogOf<CircuitOpened>("a").Count > trips, 3 * OpenTimeout);
             opened = Network.LogOf<CircuitOpened>("a")[^1].At;
             Network.Pass(OpenTimeout - Ms(10));
-            Assert.Equal(intervals.Select(s => (double)s), PingsAfter(opened).Select(at => (at - opened).TotalSeconds));
+            Assert.Equal(intervals, PingsAfter(opened).Select(at => (at - opened).TotalSeconds));
         }
     }
 
