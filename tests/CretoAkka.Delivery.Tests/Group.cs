@@ -19,7 +19,7 @@ internal sealed class Group : IDisposable
     public Group(Scenario scenario, int seed)
     {
         (Scenario, _random) = (scenario, new(seed));
-        Names = [.. "abcd"[..scenario.Nodes].Select(name => name.ToString())];
+        Names = [.. "abcdefg"[..scenario.Nodes].Select(name => name.ToString())];
         Network = new() { Seed = seed, Hocon = scenario.Hocon };
         if (scenario.HasKeys)
         {
@@ -130,7 +130,7 @@ internal sealed class Group : IDisposable
     private void Start(string name)
     {
         var node = Network.Start(name);
-        if (Scenario.Detours)
+        if (Scenario.HasMembers)
             node.Circuits.SetMembership(1, Names.Select(member => (PeerId)member));
         var inbox = Journal.StartProcess(name);
         node.System.EventStream.Subscribe(

@@ -15,11 +15,16 @@ internal sealed record Scenario(
     /// <summary>Whether the nodes are members, and reach each other by detour.</summary>
     public bool Detours { get; init; }
 
+    public bool HasMembers { get => field || Detours; init; }
+
+    public bool HoldsWhileOpen { get; init; }
+
     public Layout Layout { get; init; }
 
     public string Hocon => FormattableString.Invariant($"""
         creto.session.detours = {(Detours ? "on" : "off")}
         creto.quorum.fault-model = {(HasKeys ? "byzantine" : "crash")}
+        creto.circuit-breaker.fallback.hold-while-open = {(HoldsWhileOpen ? "on" : "off")}
         creto.session.ack = {(Confirms ? "processed" : "handed-over")}
         {(QueueBytes is null ? "" : $"creto.circuit-breaker.fallback.max-queue-bytes = {QueueBytes}")}
         {(TotalBytes is null ? "" : $"creto.circuit-breaker.fallback.max-total-bytes = {TotalBytes}")}

@@ -1,0 +1,19 @@
+namespace CretoAkka.Delivery.Tests;
+
+/// <summary>What the circuits tell the application during overlapping outages, and after them.</summary>
+[Trait("Decision", "D13")]
+public sealed class RecoveryProperties
+{
+    [Fact]
+    public void Dead_members_stay_cut_off_and_every_return_is_announced() => Check(firstSeed: 1, runs: 2);
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public void A_group_recovers_for_fifty_other_seeds() => Check(LongSeeds.First, runs: 50);
+
+    private static void Check(long firstSeed, int runs)
+    {
+        var problems = Enumerable.Range(0, runs).SelectMany(i => OutageRun.ProblemsOf(firstSeed + i)).ToList();
+        Assert.True(problems.Count == 0, string.Join('\n', problems));
+    }
+}
