@@ -663,7 +663,7 @@ public enum CircuitState
     Closed = 0,
 
     /// <summary>
-    /// Calls are rejected and most messages wait, until the deadline passes or the peer answers a ping.
+    /// Calls are rejected and messages are rate-limited, until the deadline passes or the peer answers a ping.
     /// </summary>
     Open = 1,
 
