@@ -48,7 +48,7 @@ internal static class DataClasses
                 return Admission.None;
             if (MayOnlyStore(type) && CarriesAllState(type, FieldsStoredBy))
                 return Admission.ByCode;
-            return HasShapeOfData(type)
+            return HasShapeOfData(type) && HasNoHooks(type)
                 && CarriesAllState(type, (_, sent) => sent.Select(one => StateFields.Behind(one.AttributeProvider)))
                     ? Admission.ByShape
                     : Admission.None;
@@ -99,6 +99,14 @@ internal static class DataClasses
         AkkaState.ContractOf(type) is { Converter: null, OnSerializingCallbacks: [], OnDeserializedCallbacks: [] } akka
         && !akka.Properties.Where(one => one is not { Ignored: false, ShouldSerialize: null, GetIsSpecified: null })
             .Any(held => members.Exists(member => ((MemberInfo)member.AttributeProvider!).Name == held.UnderlyingName));
+
+    // Classes that only store have always traveled with these callbacks and converters, and so they still do.
+    private static bool HasNoHooks(Type type) =>
+        AkkaState.ContractOf(type) is
+        {
+            ItemConverter: null, OnDeserializingCallbacks: [], OnSerializedCallbacks: [], OnErrorCallbacks: [],
+        } akka
+        && akka.Properties.All(member => member is { Converter: null, ItemConverter: null });
 
     // Returns null if the constructor does more than store.
     private static IEnumerable<FieldInfo>? FieldsStoredBy(ConstructorInfo constructor, List<JsonPropertyInfo> sent) =>

@@ -64,7 +64,7 @@ public sealed class ClassShapeTests : CodecTest
         [
             typeof(Stateless), typeof(Disposable), typeof(AsyncDisposable), typeof(Finalized), typeof(Computed),
             typeof(WrittenOut), typeof(HeldBack), typeof(CalledBack), typeof(Converted), typeof(Surrogated),
-            typeof(DisposableSingleton), typeof(OnlyIgnored),
+            typeof(DisposableSingleton), typeof(OnlyIgnored), typeof(Prepared), typeof(PartlyConverted),
         ],
         type => Assert.False(Table.Contains(type)));
 
@@ -174,6 +174,18 @@ public sealed class ClassShapeTests : CodecTest
 
     [JsonConverter(typeof(Newtonsoft.Json.Converters.VersionConverter))]
     private sealed class Converted : Counted;
+
+    private sealed class Prepared : Counted
+    {
+        [OnDeserializing]
+        private void Advance(StreamingContext context) => Term++;
+    }
+
+    private sealed class PartlyConverted : Counted
+    {
+        [JsonConverter(typeof(Newtonsoft.Json.Converters.VersionConverter))]
+        public string? Password { get; set; }
+    }
 
     private sealed class Surrogated : Counted, ISurrogated
     {
