@@ -106,6 +106,6 @@ public sealed partial class PeerCircuits
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(latency, TimeSpan.Zero);
         var gate = _peers.GetOrAdd(peer);
-        gate.Latency.Sample(latency, gate.Now);
+        gate.Latency.Report(latency, gate.Now);
     }
 }

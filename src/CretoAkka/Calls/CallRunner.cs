@@ -129,7 +129,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
     {
         var samples = options?.Kind is { Length: > 0 } kind ? RecorderOf(gate, kind) : gate.Latency;
         var isClosed = gate.TryAdmitFreely(out var admission);
-        var hasFloor = !isClosed || samples.IsRecovering
+        var hasFloor = !isClosed || samples.Calls.NeedsBaseTimeout(gate.Peer.Settings)
             || (options is { HasTimeoutFloor: true } && samples == gate.Latency);
         var timeout = options?.Timeout ?? (hasFloor ? AtLeastBaseTimeout(gate, samples) : samples.Timeout);
         if (options is { WaitsForPeer: true, Timeout: null })

@@ -46,6 +46,10 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     /// <summary>The token that the operation gets.</summary>
     public CancellationToken Token => _cancellation.Token;
 
+    /// <inheritdoc/>
+    protected override bool IsAdaptive => _options is null
+        || (_options is { Timeout: null, WaitsForPeer: false } && !(_options.HasTimeoutFloor && HasNoKind));
+
     /// <summary>Returns a slot that is not in use.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)] // Inlining saves about 2 ns of the 100 ns that a call costs.
     public static CallSlot<T> Rent(SlotTable table)

@@ -29,6 +29,7 @@ internal abstract class PermitSlot(SlotTable table)
     private long _deadline;
     private TimeSpan _startedAt;
     private TimeSpan _timeout;
+    private TimeSpan _adaptive;
     private CallTiming _timing;
     private Admission _admission;
     private LatencyRecorder? _samples;
@@ -76,6 +77,15 @@ internal abstract class PermitSlot(SlotTable table)
 
     /// <summary>Whether the call got no answer, so that its failure earns an early probe.</summary>
     protected bool IsUnanswered { get; set; }
+
+    /// <summary>Whether the running permit takes its timeout from the latencies of its kind.</summary>
+    protected virtual bool IsAdaptive => true;
+
+    /// <summary>Whether the running permit has no kind.</summary>
+    protected bool HasNoKind => _samples == Gate.Latency;
+
+    /// <summary>Whether <see cref="CallTimeouts"/> has lengthened the timeout of a call to a closed circuit.</summary>
+    protected bool IsLengthened => _timeout > _adaptive && _admission.Counter is not null && IsAdaptive;
 
     /// <summary>The trace of the call. Set before the permit starts.</summary>
     protected CallTrace Trace { get; set; }
@@ -138,6 +148,7 @@ internal abstract class PermitSlot(SlotTable table)
         if (!ReferenceEquals(_samples, samples))
             _samples = samples;
         _timeout = timeout;
+        _adaptive = samples?.Timeout ?? timeout;
         _voided = false;
         IsUnanswered = false;
         var isSample = samples is not null && samples.Chooses(_samplingSequence += SamplingStep);
@@ -287,12 +298,13 @@ internal abstract class PermitSlot(SlotTable table)
         if (isAnswer)
         {
             Gate.Latency.Answered(now);
-            samples.CountAnswer();
+            samples.Calls.CountAnswer();
         }
         if (_timing == CallTiming.Untimed)
             return;
         var latency = now - _startedAt;
-        if (_timing == CallTiming.Sampled && (isAnswer || cause == FailureCause.Timeout))
+        // The session shares these samples, and must not inherit a lengthened timeout.
+        if (_timing == CallTiming.Sampled && (isAnswer || (cause == FailureCause.Timeout && !IsLengthened)))
             samples.Keep(latency);
         if (Gate.Latency.IsObserved)
             Gate.Latency.Observe(latency, Status(outcome, cause));

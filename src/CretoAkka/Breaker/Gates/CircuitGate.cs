@@ -427,7 +427,10 @@ internal sealed class CircuitGate
     public CompletionReply ReportSuccess(TimeSpan? latency = null, TimeSpan? startedAt = null)
     {
         if (latency is { } measured)
+        {
+            Latency.Calls.CountAnswer();
             Latency.Record(measured, LatencyStatus.Success, Now);
+        }
         else
             Latency.Answered(Now);
         lock (_lock)
@@ -928,10 +931,9 @@ internal sealed class CircuitGate
 
     private void BeginRecovery()
     {
-        var answers = Peer.Settings.AdaptiveTimeout?.MinSamples ?? 0;
-        Latency.BeginRecovery(answers);
+        Latency.Calls.BeginRecovery();
         foreach (var kind in Kinds.All)
-            kind.BeginRecovery(answers);
+            kind.Calls.BeginRecovery();
     }
 
     private CircuitTransition TransitionFrom(CircuitState before, Circuit after, TimeSpan now) => new(

@@ -28,7 +28,6 @@ internal sealed class LatencyRecorder
     private int _sampled;
 
     private long _timeout;
-    private int _answersToRecover;
     private long _lastAnswer = Never;
     private volatile LatencyStats _stats = Nothing;
 
@@ -54,11 +53,8 @@ internal sealed class LatencyRecorder
         set => Volatile.Write(ref _timeout, value.Ticks);
     }
 
-    /// <summary>
-    /// Whether the peer is still recovering from an outage: it has answered too few calls since then for
-    /// <see cref="Timeout"/> to be reliable.
-    /// </summary>
-    public bool IsRecovering => Volatile.Read(ref _answersToRecover) > 0;
+    /// <summary>Lengthens <see cref="Timeout"/> for calls.</summary>
+    public CallTimeouts Calls { get; } = new();
 
     /// <summary>The metrics system that also receives each latency, if any.</summary>
     public IPeerMetrics? Metrics { get; set; }
@@ -81,18 +77,6 @@ internal sealed class LatencyRecorder
     /// without new samples, because only that method raises the sampling rate again.
     /// </summary>
     public bool IsChoosing => Volatile.Read(ref _sampleRate) < uint.MaxValue;
-
-    /// <summary>
-    /// Starts the recovery after an outage. It lasts until <paramref name="answers"/> calls are answered.
-    /// </summary>
-    public void BeginRecovery(int answers) => Volatile.Write(ref _answersToRecover, answers);
-
-    /// <summary>Counts an answered call toward the end of the recovery.</summary>
-    public void CountAnswer()
-    {
-        if (IsRecovering)
-            Interlocked.Decrement(ref _answersToRecover);
-    }
 
     /// <summary>Decides whether to sample the latency of a call that starts now.</summary>
     /// <param name="turn">
@@ -129,6 +113,13 @@ internal sealed class LatencyRecorder
     {
         Answered(now);
         Keep(latency);
+    }
+
+    /// <summary>Records a latency that the application has measured. It counts as an answered call.</summary>
+    public void Report(TimeSpan latency, TimeSpan now)
+    {
+        Calls.CountAnswer();
+        Sample(latency, now);
     }
 
     /// <summary>Stores a latency sample for the adaptive timeout and the statistics.</summary>
