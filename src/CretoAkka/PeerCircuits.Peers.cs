@@ -162,12 +162,13 @@ public sealed partial class PeerCircuits
     public CircuitState GetState(PeerId peer) => GateForQuery(peer).Stats().State;
 
     /// <summary>
-    /// Returns the current timeout for calls to a peer. Probes and the first calls after an outage may get a longer
-    /// timeout. An unknown peer is not added, and the result is that of a new circuit.
+    /// Returns the current timeout for calls to a peer. Probes, the first calls after the start or an outage, and calls
+    /// in the modes ObserveOnly and Off get at least the base timeout. An unknown peer is not added, and the result is
+    /// that of a new circuit.
     /// </summary>
     /// <param name="peer">The name of the peer.</param>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
-    public TimeSpan GetTimeout(PeerId peer) => GateForQuery(peer).Latency.Timeout;
+    public TimeSpan GetTimeout(PeerId peer) => GateForQuery(peer).CallTimeout;
 
     /// <summary>
     /// Returns a peer's latest latencies and the timeout that applies now. The latencies are updated at intervals, not
@@ -175,7 +176,7 @@ public sealed partial class PeerCircuits
     /// </summary>
     /// <param name="peer">The name of the peer.</param>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
-    public LatencyStats GetLatencyStats(PeerId peer) => GateForQuery(peer).Latency.Stats;
+    public LatencyStats GetLatencyStats(PeerId peer) => GateForQuery(peer).LatencyStats;
 
     /// <summary>Selects the peers that can replace a failed one, healthiest first.</summary>
     /// <param name="failed">The peer to replace. It is never selected.</param>
@@ -200,7 +201,7 @@ public sealed partial class PeerCircuits
     private CircuitGate GateForQuery(PeerId peer) => _peers.Peek(peer) ?? throw _peers.Full(peer);
 
     private PeerReport Report(CircuitGate gate) =>
-        new(gate.Peer.Id, gate.Peer.Settings, gate.Stats(), gate.Latency.Stats, gate.Peer.Counters.MessageStats)
+        new(gate.Peer.Id, gate.Peer.Settings, gate.Stats(), gate.LatencyStats, gate.Peer.Counters.MessageStats)
         {
             Reach = gate.Reach,
             Via = gate.Via,

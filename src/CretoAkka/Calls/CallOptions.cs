@@ -1,4 +1,4 @@
-using CretoAkka.Core.Latency;
+using CretoAkka.Configuration;
 
 namespace CretoAkka.Calls;
 
@@ -106,18 +106,21 @@ public record CallOptions
     internal bool NeedsTime =>
         ClassifyTimedException is not null || ClassifyTimedResult is not null || CancellationFailsAfter is not null;
 
-    /// <summary>Returns the name of the setting from which a call has got its timeout.</summary>
-    internal static string SettingOf(CallOptions? options, AdaptiveTimeoutPolicy? adaptive, TimeSpan timeout)
+    /// <summary>Names the setting or the rule from which a call has got its timeout.</summary>
+    internal static string SettingOf(CallOptions? options, PeerSettings settings, TimeSpan timeout, bool isLengthened)
     {
         if (timeout == options?.Timeout)
             return options.HasTimeoutFloor ? "PeerCircuitHandlerOptions.TimeoutOf" : "CallOptions.Timeout";
-        return "creto.circuit-breaker." + adaptive switch
+        const string Section = "creto.circuit-breaker.";
+        var adaptive = settings.AdaptiveTimeout;
+        return adaptive switch
         {
-            null => "request-timeout",
-            _ when timeout == adaptive.BaseTimeout => "adaptive-timeout.base-timeout",
-            _ when timeout == adaptive.MinTimeout => "adaptive-timeout.min-timeout",
-            _ when timeout == adaptive.MaxTimeout => "adaptive-timeout.max-timeout",
-            _ => "adaptive-timeout.multiplier and the recent latencies",
+            null => Section + "request-timeout",
+            _ when timeout == adaptive.BaseTimeout => Section + "adaptive-timeout.base-timeout",
+            _ when isLengthened => "an earlier call for which the adaptive timeout was too short",
+            _ when timeout == adaptive.MinTimeout => Section + "adaptive-timeout.min-timeout",
+            _ when timeout == adaptive.MaxTimeout => Section + "adaptive-timeout.max-timeout",
+            _ => Section + "adaptive-timeout.multiplier and the recent latencies",
         };
     }
 

@@ -129,17 +129,24 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
     {
         var samples = options?.Kind is { Length: > 0 } kind ? RecorderOf(gate, kind) : gate.Latency;
         var isClosed = gate.TryAdmitFreely(out var admission);
-        var hasFloor = !isClosed || samples.Calls.NeedsBaseTimeout(gate.Peer.Settings)
-            || (options is { HasTimeoutFloor: true } && samples == gate.Latency);
-        var timeout = options?.Timeout ?? (hasFloor ? AtLeastBaseTimeout(gate, samples) : samples.Timeout);
-        if (options is { WaitsForPeer: true, Timeout: null })
-            timeout = gate.Peer.Settings.AdaptiveTimeout?.MaxTimeout ?? timeout;
+        var timeout = options?.Timeout ?? TimeoutOf(gate, samples, options, isClosed);
         TimeSpan? now = isClosed ? null
             : options is { WaitsForPeer: true } or { MaxWait: not null } ? gate.AdvanceToCall()
             : clock.Now;
         var refusing = now is { } at ? AdmitProbe(gate, options, at, ref timeout, out admission) : null;
         call = new(admission, samples, now, timeout);
         return refusing;
+    }
+
+    private TimeSpan TimeoutOf(CircuitGate gate, LatencyRecorder samples, CallOptions? options, bool isClosed)
+    {
+        var settings = gate.Peer.Settings;
+        var needsBase = !isClosed || samples.Calls.NeedsBaseTimeout(settings)
+            || (options is { HasTimeoutFloor: true } && samples == gate.Latency);
+        var timeout = needsBase ? AtLeastBaseTimeout(gate, samples) : samples.Timeout;
+        if (options is { WaitsForPeer: true })
+            timeout = settings.AdaptiveTimeout?.MaxTimeout ?? timeout;
+        return samples.Calls.Lengthen(timeout, settings, slots.SweptAt);
     }
 
     private static Circuit? AdmitProbe(

@@ -197,7 +197,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         base.Expire();
         Abandon(new CircuitTimeoutException(Gate.Peer.Id, Timeout)
         {
-            Setting = CallOptions.SettingOf(_options, Gate.Peer.Settings.AdaptiveTimeout, Timeout),
+            Setting = CallOptions.SettingOf(_options, Gate.Peer.Settings, Timeout, IsLengthened),
         });
     }
 

@@ -295,14 +295,21 @@ internal abstract class PermitSlot(SlotTable table)
     private void Measure(LatencyRecorder samples, Outcome outcome, FailureCause cause, TimeSpan now)
     {
         var isAnswer = outcome == Outcome.Success || cause == FailureCause.Result;
+        var latency = now - _startedAt;
+        // A probe has no counter. It is left out, because its latency includes the rest of the outage.
+        var isSlow = latency >= _adaptive && _admission.Counter is not null && IsAdaptive;
         if (isAnswer)
         {
             Gate.Latency.Answered(now);
-            samples.Calls.CountAnswer();
+            samples.Calls.OnAnswer(isSlow ? latency : TimeSpan.Zero, now);
+        }
+        else
+        {
+            var isCutOff = isSlow && latency >= _timeout && _timeout < Gate.Peer.Settings.AdaptiveTimeout?.BaseTimeout;
+            samples.Calls.OnFailure(isCutOff ? _timeout : TimeSpan.Zero);
         }
         if (_timing == CallTiming.Untimed)
             return;
-        var latency = now - _startedAt;
         // The session shares these samples, and must not inherit a lengthened timeout.
         if (_timing == CallTiming.Sampled && (isAnswer || (cause == FailureCause.Timeout && !IsLengthened)))
             samples.Keep(latency);

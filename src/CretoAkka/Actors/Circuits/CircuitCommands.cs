@@ -15,8 +15,8 @@ internal static class CircuitCommands
     public static IReply Answer(ICommand query, CircuitGate gate) => query switch
     {
         GetState when gate.Stats() is var stats => new Position(gate.Peer.Id, stats.State, stats.Mode),
-        GetLatencyStats => new Latencies(gate.Peer.Id, gate.Latency.Stats),
-        GetTimeout => new TimeoutInForce(gate.Peer.Id, gate.Latency.Timeout),
+        GetLatencyStats => new Latencies(gate.Peer.Id, gate.LatencyStats),
+        GetTimeout => new TimeoutInForce(gate.Peer.Id, gate.CallTimeout),
         _ => new Statistics(gate.Peer.Id, gate.Stats()),
     };
 

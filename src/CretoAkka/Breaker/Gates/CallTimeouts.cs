@@ -1,5 +1,7 @@
 using CretoAkka.Configuration;
+using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Core.Latency;
 
 namespace CretoAkka.Gates;
 
@@ -13,6 +15,7 @@ internal sealed class CallTimeouts
     private const int MaxAnswers = 10_000;
 
     private int _answers;
+    private TimeoutFloor _floor = TimeoutFloor.None;
 
     /// <summary>The calls and reported latencies since the start or the last outage. Pings do not count.</summary>
     public int Answers => Volatile.Read(ref _answers);
@@ -23,10 +26,38 @@ internal sealed class CallTimeouts
             Interlocked.Increment(ref _answers);
     }
 
+    /// <inheritdoc cref="TimeoutFloor.OnAnswer"/>
+    public void OnAnswer(TimeSpan slow, TimeSpan now)
+    {
+        CountAnswer();
+        var seen = Volatile.Read(ref _floor);
+        while (!TryReplace(seen, seen.OnAnswer(slow, now)))
+            seen = Volatile.Read(ref _floor);
+    }
+
+    /// <inheritdoc cref="TimeoutFloor.OnFailure"/>
+    public void OnFailure(TimeSpan cutOff)
+    {
+        var seen = Volatile.Read(ref _floor);
+        while (!TryReplace(seen, seen.OnFailure(cutOff)))
+            seen = Volatile.Read(ref _floor);
+    }
+
     /// <summary>Counts the answers anew. After an outage a peer has to catch up, and is slower than before.</summary>
     public void BeginRecovery() => Volatile.Write(ref _answers, 0);
 
     /// <summary>Returns whether the next call gets at least the base timeout.</summary>
     public bool NeedsBaseTimeout(PeerSettings settings) => Answers < settings.AdaptiveTimeout?.MinSamples
         || settings.Circuit.Mode is CircuitMode.ObserveOnly or CircuitMode.Off;
+
+    /// <summary>Returns the timeout of a call that has none of its own. A fixed timeout stays as it is.</summary>
+    public TimeSpan Lengthen(TimeSpan timeout, PeerSettings settings, TimeSpan now)
+    {
+        if (settings.AdaptiveTimeout is not { } policy)
+            return timeout;
+        return Times.Max(timeout, Times.Min(Volatile.Read(ref _floor).At(now), policy.BaseTimeout));
+    }
+
+    private bool TryReplace(TimeoutFloor seen, TimeoutFloor next) =>
+        ReferenceEquals(seen, next) || ReferenceEquals(Interlocked.CompareExchange(ref _floor, next, seen), seen);
 }

@@ -4,6 +4,7 @@ using CretoAkka.Calls;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Quorums;
+using CretoAkka.Latency;
 using CretoAkka.Metrics;
 using CretoAkka.Quorums;
 
@@ -77,6 +78,12 @@ internal sealed class CircuitGate
 
     /// <summary>The peer's latencies and its adaptive timeout.</summary>
     public LatencyRecorder Latency { get; }
+
+    /// <summary>The usual timeout of a call without a kind.</summary>
+    public TimeSpan CallTimeout => Latency.Calls.Lengthen(Latency.Timeout, Peer.Settings, Now);
+
+    /// <summary>The latency statistics, with the <see cref="CallTimeout"/>.</summary>
+    public LatencyStats LatencyStats => Latency.Stats with { Timeout = CallTimeout };
 
     /// <summary>The latencies and the adaptive timeout of each kind of call.</summary>
     public CallKinds Kinds { get; } = new();
@@ -843,7 +850,7 @@ internal sealed class CircuitGate
     public PeerFacts MetricsSnapshot()
     {
         lock (_lock)
-            return _counters.MetricsSnapshot(StatsLocked(AdvanceTime()), Latency.Timeout);
+            return _counters.MetricsSnapshot(StatsLocked(AdvanceTime()), CallTimeout);
     }
 
     /// <summary>Counts a piece of evidence against the peer.</summary>
