@@ -33,7 +33,8 @@ public abstract class CircuitOptions
     public int? SuccessThreshold { get; set; }
 
     /// <summary>
-    /// The timeout of a call when the adaptive timeout is off: 1 ms to 1 day, default 10 s. Key <c>request-timeout</c>.
+    /// The timeout of a call when the adaptive timeout is off, and its minimum when that does not shorten calls: 1 ms
+    /// to 1 day, default 10 s. Key <c>request-timeout</c>.
     /// </summary>
     public TimeSpan? RequestTimeout { get; set; }
 
@@ -113,6 +114,12 @@ public sealed class AdaptiveTimeoutOptions
     /// How many latency samples the timeout needs before it adapts: 1 to 10,000, default 10. Key <c>min-samples</c>.
     /// </summary>
     public int? MinSamples { get; set; }
+
+    /// <summary>
+    /// Whether a call may get less time than the request timeout: default true. Sessions adapt either way. Key
+    /// <c>shortens-calls</c>.
+    /// </summary>
+    public bool? ShortensCalls { get; set; }
 }
 
 /// <summary>

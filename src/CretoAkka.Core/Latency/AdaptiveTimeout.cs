@@ -112,6 +112,12 @@ public sealed record AdaptiveTimeoutPolicy
 
     /// <summary>The number of samples that are needed to calculate a timeout. At least 1.</summary>
     public int MinSamples { get; init; } = 10;
+
+    /// <summary>
+    /// Whether a call may get less time than the request timeout: default true. Sessions adapt either way. Key
+    /// <c>shortens-calls</c>.
+    /// </summary>
+    public bool ShortensCalls { get; init; } = true;
 }
 
 /// <summary>The adaptive timeout of one peer, calculated from its latest latencies.</summary>

@@ -116,6 +116,7 @@ public record CallOptions
         return adaptive switch
         {
             null => Section + "request-timeout",
+            { ShortensCalls: false } when timeout == settings.RequestTimeout => Section + "request-timeout",
             _ when timeout == adaptive.BaseTimeout => Section + "adaptive-timeout.base-timeout",
             _ when isLengthened => "an earlier call for which the adaptive timeout was too short",
             _ when timeout == adaptive.MinTimeout => Section + "adaptive-timeout.min-timeout",

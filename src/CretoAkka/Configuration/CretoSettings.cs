@@ -138,7 +138,10 @@ public sealed record PeerSettings
     /// <summary>The thresholds, the open period, the back-off and the mode of the circuit.</summary>
     public required CircuitPolicy Circuit { get; init; }
 
-    /// <summary>The timeout of a call if the adaptive timeout is off. Key <c>request-timeout</c>.</summary>
+    /// <summary>
+    /// The timeout of a call if the adaptive timeout is off, and its minimum if that does not shorten calls. Key
+    /// <c>request-timeout</c>.
+    /// </summary>
     public required TimeSpan RequestTimeout { get; init; }
 
     /// <summary>Whether calls soon probe a circuit that unanswered calls opened. Key <c>early-probes</c>.</summary>

@@ -55,6 +55,8 @@ internal sealed class CallTimeouts
     {
         if (settings.AdaptiveTimeout is not { } policy)
             return timeout;
+        if (!policy.ShortensCalls)
+            timeout = Times.Max(timeout, settings.RequestTimeout);
         return Times.Max(timeout, Times.Min(Volatile.Read(ref _floor).At(now), policy.BaseTimeout));
     }
 

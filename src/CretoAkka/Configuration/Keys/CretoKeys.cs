@@ -221,6 +221,8 @@ internal static class PeerKeys
         SlowMinOutcomes,
         SlowWindow,
         Key("adaptive-timeout.enabled", Choices.Switch, d => d.AdaptiveOn, (d, v) => d with { AdaptiveOn = v }),
+        Key("adaptive-timeout.shortens-calls", Choices.Switch,
+            d => d.Adaptive.ShortensCalls, (d, v) => d.With(d.Adaptive with { ShortensCalls = v })),
         BaseTimeout,
         Key("adaptive-timeout.percentile", new Number(0, 100, aboveMin: true),
             d => d.Adaptive.Percentile, (d, v) => d.With(d.Adaptive with { Percentile = v })),

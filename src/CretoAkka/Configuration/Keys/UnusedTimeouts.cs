@@ -8,7 +8,8 @@ namespace CretoAkka.Configuration.Keys;
 /// </summary>
 internal static class UnusedTimeouts
 {
-    private const string Expected = "adaptive-timeout.enabled = off with it, because the adaptive timeout replaces it";
+    private const string Expected =
+        "adaptive-timeout.shortens-calls = off with it, because the adaptive timeout replaces it";
 
     /// <summary>
     /// Returns one problem for each unused timeout. Returns nothing if the section <c>creto</c> has errors.
@@ -32,7 +33,7 @@ internal static class UnusedTimeouts
             .Select(peer => (
                 Path: (string[])[.. above, CretoKeys.Circuits, CretoKeys.Peers, peer.Key.Value], Settings: peer.Value))
             .Prepend(([.. above, CretoKeys.Circuits], settings.Default))
-        where circuits.Settings.AdaptiveTimeout is { } adaptive
+        where circuits.Settings.AdaptiveTimeout is { ShortensCalls: true } adaptive
             && adaptive.BaseTimeout != circuits.Settings.RequestTimeout
         let written = section.Find([.. circuits.Path, PeerKeys.RequestTimeout.Path])
         where written is not null && !IsDefault(written, circuits.Settings)
