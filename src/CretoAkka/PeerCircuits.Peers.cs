@@ -179,11 +179,12 @@ public sealed partial class PeerCircuits
     public LatencyStats GetLatencyStats(PeerId peer) => GateForQuery(peer).LatencyStats;
 
     /// <summary>Selects the peers that can replace a failed one, healthiest first.</summary>
+    /// <remarks>
+    /// After the healthy peers come those whose circuit only a call can close, if it would admit one now. Suspected
+    /// peers follow only if no candidate is healthy, and never one that is proven faulty.
+    /// </remarks>
     /// <param name="failed">The peer to replace. It is never selected.</param>
-    /// <param name="candidates">
-    /// The peers to choose from. Unknown peers, this node, suspected peers and peers whose circuit is not closed are
-    /// left out.
-    /// </param>
+    /// <param name="candidates">The peers to choose from. Unknown peers and this node are left out.</param>
     public IReadOnlyList<PeerId> SelectAlternatives(PeerId failed, IEnumerable<PeerId> candidates)
     {
         ArgumentNullException.ThrowIfNull(candidates);

@@ -24,8 +24,8 @@ internal sealed class Group : IDisposable
         if (scenario.HasKeys)
         {
             var keys = Names.ToDictionary(name => name, _ => Ed25519PeerAuthenticator.CreateKeyPair());
-            Network.Authenticators = name => new Ed25519PeerAuthenticator(
-                keys[name].PrivateKey, keys.ToDictionary(key => (PeerId)key.Key, key => key.Value.PublicKey));
+            Network.Authenticators = name => !keys.TryGetValue(name, out var own) ? null : new Ed25519PeerAuthenticator(
+                own.PrivateKey, keys.ToDictionary(key => (PeerId)key.Key, key => key.Value.PublicKey));
         }
         foreach (var name in Names)
             Start(name);

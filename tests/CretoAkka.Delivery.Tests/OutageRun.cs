@@ -14,6 +14,10 @@ internal sealed class OutageRun(Group group, Random random)
     // A suspected member needs eight good outcomes, and an idle link gives one a second.
     private static readonly TimeSpan TimeToHeal = TimeSpan.FromSeconds(20);
 
+    // A probe that hung at the end of the fault fails after base-timeout, and the circuit then opens for its timeout.
+    private static readonly TimeSpan TimeToHealCalls = TimeSpan.FromSeconds(10 + 30 + 1);
+
+    private readonly CallingClients _clients = new(group);
     private readonly bool _hasTraffic = random.Next(2) == 0;
     private readonly Dictionary<string, TimeSpan> _lastUp = [];
     private readonly Dictionary<string, TimeSpan> _lastDown = [];
@@ -23,7 +27,7 @@ internal sealed class OutageRun(Group group, Random random)
 
     private TimeSpan Now => group.Network.Now;
 
-    private IEnumerable<VirtualNode> Nodes => group.Network.Nodes.Values;
+    private IEnumerable<VirtualNode> Nodes => group.Names.Select(name => group.Network.Nodes[name]);
 
     /// <summary>Returns the first problem of each kind.</summary>
     public static List<string> ProblemsOf(long seed)
@@ -49,9 +53,13 @@ internal sealed class OutageRun(Group group, Random random)
             group.After(TimeSpan.FromMilliseconds(random.Next(3000, 60_000)), StartFault);
         while (!group.IsQuiet)
             Step();
-        for (var end = Now + TimeToHeal; Now < end;)
+        var lastFault = Now;
+        while (Now < lastFault + TimeToHeal)
             Step();
-        return _problems.Concat(Nodes.SelectMany(WhatIsUnhealed));
+        _problems.AddRange(Nodes.SelectMany(WhatIsUnhealed));
+        while (Now < lastFault + TimeToHealCalls && _clients.Request().Count > 0)
+            Step();
+        return _problems.Concat(_clients.Request().Select(request => $"calls: {request} still fails"));
     }
 
     private void StartFault()
@@ -81,6 +89,7 @@ internal sealed class OutageRun(Group group, Random random)
     {
         foreach (var node in Nodes.Where(node => _hasTraffic && IsUp(node)))
             node.Circuits.Broadcast(0);
+        _clients.Request();
         group.Pass(Tick);
         foreach (var node in Nodes)
             (IsUp(node) ? _lastUp : _lastDown)[node.Name] = Now;

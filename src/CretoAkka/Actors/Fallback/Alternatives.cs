@@ -66,11 +66,18 @@ internal sealed class Alternatives(
     }
 
     /// <summary>Returns the candidates that can replace a peer, healthiest first.</summary>
-    public IReadOnlyList<PeerId> Among(IEnumerable<CircuitGate> candidates, PeerId failed) =>
-    [
-        .. PeerHealth.Rank([.. candidates.Where(gate => gate.Peer.Id != failed && IsHealthy(gate))], clock.Now)
-            .Select(gate => gate.Peer.Id),
-    ];
+    /// <remarks>A caller that got only healthy peers would never call the others, and they could not recover.</remarks>
+    public IReadOnlyList<PeerId> Among(IEnumerable<CircuitGate> candidates, PeerId failed)
+    {
+        var others = candidates.Where(gate => gate.Peer.Id != failed && gate.Peer.Id != self).ToList();
+        var healthy = Ranked(IsHealthy);
+        var returning = Ranked(gate => !gate.IsCharged && gate.AwaitsCall());
+        var suspected = Ranked(gate => healthy.Count == 0 && !gate.IsCharged && gate.Circuit.IsSuspected);
+        return [.. healthy.Union(returning).Union(suspected).Select(gate => gate.Peer.Id)];
+
+        IReadOnlyList<CircuitGate> Ranked(Predicate<CircuitGate> which) =>
+            PeerHealth.Rank(others.FindAll(which), clock.Now);
+    }
 
     /// <summary>Returns whether a peer is healthy and accepts messages.</summary>
     public bool IsStandIn(CircuitGate gate) => gate.Peer.TakesMessages && IsHealthy(gate);

@@ -91,6 +91,9 @@ internal sealed class CircuitGate
     /// <inheritdoc cref="IsolationLease.IsPresumedAbsent"/>
     public bool IsPresumedAbsent => _lease.IsPresumedAbsent;
 
+    /// <inheritdoc cref="IsolationLease.IsCharged"/>
+    public bool IsCharged => _lease.IsCharged;
+
     /// <summary>How the latest ping, check or probe of the peer has ended.</summary>
     public LatestProbe LatestProbe { get; } = new();
 
@@ -279,6 +282,18 @@ internal sealed class CircuitGate
             return circuit;
         }
         return Probe(now, timeout, out admission);
+    }
+
+    /// <summary>Returns whether the circuit needs a call in order to close, and would admit one now.</summary>
+    public bool AwaitsCall()
+    {
+        lock (_lock)
+        {
+            var now = AdvanceTime();
+            return _recovery.NeedsCalls(_circuit) && (_circuit.State == CircuitState.Open
+                ? _recovery.IsLastResort(_circuit, now) || _recovery.EarlyProbeAt(_circuit) <= now
+                : _circuit.ProbesInFlight < _policy.HalfOpenMaxCalls && _probes?.Allows(_circuit, now) is not false);
+        }
     }
 
     /// <summary>Returns the details of why a call was refused.</summary>

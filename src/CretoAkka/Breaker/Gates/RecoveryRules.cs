@@ -19,6 +19,15 @@ internal readonly struct RecoveryRules(Peer peer, IsolationLease lease, TimeSpan
 
     private bool SaysNo => peer.HealthCheck is { SaysNo: true };
 
+    // Whether pings or health checks will notice that the peer is back.
+    private bool IsWatched => peer.IsPinged || peer.HealthCheck is { IsWorking: true };
+
+    /// <summary>Returns whether only calls can close a circuit, and its peer wants them.</summary>
+    public bool NeedsCalls(Circuit circuit) =>
+        circuit is { State: not CircuitState.Closed, Mode: CircuitMode.Automatic }
+        && (circuit.OpenedBy == OutcomeSource.Calls || !IsWatched)
+        && !IsDraining;
+
     /// <summary>Returns whether a call may probe an open circuit because the quorum needs the peer.</summary>
     public bool IsLastResort(Circuit circuit, TimeSpan now) =>
         circuit is { State: CircuitState.Open, Mode: CircuitMode.Automatic }
@@ -27,8 +36,7 @@ internal readonly struct RecoveryRules(Peer peer, IsolationLease lease, TimeSpan
 
     /// <summary>Returns when a call may probe early, because nothing else would notice that the peer is back.</summary>
     public TimeSpan? EarlyProbeAt(Circuit circuit) =>
-        circuit.EarlyProbeAt(probeInterval, peer.Settings.Circuit) is { } at
-        && peer is { Settings.EarlyProbes: true, IsPinged: false, HealthCheck: null or { IsWorking: false } }
+        circuit.EarlyProbeAt(probeInterval, peer.Settings.Circuit) is { } at && peer.Settings.EarlyProbes && !IsWatched
             ? Times.Earliest(at, circuit.Deadline)
             : null;
 

@@ -1,0 +1,50 @@
+using CretoAkka.Calls;
+
+namespace CretoAkka.Delivery.Tests;
+
+/// <summary>Three nodes that only call the members: directly, by permits, and by the loop of the manual.</summary>
+internal sealed class CallingClients(Group group)
+{
+    private readonly PeerCircuits _direct = Start(group, "direct");
+    private readonly PeerCircuits _permits = Start(group, "permits");
+    private readonly PeerCircuits _loop = Start(group, "loop");
+
+    /// <summary>Lets each client make its requests, and returns those that did not work.</summary>
+    public List<string> Request()
+    {
+        List<string> failed =
+        [
+            .. group.Names.Where(name => !Call(_direct, name)).Select(name => $"a call to {name}"),
+            .. group.Names.Where(name => !UsePermit(name)).Select(name => $"a permit for {name}"),
+        ];
+        // With few candidates, all of them are often away at once.
+        if (!_loop.SelectAlternatives(failed: "a", ["b", "c"]).Any(peer => Call(_loop, peer.Value)))
+            failed.Add("the loop over the alternatives");
+        return failed;
+    }
+
+    private static PeerCircuits Start(Group group, string name)
+    {
+        var circuits = group.Network.Start(name).Circuits;
+        Array.ForEach(group.Names, member => circuits.AddPeer(member));
+        return circuits;
+    }
+
+    private Task<int> AnswerOf(string member) => group.Network.Nodes[member] switch
+    {
+        { IsDead: true } => Task.FromException<int>(new IOException()),
+        { IsPaused: true } => new TaskCompletionSource<int>().Task,
+        _ => Task.FromResult(1),
+    };
+
+    private bool Call(PeerCircuits client, string member) =>
+        client.TryExecuteAsync(member, _ => AnswerOf(member)).AsTask() is { IsCompleted: true, Result.Succeeded: true };
+
+    private bool UsePermit(string member)
+    {
+        if (!_permits.TryAcquire(member, out var permit) || AnswerOf(member) is not { IsCompleted: true } answer)
+            return false;
+        _permits.Complete(permit, answer.Exception is null ? Outcome.Success : Outcome.Failure);
+        return answer.IsCompletedSuccessfully;
+    }
+}
