@@ -110,8 +110,7 @@ internal static class PeerHealth
     /// </summary>
     public static IReadOnlyList<CircuitGate> Rank(IReadOnlyCollection<CircuitGate> gates, TimeSpan now)
     {
-        var reference = AdaptiveTimeout.MedianOf(
-            [.. gates.Where(g => g.Latency.Stats.Samples > 0).Select(g => g.Latency.Stats.P50)]);
+        var reference = AdaptiveTimeout.MedianOf([.. gates.Select(LatencyOf).OfType<TimeSpan>()]);
         return
         [
             .. gates
@@ -120,13 +119,21 @@ internal static class PeerHealth
         ];
     }
 
+    // The fastest kind of call counts, because peers may get different shares of the slow kinds. Pings count only if
+    // there are no such calls.
+    private static TimeSpan? LatencyOf(CircuitGate gate)
+    {
+        LatencyRecorder[] kinds = [gate.Latency, .. gate.Kinds.All];
+        return kinds.Where(kind => kind.Calls.Answers > 0).Min(kind => kind.Typical) ?? gate.Latency.Typical;
+    }
+
     private static double Score(CircuitGate gate, TimeSpan reference, TimeSpan now)
     {
-        var (recent, latency) = (gate.Average, gate.Latency.Stats);
+        var recent = gate.Average;
         return HealthScore.Of(
             1 - recent.Value,
             recent.Count,
-            latency.Samples > 0 ? latency.P50 : null,
+            LatencyOf(gate),
             reference,
             gate.Latency.LastAnswer is { } at ? now - at : null);
     }

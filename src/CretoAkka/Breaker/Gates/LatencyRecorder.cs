@@ -17,6 +17,7 @@ namespace CretoAkka.Gates;
 /// </remarks>
 internal sealed class LatencyRecorder
 {
+    private const int SamplesInAverage = 8;
     private const long Never = -TimeSpan.TicksPerMillisecond;
 
     private static readonly LatencyStats Nothing = new(0, default, default, default, default);
@@ -28,6 +29,7 @@ internal sealed class LatencyRecorder
     private int _sampled;
 
     private long _timeout;
+    private long _average;
     private long _lastAnswer = Never;
     private volatile LatencyStats _stats = Nothing;
 
@@ -55,6 +57,11 @@ internal sealed class LatencyRecorder
 
     /// <summary>Lengthens <see cref="Timeout"/> for calls.</summary>
     public CallTimeouts Calls { get; } = new();
+
+    /// <summary>The median latency or, with a fixed timeout, a moving average. Null without samples.</summary>
+    public TimeSpan? Typical => _stats is { Samples: > 0 } stats ? stats.P50
+        : Reader is null && _average > 0 ? new(_average)
+        : null;
 
     /// <summary>The metrics system that also receives each latency, if any.</summary>
     public IPeerMetrics? Metrics { get; set; }
@@ -126,6 +133,8 @@ internal sealed class LatencyRecorder
     public void Keep(TimeSpan latency)
     {
         _ring.Keep(latency);
+        if (Reader is null) // An update that another thread overwrites does no harm.
+            _average += (latency.Ticks - _average) / (_average == 0 ? 1 : SamplesInAverage);
         Reader?.OnNewSamples();
     }
 
