@@ -33,6 +33,10 @@ internal static class CallErrors
     public static bool LacksResponse(Status status) =>
         status is { DebugException: not null } or { StatusCode: StatusCode.DeadlineExceeded or StatusCode.Cancelled };
 
+    /// <summary>Returns whether a status says that the peer is away. A proxy may answer in its place.</summary>
+    public static bool IsUnavailable(Status status) =>
+        LacksResponse(status) || status.StatusCode == StatusCode.Unavailable;
+
     /// <summary>Returns how an error counts for the peer, regardless of when it came.</summary>
     public static Outcome OutcomeOf(Status status, Func<Status, bool> isFailure) => status switch
     {

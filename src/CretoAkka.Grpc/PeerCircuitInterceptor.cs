@@ -49,7 +49,8 @@ public sealed class PeerCircuitInterceptor : Interceptor
         _withoutDeadline = new()
         {
             HasTimeoutFloor = true,
-            LacksResponse = static error => CallErrors.LacksResponse(CallErrors.StatusOf(error)),
+            IsUnavailable = static end =>
+                end is Exception error && CallErrors.IsUnavailable(CallErrors.StatusOf(error)),
             CancellationFailsAfter = failsAfter,
             ClassifyTimedException = (error, duration) => IsUnanswered(error) && duration >= failsAfter
                 ? Outcome.Failure

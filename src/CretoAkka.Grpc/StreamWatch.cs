@@ -73,7 +73,7 @@ internal sealed class StreamWatch
     }
 
     private void Report(Status status) =>
-        _stream?.Report(CallErrors.OutcomeOf(status, _isFailure), CallErrors.LacksResponse(status));
+        _stream?.Report(CallErrors.OutcomeOf(status, _isFailure), CallErrors.IsUnavailable(status));
 
     private async Task WatchHeadersAsync(Task<Metadata> headers)
     {

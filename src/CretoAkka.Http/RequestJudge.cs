@@ -1,3 +1,4 @@
+using System.Net;
 using Akka.Event;
 using CretoAkka.Calls;
 
@@ -29,7 +30,11 @@ internal sealed class RequestJudge(PeerCircuitHandlerOptions options, ILoggingAd
             Timeout = isEndless ? TimeSpan.MaxValue : timeout,
             MaxWait = isEndless ? TimeSpan.MaxValue : timeout,
             HasTimeoutFloor = true,
-            LacksResponse = static _ => true,
+            IsUnavailable = static end => end is Exception or HttpResponseMessage
+            {
+                StatusCode: HttpStatusCode.BadGateway or HttpStatusCode.ServiceUnavailable
+                    or HttpStatusCode.GatewayTimeout,
+            },
             CancellationFailsAfter = failsAfter,
             ClassifyResult = result => result is HttpResponseMessage response && options.IsFailure(response)
                 ? Blame(response.RequestMessage ?? request, uri) // A later handler may have sent a copy.

@@ -369,8 +369,9 @@ public sealed class HealthCheckTests : HttpTest
 
     [Theory]
     [InlineData("/abort", 1)]
-    [InlineData("/status/503", 0)]
-    public async Task Without_checks_only_requests_that_got_no_response_earn_an_early_probe(string path, int probes)
+    [InlineData("/status/503", 1)]
+    [InlineData("/status/500", 0)]
+    public async Task Without_checks_only_requests_that_found_no_server_earn_an_early_probe(string path, int probes)
     {
         using var client = Client();
         for (var i = 0; i < 2; i++)

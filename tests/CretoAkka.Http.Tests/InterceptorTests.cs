@@ -492,7 +492,7 @@ public sealed class InterceptorTests : HttpTest, IDisposable
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task A_dead_connection_earns_an_early_probe_and_the_peers_own_Unavailable_does_not(Kind kind)
+    public async Task A_dead_connection_and_the_peers_own_Unavailable_earn_early_probes(Kind kind)
     {
         using var dead = new DeadPort();
         for (var i = 0; i < 2; i++)
@@ -502,9 +502,10 @@ public sealed class InterceptorTests : HttpTest, IDisposable
 
         Assert.Equal("Unavailable", await CallAsync(Intercepted(), kind, "Unavailable"));
         await Await.ThatAsync(() => Stats.State == CircuitState.Open, "the circuit opens again");
-        Pass(5);
-
         Assert.Equal("Unavailable CircuitOpenException", await CallAsync(Intercepted(), kind));
+        Pass(0.5);
+
+        Assert.Equal("hello", await CallAsync(Intercepted(), kind));
     }
 
     [Fact]

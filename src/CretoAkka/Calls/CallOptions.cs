@@ -96,8 +96,11 @@ public record CallOptions
     /// </summary>
     internal TimeSpan? MaxWait { get; init; }
 
-    /// <summary>Returns whether an HTTP or gRPC call has thrown without a response. Null for other calls.</summary>
-    internal Func<Exception, bool>? LacksResponse { get; init; }
+    /// <summary>
+    /// Returns whether the exception or the response of an HTTP or gRPC call says that the peer is away, which earns
+    /// early probes. Null for other calls.
+    /// </summary>
+    internal Func<object?, bool>? IsUnavailable { get; init; }
 
     /// <summary>Whether the call passes a circuit that has opened by itself, and gets the longest timeout.</summary>
     internal bool WaitsForPeer { get; init; }

@@ -192,7 +192,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     /// <inheritdoc/>
     protected override void Expire()
     {
-        IsUnanswered = _options?.LacksResponse is not null
+        IsUnanswered = _options?.IsUnavailable is not null
             || (_options?.Timeout is null && Timeout < Gate.Peer.Settings.AdaptiveTimeout?.BaseTimeout);
         base.Expire();
         Abandon(new CircuitTimeoutException(Gate.Peer.Id, Timeout)
@@ -292,6 +292,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         try
         {
             outcome = CallOptions.Of(_options, result, now - StartedAt);
+            IsUnanswered = outcome == Outcome.Failure && _options?.IsUnavailable?.Invoke(result) is true;
         }
         catch (Exception e)
         {
@@ -314,7 +315,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         var now = Now;
         try
         {
-            IsUnanswered = _options?.LacksResponse?.Invoke(exception) is true;
+            IsUnanswered = _options?.IsUnavailable?.Invoke(exception) is true;
             outcome = CallOptions.Of(_options, exception, now - StartedAt);
         }
         catch (Exception e)
@@ -329,7 +330,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     {
         var now = Now;
         var isLate = now - StartedAt >= _options?.CancellationFailsAfter;
-        IsUnanswered = _options?.LacksResponse is not null;
+        IsUnanswered = _options?.IsUnavailable is not null;
         Report(isLate ? ClassifyTimeout() : Outcome.Neutral, FailureCause.Timeout, now);
     }
 

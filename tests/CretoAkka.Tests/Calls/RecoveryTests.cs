@@ -18,7 +18,7 @@ public sealed class RecoveryTests() : CallingNodeTest("""
 {
     private static readonly Task<bool> Passes = Task.FromResult(true);
     private static readonly Task<bool> SaysNo = Task.FromResult(false);
-    private static readonly CallOptions OfClient = new() { LacksResponse = _ => true, ClassifyException = _ => Outcome.Failure };
+    private static readonly CallOptions OfClient = new() { IsUnavailable = end => end is Exception, ClassifyException = _ => Outcome.Failure };
 
     private readonly Task<bool> _hangs = new TaskCompletionSource<bool>().Task;
     private volatile Task<bool> _health = Passes;
