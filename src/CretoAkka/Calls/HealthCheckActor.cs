@@ -46,7 +46,7 @@ internal sealed class HealthCheckActor : ReceiveActor, IWithTimers
         ReferenceEquals(_peers.Find(gate.Peer.Id), gate) ? gate.Peer.HealthCheck : null;
 
     private void Schedule(CircuitGate gate) => Timers.StartSingleTimer(
-        gate, new Due(gate), gate.Circuit.State == CircuitState.Closed ? Pings.KeepAlive : Pings.ProbeInterval);
+        gate, new Due(gate), gate.Circuit.State == CircuitState.Closed ? Pings.KeepAlive : gate.ProbeInterval);
 
     private void Tick(CircuitGate gate)
     {

@@ -23,7 +23,6 @@ public sealed class CodeBuiltSettingsTests
         { "creto.circuit-breaker.max-peers", s => s with { MaxPeers = 0 } },
         { Circuits + "failure-threshold", s => WithCircuit(s, c => c with { FailureThreshold = 0 }) },
         { Circuits + "timeout", s => WithCircuit(s, c => c with { OpenTimeout = -TimeSpan.FromTicks(1) }) },
-        { Session + "probe-interval", s => WithCircuit(s, c => c with { OpenTimeout = TimeSpan.FromSeconds(0.9) }) },
         { Circuits + "mode", s => WithCircuit(s, c => c with { Mode = CircuitMode.ForcedOpen }) },
         { Circuits + "backoff.factor", s => WithBackoff(s, new(double.NaN, TimeSpan.FromMinutes(5), 0)) },
         { Circuits + "backoff.jitter", s => WithBackoff(s, new(1, TimeSpan.FromMinutes(5), 1)) },

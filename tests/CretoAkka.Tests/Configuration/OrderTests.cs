@@ -14,7 +14,6 @@ public sealed class OrderTests
         { "circuit-breaker.failure-rate { min-outcomes = 101 }", "window" },
         { "circuit-breaker.slow-calls { min-outcomes = 101 }", "window" },
         { "circuit-breaker { timeout = 6m, backoff.factor = 2 }", "backoff.max" },
-        { "circuit-breaker.timeout = 900ms", "probe-interval" },
         { "session.window.max-bytes = 64KiB", "creto.session.window.bytes" },
         { "session.min-timeout = 31s", "max-timeout" },
         { "circuit-breaker.fallback { max-queue-bytes = 65MiB, max-total-bytes = 64MiB }", "max-total-bytes" },
@@ -22,7 +21,6 @@ public sealed class OrderTests
         { "quorum { members.a = 1, local-isolation-window = 999ms }", "creto.session.keep-alive (reference.conf:" },
         { "node = b, quorum.members { a = 1, c = 1 }", "creto.node is b; expected the name of a member" },
         { "circuit-breaker { max-peers = 1, peers { a {}, b {} } }", "2, the number of peers that are configured" },
-        { "circuit-breaker.peers.a.timeout = 900ms", "session.probe-interval" },
         { "circuit-breaker.peers.a { adaptive-timeout.min-samples = 101 }", "creto.circuit-breaker.adaptive-timeout" },
         { "circuit-breaker.peers.a { adaptive-timeout.base-timeout = 90ms }", "min-timeout" },
     };
@@ -56,8 +54,8 @@ public sealed class OrderTests
     [Theory]
     [InlineData("circuit-breaker { timeout = 6m }")]
     [InlineData("circuit-breaker { timeout = 5m, backoff.factor = 2 }")]
-    [InlineData("circuit-breaker { timeout = 900ms }, session.enabled = off")]
-    [InlineData("circuit-breaker.peers.a { timeout = 900ms, session = off }")]
+    [InlineData("circuit-breaker { timeout = 900ms }")]
+    [InlineData("circuit-breaker.peers.a { timeout = 900ms }")]
     [InlineData("circuit-breaker.adaptive-timeout { min-timeout = 10s, max-timeout = 10s }")]
     [InlineData("circuit-breaker.adaptive-timeout.enabled = off, session.min-timeout = 31s")]
     [InlineData("circuit-breaker { success-threshold = 5, half-open-max-calls = 3 }")]

@@ -97,6 +97,9 @@ internal sealed class CircuitGate
     /// <summary>How the latest ping, check or probe of the peer has ended.</summary>
     public LatestProbe LatestProbe { get; } = new();
 
+    /// <inheritdoc cref="RecoveryRules.Interval"/>
+    public TimeSpan ProbeInterval => _recovery.Interval;
+
     /// <summary>The calls that probe the half-open circuit. Null until the first of them arrives.</summary>
     public CallProbes? Probes => _probes;
 

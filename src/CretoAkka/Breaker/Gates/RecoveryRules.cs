@@ -9,7 +9,7 @@ namespace CretoAkka.Gates;
 internal readonly struct RecoveryRules(Peer peer, IsolationLease lease, TimeSpan probeInterval)
 {
     /// <summary>The minimum length of an open period.</summary>
-    public TimeSpan Interval => probeInterval;
+    public TimeSpan Interval => Times.Min(probeInterval, peer.Settings.Circuit.OpenTimeout);
 
     /// <summary>Whether a hint may end the open period. A peer that drains still sends requests.</summary>
     public bool TakesHints => !SaysNo;
@@ -31,12 +31,12 @@ internal readonly struct RecoveryRules(Peer peer, IsolationLease lease, TimeSpan
     /// <summary>Returns whether a call may probe an open circuit because the quorum needs the peer.</summary>
     public bool IsLastResort(Circuit circuit, TimeSpan now) =>
         circuit is { State: CircuitState.Open, Mode: CircuitMode.Automatic }
-        && now - circuit.EnteredAt >= probeInterval
+        && now - circuit.EnteredAt >= Interval
         && lease.IsNeededForQuorum;
 
     /// <summary>Returns when a call may probe early, because nothing else would notice that the peer is back.</summary>
     public TimeSpan? EarlyProbeAt(Circuit circuit) =>
-        circuit.EarlyProbeAt(probeInterval, peer.Settings.Circuit) is { } at && peer.Settings.EarlyProbes && !IsWatched
+        circuit.EarlyProbeAt(Interval, peer.Settings.Circuit) is { } at && peer.Settings.EarlyProbes && !IsWatched
             ? Times.Earliest(at, circuit.Deadline)
             : null;
 

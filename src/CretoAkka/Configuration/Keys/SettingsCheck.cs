@@ -162,8 +162,6 @@ internal sealed record SettingOrder(SettingKey Low, SettingKey High, Func<CretoD
     /// <summary>Rules between the settings of a peer and the common settings.</summary>
     public static readonly ImmutableArray<SettingOrder> OfAll =
     [
-        // The ping interval of an open circuit starts at probe-interval and doubles up to timeout.
-        new(CretoKeys.ProbeInterval, PeerKeys.Timeout, (_, peer) => peer.Settings.Session),
         // The acknowledgement timeout lies between these two values.
         new(CretoKeys.SessionMinTimeout, PeerKeys.MaxTimeout, (_, peer) => peer.Settings.Session && peer.AdaptiveOn),
         // A file may state the usual 64 MiB beside a smaller total. The total then applies.
