@@ -14,7 +14,18 @@ public sealed class FirstCallTests : CallingNode
         A.Circuits.RecordSuccess("b", Seconds(0.005));
         Pass(0.1);
 
-        AssertHangEndsAfter(0.1, "min-timeout");
+        Assert.InRange(Assert.IsType<CircuitTimeoutException>(Call(Never)).Timeout, Seconds(0.1), Seconds(0.2));
+    }
+
+    [Fact]
+    public void A_lengthened_timeout_still_grows_when_the_peer_gets_slower()
+    {
+        Start("creto.circuit-breaker.mode = observe-only", "a");
+        Answer(20, seconds: 4);
+        Assert.NotNull(Call(11));
+        Pass(0.1);
+
+        Answer(5, seconds: 11);
     }
 
     [Theory]

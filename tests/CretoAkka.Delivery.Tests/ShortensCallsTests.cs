@@ -13,7 +13,7 @@ public sealed class ShortensCallsTests : CallingNode
         Answer(20);
 
         AssertHangEndsAfter(3, "request-timeout");
-        Assert.InRange(A.Circuits.GetLatencyStats("b").P99, Seconds(0.001), Seconds(0.05));
+        Assert.InRange(A.Circuits.GetLatencyStats("b").P99, Seconds(0.001), Seconds(0.1));
         Assert.Empty(A.Warnings);
         B.IsPaused = true;
         Network.PassUntil(() => State == CircuitState.Open, Seconds(2.1));

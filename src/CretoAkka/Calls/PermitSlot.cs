@@ -1,3 +1,4 @@
+using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
 using CretoAkka.Metrics;
@@ -310,9 +311,10 @@ internal abstract class PermitSlot(SlotTable table)
         }
         if (_timing == CallTiming.Untimed)
             return;
-        // The session shares these samples, and must not inherit a lengthened timeout.
-        if (_timing == CallTiming.Sampled && (isAnswer || (cause == FailureCause.Timeout && !IsLengthened)))
-            samples.Keep(latency);
+        // A timeout is a sample, so that the adaptive timeout can grow. The session shares these samples, and must not
+        // inherit a lengthened timeout.
+        if (_timing == CallTiming.Sampled && (isAnswer || cause == FailureCause.Timeout))
+            samples.Keep(!isAnswer && IsLengthened ? Times.Min(latency, _adaptive) : latency);
         if (Gate.Latency.IsObserved)
             Gate.Latency.Observe(latency, Status(outcome, cause));
     }
