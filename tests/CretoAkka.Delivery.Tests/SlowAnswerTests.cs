@@ -41,6 +41,28 @@ public sealed class SlowAnswerTests(ITestOutputHelper output) : CallingNode
     }
 
     [Fact]
+    public void Calls_that_hang_earn_an_early_probe_although_their_timeout_was_lengthened()
+    {
+        Start(nodes: "a");
+        Answer(200);
+        for (var outage = 0; outage < 2; outage++)
+        {
+            for (var mistake = 0; mistake < 3; mistake++)
+            {
+                Call(Never);
+                Answer(200);
+            }
+            for (var i = 0; i < 5; i++)
+                AssertHangEndsAfter(10, "base-timeout");
+            Assert.Equal(CircuitState.Open, State);
+
+            Pass(1);
+
+            Answer(200);
+        }
+    }
+
+    [Fact]
     public void A_call_with_its_own_timeout_teaches_nothing()
     {
         Start(nodes: "a");

@@ -193,7 +193,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     protected override void Expire()
     {
         IsUnanswered = _options?.IsUnavailable is not null
-            || (_options?.Timeout is null && Timeout < Gate.Peer.Settings.AdaptiveTimeout?.BaseTimeout);
+            || (_options?.Timeout is null && BareTimeout < Gate.Peer.Settings.AdaptiveTimeout?.BaseTimeout);
         base.Expire();
         Abandon(new CircuitTimeoutException(Gate.Peer.Id, Timeout)
         {

@@ -88,6 +88,9 @@ internal abstract class PermitSlot(SlotTable table)
     /// <summary>Whether <see cref="CallTimeouts"/> has lengthened the timeout of a call to a closed circuit.</summary>
     protected bool IsLengthened => _timeout > _adaptive && _admission.Counter is not null && IsAdaptive;
 
+    /// <summary>The timeout of the running permit, before it was lengthened.</summary>
+    protected TimeSpan BareTimeout => IsLengthened ? _adaptive : _timeout;
+
     /// <summary>The trace of the call. Set before the permit starts.</summary>
     protected CallTrace Trace { get; set; }
 
@@ -314,7 +317,7 @@ internal abstract class PermitSlot(SlotTable table)
         // A timeout is a sample, so that the adaptive timeout can grow. The session shares these samples, and must not
         // inherit a lengthened timeout.
         if (_timing == CallTiming.Sampled && (isAnswer || cause == FailureCause.Timeout))
-            samples.Keep(!isAnswer && IsLengthened ? Times.Min(latency, _adaptive) : latency);
+            samples.Keep(isAnswer ? latency : Times.Min(latency, BareTimeout));
         if (Gate.Latency.IsObserved)
             Gate.Latency.Observe(latency, Status(outcome, cause));
     }
