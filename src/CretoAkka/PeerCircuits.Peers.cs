@@ -171,7 +171,7 @@ public sealed partial class PeerCircuits
     public TimeSpan GetTimeout(PeerId peer) => GateForQuery(peer).CallTimeout;
 
     /// <summary>
-    /// Returns a peer's latest latencies and the timeout that applies now. The latencies are updated at intervals, not
+    /// Returns a peer's latest latencies and its <see cref="GetTimeout"/>. The latencies are updated at intervals, not
     /// at each call. An unknown peer is not added, and the result is that of a new circuit.
     /// </summary>
     /// <param name="peer">The name of the peer.</param>
