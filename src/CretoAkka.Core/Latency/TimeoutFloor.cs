@@ -16,6 +16,12 @@ internal sealed record TimeoutFloor
     // A slow call counts in its own period and in the next, so that no list of calls is needed.
     private static readonly TimeSpan PeriodLength = TimeSpan.FromMinutes(30);
 
+    /// <summary>Whether the floor was ever above zero.</summary>
+    public bool HasLearned => OfPeriod.Ticks > 0;
+
+    /// <summary>Whether the latest call was cut off, so that even a quick answer changes the floor.</summary>
+    public bool AwaitsAnswer => CutOff.Ticks > 0;
+
     private long Period { get; init; }
 
     private TimeSpan OfPeriod { get; init; }
@@ -26,9 +32,7 @@ internal sealed record TimeoutFloor
     private TimeSpan CutOff { get; init; }
 
     /// <summary>Returns the floor at a time.</summary>
-    public TimeSpan At(TimeSpan now) => OfPeriod == TimeSpan.Zero
-        ? TimeSpan.Zero
-        : Times.Max(LearnedIn(PeriodOf(now)), LearnedIn(PeriodOf(now) - 1));
+    public TimeSpan At(TimeSpan now) => Times.Max(LearnedIn(PeriodOf(now)), LearnedIn(PeriodOf(now) - 1));
 
     /// <summary>Records a call that has failed without an answer.</summary>
     /// <param name="cutOff">Its timeout, if an adaptive timeout has ended it. Otherwise zero.</param>

@@ -129,7 +129,9 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
     {
         var samples = options?.Kind is { Length: > 0 } kind ? RecorderOf(gate, kind) : gate.Latency;
         var isClosed = gate.TryAdmitFreely(out var admission);
-        var timeout = options?.Timeout ?? TimeoutOf(gate, samples, options, isClosed);
+        var timeout = options is null && isClosed && !samples.Calls.MayLengthen(gate.Peer.Settings)
+            ? samples.Timeout
+            : options?.Timeout ?? TimeoutOf(gate, samples, options, isClosed);
         TimeSpan? now = isClosed ? null
             : options is { WaitsForPeer: true } or { MaxWait: not null } ? gate.AdvanceToCall()
             : clock.Now;
@@ -138,6 +140,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         return refusing;
     }
 
+    [MethodImpl(MethodImplOptions.NoInlining)] // Keeps the common path short.
     private TimeSpan TimeoutOf(CircuitGate gate, LatencyRecorder samples, CallOptions? options, bool isClosed)
     {
         var settings = gate.Peer.Settings;

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
@@ -152,7 +153,7 @@ internal abstract class PermitSlot(SlotTable table)
         if (!ReferenceEquals(_samples, samples))
             _samples = samples;
         _timeout = timeout;
-        _adaptive = samples?.Timeout ?? timeout;
+        _adaptive = samples is null ? timeout : samples.Timeout;
         _voided = false;
         IsUnanswered = false;
         var isSample = samples is not null && samples.Chooses(_samplingSequence += SamplingStep);
@@ -299,27 +300,32 @@ internal abstract class PermitSlot(SlotTable table)
     private void Measure(LatencyRecorder samples, Outcome outcome, FailureCause cause, TimeSpan now)
     {
         var isAnswer = outcome == Outcome.Success || cause == FailureCause.Result;
-        var latency = now - _startedAt;
-        // A probe has no counter. It is left out, because its latency includes the rest of the outage.
-        var isSlow = latency >= _adaptive && _admission.Counter is not null && IsAdaptive;
         if (isAnswer)
-        {
             Gate.Latency.Answered(now);
-            samples.Calls.OnAnswer(isSlow ? latency : TimeSpan.Zero, now);
-        }
-        else
-        {
-            var isCutOff = isSlow && latency >= _timeout && _timeout < Gate.Peer.Settings.AdaptiveTimeout?.BaseTimeout;
-            samples.Calls.OnFailure(isCutOff ? _timeout : TimeSpan.Zero);
-        }
+        if (!isAnswer || now.Ticks - _startedAt.Ticks >= _adaptive.Ticks || samples.Calls.WantsAnswer)
+            AdjustTimeouts(samples, isAnswer, now);
         if (_timing == CallTiming.Untimed)
             return;
+        var latency = now - _startedAt;
         // A timeout is a sample, so that the adaptive timeout can grow. The session shares these samples, and must not
         // inherit a lengthened timeout.
         if (_timing == CallTiming.Sampled && (isAnswer || cause == FailureCause.Timeout))
             samples.Keep(isAnswer ? latency : Times.Min(latency, BareTimeout));
         if (Gate.Latency.IsObserved)
             Gate.Latency.Observe(latency, Status(outcome, cause));
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)] // Keeps the common path short.
+    private void AdjustTimeouts(LatencyRecorder samples, bool isAnswer, TimeSpan now)
+    {
+        var latency = now - _startedAt;
+        // A probe has no counter. It is left out, because its latency includes the rest of the outage.
+        var isSlow = latency >= _adaptive && _admission.Counter is not null && IsAdaptive;
+        var isCutOff = isSlow && latency >= _timeout && _timeout < Gate.Peer.Settings.AdaptiveTimeout?.BaseTimeout;
+        if (isAnswer)
+            samples.Calls.OnAnswer(isSlow ? latency : TimeSpan.Zero, now);
+        else
+            samples.Calls.OnFailure(isCutOff ? _timeout : TimeSpan.Zero);
     }
 
     // An untimed call gets its deadline only when its operation returns a task, so an operation that blocks its thread

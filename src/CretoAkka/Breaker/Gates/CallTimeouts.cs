@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using CretoAkka.Configuration;
 using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
@@ -19,6 +20,9 @@ internal sealed class CallTimeouts
 
     /// <summary>The calls and reported latencies since the start or the last outage. Pings do not count.</summary>
     public int Answers => Volatile.Read(ref _answers);
+
+    /// <summary>Whether even a quick answer must be recorded.</summary>
+    public bool WantsAnswer => _answers < MaxAnswers || _floor.AwaitsAnswer;
 
     public void CountAnswer()
     {
@@ -45,6 +49,12 @@ internal sealed class CallTimeouts
 
     /// <summary>Counts the answers anew. After an outage a peer has to catch up, and is slower than before.</summary>
     public void BeginRecovery() => Volatile.Write(ref _answers, 0);
+
+    /// <summary>Returns whether any rule of this class may apply to the next call. Usually none does.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public bool MayLengthen(PeerSettings settings) => settings.AdaptiveTimeout is { } policy
+        && (_floor.HasLearned || !policy.ShortensCalls || Answers < policy.MinSamples
+            || settings.Circuit.Mode != CircuitMode.Automatic);
 
     /// <summary>Returns whether the next call gets at least the base timeout.</summary>
     public bool NeedsBaseTimeout(PeerSettings settings) => Answers < settings.AdaptiveTimeout?.MinSamples
