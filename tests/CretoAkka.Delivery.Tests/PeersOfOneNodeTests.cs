@@ -29,6 +29,19 @@ public sealed class PeersOfOneNodeTests : TwoNodes
         AssertExchange(sent => Cut(sent is > 50 and < 350));
     }
 
+    [Theory]
+    [InlineData(9)]
+    [InlineData(12)]
+    [InlineData(30)]
+    public void More_peers_than_the_receiver_keeps_sessions_get_no_duplicates_on_a_healthy_network(int actors)
+    {
+        _actors = [.. Enumerable.Range(0, actors).Select(i => $"actor-{i}")];
+        StartReceiver();
+        StartSender();
+
+        AssertExchange();
+    }
+
     [Fact]
     public void Two_peers_may_name_the_same_actor()
     {

@@ -203,6 +203,8 @@ internal sealed class InboundSession(
                 anomalies.Increment(SessionAnomaly.OversizedFrame);
                 break;
             case Frame m when session is not null:
+                if (session.State == SessionState.Proposed)
+                    SendAck(now, mayWait: false); // It may end another session, whose sender resends what has no ack.
                 _sessions.Activate(session);
                 if (gate.Peer.Session.Incarnation != session.Process)
                     gate.Peer.Session = gate.Peer.Session with { Incarnation = session.Process };
