@@ -15,7 +15,9 @@ public sealed class CutLinkTests
         await using var experiment = NodeProcess.Start("experiment", "cut-link", "--quick", "--out", folder.Path);
         await experiment.ExitAsync();
 
-        var missing = (await File.ReadAllLinesAsync(Path.Combine(folder.Path, "cut-link.csv")))
+        var table = Path.Combine(folder.Path, "cut-link.csv");
+        Assert.True(File.Exists(table), experiment.Story);
+        var missing = (await File.ReadAllLinesAsync(table))
             .Where(line => line.Contains("missing", StringComparison.Ordinal))
             .Select(line => line.Split(',')[1..4].Select(cell => int.Parse(cell, CultureInfo.InvariantCulture) > 0));
         Assert.Equal([[true, true, false], [true, true, false]], missing);

@@ -27,8 +27,14 @@ internal sealed class LinkNetwork : IAsyncDisposable
             from t in Enumerable.Range(0, nodes.Count)
             select ((nodes[f], nodes[t]), new DirectedLink(HashCode(seed, f, t)) { MaxFrames = maxFrames }))
             .ToImmutableDictionary(pair => pair.Item1, pair => pair.Item2);
+
+        // The nodes' ports stay bound until all proxies listen. Otherwise, the kernel may hand one of them out twice.
+        var reserved = nodes.ToDictionary(node => node, _ => BindFreePort());
         _proxies = nodes.ToImmutableDictionary(
-            node => node, node => new LinkProxy(FreePort(), from => LinksOf(from, node)));
+            node => node,
+            node => new LinkProxy(((IPEndPoint)reserved[node].LocalEndPoint!).Port, from => LinksOf(from, node)));
+        foreach (var socket in reserved.Values)
+            socket.Dispose();
     }
 
     /// <summary>One direction between two nodes.</summary>
@@ -108,10 +114,11 @@ internal sealed class LinkNetwork : IAsyncDisposable
 
     private static int HashCode(int seed, int from, int to) => unchecked((seed * 31 + from) * 31 + to);
 
-    private static int FreePort()
+    private static Socket BindFreePort()
     {
-        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-        return ((IPEndPoint)socket.LocalEndPoint!).Port;
+        socket.Listen(); // Linux may share a port on which nobody listens.
+        return socket;
     }
 }
