@@ -24,6 +24,10 @@ internal sealed class LoadWorker(WorkerSpec spec, TextReader input, TextWriter o
     /// <summary>Adds all peers, and declares them as members.</summary>
     public const string Join = "join";
 
+    private const int MaxResolveAttempts = 5;
+
+    private static readonly TimeSpan ResolveTimeout = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan ResolveRetryDelay = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(5);
 
     private readonly ConcurrentQueue<TimeSpan> _latencies = new();
@@ -101,7 +105,7 @@ internal sealed class LoadWorker(WorkerSpec spec, TextReader input, TextWriter o
     {
         var peer = spec.Peers[0];
         var traits = new MessageTraits { Class = load.IsBulk ? MessageClass.Bulk : MessageClass.Normal };
-        var target = await circuits.ActorSystem.ActorSelection(peer.Path).ResolveOne(TimeSpan.FromSeconds(30));
+        var target = await ResolveAsync(circuits.ActorSystem.ActorSelection(peer.Path));
         if (load.Method != SendMethod.Tell)
             circuits.AddPeer(peer.Name, peer.Path);
         return Task.Run(() => SendAsync(load, message =>
@@ -114,6 +118,22 @@ internal sealed class LoadWorker(WorkerSpec spec, TextReader input, TextWriter o
                 target.Tell(message, ActorRefs.NoSender);
             return ValueTask.CompletedTask;
         }));
+    }
+
+    // The first connection of two cold processes can time out, and Akka then reports the actor as missing.
+    private static async Task<IActorRef> ResolveAsync(ActorSelection target)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return await target.ResolveOne(ResolveTimeout);
+            }
+            catch (ActorNotFoundException) when (attempt < MaxResolveAttempts)
+            {
+                await Task.Delay(ResolveRetryDelay);
+            }
+        }
     }
 
     private async Task SendAsync(Load load, Func<byte[], ValueTask> send)
