@@ -13,7 +13,7 @@ internal sealed class SocketFactory(TransportSettings settings)
         try
         {
             Configure(socket); // The receive buffer must have its size before TCP negotiates the window.
-            if (settings.ReusesAddress)
+            if (settings.SharesPort) // Outside Windows, this option also sets SO_REUSEPORT.
                 socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, true);
             socket.Bind(new IPEndPoint(address, settings.Port));
             socket.Listen(settings.Backlog);

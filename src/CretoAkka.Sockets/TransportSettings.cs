@@ -32,8 +32,7 @@ internal sealed class TransportSettings
         Backlog = tcp.GetInt("backlog", 4096);
         NoDelay = tcp.GetBoolean("tcp-nodelay", true);
         KeepAlive = tcp.GetBoolean("tcp-keepalive", true);
-        ReusesAddress = tcp.GetString("tcp-reuse-addr", "off-for-windows").ToLowerInvariant() is var reuse
-            && (reuse == "on" || reuse == "off-for-windows" && !OperatingSystem.IsWindows());
+        SharesPort = string.Equals(tcp.GetString("tcp-reuse-addr"), "on", StringComparison.OrdinalIgnoreCase);
         SendBufferSize = Size(tcp, "send-buffer-size");
         ReceiveBufferSize = Size(tcp, "receive-buffer-size");
         MaxUnsentBytes = Math.Max(MinUnsentBytes, Size(tcp, "write-buffer-high-water-mark") ?? 0);
@@ -69,7 +68,8 @@ internal sealed class TransportSettings
 
     public bool KeepAlive { get; }
 
-    public bool ReusesAddress { get; }
+    /// <summary>Whether other processes may listen on the same port. A restart does not need that.</summary>
+    public bool SharesPort { get; }
 
     /// <summary>The size of a socket's send buffer, or null for the operating system's default.</summary>
     public int? SendBufferSize { get; }

@@ -35,20 +35,32 @@ public sealed class SettingsTests(Certificates certificates) : TransportTest(cer
         Assert.All(Enum.GetValues<Driver>(), driver => Assert.Equal(address, $"{StartNode(driver, hocon).Address}"));
 
     [LinuxTheory]
-    [InlineData("on", true)]
-    [InlineData("off-for-windows", true)]
-    [InlineData("off", false)]
-    public async Task A_port_is_shared_only_with_tcp_reuse_addr(string value, bool isShared)
+    [InlineData(Driver.Sockets, "on", true)]
+    [InlineData(Driver.Sockets, "off-for-windows", false)]
+    [InlineData(Driver.Sockets, "off", false)]
+    [InlineData(Driver.DotNetty, "off-for-windows", true)]
+    [InlineData(Driver.DotNetty, "off", false)]
+    public async Task A_port_is_shared_only_with_tcp_reuse_addr(Driver driver, string value, bool isShared)
     {
-        foreach (var driver in Enum.GetValues<Driver>())
-        {
-            var first = await ListenAsync(driver, Tcp.Set($"tcp-reuse-addr = {value}"));
+        var first = await ListenAsync(driver, Tcp.Set($"tcp-reuse-addr = {value}"));
 
-            var failure = await Record.ExceptionAsync(
-                () => ListenAsync(driver, Tcp.Set($"tcp-reuse-addr = {value}, port = {first.Address.Port}")));
+        var failure = await Record.ExceptionAsync(
+            () => ListenAsync(driver, Tcp.Set($"tcp-reuse-addr = {value}, port = {first.Address.Port}")));
 
-            Assert.Equal(isShared ? null : typeof(RemoteTransportException), failure?.GetType());
-        }
+        Assert.Equal(isShared ? null : typeof(RemoteTransportException), failure?.GetType());
+    }
+
+    [Fact]
+    public async Task A_node_gets_its_port_back_while_a_connection_of_its_predecessor_lingers()
+    {
+        var first = await ListenAsync(Driver.Sockets);
+        using var caller = Tcp.Dial(first.Address);
+        await first.AcceptAsync();
+        await AdvanceUntilAsync(first.Transport.Shutdown());
+
+        var second = await ListenAsync(Driver.Sockets, Tcp.Set($"tcp-reuse-addr = off-for-windows, port = {first.Address.Port}"));
+
+        Assert.Equal(first.Address, second.Address);
     }
 
     [Theory]
