@@ -6,9 +6,11 @@ namespace CretoAkka.Sockets;
 /// <summary>Resolves host names, and creates sockets with the configured options.</summary>
 internal sealed class SocketFactory(TransportSettings settings)
 {
+    public Func<string, CancellationToken, Task<IPAddress[]>> LookUp { get; init; } = Dns.GetHostAddressesAsync;
+
     public async Task<Socket> ListenAsync(CancellationToken cancellation)
     {
-        var address = await ResolveAsync(settings.Hostname, cancellation).ConfigureAwait(false);
+        var address = (await ResolveAsync(settings.Hostname, cancellation).ConfigureAwait(false))[0];
         var socket = Create(address);
         try
         {
@@ -26,14 +28,13 @@ internal sealed class SocketFactory(TransportSettings settings)
         }
     }
 
-    public async Task<Socket> ConnectAsync(string host, int port, CancellationToken cancellation)
+    public async Task<Socket> ConnectAsync(IPAddress address, int port, CancellationToken cancellation)
     {
-        var address = AnyToLoopback(await ResolveAsync(host, cancellation).ConfigureAwait(false));
         var socket = Create(address);
         try
         {
             Configure(socket);
-            await socket.ConnectAsync(address, port, cancellation).ConfigureAwait(false);
+            await socket.ConnectAsync(AnyToLoopback(address), port, cancellation).ConfigureAwait(false);
             return socket;
         }
         catch
@@ -41,6 +42,20 @@ internal sealed class SocketFactory(TransportSettings settings)
             socket.Dispose();
             throw;
         }
+    }
+
+    /// <summary>Returns the addresses of a host. The first is DotNetty's choice, on which a peer listens.</summary>
+    public async Task<IPAddress[]> ResolveAsync(string host, CancellationToken cancellation)
+    {
+        if (IPAddress.TryParse(host, out var literal))
+            return [literal];
+        var addresses = (await LookUp(host, cancellation).WaitAsync(cancellation).ConfigureAwait(false))
+            .Where(address => address.AddressFamily == settings.DnsFamily || !settings.EnforcesFamily)
+            .OrderBy(address => address.AddressFamily != settings.DnsFamily).ThenBy(IsLinkLocal).ToArray();
+        return addresses.Length > 0
+            ? addresses
+            : throw new SocketException(
+                (int)SocketError.NoData, $"{host} has no address of the family that dns-use-ipv6 selects");
     }
 
     public void Configure(Socket socket)
@@ -69,17 +84,5 @@ internal sealed class SocketFactory(TransportSettings settings)
         if (family == AddressFamily.InterNetworkV6)
             socket.DualMode = !settings.EnforcesFamily;
         return socket;
-    }
-
-    // Picks the same address as DotNetty, so that a caller dials the address on which its peer listens.
-    private async Task<IPAddress> ResolveAsync(string host, CancellationToken cancellation)
-    {
-        if (IPAddress.TryParse(host, out var literal))
-            return literal;
-        var addresses = await Dns.GetHostAddressesAsync(host, cancellation).WaitAsync(cancellation)
-            .ConfigureAwait(false);
-        return addresses.Where(address => address.AddressFamily == settings.DnsFamily).MinBy(IsLinkLocal)
-            ?? throw new SocketException(
-                (int)SocketError.NoData, $"{host} has no address of the family that dns-use-ipv6 selects");
     }
 }

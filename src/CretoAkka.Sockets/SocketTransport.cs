@@ -23,6 +23,7 @@ public sealed class SocketTransport : Transport
     private readonly TimeProvider _time;
     private readonly TransportLog _log;
     private readonly SocketFactory _sockets;
+    private readonly Dialler _dialler;
     private readonly PendingHandshakes _pending;
     private readonly Lazy<TlsHandshake>? _tls;
     private readonly CancellationTokenSource _stop = new();
@@ -44,6 +45,7 @@ public sealed class SocketTransport : Transport
         _settings = new TransportSettings(system.Settings.Config, config);
         _log = new TransportLog(Logging.GetLogger(system, typeof(SocketTransport)), time);
         _sockets = new SocketFactory(_settings);
+        _dialler = new Dialler(_sockets, time);
         _pending = new PendingHandshakes(_log);
         if (_settings.Ssl is { } ssl)
             _tls = new(() => new TlsHandshake(ssl, CertificateFile.Load(ssl, system.Settings.Setup)));
@@ -76,14 +78,13 @@ public sealed class SocketTransport : Transport
             throw new InvalidAssociationException($"The address {remoteAddress} needs a host and a port.");
         try
         {
-            return await OpenAsync(remoteAddress, host, deadline => _sockets.ConnectAsync(host, port, deadline))
+            return await OpenAsync(remoteAddress, host, deadline => _dialler.DialAsync(host, port, deadline))
                 .ConfigureAwait(false);
         }
         catch (Exception e)
         {
             // No inner exception, because Akka would log its stack trace for each attempt.
-            var cause = e is OperationCanceledException ? "no answer within connection-timeout" : e.Message;
-            throw new InvalidAssociationException($"Cannot connect to {remoteAddress}: {cause}");
+            throw new InvalidAssociationException($"Cannot connect to {remoteAddress}: {e.Message}");
         }
     }
 

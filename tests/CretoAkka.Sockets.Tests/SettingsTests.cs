@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using Akka.Configuration;
 using Akka.Remote;
@@ -8,9 +6,8 @@ namespace CretoAkka.Sockets.Tests;
 
 public sealed class SettingsTests(Certificates certificates) : TransportTest(certificates)
 {
-    /// <summary>The hosts of this machine's loopback interface. Some containers have no IPv6.</summary>
-    public static TheoryData<string> Hosts { get; } = IPGlobalProperties.GetIPGlobalProperties().GetUnicastAddresses()
-        .Any(unicast => unicast.Address.Equals(IPAddress.IPv6Loopback))
+    /// <summary>The hosts of this machine's loopback interface.</summary>
+    public static TheoryData<string> Hosts { get; } = Tcp.HasIPv6
         ? ["127.0.0.1", "localhost", "::1", "[::1]"]
         : ["127.0.0.1", "localhost"];
 

@@ -48,4 +48,10 @@ public sealed class Certificates : ICollectionFixture<Certificates>, IDisposable
 internal sealed class LinuxTheoryAttribute : TheoryAttribute
 {
     public LinuxTheoryAttribute() => Skip = OperatingSystem.IsLinux() ? null : "This test needs Linux.";
+
+    public bool NeedsIPv6
+    {
+        get;
+        set => (field, Skip) = (value, value && !Tcp.HasIPv6 ? "This test needs IPv6." : Skip);
+    }
 }

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Actor.Setup;
@@ -93,6 +95,10 @@ public abstract class TransportTest(Certificates certificates) : IAsyncLifetime
 
 internal static class Tcp
 {
+    /// <summary>Some containers have no IPv6.</summary>
+    public static bool HasIPv6 { get; } = IPGlobalProperties.GetIPGlobalProperties().GetUnicastAddresses()
+        .Any(unicast => unicast.Address.Equals(IPAddress.IPv6Loopback));
+
     /// <summary>Puts settings into the transport's section.</summary>
     public static string Set(string settings) => $"\n{TransportSettings.Section} {{ {settings} }}\n";
 
