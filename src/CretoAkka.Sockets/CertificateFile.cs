@@ -1,45 +1,69 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Akka.Actor.Setup;
 using Akka.Configuration;
-using Akka.Remote.Transport.DotNetty;
 
 namespace CretoAkka.Sockets;
 
-/// <summary>Loads the node's certificate, with its key and intermediate certificates, from a PKCS #12 file.</summary>
-internal static class CertificateFile
+/// <summary>Reads the node's certificate, with its key and its chain, from PEM files or a PKCS #12 file.</summary>
+internal sealed class CertificateFile
 {
-    private const string PathKey = "certificate.path";
+    public const string PathKey = "certificate.path";
 
-    /// <summary>Loads the file that the section <c>ssl</c> names.</summary>
-    /// <exception cref="ConfigurationException">The file is unusable, or another source is configured.</exception>
-    public static SslStreamCertificateContext Load(Config ssl, ActorSystemSetup setup)
+    private readonly string? _keyPath;
+    private readonly string? _password;
+    private readonly X509KeyStorageFlags _flags;
+
+    /// <summary>Reads the settings from the section <c>ssl</c>.</summary>
+    /// <exception cref="ConfigurationException">Another source is configured, or a flag is unknown.</exception>
+    public CertificateFile(Config ssl)
     {
-        if (OtherSource(ssl, setup) is { } source)
+        if (OtherSource(ssl) is { } source)
             throw new ConfigurationException(
-                $"CretoAkka.Sockets does not support {source}. Name one PKCS #12 file in "
-                + $"{TransportSettings.Section}.ssl.{PathKey} instead, or use the DotNetty transport.");
-        var path = ssl.GetString(PathKey, "");
-        try
-        {
-            var all = X509CertificateLoader.LoadPkcs12CollectionFromFile(
-                path, ssl.GetString("certificate.password"), Flags(ssl));
-            var own = all.LastOrDefault(certificate => certificate.HasPrivateKey)
-                ?? throw new CryptographicException("The file has no private key.");
-            return SslStreamCertificateContext.Create(own, all);
-        }
-        catch (Exception e) when (e is not ConfigurationException)
-        {
-            var reason = e.GetBaseException().Message.TrimEnd('.');
-            throw TransportSettings.Invalid($"ssl.{PathKey}", path, $"a PKCS #12 file with a private key. {reason}", e);
-        }
+                $"CretoAkka.Sockets does not support {source}. Name a file in "
+                + $"{TransportSettings.Section}.ssl.{PathKey} instead, or pass a DotNettySslSetup.");
+        Path = ssl.GetString(PathKey, "");
+        _keyPath = TransportSettings.Text(ssl, "certificate.key-path");
+        _password = ssl.GetString("certificate.password");
+        _flags = Flags(ssl);
     }
 
-    // DotNetty prefers each of these to the file, and a setup can add checks. Ignoring them could admit more peers.
-    private static string? OtherSource(Config ssl, ActorSystemSetup setup) =>
-        setup.Get<DotNettySslSetup>().HasValue ? "a DotNettySslSetup"
-        : TransportSettings.Text(ssl, "certificate.common-name") is not null ? "ssl.certificate.common-name"
+    public string Path { get; }
+
+    public Snapshot<SslStreamCertificateContext> Read()
+    {
+        var file = File.ReadAllBytes(Path);
+        var key = _keyPath is null ? file : File.ReadAllBytes(_keyPath);
+        return new(
+            [.. file, .. key],
+            () => Pem.TextOf(file) is var text && (_keyPath is not null || Pem.IsIn(text))
+                ? FromPem(text, Pem.TextOf(key))
+                : FromPkcs12(file));
+    }
+
+    private SslStreamCertificateContext FromPkcs12(byte[] file)
+    {
+        var all = X509CertificateLoader.LoadPkcs12Collection(file, _password, _flags);
+        var own = all.LastOrDefault(certificate => certificate.HasPrivateKey)
+            ?? throw new CryptographicException("The file has no private key.");
+        return SslStreamCertificateContext.Create(own, all);
+    }
+
+    private SslStreamCertificateContext FromPem(string certificates, string key)
+    {
+        var all = Pem.Certificates(certificates);
+        using var own = key.Contains("ENCRYPTED PRIVATE KEY", StringComparison.Ordinal)
+            ? X509Certificate2.CreateFromEncryptedPem(certificates, key, _password)
+            : X509Certificate2.CreateFromPem(certificates, key);
+
+        // TLS on Windows cannot use a key that exists only in memory, so it is imported once more.
+        var imported = X509CertificateLoader.LoadPkcs12(own.Export(X509ContentType.Pkcs12), null, _flags);
+        return SslStreamCertificateContext.Create(imported, all, offline: true);
+    }
+
+    // DotNetty prefers each of these to the file.
+    private static string? OtherSource(Config ssl) =>
+        TransportSettings.Text(ssl, "certificate.common-name") is not null ? "ssl.certificate.common-name"
         : UsesThumbprint(ssl) ? "ssl.certificate.use-thumbprint-over-file"
         : Directory.Exists(ssl.GetString(PathKey)) ? "a folder of certificates"
         : null;

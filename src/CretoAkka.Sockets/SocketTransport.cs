@@ -8,6 +8,7 @@ using Akka.Configuration;
 using Akka.Event;
 using Akka.Remote;
 using Akka.Remote.Transport;
+using Akka.Remote.Transport.DotNetty;
 
 namespace CretoAkka.Sockets;
 
@@ -48,7 +49,9 @@ public sealed class SocketTransport : Transport
         _dialler = new Dialler(_sockets, time);
         _pending = new PendingHandshakes(_log);
         if (_settings.Ssl is { } ssl)
-            _tls = new(() => new TlsHandshake(ssl, CertificateFile.Load(ssl, system.Settings.Setup)));
+            _tls = new(() => StartTls(ssl));
+        else if (_settings.AuthorityFile is not null)
+            _log.SettingIsIgnored(TlsSettings.AuthorityKey, "enable-ssl is off");
         SchemeIdentifier = _tls is null ? "tcp" : "ssl.tcp";
         MaximumPayloadBytes = _settings.Framing.MaxLength;
         if (_settings.LogsTraffic)
@@ -78,7 +81,7 @@ public sealed class SocketTransport : Transport
             throw new InvalidAssociationException($"The address {remoteAddress} needs a host and a port.");
         try
         {
-            return await OpenAsync(remoteAddress, host, deadline => _dialler.DialAsync(host, port, deadline))
+            return await OpenAsync(remoteAddress, dials: true, deadline => _dialler.DialAsync(host, port, deadline))
                 .ConfigureAwait(false);
         }
         catch (Exception e)
@@ -96,6 +99,15 @@ public sealed class SocketTransport : Transport
         return true;
     }
 
+    private TlsHandshake StartTls(Config ssl)
+    {
+        var setup = System.Settings.Setup.Get<DotNettySslSetup>();
+        var settings = new TlsSettings(ssl, _settings.AuthorityFile, setup.HasValue ? setup.Value : null);
+        var credentials = new TlsCredentials(settings, _log);
+        _ = TrackAsync(credentials.WatchAsync(_time, _stop.Token));
+        return new TlsHandshake(settings, credentials, _log.Adapter);
+    }
+
     private async Task<Socket> BindAsync()
     {
         try
@@ -104,6 +116,7 @@ public sealed class SocketTransport : Transport
         }
         catch (SocketException e)
         {
+            await _stop.CancelAsync().ConfigureAwait(false); // Ends the watch of the certificates.
             throw new RemoteTransportException(
                 FormattableString.Invariant($"Cannot listen on {_settings.Hostname}:{_settings.Port}: {e.Message}"), e);
         }
@@ -130,21 +143,21 @@ public sealed class SocketTransport : Transport
                 _pending.Add(peer.Address, socket);
             await Task.Yield(); // The handshake must not run on the accept loop.
             var address = AddressOf(peer.Address.ToString(), peer.Port);
-            var connection = await OpenAsync(address, null, _ => Task.FromResult(socket)).ConfigureAwait(false);
+            var connection = await OpenAsync(address, dials: false, _ => Task.FromResult(socket))
+                .ConfigureAwait(false);
             _pending.Remove(socket);
             listener.Notify(new InboundAssociation(connection));
         }
         catch (Exception e)
         {
-            if (!socket.SafeHandle.IsClosed && e is not AuthenticationException) // The other causes are logged already.
+            if (!socket.SafeHandle.IsClosed) // Otherwise the cause is logged already, or the caller was a probe.
                 _log.AcceptFailed(e);
             _pending.Remove(socket);
             socket.Dispose();
         }
     }
 
-    private async Task<Connection> OpenAsync(
-        Address peer, string? dialledHost, Func<CancellationToken, Task<Socket>> connect)
+    private async Task<Connection> OpenAsync(Address peer, bool dials, Func<CancellationToken, Task<Socket>> connect)
     {
         var local = _address ?? throw new InvalidOperationException("The transport does not listen yet.");
         using var deadline = new CancellationTokenSource(_settings.ConnectionTimeout, _time);
@@ -154,7 +167,7 @@ public sealed class SocketTransport : Transport
         {
             var stream = _tls is null
                 ? network
-                : await _tls.Value.RunAsync(network, dialledHost, deadline.Token).ConfigureAwait(false);
+                : await _tls.Value.RunAsync(network, dials ? peer : null, deadline.Token).ConfigureAwait(false);
             var connection = new Connection(local, peer, network, stream, _settings);
             _ = TrackAsync(RunAsync(connection));
             return connection;

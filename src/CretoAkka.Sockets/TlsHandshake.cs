@@ -1,38 +1,32 @@
 using System.Net.Security;
+using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
-using Akka.Configuration;
+using Akka.Actor;
+using Akka.Event;
 
 namespace CretoAkka.Sockets;
 
-/// <summary>Secures connections with TLS, and checks the peer's certificate by DotNetty's rules. Thread-safe.</summary>
-/// <param name="ssl">The section <c>ssl</c>.</param>
-/// <param name="certificate">The certificate of this node.</param>
-internal sealed class TlsHandshake(Config ssl, SslStreamCertificateContext certificate)
+/// <summary>Secures connections with TLS, and checks the peer's certificate. Thread-safe.</summary>
+internal sealed class TlsHandshake(TlsSettings settings, TlsCredentials credentials, ILoggingAdapter log)
 {
-    private readonly bool _isMutual = ssl.GetBoolean("require-mutual-authentication", true);
-    private readonly bool _checksChain = !ssl.GetBoolean("suppress-validation");
-    private readonly bool _checksHost = ssl.GetBoolean("validate-certificate-hostname");
-
     /// <summary>Runs the handshake, and returns the encrypted stream.</summary>
     /// <param name="network">The connection.</param>
-    /// <param name="dialledHost">The host that this node has dialled, or null if the peer has dialled.</param>
+    /// <param name="dialled">The address that this node has dialled, or null if the peer has dialled.</param>
     /// <param name="deadline">Aborts the handshake.</param>
     /// <exception cref="AuthenticationException">The handshake failed. The message names the cause.</exception>
-    public async Task<Stream> RunAsync(Stream network, string? dialledHost, CancellationToken deadline)
+    /// <exception cref="EndOfStreamException">The caller has left without sending a byte, as a probe does.</exception>
+    public async Task<Stream> RunAsync(NetworkStream network, Address? dialled, CancellationToken deadline)
     {
         string? refusal = null;
-        var needsCertificate = _isMutual || dialledHost is not null;
         var stream = new SslStream(
-            network,
-            leaveInnerStreamOpen: false,
-            needsCertificate ? (_, shown, chain, errors) => (refusal = Refusal(shown, chain, errors)) is null : null);
+            network, leaveInnerStreamOpen: false, settings.IsMutual || dialled is not null ? Accepts : null);
         try
         {
-            await (dialledHost is null
-                ? stream.AuthenticateAsServerAsync(ServerOptions(), deadline)
-                : stream.AuthenticateAsClientAsync(ClientOptions(dialledHost), deadline)).ConfigureAwait(false);
-            return stream;
+            if (dialled is not null)
+                await stream.AuthenticateAsClientAsync(ClientOptions(dialled.Host), deadline).ConfigureAwait(false);
+            else if (await SendsAnythingAsync(network.Socket, deadline).ConfigureAwait(false))
+                await stream.AuthenticateAsServerAsync(ServerOptions(), deadline).ConfigureAwait(false);
         }
         catch (Exception e)
         {
@@ -42,11 +36,30 @@ internal sealed class TlsHandshake(Config ssl, SslStreamCertificateContext certi
                 : e.GetBaseException().Message;
             throw new AuthenticationException(refusal ?? cause, e);
         }
+        if (stream.IsAuthenticated)
+            return stream;
+        await stream.DisposeAsync().ConfigureAwait(false);
+        throw new EndOfStreamException();
+
+        bool Accepts(object sender, X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors)
+        {
+            var peer = dialled?.ToString() ?? $"{network.Socket.RemoteEndPoint}";
+            refusal = Refusal(shown as X509Certificate2, chain, errors, peer);
+            return refusal is null;
+        }
     }
 
-    // A download would let any peer block a thread, and make this node request an address of the peer's choice.
-    private static X509ChainPolicy OfflinePolicy() =>
-        new() { DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck };
+    private static async Task<bool> SendsAnythingAsync(Socket caller, CancellationToken deadline)
+    {
+        try
+        {
+            return await caller.ReceiveAsync(new byte[1], SocketFlags.Peek, deadline).ConfigureAwait(false) > 0;
+        }
+        catch (SocketException)
+        {
+            return false; // Many probes end with a reset.
+        }
+    }
 
     private static string Describe(X509ChainStatus status) => status.Status switch
     {
@@ -59,33 +72,35 @@ internal sealed class TlsHandshake(Config ssl, SslStreamCertificateContext certi
     // Sessions are never resumed, so that each connection shows its whole chain of certificates.
     private SslServerAuthenticationOptions ServerOptions() => new()
     {
-        ServerCertificateContext = certificate,
-        ClientCertificateRequired = _isMutual,
-        CertificateChainPolicy = OfflinePolicy(),
+        ServerCertificateContext = credentials.GetCertificate(),
+        ClientCertificateRequired = settings.IsMutual,
+        CertificateChainPolicy = credentials.CreatePolicy(),
         AllowTlsResume = false,
         AllowRenegotiation = false,
     };
 
-    private SslClientAuthenticationOptions ClientOptions(string host) => new()
+    private SslClientAuthenticationOptions ClientOptions(string? host) => new()
     {
         TargetHost = host,
-        ClientCertificateContext = _isMutual ? certificate : null,
-        CertificateChainPolicy = OfflinePolicy(),
+        ClientCertificateContext = settings.IsMutual ? credentials.GetCertificate() : null,
+        CertificateChainPolicy = credentials.CreatePolicy(),
         AllowTlsResume = false,
         AllowRenegotiation = false,
     };
 
     // Returns why the peer is refused, or null if it is accepted.
-    private string? Refusal(X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors)
+    private string? Refusal(X509Certificate2? shown, X509Chain? chain, SslPolicyErrors errors, string peer)
     {
         if (shown is null)
             return "the peer has shown no certificate";
-        if (_checksChain && (errors & ~SslPolicyErrors.RemoteCertificateNameMismatch) != SslPolicyErrors.None)
+        if (settings.ChecksChain && (errors & ~SslPolicyErrors.RemoteCertificateNameMismatch) != SslPolicyErrors.None)
         {
             var faults = (chain?.ChainStatus ?? []).Select(Describe).DefaultIfEmpty("is invalid");
             return $"the peer's certificate {string.Join(", and ", faults)}";
         }
-        return _checksHost && errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
+        if (settings.Validator?.Invoke(shown, chain, peer, errors, log) == false)
+            return "the application's validator has refused the peer's certificate";
+        return settings.ChecksHost && errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
             ? "the peer's certificate is for another host"
             : null;
     }

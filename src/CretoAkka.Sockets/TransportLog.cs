@@ -1,4 +1,6 @@
+using System.Globalization;
 using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
 using Akka.Actor;
 using Akka.Event;
 
@@ -16,6 +18,9 @@ internal sealed class TransportLog(ILoggingAdapter log, TimeProvider time)
     private readonly Lock _lock = new();
     private readonly HashSet<(string? Host, string Cause)> _logged = [];
     private long _intervalStart = time.GetTimestamp();
+
+    /// <summary>The logger itself, which an application's validator gets.</summary>
+    public ILoggingAdapter Adapter => log;
 
     public void HandshakeFailed(Address peer, string cause)
     {
@@ -57,6 +62,21 @@ internal sealed class TransportLog(ILoggingAdapter log, TimeProvider time)
         "{Section}.log-transport has no effect on this transport. Use akka.remote.log-sent-messages and "
         + "log-received-messages",
         TransportSettings.Section);
+
+    public void SettingIsIgnored(string key, string reason) =>
+        log.Warning("{Section}.{Key} has no effect, because {Cause}", TransportSettings.Section, key, reason);
+
+    public void AnyAuthorityIsTrusted() => log.Warning(
+        "Mutual TLS admits a certificate from any authority that this machine trusts, including the public ones. Name "
+        + "your own authority in {Section}.{Key}",
+        TransportSettings.Section, TlsSettings.AuthorityKey);
+
+    public void RenewalFailed(string cause) =>
+        log.Warning("TLS keeps the last good certificates until this is corrected: {Cause}", cause);
+
+    public void CertificateHasExpired(X509Certificate2 own) => log.Warning(
+        "The certificate of this node, {Subject}, expired at {Expiry}, so peers will refuse new connections. Renew it",
+        own.Subject, own.NotAfter.ToUniversalTime().ToString("u", CultureInfo.InvariantCulture));
 
     private bool ShouldWarn(string? host, string cause)
     {

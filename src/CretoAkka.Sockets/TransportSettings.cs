@@ -40,6 +40,7 @@ internal sealed class TransportSettings
         CloseTimeout = root.GetTimeSpan("akka.remote.flush-wait-on-shutdown", TimeSpan.FromSeconds(2));
         LogsTraffic = tcp.GetBoolean("log-transport");
         Ssl = tcp.GetBoolean("enable-ssl") ? tcp.GetConfig("ssl") ?? Config.Empty : null;
+        AuthorityFile = tcp.HasPath(TlsSettings.AuthorityKey) ? Text(tcp, TlsSettings.AuthorityKey) ?? "" : null;
         Framing = new Framing(
             Size(tcp, "maximum-frame-size") ?? 128_000,
             IsBigEndian: Choice(tcp, "byte-order", "little-endian", "big-endian") == "big-endian");
@@ -91,6 +92,9 @@ internal sealed class TransportSettings
     /// <summary>The section <c>ssl</c>, or null if TLS is off.</summary>
     public Config? Ssl { get; }
 
+    /// <summary>Null only if the key is missing. A blank value must fail, and not admit every authority.</summary>
+    public string? AuthorityFile { get; }
+
     public Framing Framing { get; }
 
     /// <summary>Returns the text of a key, or null if it is missing or blank.</summary>
@@ -98,8 +102,12 @@ internal sealed class TransportSettings
         config.GetString(key) is var text && !string.IsNullOrWhiteSpace(text) ? text : null;
 
     /// <summary>Creates the error for a key of this section.</summary>
-    public static ConfigurationException Invalid(string key, string? value, string expected, Exception? cause = null) =>
-        new($"{Section}.{key} is '{value}'; expected {expected}.", cause);
+    public static ConfigurationException Invalid(string key, string? value, string expected) =>
+        new(Expected(key, value, expected));
+
+    /// <summary>Returns the sentence that says what a key of this section needs.</summary>
+    public static string Expected(string key, string? value, string expected) =>
+        $"{Section}.{key} is '{value}'; expected {expected}.";
 
     private static int? Size(Config tcp, string key) =>
         tcp.GetByteSize(key, null) is > 0 and var size ? (int)Math.Min(size, int.MaxValue) : null;

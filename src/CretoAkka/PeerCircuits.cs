@@ -66,6 +66,7 @@ public sealed partial class PeerCircuits : IExtension, IPeerCommands
         ExtendedActorSystem system, CretoSettings settings, PeerCircuitsSetup setup, string instance = "")
     {
         PrivateMembers.Check();
+        TlsDefaults.RequireSocketsForAuthorities(system.Settings.Config);
         _read = settings;
         (_system, Instance) = (system, instance);
         _log = instance.Length == 0

@@ -1,10 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Security.Cryptography.X509Certificates;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Remote.Transport;
-using Akka.Remote.Transport.DotNetty;
 
 namespace CretoAkka.Sockets.Tests;
 
@@ -143,15 +141,22 @@ public sealed class TlsTests(Certificates certificates) : TransportTest(certific
         flood.ForEach(client => client.Dispose());
     }
 
-    [Fact]
-    public void A_dotnetty_setup_refuses_the_start_only_if_tls_is_on()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_probe_that_connects_and_closes_causes_no_warning(bool resets)
     {
-        var setup = new DotNettySslSetup((X509Certificate2)null!, suppressValidation: false);
+        var (caller, listener) = (await ListenAsync(Driver.Sockets, Tls()), await ListenAsync(Driver.Sockets, Tls()));
 
-        var failure = Record.Exception(() => StartNode(Driver.Sockets, Tls(), setup));
+        for (var i = 0; i < 20; i++)
+        {
+            using var probe = Tcp.Dial(listener.Address);
+            if (resets)
+                probe.Client.Close(timeout: 0);
+        }
+        await caller.ConnectAsync(listener);
 
-        Assert.Contains("does not support a DotNettySslSetup", failure?.Message, StringComparison.Ordinal);
-        Assert.Equal("akka.tcp", StartNode(Driver.Sockets, "", setup).Address.Protocol);
+        Assert.Empty(listener.Log.Messages);
     }
 
     // A node with a valid certificate meets a peer with the given one, in each pairing of transports.

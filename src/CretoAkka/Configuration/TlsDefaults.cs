@@ -4,15 +4,18 @@ using CretoAkka.Configuration.Hocon;
 
 namespace CretoAkka.Configuration;
 
-/// <summary>Keeps two defaults of <c>reference.conf</c> away from nodes that use TLS.</summary>
+/// <summary>Keeps settings that are unsafe on DotNetty away from nodes that use TLS.</summary>
 /// <remarks>
-/// With these defaults a node soon dials a hung peer again. If that peer is then killed, the handshake fails, and
-/// DotNetty stops the healthy node. Other transports keep the longer times too, because their peers may use DotNetty.
+/// With two defaults of <c>reference.conf</c>, a node soon dials a hung peer again. If that peer is then killed, the
+/// handshake fails, and DotNetty stops the healthy node. Other transports keep the longer times too, because their
+/// peers may use DotNetty.
 /// </remarks>
 internal static class TlsDefaults
 {
     /// <summary>The key that turns DotNetty's TLS on.</summary>
     public const string Switch = "akka.remote.dot-netty.tcp.enable-ssl";
+
+    private const string AuthorityFile = "akka.remote.dot-netty.tcp.ssl.authority-file";
 
     private static readonly (string Key, string AkkaDefault)[] Unsafe =
     [
@@ -41,6 +44,16 @@ internal static class TlsDefaults
                 "Akka's TLS is on, with timeouts that are meant for plain TCP. A peer that is killed while it hangs "
                 + "can then stop this node. Set {Settings}",
                 string.Join(" and ", remedies));
+    }
+
+    /// <summary>Refuses a file of authorities that the transport would ignore.</summary>
+    public static void RequireSocketsForAuthorities(Config config)
+    {
+        if (config.HasPath(AuthorityFile) && UsesDotNetty(config))
+            throw new CretoConfigurationException(ConfigurationProblem.OfValue(
+                ConfigurationOrigin.Unknown, AuthorityFile, config.GetString(AuthorityFile, null) ?? "",
+                "no such key on DotNetty, which would ignore the file and admit every authority of this machine. Add "
+                + "the package CretoAkka.Sockets, and include \"sockets\""));
     }
 
     private static bool UsesDotNetty(Config config) =>

@@ -14,18 +14,23 @@ internal sealed class Authority : IDisposable
     private readonly string _folder;
     private readonly X509Certificate2 _own;
 
-    public Authority(string folder)
+    /// <summary>Creates a root, or with a parent an intermediate authority.</summary>
+    public Authority(string folder, Authority? parent = null)
     {
         _folder = folder;
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest($"CN=Authority {Guid.NewGuid()}", key, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, true, 0, critical: true));
+        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, critical: true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, critical: true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
-        _own = request.CreateSelfSigned(Yesterday, Yesterday.AddDays(2));
-        File.WriteAllText(AuthoritiesFile, _own.ExportCertificatePem());
+        _own = parent is null
+            ? request.CreateSelfSigned(Yesterday, Yesterday.AddDays(2))
+            : request.Create(parent._own, Yesterday, Yesterday.AddDays(2), RandomNumberGenerator.GetBytes(8)).CopyWithPrivateKey(key);
+        File.WriteAllText(AuthoritiesFile, Pem);
         Directory.CreateDirectory(NoAuthorities);
     }
+
+    public string Pem => $"{_own.ExportCertificatePem()}\n";
 
     private string AuthoritiesFile => Path.Combine(_folder, "authority.pem");
 
@@ -42,6 +47,16 @@ internal sealed class Authority : IDisposable
     /// <returns>What the node's file says of it.</returns>
     public string Issue(string node, string host, bool isExpired = false, bool isForClients = true)
     {
+        using var whole = Create(node, host, isExpired, isForClients);
+        var path = Path.Combine(_folder, $"{node}.pfx");
+        File.WriteAllBytes(path, whole.Export(X509ContentType.Pkcs12, Password));
+        return $$"""
+            akka.remote.dot-netty.tcp.ssl.certificate { path = "{{path.Replace('\\', '/')}}", password = "{{Password}}" }
+            """;
+    }
+
+    public X509Certificate2 Create(string node, string host = "127.0.0.1", bool isExpired = false, bool isForClients = true)
+    {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest($"CN={node}", key, HashAlgorithmName.SHA256);
         var names = new SubjectAlternativeNameBuilder();
@@ -55,12 +70,7 @@ internal sealed class Authority : IDisposable
             new X509EnhancedKeyUsageExtension(isForClients ? [server, client] : [server], critical: false));
         using var issued = request.Create(
             _own, Yesterday, Yesterday.AddDays(isExpired ? 0.5 : 1.9), RandomNumberGenerator.GetBytes(8));
-        using var whole = issued.CopyWithPrivateKey(key);
-        var path = Path.Combine(_folder, $"{node}.pfx");
-        File.WriteAllBytes(path, whole.Export(X509ContentType.Pkcs12, Password));
-        return $$"""
-            akka.remote.dot-netty.tcp.ssl.certificate { path = "{{path.Replace('\\', '/')}}", password = "{{Password}}" }
-            """;
+        return issued.CopyWithPrivateKey(key);
     }
 
     public void Dispose() => _own.Dispose();

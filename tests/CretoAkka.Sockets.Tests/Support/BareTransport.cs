@@ -15,6 +15,9 @@ internal sealed class BareTransport(Transport transport, Address address) : IAss
 
     public Address Address => address;
 
+    public required string[] StartWarnings { get; init; }
+
+    /// <summary>The warnings after the start.</summary>
     public Recorder Log { get; } = new(transport.System, typeof(Warning));
 
     public void Notify(IAssociationEvent ev) => _accepted.Writer.TryWrite(new(((InboundAssociation)ev).Association));

@@ -62,16 +62,17 @@ public abstract class TransportTest(Certificates certificates) : IAsyncLifetime
     }
 
     /// <summary>Starts a transport alone, so that the test takes the place of Akka's protocol.</summary>
-    private protected async Task<BareTransport> ListenAsync(Driver driver, string hocon = "")
+    private protected async Task<BareTransport> ListenAsync(Driver driver, string hocon = "", params Setup[] setups)
     {
-        var system = CreateSystem(hocon);
+        var system = CreateSystem(hocon, setups);
+        var log = new Recorder(system, typeof(Akka.Event.Warning));
         var config = system.Settings.Config.GetConfig(TransportSettings.Section);
         var transport = driver == Driver.Sockets
             ? new SocketTransport(system, config, Time)
             : (Transport)Activator.CreateInstance(Type.GetType(config.GetString("transport-class"))!, system, config)!;
         _cleanUps.Add(transport.Shutdown);
         var (address, registration) = await transport.Listen();
-        var bare = new BareTransport(transport, address);
+        var bare = new BareTransport(transport, address) { StartWarnings = [.. log.Messages] };
         registration.SetResult(bare);
         return bare;
     }

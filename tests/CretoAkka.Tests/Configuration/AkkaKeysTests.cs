@@ -78,6 +78,7 @@ public sealed class AkkaKeysTests
     [InlineData($"{Tcp} {{ hostname = \"0.0.0.0\", public-hostname = my_host, port = 0, log-transport = on }}")]
     [InlineData($"{Tcp} {{ hostname = \"::\", maximum-frame-size = 4MiB, tcp-reuse-addr = off-for-windows }}")]
     [InlineData($"{Tcp} {{ maximum-frame-size = 256000b, send-buffer-size = 1m, ssl.certificate.flags = [] }}")]
+    [InlineData($"{Tcp}.ssl {{ authority-file = ca.crt, certificate.key-path = tls.key }}")]
     [InlineData("akka.cluster { down-removal-margin = 10s, allow-weakly-up-members = off, seed-nodes = [] }")]
     public void Keys_of_akka_its_plugins_and_the_application_cause_no_warning_or_problem(string text)
     {

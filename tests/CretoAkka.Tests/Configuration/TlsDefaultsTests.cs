@@ -24,6 +24,19 @@ public sealed class TlsDefaultsTests
     }
 
     [Theory]
+    [InlineData("", true)]
+    [InlineData("include \"sockets\"", false)]
+    public void A_file_of_authorities_stops_the_start_on_dotnetty(string transport, bool stops)
+    {
+        var hocon = $"{transport}\n{Tls}akka.remote.dot-netty.tcp.ssl.authority-file = ca.crt";
+        using var kit = new Akka.TestKit.Xunit2.TestKit(CretoConfiguration.Reference.WithText(hocon, "test").ToConfig());
+
+        var failure = Record.Exception(() => PeerCircuits.Get(kit.Sys));
+
+        Assert.Equal(stops ? true : null, failure?.Message.Contains("would ignore the file", StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData(Tls, 1)]
     [InlineData($"{Tls}{Pause} = 120s\n{Connect} = 15s", 0)]
     [InlineData($"{Tls}akka.remote.dot-netty.tcp.transport-class = \"Other.Transport, Other\"", 0)]

@@ -31,11 +31,12 @@ internal sealed class AkkaKeys
         "akka.cluster.role", "akka.coordinated-shutdown.phases", "akka.remote.adapters",
     ];
 
-    // Akka reads these keys, but its reference configuration does not have them.
+    // A transport reads these keys, but Akka's reference configuration does not have them.
     private static readonly ImmutableHashSet<string> NotInReference =
     [
         $"{Tcp}.enable-pooling", $"{Tcp}.log-transport", $"{Tcp}.ssl.certificate.flags",
         $"{Tcp}.ssl.certificate.thumpbrint", $"{Tcp}.ssl.certificate.use-thumprint-over-file",
+        $"{Tcp}.ssl.authority-file", $"{Tcp}.ssl.certificate.key-path",
     ];
 
     // Transports that only Akka for the JVM has. The warning suggests dot-netty instead.
@@ -80,12 +81,16 @@ internal sealed class AkkaKeys
             return;
         var isComplete = path == Tcp || path.StartsWith($"{Tcp}.", StringComparison.Ordinal);
         var meant = OfOtherPlatform.Contains(key) ? "dot-netty"
-            : isComplete ? NearestKey.Close(name, known.Fields.Keys.Order(StringComparer.Ordinal))
+            : isComplete ? NearestKey.Close(name, NamesIn(known, path))
             : Meant(name, value, known);
         if (isComplete || meant is not null)
             _unknown.Add(ConfigurationProblem.OfNode(
                 value.Origin, key, value, "a key that Akka knows", meant is null ? null : $"{path}.{meant}"));
     }
+
+    private static IEnumerable<string> NamesIn(ObjectNode known, string path) => known.Fields.Keys
+        .Concat(NotInReference.Where(key => key[..key.LastIndexOf('.')] == path).Select(key => key.Split('.')[^1]))
+        .Order(StringComparer.Ordinal);
 
     // Returns the known key that was probably meant, or null if the key may belong to a plugin or to the application.
     private static string? Meant(string name, ConfigurationNode value, ObjectNode known)

@@ -1,0 +1,105 @@
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Akka.Configuration;
+using Akka.Remote.Transport.DotNetty;
+
+namespace CretoAkka.Sockets;
+
+/// <summary>The node's certificate and the authorities that it trusts, as they are now. Thread-safe.</summary>
+internal sealed class TlsCredentials
+{
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromMinutes(1);
+
+    private readonly TransportLog _log;
+    private readonly Renewable<SslStreamCertificateContext> _certificate;
+    private readonly Renewable<X509Certificate2Collection>? _authorities;
+
+    /// <summary>Loads both.</summary>
+    /// <exception cref="ConfigurationException">A source is unusable.</exception>
+    public TlsCredentials(TlsSettings settings, TransportLog log)
+    {
+        _log = log;
+        _certificate = settings.Setup is { } setup
+            ? Follow(() => ReadCertificate(setup), "The DotNettySslSetup needs a certificate with its private key.")
+            : Follow(new CertificateFile(settings.Section));
+        if (settings.Setup is not null && TransportSettings.Text(settings.Section, CertificateFile.PathKey) is not null)
+            log.SettingIsIgnored($"ssl.{CertificateFile.PathKey}", "a DotNettySslSetup overrides it");
+        if (settings.AuthorityFile is { } path)
+            _authorities = Follow(
+                () => ReadAuthorities(path),
+                TransportSettings.Expected(TlsSettings.AuthorityKey, path, "a PEM file of authorities"));
+        else if (settings is { IsMutual: true, Validator: null })
+            log.AnyAuthorityIsTrusted();
+    }
+
+    public SslStreamCertificateContext GetCertificate() => _certificate.Get();
+
+    /// <summary>Returns the policy by which a peer's chain of certificates is built.</summary>
+    public X509ChainPolicy CreatePolicy()
+    {
+        // A download would let any peer block a thread, and make this node request an address of the peer's choice.
+        var policy = new X509ChainPolicy
+        {
+            DisableCertificateDownloads = true,
+            RevocationMode = X509RevocationMode.NoCheck,
+            TrustMode = _authorities is null ? X509ChainTrustMode.System : X509ChainTrustMode.CustomRootTrust,
+        };
+        policy.CustomTrustStore.AddRange(_authorities?.Get() ?? []);
+        return policy;
+    }
+
+    /// <summary>Reports a failed renewal or an expiry when it happens. The next connection may be weeks away.</summary>
+    public async Task WatchAsync(TimeProvider time, CancellationToken stop)
+    {
+        using var timer = new PeriodicTimer(CheckInterval, time);
+        X509Certificate2? reported = null;
+        do
+        {
+            _authorities?.Get();
+            var own = GetCertificate().TargetCertificate;
+            if (own != reported && own.NotAfter.ToUniversalTime() < time.GetUtcNow().UtcDateTime)
+            {
+                _log.CertificateHasExpired(own);
+                reported = own;
+            }
+        }
+        while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false));
+    }
+
+    // A setup can have a source that returns another certificate each time.
+    private static Snapshot<SslStreamCertificateContext> ReadCertificate(DotNettySslSetup setup) =>
+        setup.Certificate is { HasPrivateKey: true } own
+            ? new(own.RawData, () => SslStreamCertificateContext.Create(new X509Certificate2(own), null))
+            : throw new CryptographicException("It has none.");
+
+    private static Snapshot<X509Certificate2Collection> ReadAuthorities(string path)
+    {
+        var file = File.ReadAllBytes(path);
+        return new(file, () => Pem.Certificates(Pem.TextOf(file)) is var all && all.Any(IsRoot)
+            ? all
+            : throw new CryptographicException("The file has no root certificate, so it would admit no peer."));
+    }
+
+    private static bool IsRoot(X509Certificate2 certificate) => certificate.Subject == certificate.Issuer;
+
+    private Renewable<SslStreamCertificateContext> Follow(CertificateFile file) => Follow(
+        file.Read,
+        TransportSettings.Expected(
+            $"ssl.{CertificateFile.PathKey}", file.Path,
+            "a PKCS #12 file with a private key, or a PEM file whose key is in ssl.certificate.key-path"));
+
+    private Renewable<T> Follow<T>(Func<Snapshot<T>> read, string expectation)
+    {
+        try
+        {
+            return new(read, failure => _log.RenewalFailed(Describe(failure)));
+        }
+        catch (Exception e)
+        {
+            throw new ConfigurationException(Describe(e), e);
+        }
+
+        string Describe(Exception failure) => $"{expectation} {failure.GetBaseException().Message}";
+    }
+}
