@@ -1,15 +1,18 @@
 using BenchmarkDotNet.Configs;
 using BenchmarkDotNet.Running;
+using CretoAkka.Benchmarks.Links;
 using CretoAkka.Benchmarks.Ratios;
 using CretoAkka.Benchmarks.Rounds;
 using CretoAkka.Benchmarks.Throughput;
 
 // `-- ratios` compares by turns in this process and prints a table; `-- throughput` runs four replicas under load;
-// anything else is BenchmarkDotNet's, as in `-- --filter '*'`, for the details of one thing.
+// `-- link` sends bulk over delayed packets. Anything else is BenchmarkDotNet's, as in `-- --filter '*'`.
 if (args is ["ratios", .. var rest])
     return await Task.Run(() => RatioCommand.Run(rest));
 if (args is ["throughput", .. var options])
     return await Task.Run(() => ThroughputCommand.Run(options));
+if (args is ["link", .. var choices])
+    return await LinkCommand.Run(choices);
 if (args is [RoundProcess.Command, var carrier])
 {
     await RoundProcess.Serve(Enum.Parse<RoundCarrier>(carrier));
