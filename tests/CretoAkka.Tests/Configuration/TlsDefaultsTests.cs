@@ -10,7 +10,7 @@ public sealed class TlsDefaultsTests
     private const string Tls = "akka.remote.dot-netty.tcp.enable-ssl = on\n";
 
     [Theory]
-    [InlineData("", 15, 3)]
+    [InlineData("", 15, 7)]
     [InlineData(Tls, 120, 15)]
     [InlineData("include \"tls\"", 120, 15)]
     [InlineData($"{Tls}{Pause} = 15s", 15, 15)]
