@@ -119,6 +119,16 @@ groups:
           summary: "More members of {{ $labels.job }} are proven faulty than the protocol tolerates"
           runbook_url: '{{ with $externalLabels.runbook }}{{ . }}{{ else }}docs/runbook.md{{ end }}#safetyalarm'
 
+      # A node that is cut off counts here, because its messages are lost all the same.
+      - alert: MessagesLost
+        expr: |
+          sum by (job, peer_id) (increase(circuit_breaker_messages_lost_total[5m])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "Messages for {{ $labels.peer_id }} were lost in the last five minutes"
+          runbook_url: '{{ with $externalLabels.runbook }}{{ . }}{{ else }}docs/runbook.md{{ end }}#messageslost'
+
       - alert: QueueOverflowing
         expr: |
           sum by (job, peer_id) (

@@ -365,6 +365,32 @@ tests:
         alertname: QueueOverflowing
         exp_alerts: []
 
+  - name: MessagesLost fires for one message, also on a node that is cut off
+    interval: 1m
+    input_series:
+      - series: 'circuit_breaker_messages_lost_total{job="circuits", instance="node-1", peer_id="node-2"}'
+        values: '0 0 1x10'
+      - series: 'circuit_breaker_local_isolation{job="circuits", instance="node-1"}'
+        values: '1x12'
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: MessagesLost
+        exp_alerts:
+          - exp_labels: {severity: warning, job: circuits, peer_id: node-2}
+            exp_annotations:
+              summary: "Messages for node-2 were lost in the last five minutes"
+              runbook_url: "docs/runbook.md#messageslost"
+
+  - name: MessagesLost does not fire for an old loss, nor for a restart
+    interval: 1m
+    input_series:
+      - series: 'circuit_breaker_messages_lost_total{job="circuits", instance="node-1", peer_id="node-2"}'
+        values: '0 5x10 0x5'
+    alert_rule_test:
+      - eval_time: 14m
+        alertname: MessagesLost
+        exp_alerts: []
+
   - name: the records say what their comments promise
     interval: 1m
     input_series:

@@ -211,6 +211,7 @@ public sealed partial class PeerCircuits
             HasQuarantinedThisNode = gate.Peer.Quarantine == RemoteQuarantine.ByPeer,
             MissingTarget = gate.Peer.Session.MissingTarget?.At(gate.Now),
             SilentFor = SilenceOf(gate),
+            LostMessages = gate.Peer.Counters.LostMessages,
         };
 
     // An idle peer with no outstanding request does not count as silent.

@@ -10,7 +10,10 @@ public sealed partial class RulesTests
     private const int PatienceMilliseconds = 10_000;
 
     private static readonly string[] AlertNames =
-        ["CircuitFlapping", "CircuitOpen", "LinkCut", "PeerSuspected", "QueueOverflowing", "QuorumAtRisk", "SafetyAlarm"];
+    [
+        "CircuitFlapping", "CircuitOpen", "LinkCut", "MessagesLost", "PeerSuspected", "QueueOverflowing", "QuorumAtRisk",
+        "SafetyAlarm",
+    ];
 
     public static TheoryData<string> Alerts => [.. AlertNames];
 

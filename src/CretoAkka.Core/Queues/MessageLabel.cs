@@ -49,6 +49,9 @@ public readonly record struct MessageLabel
     /// <summary>Whether this node only relays the message. A full queue drops such messages first.</summary>
     internal bool IsRelayed { get; init; }
 
+    /// <summary>Whether <see cref="ExpiresAt"/> is the maximum age of an earlier queue, and not the sender's.</summary>
+    internal bool ExpiresByAge { get; init; }
+
     /// <summary>Whom the message answers, if it is a reply.</summary>
     internal ReplyKind Reply { get; init; }
 }

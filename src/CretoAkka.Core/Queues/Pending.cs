@@ -73,6 +73,10 @@ public sealed class Pending<TItem>
 
     internal MessageClass Class { get; }
 
+    /// <summary>Returns whether an outcome is a loss. The end that a message's own label asks for is none.</summary>
+    internal bool IsLostBy(PendingOutcome outcome) => outcome is PendingOutcome.Overflowed or PendingOutcome.Exhausted
+        || outcome == PendingOutcome.Expired && (ExpiresAt != DueAt || Label.ExpiresByAge);
+
     internal ReplyKind Reply => _details?.Label.Reply ?? ReplyKind.None;
 
     /// <summary>

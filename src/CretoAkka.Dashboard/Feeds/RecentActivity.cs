@@ -51,25 +51,28 @@ internal sealed class RecentActivity(TimeProvider time)
     {
         if (!_readings.TryGetValue(peer, out var kept))
             _readings[peer] = kept = new Queue<Reading>();
+        var isFirst = !kept.TryPeek(out var first) || !now.Continues(first);
         while (kept.TryPeek(out var oldest) && (now.At - oldest.At > Window || !now.Continues(oldest)))
             kept.Dequeue();
-        kept.Enqueue(now);
+        kept.Enqueue(isFirst ? now with { Lost = 0 } : now); // A loss before the first sample is recent too.
     }
 
     private readonly record struct Reading(
-        TimeSpan At, long Successes, long Failures, long Delivered, long Overflowed)
+        TimeSpan At, long Successes, long Failures, long Delivered, long Overflowed, long Lost)
     {
         public static Reading Of(PeerReport peer, TimeSpan at) => new(
             at,
             peer.Stats.Successes,
             peer.Stats.Failures,
             peer.Messages.Ledger.Delivered,
-            peer.Messages.Ledger.Overflowed);
+            peer.Messages.Ledger.Overflowed,
+            peer.LostMessages);
 
         // Returns false if the counters have restarted since the earlier reading. They restart at 0 when the node
         // restarts, or when the peer is removed and added again.
         public bool Continues(in Reading before) =>
-            Successes >= before.Successes && Failures >= before.Failures && Delivered >= before.Delivered;
+            Successes >= before.Successes && Failures >= before.Failures && Delivered >= before.Delivered
+            && Lost >= before.Lost;
 
         public RecentActivityJson Since(in Reading before)
         {
@@ -81,7 +84,8 @@ internal sealed class RecentActivity(TimeProvider time)
                 failures,
                 successes + failures == 0 ? null : (double)successes / (successes + failures),
                 (Delivered - before.Delivered) / seconds,
-                Overflowed - before.Overflowed);
+                Overflowed - before.Overflowed,
+                Lost - before.Lost);
         }
     }
 }

@@ -26,6 +26,7 @@ internal static class Troubles
             _ when flapping is not null => Alerts.CircuitFlapping,
             { State: not CircuitState.Closed } => Alerts.CircuitOpen,
             _ when recent is { Overflowed: > 0 } => Alerts.QueueOverflowing,
+            _ when recent is { Lost: > 0 } => Alerts.MessagesLost,
             _ when peer.Via is not null => Alerts.LinkCut,
             _ => null,
         };

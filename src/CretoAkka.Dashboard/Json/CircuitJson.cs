@@ -94,6 +94,12 @@ internal sealed record CircuitJson
 
     public required int Outstanding { get; init; }
 
+    /// <summary>The messages that wait, and those that were sent but not acknowledged.</summary>
+    public int Undelivered => Queued + Outstanding;
+
+    /// <inheritdoc cref="PeerReport.LostMessages"/>
+    public required long Lost { get; init; }
+
     public required long Trickled { get; init; }
 
     public required bool Busy { get; init; }

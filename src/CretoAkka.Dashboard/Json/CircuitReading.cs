@@ -50,6 +50,7 @@ internal static class CircuitReading
             Queued = messages.Queued,
             QueuedBytes = messages.QueuedBytes,
             Outstanding = messages.Outstanding,
+            Lost = report.LostMessages,
             Trickled = messages.Trickled,
             Busy = messages.IsBusy,
             Session = messages.IsEstablished,

@@ -33,13 +33,15 @@ internal sealed record TroubleJson
 /// </param>
 /// <param name="MessagesPerSecond">The number of messages that were delivered to the peer, per second.</param>
 /// <param name="Overflowed">The number of messages that were dropped because a queue was full.</param>
+/// <param name="Lost">The number of messages that were lost, including those that overflowed.</param>
 internal sealed record RecentActivityJson(
     double Seconds,
     long Successes,
     long Failures,
     double? SuccessRate,
     double MessagesPerSecond,
-    long Overflowed);
+    long Overflowed,
+    long Lost);
 
 /// <summary>The names of the alerts, each with a section of the same name in the runbook.</summary>
 internal static class Alerts
@@ -47,6 +49,7 @@ internal static class Alerts
     public const string CircuitOpen = nameof(CircuitOpen);
     public const string CircuitFlapping = nameof(CircuitFlapping);
     public const string LinkCut = nameof(LinkCut);
+    public const string MessagesLost = nameof(MessagesLost);
     public const string PeerSuspected = nameof(PeerSuspected);
     public const string QueueOverflowing = nameof(QueueOverflowing);
     public const string QuorumAtRisk = nameof(QuorumAtRisk);

@@ -2,7 +2,7 @@
 
 import { el, setClass, setHidden, setText } from "./dom.js";
 import { bytes, byName, count, countdown, percent, rate, time } from "./format.js";
-import { isTroubled, latencies, positionOf, silence, worst } from "./circuit.js";
+import { isTroubled, latencies, positionOf, silence, undelivered, worst } from "./circuit.js";
 import { sinceOf, whatToDo } from "./trouble.js";
 
 const classes = ["critical", "normal", "bulk"];
@@ -84,8 +84,10 @@ class Card {
       this.address,
       this.flags,
       el("dl", { class: "figures" },
-        this.figure("lately", "Success, 1 min"),
+        this.figure("undelivered", "Undelivered"),
+        this.figure("lost", "Lost, total"),
         this.figure("speed", "Messages/s"),
+        this.figure("lately", "Success, 1 min"),
         this.figure("rate", "Success, total"),
         this.figure("failures", "Failures in a row"),
         this.figure("probes", "Probes in flight"),
@@ -129,6 +131,8 @@ class Card {
     const { successRate = null, messagesPerSecond = null } = circuit.lately ?? {};
     setText(f.lately, successRate === null ? "–" : percent(successRate));
     setText(f.speed, messagesPerSecond === null ? "–" : rate(messagesPerSecond));
+    setText(f.undelivered, count(undelivered(circuit)));
+    setText(f.lost, Number.isFinite(circuit.lost) ? count(circuit.lost) : "–"); // Older nodes do not count them.
     setText(f.trips, count(circuit.trips));
     // Only a closed circuit counts them.
     const failures = circuit.state === "Closed" ? count(circuit.consecutiveFailures) : "–";

@@ -1,6 +1,6 @@
 // What a circuit's position is called. State is always a word; the shape and the colour say it again.
 
-import { byName, percent, rate, time } from "./format.js";
+import { byName, percent, plural, rate, time } from "./format.js";
 
 export const positions = {
   closed: { word: "Closed", tone: "closed" },
@@ -8,6 +8,7 @@ export const positions = {
   half: { word: "Half-open", tone: "half" },
   suspected: { word: "Suspected", tone: "suspected" },
   detoured: { word: "Detour", tone: "half" },
+  losing: { word: "Losing", tone: "suspected" },
   notHeard: { word: "No answer yet", tone: "idle" },
   quarantined: { word: "Quarantined", tone: "open" },
   forcedOpen: { word: "Forced open", tone: "open" },
@@ -17,6 +18,7 @@ export const positions = {
 };
 
 export function positionOf(circuit) {
+  if (circuit.state === "Closed" && !circuit.suspected && circuit.lately?.lost) return positions.losing;
   if (circuit.mode === "Quarantined") return positions.quarantined;
   if (circuit.mode === "ForcedOpen") return positions.forcedOpen;
   if (circuit.mode === "ForcedClosed") return positions.forcedClosed;
@@ -62,13 +64,18 @@ export const detour = ({ via }) => (via ? `via ${via}` : "");
 // Its p50 and p99. Those of a silent peer are from before its silence, and would look like measurements of now.
 export const latencies = (circuit) => (circuit.silentFor ? [null, null] : [circuit.latencyP50, circuit.latencyP99]);
 
+// The messages that wait, and those that were sent but not acknowledged.
+export const undelivered = ({ critical, normal, bulk }) =>
+  [critical, normal, bulk].reduce((sum, queue) => sum + queue.waiting + queue.inFlight, 0);
+
 // What it did over the last minute.
 export function lately(circuit) {
   if (!circuit.lately) return "";
-  const { seconds, successRate, messagesPerSecond } = circuit.lately;
+  const { seconds, successRate, messagesPerSecond, lost } = circuit.lately;
   const success = successRate === null ? "no outcome" : `${percent(successRate)} succeeded`;
   const length = seconds < 50 ? `${Math.round(seconds)} s` : "minute";
-  return `last ${length}: ${success}, ${rate(messagesPerSecond)} messages/s`;
+  const losses = lost ? `${plural(lost, "message", "messages")} lost, ` : "";
+  return `last ${length}: ${losses}${success}, ${rate(messagesPerSecond)} messages/s`;
 }
 
 const tones = {

@@ -24,7 +24,7 @@ const isTrouble = isLike({
   since: orNone(isTime), ...all(isText, "cause alert"), failure: orNone(isText), failedProbes: isNumber,
 });
 
-const isLately = isLike({ ...all(isNumber, "seconds messagesPerSecond"), successRate: orNone(isNumber) });
+const isLately = isLike({ ...all(isNumber, "seconds messagesPerSecond"), ...all(orNone(isNumber), "successRate lost") });
 
 const isQueue = isLike(all(isNumber, "waiting inFlight superseded expired delivered"));
 
@@ -36,7 +36,7 @@ const isCircuit = isLike({
   ...all(isNumber, "weight successes failures rejected trips successRate consecutiveFailures failureThreshold"),
   ...all(isNumber, "probesInFlight halfOpenMaxCalls probesSucceeded successThreshold timeInState timeout"),
   ...all(isNumber, "queuedBytes trickled"),
-  ...all(orNone(isNumber), "changesIn latencyP50 latencyP99"),
+  ...all(orNone(isNumber), "changesIn latencyP50 latencyP99 lost"),
   ...all(orNone(isText), "evidence reach address"),
   via: orNone(isName),
   trouble: orNone(isTrouble),

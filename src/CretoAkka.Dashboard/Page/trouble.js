@@ -1,8 +1,8 @@
 // Who is in trouble, the worst first: since when, where, what it did lately, and what to do.
 
 import { el, setHidden } from "./dom.js";
-import { detour, isTroubled, lately, positionOf, silence, worst } from "./circuit.js";
-import { plural, time, when } from "./format.js";
+import { detour, isTroubled, lately, positionOf, silence, undelivered, worst } from "./circuit.js";
+import { count, plural, time, when } from "./format.js";
 
 const SHOWN = 5;
 const MOST_NAMED = 3;
@@ -47,8 +47,8 @@ function troublesOf(streams, own) {
 const troubledOf = (stream) =>
   stream.flow === "live" ? (stream.state?.circuits ?? []).filter(isTroubled) : [];
 
-// A peer on a detour is in trouble, but it is reached.
-const isMissed = (circuit) => isTroubled(circuit) && !circuit.via;
+// A peer that is on a detour or loses messages is in trouble, but it is reached.
+const isMissed = (circuit) => circuit.state !== "Closed" || circuit.suspected;
 
 // Who has trouble with most others has it itself: that is one trouble, and not one for each of them.
 function isBlind(stream) {
@@ -74,6 +74,7 @@ function textsOf({ circuit, now, observers, blind }, streams, runbook) {
       hostOf(circuit.address),
       streams.length > 1 && `seen by ${seenBy([...observers], streams.length)}`,
       itself && `${reachOf(itself)} itself`,
+      undelivered(circuit) > 0 && `${count(undelivered(circuit))} undelivered`,
       detour(circuit),
       silence(circuit),
       causeOf(trouble),

@@ -111,6 +111,11 @@ internal sealed record CircuitReport
 
     public int Queued { get; set; }
 
+    public int Outstanding { get; set; }
+
+    /// <summary>The number of lost messages. Null if the node's version does not report it.</summary>
+    public long? Lost { get; set; }
+
     public long Trips { get; set; }
 
     /// <summary>The path of the actor that receives the peer's messages, or null if it only takes calls.</summary>
@@ -144,6 +149,8 @@ internal sealed record LatelyReading
     public double? SuccessRate { get; set; }
 
     public double MessagesPerSecond { get; set; }
+
+    public long Lost { get; set; }
 }
 
 /// <summary>A node's reply to an operator action.</summary>

@@ -38,7 +38,7 @@ internal sealed partial record PeerView(
     [GeneratedRegex("[0-9]+", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
     private static partial Regex Digits();
 
-    // A node that has trouble with most of its peers is probably the cause itself. Its report is used only if no
+    // A node that cannot reach most of its peers is probably the cause itself. Its report is used only if no
     // healthier node knows the peer.
     private static PeerView Of(IGrouping<string, (NodeReading Node, CircuitReport Circuit)> peer)
     {
@@ -52,7 +52,7 @@ internal sealed partial record PeerView(
     }
 
     private static bool IsBlind(NodeReading node) =>
-        node.Circuits.Count(circuit => Badness(circuit) > 0 && circuit.Via is null) is > 1 and var troubled
+        node.Circuits.Count(circuit => circuit.State != "Closed" || circuit.Suspected) is > 1 and var troubled
         && troubled > node.Circuits.Length / 2;
 
     // The same order as on the page.

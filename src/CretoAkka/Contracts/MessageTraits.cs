@@ -74,6 +74,9 @@ public sealed record MessageTraits
     /// <inheritdoc cref="MessageLabel.IsRelayed"/>
     internal bool IsRelayed { get; init; }
 
+    /// <inheritdoc cref="MessageLabel.ExpiresByAge"/>
+    internal bool ExpiresByAge { get; init; }
+
     /// <summary>Returns the queue label for a message with these traits that is sent now.</summary>
     /// <param name="now">The current time.</param>
     /// <param name="recipient">Limits the supersede key to one recipient, if the queue has several.</param>
@@ -86,6 +89,7 @@ public sealed record MessageTraits
         Instance = Instance,
         IsReserved = IsReserved,
         IsRelayed = IsRelayed,
+        ExpiresByAge = ExpiresByAge,
         // An expiry that would overflow TimeSpan counts as no expiry.
         ExpiresAt = Expiry is { } span && span < TimeSpan.MaxValue - now ? now + span : null,
     };
@@ -101,6 +105,13 @@ public sealed record MessageTraits
             Substitutable = false,
             SupersedeKey = SupersedeKey is { } key ? FormattableString.Invariant($"{token:x16}\n{key}") : null,
         };
+
+    /// <summary>Returns these traits for the next queue, with the remaining time as their expiry.</summary>
+    internal MessageTraits AfterWaiting(TimeSpan waited, TimeSpan maxQueueTime) => this with
+    {
+        Expiry = MaxWait(maxQueueTime) - waited,
+        ExpiresByAge = ExpiresByAge || Expiry != MaxWait(maxQueueTime),
+    };
 
     /// <summary>Returns the maximum time that a message with these traits stays queued.</summary>
     /// <param name="maxQueueTime">The longest time that the queue keeps any message.</param>

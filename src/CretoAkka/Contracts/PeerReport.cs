@@ -34,6 +34,12 @@ public sealed record PeerReport(
     /// </summary>
     public bool NeedsRestart { get; init; }
 
+    /// <summary>
+    /// The number of messages for the peer that overflowed, ran out of retries, could not be delivered by the peer, or
+    /// waited longer than <c>fallback.max-queue-time</c>. A message that its traits have ended is not lost.
+    /// </summary>
+    public long LostMessages { get; init; }
+
     /// <summary>Whether the quarantine is the peer's, so that this process is the one to restart.</summary>
     internal bool HasQuarantinedThisNode { get; init; }
 

@@ -34,7 +34,7 @@ public static class PeerCatalogue
     private static bool IsBasic(PeerMetric metric) => metric.Name[Prefix.Length..] switch
     {
         "state" or "suspected" or "detour" or "adaptive_timeout_seconds" => true,
-        "trips_total" or "success_total" or "failure_total" or "rejected_total" => true,
+        "trips_total" or "success_total" or "failure_total" or "rejected_total" or "messages_lost_total" => true,
         "transitions_total" => metric.Labels is [(_, "closed"), (_, "open")],
         "queue_outcomes_total" => metric.Labels is [(_, "overflowed")],
         _ => false,
@@ -98,6 +98,9 @@ public static class PeerCatalogue
         .. Enum.GetValues<PendingOutcome>().Select(outcome => Count(
             "queue_outcomes", Message, "Accepted messages that have ended, by outcome. Each ends once.",
             f => f.Messages.Ledger[outcome]) with { Labels = [("reason", MetricWords.Of(outcome))] }),
+        Count(
+            "messages_lost", Message,
+            "Messages that overflowed, ran out of retries, or waited longer than max-queue-time.", f => f.LostMessages),
         .. PerKind(
             "fallback_total", "{use}", "Calls and messages while the circuit was not closed, by what happened to them.",
             "kind", f => f.Fallbacks),

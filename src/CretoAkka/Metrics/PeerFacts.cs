@@ -13,6 +13,9 @@ public sealed record PeerFacts
     /// <summary>Statistics of the messages that wait for the peer, and the outcomes of earlier messages.</summary>
     public MessageStats Messages { get; init; } = MessageStats.Nothing;
 
+    /// <inheritdoc cref="PeerReport.LostMessages"/>
+    public long LostMessages { get; init; }
+
     /// <summary>The current timeout for a call to the peer.</summary>
     public TimeSpan Timeout { get; init; }
 

@@ -83,8 +83,8 @@ public sealed class PeerTableTests
     }
 
     [Fact]
-    public void A_row_of_80_columns_shows_the_time_the_recent_success_rate_and_the_cause() => Assert.Equal(
-        "node-4   HalfOpen  04:03        0 %      0      ConsecutiveFailures (Timeout)",
+    public void A_row_of_80_columns_shows_the_time_the_undelivered_and_lost_messages_and_the_cause() => Assert.Equal(
+        "node-4   HalfOpen  04:03        0            -     ConsecutiveFailures (Timeout)",
         PeerTable.Of(PeerView.Of([Node]), nodes: 1, width: 80).Line(2));
 
     [Fact]

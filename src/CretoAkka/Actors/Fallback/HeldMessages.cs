@@ -166,9 +166,7 @@ internal sealed class HeldMessages
         queue.End(message, payload is null ? PendingOutcome.Exhausted : PendingOutcome.Forwarded);
         if (payload is null)
             return null;
-        var maxWait = _node.Settings.Fallback.MaxQueueTime - (now - message.EnqueuedAt);
-        var left = message.ExpiresAt - now;
-        var traits = send.Traits! with { Expiry = left < maxWait ? left : maxWait };
+        var traits = send.Traits!.AfterWaiting(now - message.EnqueuedAt, _node.Settings.Fallback.MaxQueueTime);
         return message.Item with { Message = send with { Payload = payload, Traits = traits } };
     }
 
@@ -201,6 +199,8 @@ internal sealed class HeldMessages
             return; // The circuit that got the message reports its outcome.
         var held = ended.Item;
         var message = held.Message;
+        if (ended.IsLostBy(outcome))
+            held.Gate.Peer.Counters.IncrementLost();
         if (ReferenceEquals(held, _entering))
             _enteringEnded = outcome;
         else if (message.Receipt && held.Sender.AcceptsSeveralReplies())

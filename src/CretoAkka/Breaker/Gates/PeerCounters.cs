@@ -20,6 +20,7 @@ internal sealed class PeerCounters
     private long _stale;
     private long _trips;
     private long _rejected;
+    private long _lost;
     private Counts<TransitionKind> _transitions;
     private Counts<EvidenceKind> _evidence;
     private Counts<IsolationRefusal> _refusals;
@@ -41,6 +42,12 @@ internal sealed class PeerCounters
             return Volatile.Read(ref _passed) is { } passed ? published.WithPassed(passed) : published;
         }
     }
+
+    /// <inheritdoc cref="PeerReport.LostMessages"/>
+    public long LostMessages => Interlocked.Read(ref _lost);
+
+    /// <summary>Counts a lost message. Thread-safe.</summary>
+    public void IncrementLost() => Interlocked.Increment(ref _lost);
 
     /// <summary>Replaces the message statistics. Only the circuit's actor may call this method.</summary>
     public void Publish(in MessageCounts counts) => (_messages ??= new()).Write(counts);
@@ -141,6 +148,7 @@ internal sealed class PeerCounters
         {
             Circuit = circuit,
             Messages = messages,
+            LostMessages = LostMessages,
             Timeout = timeout,
             Transitions = _transitions,
             Fallbacks = Fallbacks(messages.Trickled),

@@ -311,6 +311,8 @@ internal sealed class SendQueue
             var receipt = new MessageEnded(_gate.Peer.Id, message.Item.ObjectOrSelf, outcome);
             sender.Tell(receipt, PeerRef.Of(_gate, _node.Codec));
         }
+        if (message.IsLostBy(outcome))
+            _gate.Peer.Counters.IncrementLost();
         _redirected.OnEnded(message);
         _drops.Ended(message.Item, outcome);
     }

@@ -62,13 +62,13 @@ internal sealed class SubstitutableMessages(CircuitGate gate, NodeContext node, 
         List<Send> taken = [];
         foreach (var (message, traits) in _classes.SelectMany(static waiting => waiting))
         {
-            var left = traits.MaxWait(node.Settings.Fallback.MaxQueueTime) - (now - message.EnqueuedAt);
-            if (message.State != PendingState.Queued || left <= TimeSpan.Zero)
+            var left = traits.AfterWaiting(now - message.EnqueuedAt, node.Settings.Fallback.MaxQueueTime);
+            if (message.State != PendingState.Queued || left.Expiry <= TimeSpan.Zero)
                 continue;
             queue.End(message, PendingOutcome.Forwarded);
             var route = (message.Item as RoutedMessage)?.Route;
             var payload = message.Item.ObjectOrSelf; // The router reads it later.
-            taken.Add(new(gate.Peer.Id, payload, traits with { Expiry = left }) { Route = route });
+            taken.Add(new(gate.Peer.Id, payload, left) { Route = route });
         }
         Array.ForEach(_classes, static waiting => waiting.Clear());
         return taken;
