@@ -54,6 +54,19 @@ groups:
           summary: "{{ $labels.peer_id }} has been cut off for two minutes, by {{ $value }} nodes"
           runbook_url: '{{ with $externalLabels.runbook }}{{ . }}{{ else }}docs/runbook.md{{ end }}#circuitopen'
 
+      # Nodes that seem to be cut off count here, because the last member that runs cannot tell the difference.
+      - alert: QuorumLost
+        expr: |
+          max by (job) (
+            circuit_breaker_quorum_weight{part="reached"}
+              - ignoring (part) circuit_breaker_quorum_weight{part="quorum"}) < 0
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: "No node of {{ $labels.job }} reaches a quorum"
+          runbook_url: '{{ with $externalLabels.runbook }}{{ . }}{{ else }}docs/runbook.md{{ end }}#quorumlost'
+
       # Where nothing is tolerated at all (fewer than four nodes, byzantine) there is no slack to lose. The second part
       # is true if no node reaches a quorum: then all of them may seem to be cut off.
       - alert: QuorumAtRisk

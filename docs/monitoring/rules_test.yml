@@ -391,6 +391,44 @@ tests:
         alertname: MessagesLost
         exp_alerts: []
 
+  - name: QuorumLost fires when the second of three members fails
+    interval: 1m
+    input_series:
+      - series: 'circuit_breaker_quorum_weight{job="circuits", instance="node-1", part="reached"}'
+        values: '3 2 1x5'
+      - series: 'circuit_breaker_quorum_weight{job="circuits", instance="node-1", part="quorum"}'
+        values: '2x7'
+      - series: 'circuit_breaker_quorum_weight{job="circuits", instance="node-2", part="reached"}'
+        values: '3 2 stale'
+      - series: 'circuit_breaker_quorum_weight{job="circuits", instance="node-2", part="quorum"}'
+        values: '2 2 stale'
+      - series: 'circuit_breaker_local_isolation{job="circuits", instance="node-1"}'
+        values: '0 0 1x5'
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: QuorumLost
+        exp_alerts:
+          - exp_labels: {severity: critical, job: circuits}
+            exp_annotations:
+              summary: "No node of circuits reaches a quorum"
+              runbook_url: "docs/runbook.md#quorumlost"
+
+  - name: QuorumLost does not fire while another node reaches a quorum
+    interval: 1m
+    input_series:
+      - series: 'circuit_breaker_quorum_weight{job="circuits", instance="node-1", part="reached"}'
+        values: '1x7'
+      - series: 'circuit_breaker_quorum_weight{job="circuits", instance="node-1", part="quorum"}'
+        values: '2x7'
+      - series: 'circuit_breaker_quorum_weight{job="circuits", instance="node-2", part="reached"}'
+        values: '2x7'
+      - series: 'circuit_breaker_quorum_weight{job="circuits", instance="node-2", part="quorum"}'
+        values: '2x7'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: QuorumLost
+        exp_alerts: []
+
   - name: the records say what their comments promise
     interval: 1m
     input_series:

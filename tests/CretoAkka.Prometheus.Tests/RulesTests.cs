@@ -12,7 +12,7 @@ public sealed partial class RulesTests
     private static readonly string[] AlertNames =
     [
         "CircuitFlapping", "CircuitOpen", "LinkCut", "MessagesLost", "PeerSuspected", "QueueOverflowing", "QuorumAtRisk",
-        "SafetyAlarm",
+        "QuorumLost", "SafetyAlarm",
     ];
 
     public static TheoryData<string> Alerts => [.. AlertNames];

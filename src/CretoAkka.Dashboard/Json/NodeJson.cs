@@ -55,7 +55,7 @@ internal sealed record QuorumJson(
     long Refusals,
     long Evictions)
 {
-    /// <summary>The name of the alert <c>QuorumAtRisk</c> while the quorum is at risk; otherwise null.</summary>
+    /// <summary>The alert that applies, <c>QuorumLost</c> or <c>QuorumAtRisk</c>, or null.</summary>
     public required string? Alert { get; init; }
 
     /// <summary>The link to the alert's section of the runbook, or null if no alert applies.</summary>
@@ -71,9 +71,8 @@ internal sealed record QuorumJson(
     {
         if (stats.Membership is not { } members)
             return null;
-        var isAtRisk = stats.IsLocalIsolationSuspected
-            || stats.Reached < members.Rule.Quorum
-            || (stats.Margin <= 0 && (stats.Used > 0 || isAnySuspected));
+        var isAtRisk = stats.IsLocalIsolationSuspected || (stats.Margin <= 0 && (stats.Used > 0 || isAnySuspected));
+        var alert = stats.Reached < members.Rule.Quorum ? Alerts.QuorumLost : isAtRisk ? Alerts.QuorumAtRisk : null;
         return new QuorumJson(
             members.Epoch,
             Whole(members.Rule.Total),
@@ -87,8 +86,8 @@ internal sealed record QuorumJson(
             stats.Refusals,
             stats.Evictions)
         {
-            Alert = isAtRisk ? Alerts.QuorumAtRisk : null,
-            Runbook = isAtRisk ? Alerts.Link(runbook, Alerts.QuorumAtRisk) : null,
+            Alert = alert,
+            Runbook = alert is null ? null : Alerts.Link(runbook, alert),
         };
     }
 

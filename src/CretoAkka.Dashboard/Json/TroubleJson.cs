@@ -53,6 +53,7 @@ internal static class Alerts
     public const string PeerSuspected = nameof(PeerSuspected);
     public const string QueueOverflowing = nameof(QueueOverflowing);
     public const string QuorumAtRisk = nameof(QuorumAtRisk);
+    public const string QuorumLost = nameof(QuorumLost);
     public const string SafetyAlarm = nameof(SafetyAlarm);
 
     /// <summary>Returns the link to an alert's section of the runbook, as in the alert rules.</summary>

@@ -89,6 +89,7 @@ function read(stream, hasTrouble) {
   const sentence = `${q.reached} of ${q.total} reachable, tolerates ${q.faulty}, ${opened}, margin ${q.margin}`;
   const detail = [
     viewOf(state),
+    q.localIsolation && "this node may be cut off itself",
     `quorum ${q.quorum}`,
     `epoch ${q.epoch}`,
     q.refusals && `a circuit was kept closed ${plural(q.refusals, "time", "times")} to protect the quorum`,
@@ -112,8 +113,8 @@ function loose(state, opened, stale, hasTrouble) {
 
 function verdict(q, stale, hasTrouble) {
   if (stale) return { verdict: "Stale", tone: "idle" };
-  if (q.localIsolation) return { verdict: "Cut off", tone: "open" };
   if (q.reached < q.quorum) return { verdict: "No quorum", tone: "open" };
+  if (q.localIsolation) return { verdict: "Cut off", tone: "open" };
   if (q.margin < 0) return { verdict: "Over the limit", tone: "open" };
   if (q.reached - q.quorum < 1 || q.margin === 0) return { verdict: "At the limit", tone: "half" };
   if (q.reached < q.total || hasTrouble) return { verdict: "Degraded", tone: "half" };

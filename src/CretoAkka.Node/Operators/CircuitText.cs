@@ -88,7 +88,8 @@ internal static class CircuitText
         { Running: false } => $"{Name(node)} is down",
         { Quorum: null, Circuits.Length: 1 } => $"{Name(node)}: 1 peer",
         { Quorum: null } => Text($"{Name(node)}: {node.Circuits.Length} peers"),
-        { Quorum: { } q } => Text($"{Name(node)}: {q.Reached} of {q.Total} reached, {q.Quorum} needed; ")
+        { Quorum: { } q } => (q.Reached < q.Quorum ? "No quorum at " : "")
+            + Text($"{Name(node)}: {q.Reached} of {q.Total} reached, {q.Quorum} needed; ")
             + Text($"{q.Cut} of {q.Limit} cut off{(q.LocalIsolation ? "; this node seems to be cut off" : "")}"),
     };
 
