@@ -29,7 +29,7 @@ public readonly record struct CircuitStats
     /// <summary>The number of failures, including timeouts.</summary>
     public long Failures { get; init; }
 
-    /// <summary>The number of failures that were timeouts.</summary>
+    /// <summary>The number of failures that were timeouts, of calls or of the session.</summary>
     public long Timeouts { get; init; }
 
     /// <summary>The number of outcomes that say nothing about the peer, for example cancelled calls.</summary>

@@ -96,7 +96,7 @@ internal sealed class PeerCounters
             case Outcome.Neutral: _neutral++; break;
             default:
                 _failures++;
-                if (cause == FailureCause.Timeout)
+                if (cause is FailureCause.Timeout or FailureCause.Unacknowledged)
                     _timeouts++;
                 break;
         }
