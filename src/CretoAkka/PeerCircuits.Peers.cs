@@ -212,6 +212,8 @@ public sealed partial class PeerCircuits
             MissingTarget = gate.Peer.Session.MissingTarget?.At(gate.Now),
             SilentFor = SilenceOf(gate),
             LostMessages = gate.Peer.Counters.LostMessages,
+            NextCallTimeout = gate.NextCallTimeout,
+            SessionTimeout = gate.Latency.SessionTimeout,
         };
 
     // An idle peer with no outstanding request does not count as silent.

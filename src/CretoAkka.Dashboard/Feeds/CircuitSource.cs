@@ -74,8 +74,9 @@ internal sealed class CircuitSource(
                 ? Timeline.EvidenceAgainst(peer.Peer)?.ToString() ?? "Reported"
                 : null;
             var recent = Timeline.Recent.Of(peer);
-            return CircuitReading.Read(peer, quorum.Membership, evidence) with
+            return CircuitReading.Read(peer, quorum.Membership) with
             {
+                Evidence = evidence,
                 Trouble = Troubles.Of(peer, evidence, recent, Timeline.Outages, runbook),
                 Lately = recent,
                 Via = peer.Via?.Value,

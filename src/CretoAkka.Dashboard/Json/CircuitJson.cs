@@ -33,7 +33,7 @@ internal sealed record CircuitJson
     public double? SilentFor { get; init; }
 
     /// <summary>The peer's proven fault, or null if there is no evidence against the peer.</summary>
-    public required string? Evidence { get; init; }
+    public string? Evidence { get; init; }
 
     /// <summary>The weight of the peer in the membership, or 0 if the peer is not a member.</summary>
     public required long Weight { get; init; }
@@ -84,6 +84,12 @@ internal sealed record CircuitJson
     public required double? LatencyP99 { get; init; }
 
     public required double Timeout { get; init; }
+
+    /// <inheritdoc cref="PeerReport.NextCallTimeout"/>
+    public required double CallTimeout { get; init; }
+
+    /// <inheritdoc cref="PeerReport.SessionTimeout"/>
+    public required double? SessionTimeout { get; init; }
 
     /// <summary>Whether <see cref="Timeout"/> adapts to the latency.</summary>
     public required bool Adaptive { get; init; }

@@ -7,8 +7,7 @@ internal static class CircuitReading
 {
     /// <param name="report">The current state and statistics of the peer's circuit.</param>
     /// <param name="members">The membership, or null if no members are declared.</param>
-    /// <param name="evidence">The peer's proven fault, or null if there is no evidence against the peer.</param>
-    public static CircuitJson Read(PeerReport report, Membership? members, string? evidence)
+    public static CircuitJson Read(PeerReport report, Membership? members)
     {
         var ((_, settings, stats, latency, messages), policy) = (report, report.Settings.Circuit);
         return new CircuitJson
@@ -22,7 +21,6 @@ internal static class CircuitReading
             Reach = report.Reach.ToString(),
             NeedsRestart = report.NeedsRestart,
             SilentFor = report.SilentFor?.TotalSeconds,
-            Evidence = evidence,
             Weight = members?.WeightOf(report.Peer.Value) ?? 0,
             Generation = stats.Generation,
             Successes = stats.Successes,
@@ -46,6 +44,8 @@ internal static class CircuitReading
             LatencyP50 = latency.Samples > 0 ? latency.P50.TotalSeconds : null,
             LatencyP99 = latency.Samples > 0 ? latency.P99.TotalSeconds : null,
             Timeout = latency.Timeout.TotalSeconds,
+            CallTimeout = report.NextCallTimeout.TotalSeconds,
+            SessionTimeout = report.SessionTimeout?.TotalSeconds,
             Adaptive = settings.AdaptiveTimeout is not null,
             Queued = messages.Queued,
             QueuedBytes = messages.QueuedBytes,

@@ -90,11 +90,12 @@ class Card {
         this.figure("lately", "Success, 1 min"),
         this.figure("rate", "Success, total"),
         this.figure("failures", "Failures in a row"),
-        this.figure("probes", "Probes in flight"),
-        this.figure("trips", "Trips"),
         this.figure("p50", "p50"),
         this.figure("p99", "p99"),
-        this.figure("timeout", "Timeout")),
+        this.figure("trips", "Trips"),
+        this.figure("sessionTimeout", "Session timeout"),
+        this.figure("callTimeout", "Call timeout"),
+        this.figure("probes", "Probes in flight")),
       this.queue(),
       el("p", { class: "note foot" }, (this.foot = el("span"))),
       buttons?.root);
@@ -102,8 +103,7 @@ class Card {
 
   figure(name, label) {
     const value = (this.fields[name] = el("dd"));
-    this.fields[`${name}Label`] = el("dt", {}, label);
-    return el("div", {}, this.fields[`${name}Label`], value);
+    return el("div", {}, el("dt", {}, label), value);
   }
 
   queue() {
@@ -143,8 +143,8 @@ class Card {
     const [p50, p99] = latencies(circuit);
     setText(f.p50, time(p50));
     setText(f.p99, time(p99));
-    setText(f.timeout, time(circuit.timeout));
-    setText(f.timeoutLabel, circuit.adaptive ? "Adaptive timeout" : "Timeout");
+    setText(f.sessionTimeout, time(circuit.sessionTimeout ?? null));
+    setText(f.callTimeout, time(circuit.callTimeout ?? circuit.timeout));
     for (const name of classes) this.fillQueue(name, circuit[name]);
     setText(this.foot, footOf(circuit));
     this.buttons?.fill(circuit);

@@ -36,7 +36,7 @@ const isCircuit = isLike({
   ...all(isNumber, "weight successes failures rejected trips successRate consecutiveFailures failureThreshold"),
   ...all(isNumber, "probesInFlight halfOpenMaxCalls probesSucceeded successThreshold timeInState timeout"),
   ...all(isNumber, "queuedBytes trickled"),
-  ...all(orNone(isNumber), "changesIn latencyP50 latencyP99 lost"),
+  ...all(orNone(isNumber), "changesIn latencyP50 latencyP99 lost callTimeout sessionTimeout"),
   ...all(orNone(isText), "evidence reach address"),
   via: orNone(isName),
   trouble: orNone(isTrouble),

@@ -109,6 +109,11 @@ internal sealed record CircuitReport
 
     public double Timeout { get; set; }
 
+    /// <summary>Null on older nodes, whose calls get <see cref="Timeout"/>.</summary>
+    public double? CallTimeout { get; set; }
+
+    public double? SessionTimeout { get; set; }
+
     public int Queued { get; set; }
 
     public int Outstanding { get; set; }

@@ -33,7 +33,8 @@ internal sealed class PeerTable
         new("changes in", 9, view => CircuitText.Time(view.Circuit.ChangesIn)),
         new("p99", 10, view => CircuitText.Time(view.Circuit.LatencyP99)),
         new("failures", 12, view => CircuitText.Failures(view.Circuit)),
-        new("timeout", 13, view => CircuitText.Time(view.Circuit.Timeout)),
+        new("session timeout", 11, view => CircuitText.Time(view.Circuit.SessionTimeout)),
+        new("call timeout", 13, view => CircuitText.Time(view.Circuit.CallTimeout ?? view.Circuit.Timeout)),
         new("p50", 14, view => CircuitText.Time(view.Circuit.LatencyP50)),
         new("trips", 15, view => CircuitText.Text($"{view.Circuit.Trips}")),
     ];

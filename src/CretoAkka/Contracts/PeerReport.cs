@@ -40,6 +40,15 @@ public sealed record PeerReport(
     /// </summary>
     public long LostMessages { get; init; }
 
+    /// <summary>
+    /// The timeout of the next call without options. Unlike the timeout in <see cref="Latency"/>, it includes the
+    /// <c>base-timeout</c> that first calls and probes get.
+    /// </summary>
+    public TimeSpan NextCallTimeout { get; init; }
+
+    /// <summary>The time that the session last gave the peer to answer. Null without a session.</summary>
+    public TimeSpan? SessionTimeout { get; init; }
+
     /// <summary>Whether the quarantine is the peer's, so that this process is the one to restart.</summary>
     internal bool HasQuarantinedThisNode { get; init; }
 

@@ -71,8 +71,10 @@ public static class PeerCatalogue
             f => f.Circuit.ConsecutiveFailures) with { Merge = Math.Max },
         Now("half_open_in_flight", "{probe}", "Probes of the half-open circuit that run now.",
             f => f.Circuit.ProbesInFlight),
-        Now("adaptive_timeout_seconds", "s", "Timeout in force, in seconds.",
+        Now("adaptive_timeout_seconds", "s", "Adaptive timeout of calls, in seconds. First calls and probes get more.",
             f => f.Timeout.TotalSeconds) with { Merge = Math.Max },
+        Timeout("calls", f => f.NextCallTimeout),
+        Timeout("session", f => f.SessionTimeout ?? TimeSpan.Zero),
     ];
 
     private static IEnumerable<PeerMetric> Isolation() =>
@@ -122,6 +124,10 @@ public static class PeerCatalogue
 
     private static PeerMetric Now(string name, string unit, string help, Func<PeerFacts, double> read) =>
         new(Prefix + name, Gauge, unit, help, f => read(f));
+
+    private static PeerMetric Timeout(string kind, Func<PeerFacts, TimeSpan> read) =>
+        Now("timeout_seconds", "s", "Timeout in force for calls and for the session, in seconds. 0 without a session.",
+            f => read(f).TotalSeconds) with { Labels = [("kind", kind)], Merge = Math.Max };
 
     private static IEnumerable<PeerMetric> PerKind<TKind>(
         string name, string unit, string help, string label, Func<PeerFacts, Counts<TKind>> read)

@@ -16,8 +16,14 @@ public sealed record PeerFacts
     /// <inheritdoc cref="PeerReport.LostMessages"/>
     public long LostMessages { get; init; }
 
-    /// <summary>The current timeout for a call to the peer.</summary>
+    /// <summary>The adaptive timeout of calls to the peer.</summary>
     public TimeSpan Timeout { get; init; }
+
+    /// <inheritdoc cref="PeerReport.NextCallTimeout"/>
+    public TimeSpan NextCallTimeout { get; init; }
+
+    /// <inheritdoc cref="PeerReport.SessionTimeout"/>
+    public TimeSpan? SessionTimeout { get; init; }
 
     /// <summary>Whether the peer is reached through another member, see <see cref="PeerReport.Via"/>.</summary>
     public bool IsDetoured { get; init; }

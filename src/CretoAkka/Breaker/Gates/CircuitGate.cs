@@ -85,6 +85,12 @@ internal sealed class CircuitGate
     /// <summary>The latency statistics, with the <see cref="CallTimeout"/>.</summary>
     public LatencyStats LatencyStats => Latency.Stats with { Timeout = CallTimeout };
 
+    /// <inheritdoc cref="PeerReport.NextCallTimeout"/>
+    public TimeSpan NextCallTimeout => Peer.Settings.AdaptiveTimeout is { } policy
+        && (Circuit.State != CircuitState.Closed || Latency.Calls.NeedsBaseTimeout(Peer.Settings))
+        ? Core.Times.Max(CallTimeout, policy.BaseTimeout)
+        : CallTimeout;
+
     /// <summary>The latencies and the adaptive timeout of each kind of call.</summary>
     public CallKinds Kinds { get; } = new();
 
@@ -868,7 +874,11 @@ internal sealed class CircuitGate
     public PeerFacts MetricsSnapshot()
     {
         lock (_lock)
-            return _counters.MetricsSnapshot(StatsLocked(AdvanceTime()), CallTimeout);
+            return _counters.MetricsSnapshot(StatsLocked(AdvanceTime()), CallTimeout) with
+            {
+                NextCallTimeout = NextCallTimeout,
+                SessionTimeout = Latency.SessionTimeout,
+            };
     }
 
     /// <summary>Counts a piece of evidence against the peer.</summary>

@@ -29,6 +29,7 @@ internal sealed class LatencyRecorder
     private int _sampled;
 
     private long _timeout;
+    private long _sessionTimeout;
     private long _average;
     private long _lastAnswer = Never;
     private volatile LatencyStats _stats = Nothing;
@@ -57,6 +58,13 @@ internal sealed class LatencyRecorder
 
     /// <summary>Lengthens <see cref="Timeout"/> for calls.</summary>
     public CallTimeouts Calls { get; } = new();
+
+    /// <inheritdoc cref="PeerReport.SessionTimeout"/>
+    public TimeSpan? SessionTimeout
+    {
+        get => Volatile.Read(ref _sessionTimeout) is > 0 and var ticks ? new(ticks) : null;
+        set => Volatile.Write(ref _sessionTimeout, value?.Ticks ?? 0);
+    }
 
     /// <summary>The median latency or, with a fixed timeout, a moving average. Null without samples.</summary>
     public TimeSpan? Typical => _stats is { Samples: > 0 } stats ? stats.P50

@@ -27,6 +27,7 @@ internal sealed class ProbeReporter(CircuitGate gate, Action? newIncarnation = n
     {
         if (!gate.TryAdmitProbe(now, timeout, out permit))
             return false;
+        gate.Latency.SessionTimeout = gate.Peer.HasSession ? timeout : null;
         gate.Peer.Liveness.OnRequestSent(now);
         return true;
     }
