@@ -219,7 +219,7 @@ function footOf(circuit) {
     circuit.rejected ? `${count(circuit.rejected)} refused` : null,
     circuit.trickled ? `${count(circuit.trickled)} sent while open` : null,
     circuit.queuedBytes ? `${bytes(circuit.queuedBytes)} waiting` : null,
-    circuit.session ? "session" : "no session",
+    circuit.session ? "session (its pings count as successes)" : "no session",
   ];
   return parts.filter(Boolean).join(" · ");
 }

@@ -72,7 +72,7 @@ export const undelivered = ({ critical, normal, bulk }) =>
 export function lately(circuit) {
   if (!circuit.lately) return "";
   const { seconds, successRate, messagesPerSecond, lost } = circuit.lately;
-  const success = successRate === null ? "no outcome" : `${percent(successRate)} succeeded`;
+  const success = successRate === null ? "no outcome" : `${percent(successRate)} of calls and pings succeeded`;
   const length = seconds < 50 ? `${Math.round(seconds)} s` : "minute";
   const losses = lost ? `${plural(lost, "message", "messages")} lost, ` : "";
   return `last ${length}: ${losses}${success}, ${rate(messagesPerSecond)} messages/s`;

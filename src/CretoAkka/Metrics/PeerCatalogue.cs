@@ -43,7 +43,7 @@ public static class PeerCatalogue
     private static IEnumerable<PeerMetric> Outcomes() =>
     [
         Count("trips", "{trip}", "Number of times that the circuit opened.", f => f.Circuit.Trips),
-        Count("success", Outcome, "Successful outcomes of the peer.", f => f.Circuit.Successes),
+        Count("success", Outcome, "Successful calls, pings and checks of the peer.", f => f.Circuit.Successes),
         Count(
             "failure", Outcome, "Failures of the peer, including timeouts.",
             f => f.Circuit.Failures),
