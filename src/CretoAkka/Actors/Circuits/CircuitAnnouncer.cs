@@ -11,8 +11,11 @@ namespace CretoAkka.Circuits;
 /// <summary>
 /// Logs the notices of one circuit's gate, and publishes them as events. Used only by the circuit's actor.
 /// </summary>
-internal sealed class CircuitAnnouncer(CircuitContext shared, Subscriptions subscriptions, ILoggingAdapter log)
+internal sealed class CircuitAnnouncer(
+    CircuitGate gate, CircuitContext shared, Subscriptions subscriptions, ILoggingAdapter log)
 {
+    private readonly OutageLog _outages = new(gate, log);
+
     /// <summary>Announces a change of state. An exception in a subscriber is logged, and not passed on.</summary>
     /// <param name="t">The transition.</param>
     /// <param name="from">The state that the subscribers were last told about.</param>
@@ -43,14 +46,12 @@ internal sealed class CircuitAnnouncer(CircuitContext shared, Subscriptions subs
                 shared.Node.Publish(new TripObserved(t.Peer, t.Cause, t.Stats));
                 break;
             case TripRefused t:
-                if (!t.IsRepeated)
-                    log.Warning(
-                        "Circuit {Peer} fails, but stays closed because of {Refusal}: {Why}", t.Peer, t.Refusal, t.Why);
+                _outages.OnTripRefused(t);
                 shared.Primary.Tell(new PrimaryWatch.CircuitChanged(t.Peer));
                 shared.Node.Publish(new IsolationRefused(t.Peer, t.Cause, t.Refusal, t.Stats));
                 break;
             case SuspectRecovered:
-                log.Info("Circuit {Peer} works again, and is no longer suspected", notice.Peer);
+                _outages.OnSuspectRecovered();
                 shared.Node.Publish(new PeerRecovered(notice.Peer));
                 break;
             case SettingsApplied s:
@@ -67,12 +68,7 @@ internal sealed class CircuitAnnouncer(CircuitContext shared, Subscriptions subs
 
     private void Publish(CircuitTransition t)
     {
-        if (t.CheckFailure is null)
-            log.Warning("Circuit {Peer} {From} -> {To} because of {Cause}", t.Peer, t.From, t.To, t.Cause);
-        else
-            log.Warning(
-                "Circuit {Peer} {From} -> {To} because of {Cause}. The last health check failed: {Why}",
-                t.Peer, t.From, t.To, t.Cause, Printable.Line(t.CheckFailure));
+        _outages.OnTransition(t);
         CircuitTelemetry.Change(t.Peer, t.From, t.To, t.Cause);
         shared.Node.Publish(t.To switch
         {

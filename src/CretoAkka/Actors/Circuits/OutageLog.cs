@@ -1,0 +1,58 @@
+using Akka.Event;
+using CretoAkka.Core.Circuits;
+using CretoAkka.Gates;
+
+namespace CretoAkka.Circuits;
+
+/// <summary>
+/// Warns of the beginning and the end of a peer's outage, and logs the probes between them for debugging. Used only by
+/// the circuit's actor.
+/// </summary>
+internal sealed class OutageLog(CircuitGate gate, ILoggingAdapter log)
+{
+    private long _outage;
+    private long _explainedOutage;
+    private TimeSpan _began = gate.Now;
+    private long _lostBefore;
+
+    private double Seconds => Math.Round((gate.Now - _began).TotalSeconds, 1);
+
+    private long Lost => gate.Peer.Counters.LostMessages - _lostBefore;
+
+    public void OnTransition(CircuitTransition t)
+    {
+        Track(t.Stats);
+        var explainsCheck = t.CheckFailure is not null && _explainedOutage != _outage;
+        if (explainsCheck)
+            _explainedOutage = _outage;
+        if (t is { To: CircuitState.Closed, Cause: not TransitionCause.Evicted })
+            log.Warning(
+                "Circuit {Peer} {From} -> {To} because of {Cause}, after {Seconds} s. Messages lost meanwhile: {Count}",
+                t.Peer, t.From, t.To, t.Cause, Seconds, Lost);
+        else if (explainsCheck)
+            log.Warning(
+                "Circuit {Peer} {From} -> {To} because of {Cause}. The last health check failed: {Why}",
+                t.Peer, t.From, t.To, t.Cause, Printable.Line(t.CheckFailure!));
+        else if (t is { From: not CircuitState.Closed, To: not CircuitState.Closed, Stats.Mode: CircuitMode.Automatic })
+            log.Debug("Circuit {Peer} {From} -> {To} because of {Cause}", t.Peer, t.From, t.To, t.Cause);
+        else
+            log.Warning("Circuit {Peer} {From} -> {To} because of {Cause}", t.Peer, t.From, t.To, t.Cause);
+    }
+
+    public void OnTripRefused(TripRefused t)
+    {
+        Track(t.Stats);
+        if (!t.IsRepeated)
+            log.Warning("Circuit {Peer} fails, but stays closed because of {Refusal}: {Why}", t.Peer, t.Refusal, t.Why);
+    }
+
+    public void OnSuspectRecovered() => log.Warning(
+        "Circuit {Peer} works again, and is no longer suspected, after {Seconds} s. Messages lost meanwhile: {Count}",
+        gate.Peer.Id, Seconds, Lost);
+
+    private void Track(in CircuitStats stats)
+    {
+        if (stats.Outage is { } outage && outage.Number != _outage)
+            (_outage, _began, _lostBefore) = (outage.Number, gate.Now - outage.Length, gate.Peer.Counters.LostMessages);
+    }
+}

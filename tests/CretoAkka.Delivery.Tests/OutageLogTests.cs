@@ -1,0 +1,33 @@
+using System.Globalization;
+using static CretoAkka.Circuits.CircuitProtocol;
+
+namespace CretoAkka.Delivery.Tests;
+
+public sealed class OutageLogTests : TwoNodes
+{
+    [Theory]
+    [InlineData("", "Closed -> Open")]
+    [InlineData("creto.quorum.members { a = 1, b = 1 }", "stays closed")]
+    public void Each_outage_warns_at_its_beginning_and_at_its_end_with_its_length_and_its_losses(string hocon, string beginning)
+    {
+        Start($"creto.circuit-breaker.fallback.max-queue-time = 20s\n{hocon}");
+
+        foreach (var (seconds, messages) in new[] { (100, 7), (40, 3) })
+        {
+            var before = A.Warnings.Count;
+            Cut();
+            Send(0, messages);
+            Pass(seconds);
+            Cut(false);
+            Pass(40);
+
+            var lines = A.Warnings.Skip(before).Where(line => line.StartsWith("Circuit b", StringComparison.Ordinal)).ToList();
+            Assert.All(lines[..^1], line => Assert.Contains(beginning, line, StringComparison.Ordinal));
+            Assert.Distinct(lines);
+            Assert.EndsWith($"lost meanwhile: {messages}", lines[^1], StringComparison.Ordinal);
+            var length = lines[^1].Split("after ")[1].Split(' ', '.', ',')[0];
+            Assert.InRange(int.Parse(length, CultureInfo.InvariantCulture), seconds - 3, seconds + 7);
+        }
+        Assert.Equal(A.Circuits.GetStats("b").Trips, A.EventsOf<CircuitOpened>().Count);
+    }
+}
