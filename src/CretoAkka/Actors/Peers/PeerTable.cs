@@ -495,16 +495,18 @@ internal sealed class PeerTable : IPeerLookup, IPeerDirectory
                     nameof(settings));
             _settings = (_settings with { Default = settings }).Validate();
             _budget.ApplyPolicy(_settings.Isolation);
+            var followers = Gates
+                .Where(gate => !_peers[gate.Peer.Id].HasOwnSettings && !_settings.Peers.ContainsKey(gate.Peer.Id))
+                .ToList();
             if (settings != before)
-                _log.Warning("Settings of all circuits {Before} -> {After}", before, settings);
-            foreach (var gate in Gates)
+                _log.Warning(
+                    "Settings of all circuits {Before} -> {After}. Peers that keep their own, from a file or from "
+                    + "code: {Count}. Change those with UpdateSettings(peer, settings)",
+                    before, settings, _sorted.Count - followers.Count);
+            foreach (var gate in followers)
             {
-                if (!_peers[gate.Peer.Id].HasOwnSettings && !_settings.Peers.ContainsKey(gate.Peer.Id))
-                    Apply(gate, settings with
-                    {
-                        Address = gate.Peer.Settings.Address,
-                        Session = gate.Peer.Settings.Session,
-                    });
+                var own = gate.Peer.Settings;
+                Apply(gate, settings with { Address = own.Address, Session = own.Session });
             }
             return settings != before;
         }
