@@ -12,11 +12,12 @@ internal sealed class RunningCommand : IAsyncDisposable
 
     private RunningCommand(ProcessStartInfo start)
     {
-        start.RedirectStandardError = false;
         start.RedirectStandardInput = true; // Some programs end with their input.
         _process = Process.Start(start)!;
         _process.OutputDataReceived += (_, line) => _said.Enqueue(line.Data ?? "");
+        _process.ErrorDataReceived += (_, line) => _said.Enqueue(line.Data ?? "");
         _process.BeginOutputReadLine();
+        _process.BeginErrorReadLine();
     }
 
     public IReadOnlyCollection<string> Output => _said;
@@ -36,6 +37,12 @@ internal sealed class RunningCommand : IAsyncDisposable
     }
 
     // The command line starts the program as a process of its own.
+    public async Task<int> ExitAsync()
+    {
+        await _process.WaitForExitAsync().WaitAsync(Command.Limit);
+        return _process.ExitCode;
+    }
+
     public void Kill() => _process.Kill(entireProcessTree: true);
 
     public async ValueTask DisposeAsync()

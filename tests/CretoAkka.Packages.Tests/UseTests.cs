@@ -38,6 +38,12 @@ public sealed class UseTests(PackageFeed feed)
             StringComparison.Ordinal);
         Assert.Contains("<html", await http.GetStringAsync("/circuits"), StringComparison.Ordinal);
         Assert.Equal(await http.GetStringAsync("/circuits"), await http.GetStringAsync("/"));
+
+        two.Kill();
+        await AssertNoStartAsync(folder, $"akka.remote.dot-netty.tcp.port = {Port(ports, "2551")}", "Cannot listen on");
+        await AssertNoStartAsync(folder, $"akka.remote.dot-netty.tcp.port = 0, http.url = \"{http.BaseAddress}\"", "Failed to bind");
+        await AssertNoStartAsync(folder, "creto.circuit-breaker.timout = 1s", "did you mean");
+        await one.SaysAsync("Tried to associate with unreachable remote address");
     }
 
     [Fact]
@@ -127,6 +133,16 @@ public sealed class UseTests(PackageFeed feed)
     }
 
     // Other tests run on this machine at the same time.
+    private static async Task AssertNoStartAsync(string folder, string setting, string cause)
+    {
+        await File.WriteAllTextAsync(Path.Combine(folder, "wrong.conf"), $"include \"node-2.conf\"\n{setting}");
+
+        await using var node = RunningCommand.DotNet(folder, "run", "--no-build", "wrong.conf");
+
+        Assert.Equal(1, await node.ExitAsync());
+        Assert.StartsWith("error: ", Assert.Single(node.Output, line => line.Contains(cause, StringComparison.Ordinal)), StringComparison.Ordinal);
+    }
+
     private static string WithFreePorts(string text, NodeFiles ports) =>
         ShownPorts.Aggregate(
             text, (replaced, port) => replaced.Replace(port, Port(ports, port), StringComparison.Ordinal));
