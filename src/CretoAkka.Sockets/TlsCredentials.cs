@@ -20,17 +20,17 @@ internal sealed class TlsCredentials
     public TlsCredentials(TlsSettings settings, TransportLog log)
     {
         _log = log;
-        _certificate = settings.Setup is { } setup
-            ? Follow(() => ReadCertificate(setup), "The DotNettySslSetup needs a certificate with its private key.")
-            : Follow(new CertificateFile(settings.Section));
-        if (settings.Setup is not null && TransportSettings.Text(settings.Section, CertificateFile.PathKey) is not null)
-            log.SettingIsIgnored($"ssl.{CertificateFile.PathKey}", "a DotNettySslSetup overrides it");
         if (settings.AuthorityFile is { } path)
             _authorities = Follow(
                 () => ReadAuthorities(path),
                 TransportSettings.Expected(TlsSettings.AuthorityKey, path, "a PEM file of authorities"));
         else if (settings is { IsMutual: true, Validator: null })
             log.AnyAuthorityIsTrusted();
+        _certificate = settings.Setup is { } setup
+            ? Follow(() => ReadCertificate(setup), "The DotNettySslSetup needs a certificate with its private key.")
+            : Follow(new CertificateFile(settings.Section));
+        if (settings.Setup is not null && TransportSettings.Text(settings.Section, CertificateFile.PathKey) is not null)
+            log.SettingIsIgnored($"ssl.{CertificateFile.PathKey}", "a DotNettySslSetup overrides it");
     }
 
     public SslStreamCertificateContext GetCertificate() => _certificate.Get();
@@ -67,11 +67,16 @@ internal sealed class TlsCredentials
         while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false));
     }
 
-    // A setup can have a source that returns another certificate each time.
-    private static Snapshot<SslStreamCertificateContext> ReadCertificate(DotNettySslSetup setup) =>
-        setup.Certificate is { HasPrivateKey: true } own
-            ? new(own.RawData, () => SslStreamCertificateContext.Create(new X509Certificate2(own), null))
-            : throw new CryptographicException("It has none.");
+    // A setup's source can return another certificate each time. It has no chain, so the authorities supply one.
+    private Snapshot<SslStreamCertificateContext> ReadCertificate(DotNettySslSetup setup)
+    {
+        if (setup.Certificate is not { HasPrivateKey: true } own)
+            throw new CryptographicException("It has none.");
+        var issuers = _authorities?.Get() ?? [];
+        return new(
+            [.. issuers.Prepend(own).SelectMany(certificate => certificate.RawData)],
+            () => SslStreamCertificateContext.Create(new X509Certificate2(own), issuers));
+    }
 
     private static Snapshot<X509Certificate2Collection> ReadAuthorities(string path)
     {

@@ -45,6 +45,16 @@ public sealed class SetupTlsTests(Certificates certificates) : PemTest(certifica
     }
 
     [Fact]
+    public async Task A_setup_takes_its_chain_from_the_file_of_authorities()
+    {
+        var issuer = CreateAuthority(Root);
+
+        var node = await ListenAsync(Driver.Sockets, Write("a", Root, Root, issuer), new DotNettySslSetup(Issue(issuer), false));
+
+        await AssertConnectAsync(node, await ListenAsync(Driver.Sockets, Write("b")));
+    }
+
+    [Fact]
     public async Task The_source_of_a_setup_renews_the_certificate()
     {
         var current = Issue(CreateAuthority());
