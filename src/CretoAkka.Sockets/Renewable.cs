@@ -23,6 +23,9 @@ internal sealed class Renewable<T>
         (_read, _onFailure, _content, _value) = (read, onFailure, first.Content, first.Parse());
     }
 
+    /// <summary>Gets the current value and its successor, and throws to refuse the successor for now.</summary>
+    public Action<T, T>? CheckRenewal { get; set; }
+
     public T Get()
     {
         lock (_lock)
@@ -31,7 +34,11 @@ internal sealed class Renewable<T>
             {
                 var (content, parse) = _read();
                 if (!content.AsSpan().SequenceEqual(_content))
-                    (_value, _content) = (parse(), content);
+                {
+                    var next = parse();
+                    CheckRenewal?.Invoke(_value, next);
+                    (_value, _content) = (next, content);
+                }
                 _failure = null;
             }
             catch (Exception e)

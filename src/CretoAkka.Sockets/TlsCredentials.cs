@@ -29,6 +29,7 @@ internal sealed class TlsCredentials
         _certificate = settings.Setup is { } setup
             ? Follow(() => ReadCertificate(setup), "The DotNettySslSetup needs a certificate with its private key.")
             : Follow(new CertificateFile(settings.Section));
+        _certificate.CheckRenewal = settings.ChecksChain ? CheckRenewal : null;
         if (settings.Setup is not null && TransportSettings.Text(settings.Section, CertificateFile.PathKey) is not null)
             log.SettingIsIgnored($"ssl.{CertificateFile.PathKey}", "a DotNettySslSetup overrides it");
     }
@@ -87,6 +88,21 @@ internal sealed class TlsCredentials
     }
 
     private static bool IsRoot(X509Certificate2 certificate) => certificate.Subject == certificate.Issuer;
+
+    // A file that is cut off between two certificates is well-formed, so only this check finds it.
+    private void CheckRenewal(SslStreamCertificateContext current, SslStreamCertificateContext next)
+    {
+        if (!IsTrusted(next) && IsTrusted(current))
+            throw new CryptographicException(
+                "This node itself would refuse the new certificate. Check its dates, its chain and its authority.");
+    }
+
+    private bool IsTrusted(SslStreamCertificateContext certificate)
+    {
+        using var chain = new X509Chain { ChainPolicy = CreatePolicy() };
+        chain.ChainPolicy.ExtraStore.AddRange(certificate.IntermediateCertificates.ToArray());
+        return chain.Build(certificate.TargetCertificate);
+    }
 
     private Renewable<SslStreamCertificateContext> Follow(CertificateFile file) => Follow(
         file.Read,

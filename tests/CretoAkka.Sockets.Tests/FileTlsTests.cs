@@ -130,6 +130,22 @@ public sealed class FileTlsTests(Certificates certificates) : PemTest(certificat
     }
 
     [Fact]
+    public async Task A_new_certificate_without_its_chain_waits_until_the_chain_is_written()
+    {
+        var (next, b) = (CreateAuthority(), await StartAsync(Write("b")));
+        var (issuer, a) = (CreateAuthority(next), await StartAsync(Write("a")));
+        Write("a", issuer, Root, next);
+        var whole = await File.ReadAllTextAsync(PathOf("a/tls.crt"));
+
+        await File.WriteAllTextAsync(PathOf("a/tls.crt"), whole[..^issuer.Pem.Length]);
+        await AssertConnectAsync(a, b);
+        Assert.Contains("would refuse the new certificate", Assert.Single(a.Log.Messages), StringComparison.Ordinal);
+
+        await File.WriteAllTextAsync(PathOf("a/tls.crt"), whole);
+        await AssertConnectAsync(a, await StartAsync(Write("c", next, next)));
+    }
+
+    [Fact]
     public async Task An_idle_node_warns_when_its_own_certificate_expires()
     {
         var node = await StartAsync(Write("a"));
