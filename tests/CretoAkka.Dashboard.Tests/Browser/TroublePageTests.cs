@@ -68,6 +68,42 @@ public sealed class TroublePageTests(Chromium chromium)
     }
 
     [ChromiumFact]
+    public async Task The_page_shows_lost_messages_and_then_leads_with_the_lost_quorum()
+    {
+        using var network = new Testing.VirtualNetwork
+        {
+            Hocon = "creto { session.delivery-timeout = 2s, quorum { fault-model = crash, members { node-1 = 1, node-2 = 1, node-3 = 1 } } }",
+        };
+        var nodes = Enumerable.Range(1, 3).Select(number => network.Start($"node-{number}")).ToList();
+        network.Introduce();
+        await using var host = await Host.StartAsync(system: nodes[0].System);
+        host.Circuits.UpdatePeer("node-2", Testing.VirtualNode.AddressOf("node-2") + "-misspelt");
+        await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
+
+        Send("node-2", 112);
+        await Expect(page.Page.Locator("#troubles li")).ToContainTextAsync("112 messages lost", Patient);
+        await Expect(page.Page.Locator("#troubles .pill")).ToHaveTextAsync("Losing");
+        await Expect(page.Page.Locator(".verdict")).ToContainTextAsync("Degraded", Patient);
+        await page.PictureAsync("lost");
+
+        nodes[1].Kill();
+        nodes[2].IsPaused = true;
+        Send("node-3", 75);
+        await Expect(page.Page.Locator(".verdict")).ToContainTextAsync("No quorum", Patient);
+        await Expect(page.Page.Locator("#troubles")).ToContainTextAsync("75 undelivered", Patient);
+        await Expect(page.Page.Locator("a[href$='#quorumlost']")).ToBeVisibleAsync();
+        await page.PictureAsync("no-quorum");
+        Assert.Empty(page.Errors);
+
+        void Send(string peer, int messages)
+        {
+            for (var i = 0; i < messages; i++)
+                host.Circuits.Send(peer, i);
+            network.Pass(TimeSpan.FromSeconds(15));
+        }
+    }
+
+    [ChromiumFact]
     public async Task Without_members_the_verdict_says_whether_any_peer_is_still_reached()
     {
         await using var host = await Host.StartAsync();

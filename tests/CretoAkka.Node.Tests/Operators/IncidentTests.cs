@@ -1,0 +1,104 @@
+using CretoAkka.Node.Operators;
+using CretoAkka.Testing;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+
+namespace CretoAkka.Node.Tests.Operators;
+
+/// <summary>The node a of three members sends to b, which fails in one way after the other.</summary>
+public sealed class IncidentTests : IAsyncLifetime
+{
+    private readonly VirtualNetwork _network = new()
+    {
+        Seed = 1,
+        Hocon = "creto { session.delivery-timeout = 2s, quorum { fault-model = crash, members { a = 1, b = 1, c = 1 } } }",
+    };
+
+    private readonly List<VirtualNode> _receivers = [];
+    private OperatorViews _views = null!;
+    private int _sent;
+    private int _misdirected;
+
+    private PeerCircuits Circuits => _network.Nodes["a"].Circuits;
+
+    public async Task InitializeAsync()
+    {
+        _views = await OperatorViews.StartAsync(_network.Start("a"));
+        _receivers.Add(_network.Start("b"));
+        _network.Start("c");
+        _network.Introduce();
+    }
+
+    public async Task DisposeAsync()
+    {
+        await _views.DisposeAsync();
+        _network.Dispose();
+    }
+
+    [Fact]
+    public async Task All_views_agree_with_what_happened_through_a_hang_a_kill_a_wrong_target_and_a_lost_quorum()
+    {
+        var healthy = await StepAsync(messages: 20, reached: 3, alert: null);
+        Assert.Equal((10, 0.5), (healthy.Metric("timeout_seconds", "b", "calls"), healthy.Metric("timeout_seconds", "b", "session")));
+        Assert.Equal((10, 0.5), ((double)healthy.JsonOf("b")["callTimeout"]!, (double)healthy.JsonOf("b")["sessionTimeout"]!));
+        Assert.Equal(CircuitText.Time(0.5), healthy.Cell("b", "session timeout"));
+
+        _receivers[^1].IsPaused = true;
+        var hung = await StepAsync(messages: 75, reached: 2, "CircuitOpen");
+        Assert.Equal("75", hung.Cell("b", "undelivered"));
+        Assert.NotEqual(0, (int)hung.JsonOf("b")["timeouts"]!);
+        _receivers[^1].IsPaused = false;
+        await StepAsync(messages: 5, reached: 3, alert: null);
+
+        _receivers[^1].Kill();
+        await StepAsync(messages: 30, reached: 2, "CircuitOpen");
+        _receivers.Add(_network.Start("b"));
+        await StepAsync(messages: 5, reached: 3, alert: null);
+
+        Circuits.UpdatePeer("b", VirtualNode.AddressOf("b") + "-misspelt");
+        _misdirected = 112;
+        var losing = await StepAsync(_misdirected, reached: 3, "MessagesLost");
+        Assert.Equal("Closed, losing messages", losing.Cell("b", "state"));
+        Circuits.UpdatePeer("b", VirtualNode.AddressOf("b"));
+        _network.Pass(TimeSpan.FromMinutes(1));
+        await StepAsync(messages: 5, reached: 3, alert: null);
+
+        _network.Nodes["c"].Kill();
+        await StepAsync(messages: 5, reached: 2, alert: null);
+        _receivers[^1].IsPaused = true;
+        await StepAsync(messages: 9, reached: 1, "PeerSuspected");
+        _receivers[^1].IsPaused = false;
+        _network.Start("c");
+        var healed = await StepAsync(messages: 5, reached: 3, alert: null);
+        Assert.Equal("0", healed.Cell("b", "undelivered"));
+    }
+
+    private static void AssertQuorum(OperatorReading seen, int reached)
+    {
+        Assert.Equal((reached, reached), ((int)seen.Metric("quorum_weight", "reached"), (int)seen.Json["quorum"]!["reached"]!));
+        Assert.StartsWith($"{(reached < 2 ? "No quorum at " : "")}a: {reached} of 3", seen.Table[0], StringComparison.Ordinal);
+        (HealthStatus, string?)[] verdicts =
+            [(HealthStatus.Unhealthy, "QuorumLost"), (HealthStatus.Degraded, "QuorumAtRisk"), (HealthStatus.Healthy, null)];
+        Assert.Equal(verdicts[reached - 1], (seen.Health, (string?)seen.Json["quorum"]!["alert"]));
+    }
+
+    private async Task<OperatorReading> StepAsync(int messages, int reached, string? alert)
+    {
+        for (var i = 0; i < messages; i++)
+            Circuits.Send("b", _sent++);
+        _network.Pass(TimeSpan.FromSeconds(20));
+
+        var seen = await _views.ReadAsync();
+        var json = seen.JsonOf("b");
+        var received = _receivers.Sum(node => node.Received.Messages.Count);
+        var undelivered = _sent - received - _misdirected;
+        Assert.Equal(
+            [received, undelivered, _misdirected],
+            [seen.Metric("queue_outcomes_total", "b", "delivered"), seen.Metric("queue_depth", "b") + seen.Metric("session_outstanding", "b"), seen.Metric("messages_lost_total", "b")]);
+        Assert.Equal((received, undelivered, _misdirected), ((int)json["normal"]!["delivered"]!, (int)json["undelivered"]!, (int)json["lost"]!));
+        Assert.Equal(($"{undelivered}", $"{_misdirected}"), (seen.Cell("b", "undelivered"), seen.Cell("b", "lost")));
+        Assert.Equal(seen.Metric("latency_count", "b", "timeout"), (int)json["timeouts"]!);
+        Assert.Equal(alert, (string?)json["trouble"]?["alert"]);
+        AssertQuorum(seen, reached);
+        return seen;
+    }
+}
