@@ -7,6 +7,10 @@ using static System.StringComparison;
 namespace CretoAkka.Grpc;
 
 /// <summary>Translates between the errors of gRPC and those of a circuit.</summary>
+/// <remarks>
+/// The peer's own Cancelled counts for nothing, and its own DeadlineExceeded counts like the client's. Errors of call
+/// credentials, handlers and parsers count only if they end a unary call after CancellationFailsAfter.
+/// </remarks>
 internal static class CallErrors
 {
     private static readonly string ChannelCode = $"{typeof(GrpcChannel).Namespace}.";

@@ -14,7 +14,18 @@ namespace CretoAkka.Grpc;
 /// <para>
 /// gRPC enforces the deadline of a call. A unary call without a deadline gets the peer's timeout, but at least
 /// <c>adaptive-timeout.base-timeout</c>, and then fails with <see cref="StatusCode.DeadlineExceeded"/>. A stream has no
-/// timeout. Its first response is a success, and nothing after that affects the circuit.
+/// timeout. Its first response is a success. Later ones count only if the stream began while the circuit was half-open
+/// or the peer was suspected, and until that is over.
+/// </para>
+/// <para>
+/// A call that also passes the HTTP handler counts once. That handler's health checks need their own connections. So
+/// let the functions that create the client's handlers return a new one each time, or list the peer in a separate
+/// handler if you build the channel by hand. gRPC's C core resets every GET, so call the health service of such a peer
+/// from a check of your own, without the interceptor.
+/// </para>
+/// <para>
+/// A bare <see cref="RpcException"/> or socket error from your own handlers or credentials looks like the peer's. Wrap
+/// it in another type.
 /// </para>
 /// </remarks>
 /// <example>

@@ -7,6 +7,15 @@ namespace CretoAkka.Http;
 /// <summary>Sets up the health checks of the peers that one client calls or lists. Thread-safe.</summary>
 /// <remarks>
 /// Each check is stored with its peer and not in this class, so a removed peer leaves nothing behind.
+/// <para>
+/// A check has the Host header of the latest request, and goes to its address before any redirect. Only a later request
+/// changes that address, so a peer that can move needs different names in an HTTP client with checks and in a gRPC
+/// client.
+/// </para>
+/// <para>
+/// Any response passes while this node has no quorum, or has cut off more members than the protocol tolerates. The
+/// circuit of a member that stays unready can then close and open repeatedly.
+/// </para>
 /// </remarks>
 /// <param name="circuits">The circuits of this node.</param>
 /// <param name="options">The options of the handler.</param>

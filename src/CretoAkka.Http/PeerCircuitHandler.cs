@@ -13,6 +13,10 @@ namespace CretoAkka.Http;
 /// the circuit. Each request names this node in the header <c>Creto-Peer</c>, which
 /// <see cref="PeerCircuitHttpExtensions.UsePeerHints"/> reads on the server.
 /// </para>
+/// <para>
+/// If you build the chain by hand, put this handler after any that sends requests of its own, or their failures count
+/// for the peer. Its health checks then pass only the handlers after it.
+/// </para>
 /// </remarks>
 /// <example>
 /// <code>

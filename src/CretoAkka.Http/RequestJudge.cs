@@ -5,6 +5,12 @@ using CretoAkka.Calls;
 namespace CretoAkka.Http;
 
 /// <summary>Decides how long a request may take, and how its end counts for its peer. Thread-safe.</summary>
+/// <remarks>
+/// These are no failures of the peer: a body that the caller cannot produce, an HTTP/1.1 connection that is closed
+/// during an upload, a response above the client's own limits, and the failure of another host. Nor is a request that
+/// an HTTP/2 server rejects as malformed, as one too many, or because it wants HTTP/1.1. A peer that treats every
+/// request in one of these ways is cut off only by health checks.
+/// </remarks>
 internal sealed class RequestJudge(PeerCircuitHandlerOptions options, ILoggingAdapter log)
 {
     private int _hasLoggedRedirect;

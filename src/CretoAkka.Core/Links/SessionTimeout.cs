@@ -10,6 +10,11 @@ namespace CretoAkka.Core.Links;
 /// <item>The session's minimum and maximum apply.</item>
 /// <item>The first probe of a half-open circuit gets at least a second.</item>
 /// </list>
+/// <para>
+/// A liar can stay trusted by acknowledging a message now and then, but must answer each marker within the maximum. If
+/// it claims a backlog, it must instead confirm one message in each timeout. If it claims a full mailbox, it stays
+/// trusted, and the messages that wait for room expire.
+/// </para>
 /// </remarks>
 internal sealed class SessionTimeout(LinkCircuit circuit)
 {

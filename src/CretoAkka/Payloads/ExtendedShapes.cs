@@ -6,6 +6,10 @@ namespace CretoAkka.Payloads;
 /// Recognizes the messages whose JSON a node of 1.1.0 or 1.2.0 cannot read whole. With <c>trusted-peers = on</c> such a
 /// node expects them in Akka's form.
 /// </summary>
+/// <remarks>
+/// Writing both forms at least doubles a message's size. Only Akka's form is sent if the two do not fit into a message,
+/// or if the application has replaced Akka's default serializer.
+/// </remarks>
 internal static class ExtendedShapes
 {
     private const int MaxEntries = 1024;

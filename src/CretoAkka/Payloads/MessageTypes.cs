@@ -11,6 +11,12 @@ namespace CretoAkka.Payloads;
 /// The runtime never frees a type that it has constructed. The flat lists are bounded by the size of the table. Lists
 /// of lists multiply with each level, so peers may name only <see cref="MaxNestedLists"/> of them. A liar who uses them
 /// up cannot block a flat list, a registered list, or one that has arrived before.
+/// <para>
+/// Any peer can send simple values, the application's enums, lists with null elements and a Status.Success up to 8
+/// levels deep. It can also use each listed serializer with a string manifest that is not bound to object. A list of
+/// simple values of 1 MiB can allocate about 90 MiB and keep 40 MiB. All peers share <see cref="MaxNestedLists"/>, so
+/// an application registers a type of nested list that a liar must not crowd out.
+/// </para>
 /// </remarks>
 /// <param name="table">The types of the application.</param>
 /// <param name="previous">The instance that this one replaces. Its count of nested lists goes on.</param>

@@ -6,6 +6,10 @@ namespace CretoAkka.Gates;
 /// Tracks the calls that probe one half-open circuit. Decides whether another call may start, and keeps the deadlines
 /// of the running calls. The gate uses it under its lock. The two methods for messages take that lock themselves.
 /// </summary>
+/// <remarks>
+/// A call that may wait longer than the base timeout does not keep shorter ones from probing. Of those whose timeout is
+/// finite, only half-open-max-calls may be unanswered in each base timeout, so many polls can delay the others.
+/// </remarks>
 /// <param name="interval">The minimum time between two calls that probe before the open period is over.</param>
 /// <param name="gateLock">The lock of the gate.</param>
 internal sealed class CallProbes(TimeSpan interval, Lock gateLock)
