@@ -102,10 +102,10 @@ public sealed class UseTests(PackageFeed feed)
             PackageFeed.Version, await Command.RunAsync(creto, folder, "--version"), StringComparison.Ordinal);
     }
 
-    // The one command of the README that begins so, as it stands there.
+    // Runs the one command with this beginning, as the README or the page of the packages has it.
     private static Task<string> ReadmeAsync(string folder, string beginning)
     {
-        var line = Pages.FencesIn("sh").Where(fence => fence.Page == "README.md")
+        var line = Pages.FencesIn("sh").Where(fence => fence.Page is "README.md" or "docs/package.md")
             .SelectMany(fence => fence.Text.Split('\n'))
             .Single(line => line.StartsWith(beginning, StringComparison.Ordinal));
         var words = line.Split(' ').Select(word => word.Trim('"').Replace("$PWD", folder, StringComparison.Ordinal));
