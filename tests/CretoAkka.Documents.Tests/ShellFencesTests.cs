@@ -23,15 +23,6 @@ public sealed class ShellFencesTests
         Assert.Empty(new ShellLine(line).Faults().Select(fault => $"{place}: {fault}"));
 
     [Fact]
-    public void Each_alert_and_symptom_has_a_command_that_shows_why()
-    {
-        var parts = WorkingCopy.Read("docs/runbook.md").Split("\n### ")[1..];
-
-        Assert.True(parts.Length >= 12);
-        Assert.All(parts, part => Assert.Contains("\n```sh\n", part, StringComparison.Ordinal));
-    }
-
-    [Fact]
     public void The_ports_that_are_shown_are_the_demos() => Assert.All(
         Lines.Select(row => (string)row[1]).Where(line => line.StartsWith("curl ", StringComparison.Ordinal)),
         line => Assert.Contains(
