@@ -6,17 +6,15 @@ namespace CretoAkka.Documents.Tests;
 
 /// <summary>Diagrams are drawn, and the pictures have all that is written.</summary>
 /// <remarks>
-/// The renderer passes over a line that it cannot read, so these tests count what it drew. It also accepts a few lines
-/// that Mermaid refuses, such as an arrow to <c>end</c>: <see cref="DiagramsTests"/> find those.
+/// The renderer passes over a line that it cannot read, so these tests count what it drew.
 /// </remarks>
 public sealed partial class DrawnDiagramsTests
 {
     private const int PatienceMilliseconds = 10_000;
 
-    [Theory]
-    [MemberData(nameof(DiagramsTests.Diagrams), MemberType = typeof(DiagramsTests))]
-    public void A_diagram_is_drawn_with_its_arrows_and_its_words(string place, string text) =>
-        Assert.Equal((place, ""), (place, Fault(text, [.. WordsOf(text)])));
+    [Fact]
+    public void Each_diagram_is_drawn_with_its_arrows_and_its_words() =>
+        Assert.All(Pages.FencesIn("mermaid"), fence => Assert.Equal("", Fault(fence.Text, [.. WordsOf(fence.Text)])));
 
     // Empty: a picture with an arrow for each that is written, and with each word.
     private static string Fault(string text, IReadOnlyCollection<string> words)

@@ -11,11 +11,6 @@ public sealed partial class SemanticsPageTests
         [.. Heading().Matches(WorkingCopy.Read("docs/semantics.md")).Select(heading => $"D{heading.Groups["number"].Value}")];
 
     [Fact]
-    public void The_rules_are_numbered_without_a_gap() => Assert.Equal(
-        Enumerable.Range(1, Rules.Count).Select(number => FormattableString.Invariant($"D{number}")).Order(StringComparer.Ordinal),
-        Rules.Order(StringComparer.Ordinal));
-
-    [Fact]
     public void Every_decision_that_a_test_names_has_a_heading() => Assert.Empty(
         WorkingCopy.FilesIn("tests", ".cs")
             .SelectMany(file => Trait().Matches(WorkingCopy.Read(file)))

@@ -29,19 +29,6 @@ internal static partial class Texts
         where match.Value is not ("127.0.0.1" or "0.0.0.0")
         select (line.Index + 1, match.Value);
 
-    /// <summary>The lines that stand inside code fences.</summary>
-    public static IEnumerable<string> FencedLines(string markdown)
-    {
-        var inside = false;
-        foreach (var line in markdown.Split('\n'))
-        {
-            if (line.TrimStart().StartsWith("```", StringComparison.Ordinal))
-                inside = !inside;
-            else if (inside)
-                yield return line;
-        }
-    }
-
     [GeneratedRegex(
         @"(?<![\w.}*)])/(home|root|work|tmp|Users|mnt|opt)/[\w.]+|(?<!\w)[A-Za-z]:\\+(Users|Windows|Program)\b",
         RegexOptions.ExplicitCapture, PatienceMilliseconds)]

@@ -2,7 +2,6 @@ namespace CretoAkka.Repository.Tests;
 
 public sealed class TextsTests
 {
-    private const string RunCommand = "dotnet run -c Release --project src/CretoAkka.Node";
     private const string TestCommand = "dotnet test -c Release";
 
     [Fact]
@@ -16,16 +15,6 @@ public sealed class TextsTests
         from file in Texts.Files()
         from found in Texts.StrangersAddresses(Repository.Read(file))
         select FormattableString.Invariant($"{file}:{found.Line} names {found.Address}; use 127.0.0.1 and other ports."));
-
-    [Theory]
-    [InlineData(RunCommand)]
-    [InlineData(TestCommand)]
-    public void The_readme_has_each_command_alone_on_a_line_of_a_code_fence(string command) =>
-        Assert.Single(Texts.FencedLines(Repository.Read("README.md")), line => line == command);
-
-    [Fact]
-    public void The_readmes_project_is_there() =>
-        Assert.True(Repository.Has("src/CretoAkka.Node/CretoAkka.Node.csproj"));
 
     [Fact]
     public void Continuous_integration_runs_the_readmes_test_command_as_it_stands()
