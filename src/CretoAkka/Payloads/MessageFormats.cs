@@ -44,7 +44,7 @@ internal sealed class MessageFormats(AdmittedSerializers serializers, MessageTab
             return new();
         foreach (var member in shape.SentDespiteIgnore.Where(member => _warned.TryAdd(member, true)))
             log.Warning(
-                "[JsonIgnore] has no effect on {Member}, because nodes of 1.1.0 need that member. To keep it off the "
+                "[JsonIgnore] has no effect on {Member}, because nodes of 1.1.0 need that field. To keep it off the "
                 + "wire, give its parameter a default value, or make its setter private",
                 member);
         return new() { Shape = shape, IsValue = MemberTypes.IsValue(type) };

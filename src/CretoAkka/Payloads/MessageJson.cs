@@ -76,7 +76,7 @@ internal sealed class MessageJson(MessageTable table, MessageTypes? previous = n
         {
             _ when mayHaveBrokenText => "use bytes for a text that holds half of a surrogate pair",
             _ when member is null || MemberTypes.IsOfFramework(member.DeclaringType!) => null,
-            _ => "make that member a constructor parameter that is stored unchanged, or mark it with [JsonInclude]"
+            _ => "make that field a constructor parameter that is stored unchanged, or mark it with [JsonInclude]"
                 + " (with [JsonIgnore], if it is a cache)",
         };
         throw new ObstacleException(new Flaw($"{what} would arrive changed", fix) { DefeatsAkka = true });

@@ -105,7 +105,7 @@ internal sealed class MessageRules
             || MarkedConstructor.Of(json.Type) is not null;
         InspectConstructor(name, json);
         foreach (var member in json.Properties)
-            InspectProperty(member, $"the member '{member.Name}' of {name}");
+            InspectProperty(member, $"the field '{member.Name}' of {name}");
     }
 
     private void InspectProperty(JsonPropertyInfo member, string name)
@@ -149,7 +149,7 @@ internal sealed class MessageRules
         }
         var bound = json.Properties.Select(member => member.AssociatedParameter?.Name).ToHashSet();
         foreach (var lost in constructor.GetParameters().Where(parameter => !bound.Contains(parameter.Name)))
-            Add($"the constructor of {name} takes '{lost.Name}', which is not a public member");
+            Add($"the constructor of {name} takes '{lost.Name}', which is not a public field or property");
     }
 
     private void InspectMember(Type type, string member)

@@ -49,7 +49,7 @@ internal static class StateFields
 
     /// <summary>Names a member and its class for a refusal.</summary>
     public static string Describe(MemberInfo member) =>
-        $"the member '{NameOf(member)}' of {TypeNames.Of(member.DeclaringType!)}";
+        $"the field '{NameOf(member)}' of {TypeNames.Of(member.DeclaringType!)}";
 
     /// <summary>Returns whether members of a type never hold state.</summary>
     public static bool IsCacheType(Type type) =>

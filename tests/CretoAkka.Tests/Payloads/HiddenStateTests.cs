@@ -22,7 +22,7 @@ public sealed class HiddenStateTests : CodecTest
     {
         var trusting = new PayloadCodec(Node, 1000, Table, trustsPeers: true);
 
-        Assert.Matches($"the member '{member}' of .* would arrive changed", Refusal(message));
+        Assert.Matches($"the field '{member}' of .* would arrive changed", Refusal(message));
         Assert.Equal("7", $"{trusting.Read(Write(trusting, message))}");
     }
 

@@ -163,11 +163,11 @@ public sealed class JsonMessagesTests : IDisposable
 
     public static TheoryData<object, string> Flawed => new()
     {
-        { new Anything(1), $"the member 'Body' of {Here}Anything is of type object, which allows anything" },
-        { new Addressed(ActorRefs.Nobody), $"the member 'From' of {Here}Addressed is of type Akka.Actor.IActorRef, of which no subtype is a known message" },
+        { new Anything(1), $"the field 'Body' of {Here}Anything is of type object, which allows anything" },
+        { new Addressed(ActorRefs.Nobody), $"the field 'From' of {Here}Addressed is of type Akka.Actor.IActorRef, of which no subtype is a known message" },
         { new Holder(new Unregistered(1)), "a registration is missing" },
-        { new Outer(new Anything(1)), $"the member 'Body' of {Here}Anything is of type object, which allows anything" },
-        { new Numbered([[1]]), $"the member 'All' of {Here}Numbered is a set of byte[], whose hash codes a peer can make collide" },
+        { new Outer(new Anything(1)), $"the field 'Body' of {Here}Anything is of type object, which allows anything" },
+        { new Numbered([[1]]), $"the field 'All' of {Here}Numbered is a set of byte[], whose hash codes a peer can make collide" },
         { new Twofold(1), $"{Here}Twofold does not have exactly one public constructor" },
         { new Converted(1), $"{Here}Converted is a collection, or has a JSON converter of its own" },
     };

@@ -17,7 +17,7 @@ public sealed class RegistrationCheckTests : VirtualNetworkTest
         Network.Pass(Ms(3000));
 
         Assert.StartsWith(
-            $"1 of the registered types cannot be sent. {GetType()}.Subscribe cannot be sent, because the member 'Subscriber'",
+            $"1 of the registered types cannot be sent. {GetType()}.Subscribe cannot be sent, because the field 'Subscriber'",
             Assert.Single(atStart),
             StringComparison.Ordinal);
         Assert.Contains("set creto.session.trusted-peers = on", atStart[0], StringComparison.Ordinal);

@@ -29,7 +29,7 @@ public sealed class UnchangedMessageTests : CodecTest
     [MemberData(nameof(Changed))]
     public void A_message_that_would_arrive_changed_is_refused_with_the_member_and_the_fix(object message, string member, string type) =>
         Assert.Contains(
-            $"the member '{member}' of {GetType()}.{type} would arrive changed. To send it, make that member a constructor parameter"
+            $"the field '{member}' of {GetType()}.{type} would arrive changed. To send it, make that field a constructor parameter"
             + " that is stored unchanged, or mark it with [JsonInclude] (with [JsonIgnore], if it is a cache).",
             Refusal(message),
             StringComparison.Ordinal);
