@@ -37,7 +37,7 @@ internal static class MemoryCases
             MostRounds = LongRounds,
         };
         yield return new Comparison(
-            "memory/six-metrics", "with the seed's six metrics, scraped",
+            "memory/six-metrics", "with the six core metrics, scraped",
             Work.Figure("a peer", times => PerPeer(times, Six)), seed,
             3.4)
         {
