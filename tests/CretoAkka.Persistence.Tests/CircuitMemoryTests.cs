@@ -132,12 +132,14 @@ public sealed class CircuitMemoryTests : IDisposable
     }
 
     [Theory]
-    [InlineData("directory", "/dev/null/x", "a directory that this process can write to")]
+    [InlineData("directory", "FILE/x", "a directory that this process can write to")]
     [InlineData("snapshot-store", "akka.persistence.snapshot-store.inmem", "a store that outlives the process")]
     [InlineData("snapshot-store", "akka.persistence.no-snapshot-store", "a store that outlives the process")]
     [InlineData("snapshot-store", "akka.persistence.snapshot-store.sql", "the path of a snapshot store")]
     public void A_store_that_is_not_durable_is_refused_at_the_start(string key, string value, string expected)
     {
+        // No operating system can create a directory below a file.
+        value = value.Replace("FILE", GetType().Assembly.Location.Replace('\\', '/'), StringComparison.Ordinal);
         using var system = Start($"creto.memory {{ directory = \"\", {key} = \"{value}\" }}");
 
         var refused = Assert.Throws<CretoConfigurationException>(() => PeerCircuits.Get(system));

@@ -43,7 +43,7 @@ public sealed class ReturnTests
     [Fact]
     public void The_table_has_a_row_for_each_size_and_way_to_be_lost()
     {
-        var output = new StringWriter();
+        var output = new StringWriter { NewLine = "\n" };
         ReturnTable.Write(output, [4]);
         var rows = output.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries)[^2..];
         Assert.StartsWith("      4  network ", rows[0], StringComparison.Ordinal);
