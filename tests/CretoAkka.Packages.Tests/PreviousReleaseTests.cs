@@ -10,16 +10,16 @@ public sealed class PreviousReleaseTests(PackageFeed feed)
     private static readonly string[] Libraries =
         ["CretoAkka.Authentication", "CretoAkka.Hosting", "CretoAkka.Prometheus", "CretoAkka.Testing"];
 
-    [Fact]
+    [HistoryFact]
     public Task A_binary_of_0_1_0_behaves_the_same_on_the_assemblies_of_today() => CompareAsync("97f9eeb");
 
-    [Fact]
+    [HistoryFact]
     public Task A_binary_of_1_0_0_behaves_the_same_on_the_assemblies_of_today() => CompareAsync("5db55b18");
 
-    [Fact]
+    [HistoryFact]
     public Task A_binary_of_1_1_0_behaves_the_same_on_the_assemblies_of_today() => CompareAsync("4a1982ae");
 
-    [Fact]
+    [HistoryFact]
     public async Task A_raft_whose_other_follower_runs_1_1_0_elects_by_its_timer_and_logs_no_error()
     {
         var sources = WorkingCopy.FilesIn("src/samples/ActorRaft", ".cs").ToArray();
@@ -46,7 +46,7 @@ public sealed class PreviousReleaseTests(PackageFeed feed)
             Assert.DoesNotContain(lines, line => line.Contains("seems to have failed", StringComparison.Ordinal));
     }
 
-    [Fact]
+    [HistoryFact]
     public async Task A_node_of_1_2_0_refuses_a_message_for_another_actor_and_its_target_does_not_get_it()
     {
         var (before, today) = await BuildBothAsync("808ebde5", ["CretoAkka"], "tests/CretoAkka.Packages.Tests/SeveralActors.cs.in");
