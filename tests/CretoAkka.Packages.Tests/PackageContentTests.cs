@@ -63,6 +63,14 @@ public sealed class PackageContentTests(PackageFeed feed)
             Dependencies("CretoAkka.Testing"));
     }
 
+    [Fact]
+    public void A_package_needs_the_exact_version_of_our_other_packages()
+    {
+        var own = Libraries.SelectMany(DependencyElements).Where(element => feed.Packages.ContainsKey(element.Attribute("id")!.Value));
+
+        Assert.Equal([$"[{PackageFeed.Version}]"], own.Select(element => element.Attribute("version")!.Value).Distinct());
+    }
+
     // The tool's logger depends on Akka.Hosting.
     [Fact]
     public void Only_the_packages_with_builder_calls_bring_a_host_and_none_a_logger()
@@ -132,13 +140,12 @@ public sealed class PackageContentTests(PackageFeed feed)
         return XDocument.Load(text).Root!.Elements().Single(element => element.Name.LocalName == "metadata");
     }
 
-    private IEnumerable<string> Dependencies(string package)
+    private IEnumerable<string> Dependencies(string package) =>
+        DependencyElements(package).Select(element => element.Attribute("id")!.Value).Order(StringComparer.Ordinal);
+
+    private XElement[] DependencyElements(string package)
     {
         using var zip = ZipFile.OpenRead(feed.Packages[package]);
-        return
-        [
-            .. Metadata(zip).Descendants().Where(element => element.Name.LocalName == "dependency")
-                .Select(element => element.Attribute("id")!.Value).Order(StringComparer.Ordinal),
-        ];
+        return [.. Metadata(zip).Descendants().Where(element => element.Name.LocalName == "dependency")];
     }
 }
