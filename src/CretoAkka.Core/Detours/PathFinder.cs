@@ -10,6 +10,9 @@ namespace CretoAkka.Core.Detours;
 /// whose timeout may be longer than the protocol's election timeout. During a detour, a
 /// <see cref="DirectLinkCheck"/> decides when to return. Call <see cref="Advance"/> after every event, and at
 /// <see cref="NextDue"/>.
+/// <para>
+/// A link that is slower than 1 Mbit/s can be taken for a failed one.
+/// </para>
 /// </remarks>
 /// <param name="paths">The paths to the member.</param>
 /// <param name="minTimeout">The shortest silence that begins a search.</param>

@@ -7,6 +7,11 @@ namespace CretoAkka.Core.Streams;
 /// <remarks>
 /// A session that sees no confirmations cannot tell by itself whether its deliveries wait behind others, or are lost.
 /// The numbers show the order, also for deliveries that have ended or whose sender has gone.
+/// <para>
+/// Progress is an estimate. Confirmations of other senders' earlier messages can hide one hung worker for a while, and
+/// a lying peer can keep its circuit closed by claiming progress. Progress does not bound the target's backlog either:
+/// substitutable messages with an expiry can let it grow without a limit.
+/// </para>
 /// </remarks>
 internal sealed class DeliveryProgress
 {

@@ -8,6 +8,10 @@ namespace CretoAkka.Channels;
 /// Counts the messages in one peer's queue that were meant for other peers. They have a share of the queue, so that
 /// neither they nor the peer's own messages starve. Used only by the actor of the peer's circuit.
 /// </summary>
+/// <remarks>
+/// Relayed votes get a quarter of <c>max-queue-bytes</c>, and after the grace period also a quarter of
+/// <c>max-queue-size</c>. They are dropped before this node's own messages.
+/// </remarks>
 internal sealed class RedirectedShare(FallbackSettings settings, OutboundQueue<Outgoing> queue)
 {
     /// <summary>The share is the limit of the queue, divided by this number.</summary>

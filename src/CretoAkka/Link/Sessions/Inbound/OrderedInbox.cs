@@ -14,6 +14,10 @@ namespace CretoAkka.Sessions.Inbound;
 /// a message if an earlier message is missing, if the target actor does not exist yet, or if this node has no room.
 /// The sender still has the discarded message, and retransmits it.
 /// </summary>
+/// <remarks>
+/// A bulk message can be delivered twice if the target is missing and frames overtake each other. That never happens on
+/// a single TCP connection.
+/// </remarks>
 internal sealed class OrderedInbox : Inbox
 {
     private readonly NodeContext _node;
