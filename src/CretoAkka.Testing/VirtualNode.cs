@@ -76,7 +76,7 @@ public sealed class VirtualNode : IDisposable
     /// <summary>The circuits of the node.</summary>
     public PeerCircuits Circuits { get; }
 
-    /// <summary>The clock of the node.</summary>
+    /// <summary>The clock of the node. It begins anew with each start, except after <see cref="Kill"/>.</summary>
     public TimeProvider Time { get; }
 
     /// <summary>The actor that receives the messages of peers.</summary>
@@ -106,8 +106,8 @@ public sealed class VirtualNode : IDisposable
     ];
 
     /// <summary>
-    /// Whether the node is paused, like a process that hangs. Its timers stop, and messages to the node wait. When the
-    /// node resumes, its clock catches up in one step.
+    /// Whether the node is paused, like a process that hangs. Its timers stop, and messages from other nodes wait, but
+    /// its actors still handle local messages. When the node resumes, its clock catches up in one step.
     /// </summary>
     public bool IsPaused { get; set; }
 

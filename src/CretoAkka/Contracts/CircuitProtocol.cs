@@ -205,12 +205,12 @@ public static class CircuitProtocol
     public sealed record CircuitClosed(PeerId Peer, TransitionCause Cause, CircuitStats Stats) : IEvent;
 
     /// <summary>
-    /// The circuit closed, and the messages that wait for the peer are about to be sent. Or the circuit had to stay
-    /// closed, and its peer is no longer suspected because it answers again. Not published if the circuit closed only
-    /// because a less healthy peer took its slot in the isolation budget.
+    /// The circuit closed. Or the circuit had to stay closed, and its peer is no longer suspected because it answers
+    /// again. Not published if the circuit closed only because a less healthy peer took its slot in the isolation
+    /// budget, nor after a restart of the peer that opened no circuit.
     /// </summary>
     /// <remarks>
-    /// Use this event to replace waiting messages by a summary: see <see cref="PeerCircuits.AdvanceWatermark"/>.
+    /// The queue does not wait for subscribers, so call <see cref="PeerCircuits.AdvanceWatermark"/> at each checkpoint.
     /// </remarks>
     /// <param name="Peer">The peer that can be used again.</param>
     public sealed record PeerRecovered(PeerId Peer) : IEvent;

@@ -44,6 +44,7 @@ public sealed record MessageTraits
     /// <summary>
     /// How long the message may wait before it is dropped. Must be longer than zero, or the message is refused. If null
     /// or longer than <c>fallback.max-queue-time</c>, the message may wait for <c>fallback.max-queue-time</c>.
+    /// A message that expires after it was sent may still arrive.
     /// </summary>
     public TimeSpan? Expiry { get; init; }
 

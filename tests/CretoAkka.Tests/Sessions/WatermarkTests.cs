@@ -95,7 +95,7 @@ public sealed class WatermarkTests : VirtualNetworkTest
 
     [Fact]
     [Trait("Decision", "D18")]
-    public void A_subscriber_to_PeerRecovered_can_replace_the_backlog_before_it_is_sent()
+    public void A_synchronous_subscriber_to_PeerRecovered_can_replace_the_backlog_before_it_is_sent()
     {
         var (a, b) = Joined();
         Quarantine(a, B);
