@@ -43,6 +43,24 @@ public sealed class PeersOfOneNodeTests : TwoNodes
     }
 
     [Fact]
+    public void With_nine_peers_a_message_whose_acknowledgement_was_lost_can_arrive_twice()
+    {
+        Network.Start("b");
+        Network.Start("a");
+        var peers = Enumerable.Range(0, 9).Select(i => $"peer-{i}").ToList();
+        peers.ForEach(peer => A.Circuits.AddPeer(peer, VirtualNode.AddressOf("b")));
+        var sent = 0;
+
+        Pass(5, () =>
+        {
+            Network.Wire("b", "a").IsCut = sent % 7 == 0;
+            peers.ForEach(peer => A.Circuits.Send(peer, sent++));
+        });
+
+        Assert.NotEqual(Numbers.Distinct().Count(), Numbers.Count());
+    }
+
+    [Fact]
     public void Two_peers_may_name_the_same_actor()
     {
         StartReceiver();

@@ -1,0 +1,52 @@
+using CretoAkka.Core.Circuits;
+
+namespace CretoAkka.Delivery.Tests;
+
+[Trait("Decision", "D18")]
+public sealed class CongestedLinkTests : TwoNodes
+{
+    private VirtualWire Wire => Network.Wire("a", "b");
+
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, 1)]
+    public void A_delay_of_seconds_opens_no_circuit_while_earlier_messages_are_acknowledged(bool isGradual, int trips)
+    {
+        Start();
+
+        for (var i = 0; i < 20; i++)
+        {
+            Wire.Latency = Seconds(isGradual ? 0.2 * i : 4);
+            Send(i, 1);
+            Pass(0.01);
+        }
+        Pass(3);
+
+        Assert.Equal(trips, A.Circuits.GetStats("b").Trips);
+        SetRoundTrip(0.01);
+        Drain();
+        Assert.Equal(Enumerable.Range(0, 20), Numbers);
+    }
+
+    [Theory]
+    [InlineData(true, CircuitState.Closed)]
+    [InlineData(false, CircuitState.Open)]
+    public void A_link_that_stalls_repeatedly_gets_more_time(bool stalls, CircuitState state)
+    {
+        Start();
+        var sent = 0;
+        for (var i = 0; i < 4; i++)
+        {
+            Wire.IsFrozen = stalls;
+            Pass(0.8, () => Send(sent++, 1));
+            Wire.IsFrozen = false;
+            Pass(15, () => Send(sent++, 1));
+        }
+
+        Wire.IsFrozen = true;
+        Pass(1.3, () => Send(sent++, 1));
+
+        Assert.Equal(state, State);
+        Network.PassUntil(() => State == CircuitState.Open, Seconds(4));
+    }
+}
