@@ -54,6 +54,9 @@ public sealed class Raft : ReceiveActor, IWithTimers
     // This many peers form a majority with this node.
     private int PeersNeeded => (_peers.Length + 1) / 2;
 
+    // Akka restarts an actor after an exception. With an empty log, it could elect a leader without committed writes.
+    protected override void PostRestart(Exception reason) => Context.Stop(Self);
+
     private void OnStart(Start start)
     {
         _peers = start.Peers;

@@ -1,5 +1,7 @@
+using Akka.Actor;
 using CretoAkka.Configuration;
 using Xunit.Abstractions;
+using static ActorRaft.RaftProtocol;
 
 namespace CretoAkka.Tests.Elections;
 
@@ -39,6 +41,22 @@ public class ElectionTests(ITestOutputHelper output)
 
         static CretoConfiguration Detours(string value) =>
             CretoConfiguration.Reference.WithText($"creto {{ session.detours = {value}, quorum.fault-model = crash }}", "test");
+    }
+
+    [Fact]
+    public void A_member_that_has_thrown_an_exception_never_votes_again()
+    {
+        using var raft = new VirtualRaft(seed: 1);
+        var member = raft.Network.Nodes[raft.AnyBut(raft.Leader)];
+        var candidate = new RecordingRef(member.System);
+
+        member.Replica.Tell(new Append(raft.Term, After: -1, AfterTerm: 0, [], CommitIndex: 0), ActorRefs.NoSender);
+        member.Replica.Tell(new RequestVote(raft.Term + 1, LastIndex: int.MaxValue, raft.Term), candidate);
+        raft.Pass(1000);
+
+        Assert.NotEmpty(member.Errors);
+        Assert.Empty(candidate.Messages);
+        raft.PassUntilCommit();
     }
 
     [Fact]

@@ -45,6 +45,8 @@ internal sealed class VirtualRaft : IDisposable
 
     public string Leader => Leaders.MaxBy(leader => leader.Term).Node;
 
+    public long Term => Leaders.Max(leader => leader.Term);
+
     public string[] Living => Array.FindAll(Names, name => !Network.Nodes[name].IsDead);
 
     public string AnyBut(string node) => Random.GetItems<string>([.. Living.Where(name => name != node)], 1)[0];
