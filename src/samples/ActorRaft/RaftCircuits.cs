@@ -40,6 +40,7 @@ public static class RaftCircuits
         circuits.DeclareTraits<VoteGranted>(_ => Newest("vote") with { Class = MessageClass.Critical });
         circuits.DeclareTraits<Append>(append => append.Entries is [] ? Newest("heartbeat") : expiring);
         circuits.DeclareTraits<AppendReply>(_ => Newest("append-reply"));
+        circuits.DeclareTraits<Write>(_ => expiring); // A follower forwards writes to its leader.
     }
 }
 

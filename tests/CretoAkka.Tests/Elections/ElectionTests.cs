@@ -60,6 +60,14 @@ public class ElectionTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void A_forwarded_write_that_meets_a_long_cut_is_never_committed() =>
+        Assert.DoesNotContain(Seeds, seed => CommitsLate(seed, (wire, isFaulty) => wire.IsCut = isFaulty));
+
+    [Fact]
+    public void A_forwarded_write_that_the_network_holds_can_still_commit_late() =>
+        Assert.Contains(Seeds, seed => CommitsLate(seed, (wire, isFaulty) => wire.IsFrozen = isFaulty));
+
+    [Fact]
     public void Random_faults_never_elect_two_leaders_in_a_term_or_lose_a_committed_entry() => Assert.All(Seeds, seed =>
     {
         using var raft = new VirtualRaft(seed, size: seed % 2 == 0 ? 5 : 3);
@@ -98,6 +106,21 @@ public class ElectionTests(ITestOutputHelper output)
                 break;
         }
         raft.Pass(raft.Random.Next(1000));
+    }
+
+    // A follower forwards a write just as its outgoing links fail for 5 s.
+    private static bool CommitsLate(int seed, Action<VirtualWire, bool> setFault)
+    {
+        using var raft = new VirtualRaft(seed);
+        var follower = raft.AnyBut(raft.Leader);
+        var wires = raft.Names.Select(node => raft.Network.Wire(follower, node)).ToList();
+        wires.ForEach(wire => setFault(wire, true));
+        raft.Network.Nodes[follower].Replica.Tell(new Write("late"), ActorRefs.NoSender);
+        raft.Pass(5000);
+        wires.ForEach(wire => setFault(wire, false));
+        raft.Pass(5000);
+        var log = raft.LogOf(raft.Leader);
+        return log.Entries.Take(log.CommitIndex).Any(entry => entry.Value == "late");
     }
 
     private static void CutFollower(VirtualRaft raft)
