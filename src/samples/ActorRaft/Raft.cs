@@ -84,7 +84,6 @@ public sealed class Raft : ReceiveActor, IWithTimers
             return;
         if (IsLeader)
             RestartElectionTimer();
-        Timers.Cancel("early-election");
         (_term, _votedFor, _leader) = (term, null, null);
         _voters.Clear();
         _followers.Clear();

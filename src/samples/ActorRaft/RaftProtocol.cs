@@ -37,7 +37,7 @@ public static class RaftProtocol
 
     public sealed record Start(IActorRef[] Peers) : INoSerializationVerificationNeeded;
 
-    /// <summary>Starts an election after a delay, unless the term ends or its leader is heard first.</summary>
+    /// <summary>Starts an election after a delay, unless this node first votes or hears a leader.</summary>
     public sealed record StandAfter(TimeSpan Delay, long Term) : INoSerializationVerificationNeeded;
 
     /// <summary>Published on the event stream when this node stands for election.</summary>

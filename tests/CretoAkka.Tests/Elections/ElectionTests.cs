@@ -68,6 +68,21 @@ public class ElectionTests(ITestOutputHelper output)
         Assert.Contains(Seeds, seed => CommitsLate(seed, (wire, isFaulty) => wire.IsFrozen = isFaulty));
 
     [Fact]
+    public void The_next_follower_keeps_its_turn_when_it_refuses_a_stale_candidate() => Assert.All(Seeds, seed =>
+    {
+        using var raft = new VirtualRaft(seed);
+        var firstInTurn = Array.FindAll(raft.Names, name => name != raft.Leader)[raft.Term % 2];
+        raft.Cut(raft.Leader, firstInTurn);
+        raft.Pass(50);
+        raft.Cut(raft.Leader, firstInTurn, isCut: false);
+
+        raft.Kill(raft.Leader);
+
+        Assert.InRange(raft.PassUntilCommit().TotalMilliseconds, 0, 600);
+        Assert.NotEqual(firstInTurn, raft.Leader);
+    });
+
+    [Fact]
     public void Random_faults_never_elect_two_leaders_in_a_term_or_lose_a_committed_entry() => Assert.All(Seeds, seed =>
     {
         using var raft = new VirtualRaft(seed, size: seed % 2 == 0 ? 5 : 3);
