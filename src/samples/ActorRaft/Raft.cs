@@ -39,7 +39,7 @@ public sealed class Raft : ReceiveActor, IWithTimers
         Receive<StandAfter>(OnStandAfter);
         Receive<ElectionDue>(_ => StartElection());
         Receive<RequestVote>(OnRequestVote);
-        Receive<VoteGranted>(OnVote);
+        Receive<VoteGranted>(vote => CountVote(Sender, vote.Term));
         Receive<HeartbeatDue>(_ => Array.ForEach(_peers, Replicate));
         Receive<Write>(OnWrite);
         Receive<Append>(OnAppend);
@@ -51,8 +51,7 @@ public sealed class Raft : ReceiveActor, IWithTimers
 
     private bool IsLeader => Self.Equals(_leader);
 
-    // This many peers form a majority with this node.
-    private int PeersNeeded => (_peers.Length + 1) / 2;
+    private int Majority => (_peers.Length + 1) / 2 + 1;
 
     // Akka restarts an actor after an exception. With an empty log, it could elect a leader without committed writes.
     protected override void PostRestart(Exception reason) => Context.Stop(Self);
@@ -99,6 +98,7 @@ public sealed class Raft : ReceiveActor, IWithTimers
         Context.System.EventStream.Publish(new ElectionStarted(_term));
         foreach (var peer in _peers)
             peer.Tell(new RequestVote(_term, _log.LastIndex, _log.LastTerm));
+        CountVote(Self, _term);
     }
 
     // One vote in each term allows only one leader. The check of the log ensures that it has all committed entries.
@@ -112,9 +112,9 @@ public sealed class Raft : ReceiveActor, IWithTimers
         Sender.Tell(new VoteGranted(_term));
     }
 
-    private void OnVote(VoteGranted vote)
+    private void CountVote(IActorRef voter, long term)
     {
-        if (vote.Term != _term || !_voters.Add(Sender) || _voters.Count != PeersNeeded)
+        if (term != _term || !_voters.Add(voter) || _voters.Count != Majority)
             return;
         SetLeader(Self);
         foreach (var peer in _peers)
@@ -143,6 +143,7 @@ public sealed class Raft : ReceiveActor, IWithTimers
         {
             AddEntry(write.Value);
             _pendingWrites.Enqueue((Sender, new Committed(_log.LastIndex, write.Value)));
+            Commit(); // A group of one gets no replies.
         }
     }
 
@@ -188,8 +189,8 @@ public sealed class Raft : ReceiveActor, IWithTimers
 
     private void Commit()
     {
-        var matches = _followers.Values.Select(follower => follower.MatchIndex);
-        var onMajority = matches.OrderDescending().ElementAt(PeersNeeded - 1);
+        var matches = _followers.Values.Select(follower => follower.MatchIndex).Append(_log.LastIndex);
+        var onMajority = matches.OrderDescending().ElementAt(Majority - 1);
         if (_log.TermAt(onMajority) == _term) // An entry of an earlier term can be replaced even on a majority.
             _log.Commit(onMajority);
         while (_pendingWrites.TryPeek(out var write) && write.Reply.Index <= _log.CommitIndex)

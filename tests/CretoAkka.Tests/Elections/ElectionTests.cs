@@ -83,6 +83,19 @@ public class ElectionTests(ITestOutputHelper output)
     });
 
     [Fact]
+    public void A_group_of_one_commits_a_write_at_once()
+    {
+        using var raft = new VirtualRaft(seed: 1, size: 1);
+        var member = raft.Network.Nodes[raft.Leader];
+        var client = new RecordingRef(member.System);
+
+        member.Replica.Tell(new Write("alone"), client);
+        raft.Network.Settle();
+
+        Assert.Equal("alone", Assert.IsType<Committed>(Assert.Single(client.Messages)).Value);
+    }
+
+    [Fact]
     public void Random_faults_never_elect_two_leaders_in_a_term_or_lose_a_committed_entry() => Assert.All(Seeds, seed =>
     {
         using var raft = new VirtualRaft(seed, size: seed % 2 == 0 ? 5 : 3);
