@@ -14,7 +14,10 @@ public static class RaftCircuits
     public static CretoConfiguration Settings(string self) => CretoConfiguration.Reference
         .WithProfile("raft")
         .WithValue("creto.node", self)
-        .WithValue("creto.session.detours", "on");
+        .WithValue("creto.session.detours", "on")
+        // With the profile's minimum of 2 s, the election timer would notice a hung leader before the circuits do.
+        .WithValue("creto.circuit-breaker.adaptive-timeout.min-timeout", "500ms")
+        .WithValue("creto.session.min-timeout", "500ms");
 
     /// <summary>Declares the members, and returns a reference to each of the others.</summary>
     public static IActorRef[] Connect(ActorSystem system, string[] members, Func<string, string> addressOf)

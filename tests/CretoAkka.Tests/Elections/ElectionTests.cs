@@ -19,8 +19,8 @@ public class ElectionTests(ITestOutputHelper output)
         Assert.InRange(PauseRatio(raft => raft.Kill(raft.Leader)), 0, 1 / 3.0);
 
     [Fact]
-    public void Advice_lengthens_the_pause_after_a_hung_leader_by_at_most_a_quarter() =>
-        Assert.InRange(PauseRatio(raft => raft.Network.Nodes[raft.Leader].IsPaused = true), 0, 1.25);
+    public void Advice_shortens_the_pause_after_a_hung_leader_by_at_least_a_fifth() =>
+        Assert.InRange(PauseRatio(raft => raft.Network.Nodes[raft.Leader].IsPaused = true), 0, 0.8);
 
     [Fact]
     public void A_leader_that_pauses_for_600_ms_causes_no_election() =>
