@@ -2,6 +2,7 @@ using System.Globalization;
 using CretoAkka.Circuits;
 using CretoAkka.Core.Quorums;
 using CretoAkka.Quorums;
+using static System.FormattableString;
 
 namespace CretoAkka.Node.Demo;
 
@@ -49,23 +50,15 @@ internal sealed class PlainView(TextWriter output, Func<TimeSpan> clock) : IRunV
         }
     }
 
+    /// <summary>Sums up the running nodes: the range of their progress, the fullest budget, and all queues.</summary>
     internal static string Summary(RunSnapshot run)
     {
-        var executed = run.Nodes.Select(
-            node => $"{node.Name}={node.Executed?.ToString(CultureInfo.InvariantCulture) ?? "down"}");
-        var cutOff = run.Nodes.Where(node => node.Quorum?.Limit is not null).Select(node => string.Create(
-            CultureInfo.InvariantCulture, $"{node.Name}={node.Quorum!.Used}/{node.Quorum.Limit}"));
-        return $"{run.Headline}; executed {string.Join(' ', executed)}; "
-            + $"cut off {string.Join(' ', cutOff)}; {Waiting(run)}";
-    }
-
-    private static string Waiting(RunSnapshot run)
-    {
-        var peers = run.Nodes.SelectMany(node => node.Peers).Select(peer => peer.Messages).ToList();
-        return string.Create(
-            CultureInfo.InvariantCulture,
-            $"waiting {peers.Sum(m => m.Critical.Waiting)} critical, {peers.Sum(m => m.Normal.Waiting)} normal, ")
-            + string.Create(CultureInfo.InvariantCulture, $"{peers.Sum(m => m.Bulk.Waiting)} bulk");
+        var executed = run.Nodes.Select(node => node.Executed).ToList();
+        var budget = run.Nodes.Select(node => node.Quorum).MaxBy(quorum => quorum?.Used);
+        var waiting = run.Nodes.SelectMany(node => node.Peers).Select(peer => peer.Messages)
+            .Sum(messages => messages.Critical.Waiting + messages.Normal.Waiting + messages.Bulk.Waiting);
+        var cutOff = budget?.Limit is null ? "" : Invariant($"cut off {budget.Used}/{budget.Limit}; ");
+        return Invariant($"{run.Headline}; executed {executed.Min()}-{executed.Max()}; {cutOff}waiting {waiting}");
     }
 
     private void Write(string line)

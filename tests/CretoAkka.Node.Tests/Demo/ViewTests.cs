@@ -73,8 +73,20 @@ public sealed class ViewTests
     }
 
     [Fact]
-    public void A_line_says_what_is_cut_off_of_what_may_be_and_what_waits_of_each_class() => Assert.EndsWith(
-        "cut off node-1=1/1; waiting 1 critical, 4 normal, 2 bulk", PlainView.Summary(Run()), StringComparison.Ordinal);
+    public void A_line_says_what_is_cut_off_of_what_may_be_and_how_many_messages_wait() => Assert.EndsWith(
+        "executed 120-120; cut off 1/1; waiting 7", PlainView.Summary(Run()), StringComparison.Ordinal);
+
+    [Fact]
+    public void A_status_line_fits_into_120_columns_even_after_a_day()
+    {
+        var nodes = Cluster.Names.Select(name => new NodeSnapshot(name, 5_184_000, [Reading, Reading, Reading], Quorum));
+        var run = new RunSnapshot(TimeSpan.FromDays(1), 3_888_000, 1_296_000, TimeSpan.FromMilliseconds(150), [.. nodes]);
+        var output = new StringWriter { NewLine = "" };
+
+        new PlainView(output, () => run.Elapsed).Step(PlainView.Summary(run));
+
+        Assert.InRange(output.ToString().Length, 1, 120);
+    }
 
     [Theory]
     [InlineData(CircuitMode.Automatic, false, "Open")]
