@@ -132,6 +132,14 @@ internal sealed class Cluster : IAsyncDisposable
         }
     }
 
+    /// <summary>Returns the statuses of the replicas that answer.</summary>
+    public async Task<IReadOnlyList<ReplicaProtocol.ReplicaStatus>> StatusesAsync()
+    {
+        var all = await Task.WhenAll(Nodes.Select(
+            node => node.System?.StatusAsync() ?? Task.FromResult<ReplicaProtocol.ReplicaStatus?>(null)));
+        return [.. all.OfType<ReplicaProtocol.ReplicaStatus>()];
+    }
+
     /// <summary>Returns the states of the observers' circuits to <paramref name="peer"/>.</summary>
     public IEnumerable<CircuitState> StatesTowards(string peer) => Observers
         .Where(node => node.Name != peer)

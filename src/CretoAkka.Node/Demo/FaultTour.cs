@@ -21,7 +21,7 @@ internal sealed class FaultTour(Cluster cluster, DemoSettings settings, Action<s
     {
         try
         {
-            say("all replicas are healthy");
+            say((await HealthAsync()).Text);
             await Task.Delay(settings.Before, cancellation);
             await HangAsync(cancellation);
             await Task.Delay(settings.Between, cancellation);
@@ -30,7 +30,7 @@ internal sealed class FaultTour(Cluster cluster, DemoSettings settings, Action<s
             await LieAsync(cancellation);
             await Task.Delay(settings.Between, cancellation);
             await CutLinkAsync(cancellation);
-            say("the tour is over; all replicas are healthy");
+            say($"the tour is over; {(await HealthAsync()).Text}");
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
@@ -72,7 +72,7 @@ internal sealed class FaultTour(Cluster cluster, DemoSettings settings, Action<s
     {
         var (first, started) = (cluster.Nodes[0], Stopwatch.GetTimestamp());
         PeerId? Via() => first.System!.Circuits.GetPeers().Single(peer => peer.Peer == Cluster.Victim).Via;
-        say($"the link between {first.Name} and {Cluster.Victim} is cut; both are healthy");
+        say($"the link between {first.Name} and {Cluster.Victim} is cut; both keep running");
         cluster.CutLink(true);
         var isMasked = await Poll.HoldsAsync(() => Via() is not null, settings.Limit, cancellation);
         Say(isMasked, $"{first.Name} reaches {Cluster.Victim} via {Via()}", "no detour was found", started);
@@ -127,6 +127,8 @@ internal sealed class FaultTour(Cluster cluster, DemoSettings settings, Action<s
             settings.Limit,
             cancellation);
     }
+
+    private async Task<GroupHealth> HealthAsync() => new(await cluster.StatusesAsync());
 
     private void Say(bool good, string yes, string no, long started) => say(string.Create(
         CultureInfo.InvariantCulture,

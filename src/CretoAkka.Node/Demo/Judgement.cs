@@ -45,7 +45,7 @@ internal sealed class Judgement(
     private async Task<Findings> FindAsync(bool agreed) => new()
     {
         Replicas = cluster.Nodes.Length,
-        Statuses = [.. await StatusesAsync()],
+        Statuses = [.. await cluster.StatusesAsync()],
         OpenCircuits = [.. cluster.Nodes.SelectMany(OpenCircuits)],
         Lost = cluster.Ledger.Lost + clients.Sum(client => client.Wrong),
         Agreed = agreed,
@@ -56,13 +56,6 @@ internal sealed class Judgement(
         from pair in node.System?.Circuits.GetStats() ?? new Dictionary<PeerId, CircuitStats>()
         where pair.Value.State != CircuitState.Closed
         select $"{node.Name} to {pair.Key}";
-
-    private async Task<IEnumerable<ReplicaProtocol.ReplicaStatus>> StatusesAsync()
-    {
-        var all = await Task.WhenAll(cluster.Nodes.Select(
-            node => node.System?.StatusAsync() ?? Task.FromResult<ReplicaProtocol.ReplicaStatus?>(null)));
-        return all.OfType<ReplicaProtocol.ReplicaStatus>();
-    }
 }
 
 /// <summary>The state of the cluster at the end of a run, and the checks that it fails. Immutable.</summary>
