@@ -37,7 +37,7 @@ internal sealed class NodeCommands
     private readonly Option<TourKind> _tour = new("--tour")
     {
         Description = "Faults on node-4: none, or default (hang, recover, kill, restart, lie, cut a link). "
-            + "[default: default]",
+            + "Then the primary hangs. [default: default]",
         HelpName = "none|default",
         DefaultValueFactory = _ => TourKind.Default,
         CustomParser = TourText.Parse,

@@ -34,6 +34,8 @@ internal static class Banner
             yield return $"          is killed {Text(demo.Between)} after it is back,";
             yield return $"          restarts with empty memory after at least {Text(demo.DownFor)},";
             yield return $"          lies {Text(demo.Between)} after that, and then loses its link to node-1";
+            if (demo.HangsPrimary)
+                yield return "          at the end, the primary hangs until the others have replaced it";
         }
         yield return options.Duration is { } duration
             ? $"ends:     after {Text(duration)}, or with Ctrl-C"

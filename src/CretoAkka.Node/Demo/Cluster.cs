@@ -73,7 +73,7 @@ internal sealed class Cluster : IAsyncDisposable
             Ledger = ledger,
             Gateway = new GatewaySettings { RetryInterval = settings.ClientRetry, Timeout = settings.ClientTimeout },
             Replica = mode => new ReplicaLife(new Replica(
-                group, SettingsOf(mode), keys.SignerOf(name), keys, store(name))),
+                group, SettingsOf(mode, settings), keys.SignerOf(name), keys, store(name))),
             Registry = global::Prometheus.Metrics.NewCustomRegistry(),
             OnEvent = happened => OnEvent(name, happened),
         };
@@ -167,8 +167,8 @@ internal sealed class Cluster : IAsyncDisposable
         _keys.Dispose();
     }
 
-    private static ReplicaSettings SettingsOf(ReplicaMode mode) => ReplicaSettings.Default with
+    private static ReplicaSettings SettingsOf(ReplicaMode mode, DemoSettings demo) => ReplicaSettings.Default with
     {
-        Mode = mode, Incarnation = Random.Shared.NextInt64(1, long.MaxValue),
+        Mode = mode, Incarnation = Random.Shared.NextInt64(1, long.MaxValue), ViewTimeout = demo.ViewTimeout,
     };
 }

@@ -24,6 +24,8 @@ internal sealed class DemoRun(DemoOptions options, RunConsole console, Func<stri
         {
             var configuration = DemoConfiguration.Load(options.Config);
             var settings = DemoConfiguration.SettingsOf(configuration, options.Config).ScaledTo(options.Duration);
+            if (options.Tour != TourKind.None)
+                settings = settings with { ViewTimeout = FaultTour.ViewTimeout };
             ConfigurationWarnings.Write(configuration, console.Error);
             using var input = RunInput.Open(options.Input, console.Input);
             using var ports = options.HttpPort is { } first

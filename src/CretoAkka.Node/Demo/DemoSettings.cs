@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using CretoAkka.Pbft.Groups;
 using CretoAkka.Replicas.Sections;
 
 namespace CretoAkka.Node.Demo;
@@ -52,6 +53,12 @@ internal sealed record DemoSettings
     /// </summary>
     public required TimeSpan Converge { get; init; }
 
+    /// <summary>How long a backup waits for a request to be executed before it leaves the view.</summary>
+    public TimeSpan ViewTimeout { get; init; } = ReplicaSettings.Default.ViewTimeout;
+
+    /// <summary>Whether the tour ends with a hung primary. A tour that is scaled down has no time for that.</summary>
+    public bool HangsPrimary { get; private init; } = true;
+
     /// <summary>Reads the section.</summary>
     /// <param name="config">The whole configuration.</param>
     /// <param name="source">The source to name in error messages.</param>
@@ -92,6 +99,7 @@ internal sealed record DemoSettings
             LieFor = LieFor * scale,
             CutFor = CutFor * scale,
             Between = Between * scale,
+            HangsPrimary = scale >= 1,
         };
     }
 }

@@ -6,14 +6,21 @@ using CretoAkka.Replicas.Nodes;
 namespace CretoAkka.Node.Demo;
 
 /// <summary>
-/// node-4 hangs, recovers, is killed, restarts empty, lies and is released. Then its link to node-1 is cut. Each fault
-/// lasts for at least its configured time, and until the observers have reacted. The tour then waits for full recovery.
+/// node-4 hangs, recovers, is killed, restarts empty, lies and is released. Then its link to node-1 is cut, and finally
+/// the primary hangs. Each fault lasts for at least its configured time, and until the observers have reacted. The tour
+/// then waits for full recovery.
 /// </summary>
 /// <param name="cluster">The cluster to inject faults into.</param>
 /// <param name="settings">The durations of the steps.</param>
 /// <param name="say">Receives a progress message for each step.</param>
 internal sealed class FaultTour(Cluster cluster, DemoSettings settings, Action<string> say)
 {
+    /// <summary>
+    /// The replicas' view timer during a tour. It outlasts the victim's faults, or the victim would leave the view
+    /// alone, and the advice needs the reports of all three backups.
+    /// </summary>
+    public static readonly TimeSpan ViewTimeout = TimeSpan.FromSeconds(10);
+
     private readonly ReplicaNode _victim = cluster.Nodes.Single(node => node.Name == Cluster.Victim);
 
     /// <summary>Runs the whole tour. Cancellation undoes the active fault.</summary>
@@ -30,6 +37,11 @@ internal sealed class FaultTour(Cluster cluster, DemoSettings settings, Action<s
             await LieAsync(cancellation);
             await Task.Delay(settings.Between, cancellation);
             await CutLinkAsync(cancellation);
+            if (settings.HangsPrimary)
+            {
+                await Task.Delay(settings.Between, cancellation);
+                await HangPrimaryAsync(cancellation);
+            }
             say($"the tour is over; {(await HealthAsync()).Text}");
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
@@ -82,6 +94,39 @@ internal sealed class FaultTour(Cluster cluster, DemoSettings settings, Action<s
         started = Stopwatch.GetTimestamp();
         var isBack = await Poll.HoldsAsync(() => Via() is null, settings.Limit, cancellation);
         Say(isBack, "the detour has ended", "the detour has not ended", started);
+    }
+
+    // The view change also brings back a replica that has left the old view alone.
+    private async Task HangPrimaryAsync(CancellationToken cancellation)
+    {
+        var primary = _victim.Spec.Group.PrimaryOf((await HealthAsync()).View);
+        var backup = cluster.Observers.First(node => node.Name != primary);
+        say($"the primary {primary} hangs; the view timer alone would wait {Cells.Time(settings.ViewTimeout)}");
+        cluster.Network.Freeze(primary);
+        var started = Stopwatch.GetTimestamp();
+        var hasResumed = await Poll.HoldsAsync(() => TryWriteAsync(backup, cancellation), settings.Limit, cancellation);
+        Say(hasResumed, "writes resume", "writes have not resumed", started);
+        say($"{primary} runs again");
+        cluster.Network.Thaw(primary);
+        await Poll.HoldsAsync(
+            async () => cluster.StatesTowards(primary).All(state => state == CircuitState.Closed)
+                && (await HealthAsync()).IsHealthy,
+            settings.Limit,
+            cancellation);
+    }
+
+    // The pause is timed with a new write, because the clients' writes may have been ordered before the fault.
+    private static async Task<bool> TryWriteAsync(ReplicaNode node, CancellationToken cancellation)
+    {
+        try
+        {
+            await node.PutAsync("tour-client", "1"u8.ToArray(), cancellation);
+            return true;
+        }
+        catch (TimeoutException)
+        {
+            return false;
+        }
     }
 
     private static async Task WaitOutAsync(TimeSpan atLeast, long started, CancellationToken cancellation)

@@ -84,6 +84,7 @@ internal static class EventText
             $"{observer}: {e.Peer} is suspected, but stays closed because no more members may be cut off",
         CircuitProtocol.DetourStarted e => $"{observer}: messages for {e.Peer} go via {e.Via}",
         CircuitProtocol.DetourEnded e => $"{observer}: messages for {e.Peer} use the direct link again",
+        QuorumProtocol.PrimarySuspected e => $"{observer}: the circuits advise replacing the primary {e.Primary}",
         QuorumProtocol.EvidenceReported e => $"{observer}: {e.Peer} is proven faulty: {e.Kind}",
         QuorumProtocol.SafetyAlarm e => $"{observer}: alarm: {e.Signers.Count} replicas are proven faulty",
         QuorumProtocol.LocalIsolationSuspected => $"{observer}: this node seems to be cut off, so it opens no circuit",

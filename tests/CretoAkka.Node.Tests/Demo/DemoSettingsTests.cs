@@ -42,6 +42,12 @@ public sealed class DemoSettingsTests
     }
 
     [Theory]
+    [InlineData(59, false)]
+    [InlineData(60, true)]
+    public void The_primary_hangs_only_in_a_tour_of_full_length(int seconds, bool hangs) =>
+        Assert.Equal(hangs, DemoSettings.From(Demo, "demo.conf").ScaledTo(TimeSpan.FromSeconds(seconds)).HangsPrimary);
+
+    [Theory]
     [InlineData("soon")]
     [InlineData("0s")]
     [InlineData("infinite")]
@@ -82,6 +88,14 @@ public sealed class DemoSettingsTests
         usesSockets,
         DemoConfiguration.Load(profile is null ? null : new FileInfo(profile)).ToConfig()
             .HasPath("akka.remote.dot-netty.tcp.transport-class"));
+
+    [Fact]
+    public void The_view_timer_of_the_tour_outlasts_the_hang_and_the_quarantine_by_half()
+    {
+        var settings = DemoSettings.From(Demo, "demo.conf");
+
+        Assert.All([settings.HangFor, settings.LieFor], fault => Assert.True(fault * 1.5 <= FaultTour.ViewTimeout));
+    }
 
     [Fact]
     public void The_banner_fits_into_80_columns()

@@ -136,6 +136,11 @@ public sealed class ViewTests
     }
 
     [Fact]
+    public void The_advice_to_replace_a_primary_is_shown() => Assert.Equal(
+        "node-2: the circuits advise replacing the primary node-1",
+        EventText.Of("node-2", new QuorumProtocol.PrimarySuspected("node-1", View: 0)));
+
+    [Fact]
     public void A_view_prints_nothing_after_it_has_ended()
     {
         var output = new StringWriter();

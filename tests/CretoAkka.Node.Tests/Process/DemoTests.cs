@@ -60,7 +60,7 @@ public sealed class DemoTests : IDisposable
     [Trait("Category", "Long")]
     public async Task The_tour_opens_and_closes_every_observers_circuits_and_quarantines_a_liar_while_users_go_on()
     {
-        await using var node = NodeProcess.Start("--plain");
+        await using var node = NodeProcess.Start("--plain", "--duration", "infinite");
         var urls = Urls(await node.UrlAsync());
         await node.SaysAsync("all replicas are healthy");
         await WriteAndReadAsync(urls, "healthy");
@@ -76,8 +76,11 @@ public sealed class DemoTests : IDisposable
         await node.SaysAsync("node-1 reaches node-4 via node-");
         await WriteAndReadAsync(urls, "detoured");
         await node.SaysAsync("the detour has ended");
-        await node.SaysAsync("the tour is over");
+        await node.SaysAsync("the primary node-");
+        await node.SaysAsync("writes resume after ");
+        await node.SaysAsync("the tour is over; all replicas are healthy");
         await WriteAndReadAsync(urls, "over");
+        node.Interrupt();
 
         Assert.True(await node.ExitAsync() == 0, node.Story);
 
@@ -86,7 +89,7 @@ public sealed class DemoTests : IDisposable
         // If the restarted node-4 dials slowly, it is still on a detour when it lies, and its carriers refuse it.
         var warnings = node.Error.Where(line => !line.EndsWith("from node-4 are dropped: that member is proven faulty", StringComparison.Ordinal)).ToList();
         Assert.NotEmpty(warnings);
-        Assert.All(warnings, line => Assert.True(line.Contains("The direct link to node-", StringComparison.Ordinal), line));
+        Assert.All(warnings, line => Assert.Matches("The direct link to node-|seems to have failed|Too many peers are silent", line));
         Assert.True(Number(node, "opened") >= 6, node.Story);
         Assert.True(Number(node, "recovered") >= 6, node.Story);
         Assert.True(Number(node, "quarantined") == 3, node.Story);
