@@ -1,5 +1,6 @@
 using System.Globalization;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Core.Queues;
 using CretoAkka.Quorums;
 using Spectre.Console;
 
@@ -10,7 +11,7 @@ internal static class Cells
 {
     /// <summary>Explains <see cref="Circuit"/>'s abbreviations.</summary>
     public const string Legend =
-        "after the state: median latency; T: timeout in force; q: waiting critical/normal/bulk messages";
+        "after the state: median latency; T: session timeout; q: undelivered critical/normal/bulk messages";
 
     /// <summary>Explains <see cref="NarrowCircuit"/>.</summary>
     public const string NarrowLegend = "below the state: median latency";
@@ -20,17 +21,15 @@ internal static class Cells
         $"[{ColourOf(reading.Stats)}]{Position(reading.Stats)}[/]\n{Time(reading.LatencyP50)}";
 
     /// <summary>
-    /// Formats a circuit on two lines: state, median latency, current timeout and queue length per message class.
+    /// Formats a circuit on two lines: state, median latency, session timeout and undelivered messages by class.
     /// </summary>
     public static string Circuit(PeerSnapshot reading)
     {
-        var (stats, waiting) = (reading.Stats, reading.Messages);
+        var (stats, messages) = (reading.Stats, reading.Messages);
         return string.Create(
             CultureInfo.InvariantCulture,
             $"[{ColourOf(stats)}]{Position(stats)}[/] {Time(reading.LatencyP50)}\nT {Time(reading.Timeout)}  ")
-            + string.Create(
-                CultureInfo.InvariantCulture,
-                $"q {waiting.Critical.Waiting}/{waiting.Normal.Waiting}/{waiting.Bulk.Waiting}");
+            + $"q {Undelivered(messages.Critical)}/{Undelivered(messages.Normal)}/{Undelivered(messages.Bulk)}";
     }
 
     /// <summary>Formats the isolated weight and its limit, with any peers that are proven faulty below.</summary>
@@ -52,6 +51,9 @@ internal static class Cells
         { TotalMilliseconds: >= 10 } t => string.Create(CultureInfo.InvariantCulture, $"{t.TotalMilliseconds:0} ms"),
         { } t => string.Create(CultureInfo.InvariantCulture, $"{t.TotalMilliseconds:0.0} ms"),
     };
+
+    private static string Undelivered(ClassStats queue) =>
+        (queue.Waiting + queue.InFlight).ToString(CultureInfo.InvariantCulture);
 
     private static string Position(in CircuitStats stats) => stats switch
     {

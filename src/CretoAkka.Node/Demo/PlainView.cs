@@ -55,10 +55,9 @@ internal sealed class PlainView(TextWriter output, Func<TimeSpan> clock) : IRunV
     {
         var executed = run.Nodes.Select(node => node.Executed).ToList();
         var budget = run.Nodes.Select(node => node.Quorum).MaxBy(quorum => quorum?.Used);
-        var waiting = run.Nodes.SelectMany(node => node.Peers).Select(peer => peer.Messages)
-            .Sum(messages => messages.Critical.Waiting + messages.Normal.Waiting + messages.Bulk.Waiting);
+        var pending = run.Nodes.SelectMany(node => node.Peers).Sum(peer => peer.Queued + peer.Messages.Outstanding);
         var cutOff = budget?.Limit is null ? "" : Invariant($"cut off {budget.Used}/{budget.Limit}; ");
-        return Invariant($"{run.Headline}; executed {executed.Min()}-{executed.Max()}; {cutOff}waiting {waiting}");
+        return Invariant($"{run.Headline}; executed {executed.Min()}-{executed.Max()}; {cutOff}undelivered {pending}");
     }
 
     private void Write(string line)

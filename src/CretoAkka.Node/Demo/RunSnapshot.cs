@@ -50,7 +50,7 @@ internal sealed record NodeSnapshot(
 /// <param name="Stats">The statistics of the peer's circuit.</param>
 /// <param name="LatencyP50">The median latency, or null without samples.</param>
 /// <param name="LatencyP99">The 99th percentile, or null without samples.</param>
-/// <param name="Timeout">The timeout in force.</param>
+/// <param name="Timeout">The timeout of the session.</param>
 /// <param name="Messages">The statistics of messages sent to the peer.</param>
 internal sealed record PeerSnapshot(
     string Peer,
@@ -81,7 +81,7 @@ internal sealed record PeerSnapshot(
             circuits.GetStats(peer),
             latency.Samples > 0 ? latency.P50 : null,
             latency.Samples > 0 ? latency.P99 : null,
-            latency.Timeout,
+            circuits.FindPeer(peer)?.SessionTimeout ?? latency.Timeout,
             messages);
     }
 }

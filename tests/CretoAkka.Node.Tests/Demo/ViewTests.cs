@@ -74,7 +74,7 @@ public sealed class ViewTests
 
     [Fact]
     public void A_line_says_what_is_cut_off_of_what_may_be_and_how_many_messages_wait() => Assert.EndsWith(
-        "executed 120-120; cut off 1/1; waiting 7", PlainView.Summary(Run()), StringComparison.Ordinal);
+        "executed 120-120; cut off 1/1; undelivered 7", PlainView.Summary(Run()), StringComparison.Ordinal);
 
     [Fact]
     public void A_status_line_fits_into_120_columns_even_after_a_day()
