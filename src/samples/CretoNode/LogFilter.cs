@@ -32,5 +32,6 @@ internal sealed class LogFilter : ILogEventFilter
     private static bool IsFromRemoting(LogEvent line) =>
         line.Properties.GetValueOrDefault("LogSource") is ScalarValue { Value: string source }
         && (source.StartsWith("remoting", StringComparison.Ordinal)
+            || source.Contains("/system/transports/", StringComparison.Ordinal)
             || source.Contains("/system/endpointManager/", StringComparison.Ordinal));
 }
