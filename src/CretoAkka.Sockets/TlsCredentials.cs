@@ -9,9 +9,13 @@ namespace CretoAkka.Sockets;
 /// <summary>The node's certificate and the authorities that it trusts, as they are now. Thread-safe.</summary>
 internal sealed class TlsCredentials
 {
+    private const string ServerUsage = "1.3.6.1.5.5.7.3.1";
+    private const string ClientUsage = "1.3.6.1.5.5.7.3.2";
+
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMinutes(1);
 
     private readonly TransportLog _log;
+    private readonly bool _isMutual;
     private readonly Renewable<SslStreamCertificateContext> _certificate;
     private readonly Renewable<X509Certificate2Collection>? _authorities;
 
@@ -19,7 +23,7 @@ internal sealed class TlsCredentials
     /// <exception cref="ConfigurationException">A source is unusable.</exception>
     public TlsCredentials(TlsSettings settings, TransportLog log)
     {
-        _log = log;
+        (_log, _isMutual) = (log, settings.IsMutual);
         if (settings.AuthorityFile is { } path)
             _authorities = Follow(
                 () => ReadAuthorities(path),
@@ -94,13 +98,16 @@ internal sealed class TlsCredentials
     {
         if (!IsTrusted(next) && IsTrusted(current))
             throw new CryptographicException(
-                "This node itself would refuse the new certificate. Check its dates, its chain and its authority.");
+                "This node itself would refuse the new certificate. Check its dates, usages, chain and authority.");
     }
 
     private bool IsTrusted(SslStreamCertificateContext certificate)
     {
         using var chain = new X509Chain { ChainPolicy = CreatePolicy() };
         chain.ChainPolicy.ExtraStore.AddRange(certificate.IntermediateCertificates.ToArray());
+        chain.ChainPolicy.ApplicationPolicy.Add(new Oid(ServerUsage));
+        if (_isMutual)
+            chain.ChainPolicy.ApplicationPolicy.Add(new Oid(ClientUsage));
         return chain.Build(certificate.TargetCertificate);
     }
 

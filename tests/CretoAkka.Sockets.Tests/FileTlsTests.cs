@@ -145,6 +145,19 @@ public sealed class FileTlsTests(Certificates certificates) : PemTest(certificat
         await AssertConnectAsync(a, await StartAsync(Write("c", next, next)));
     }
 
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(false, false)]
+    public async Task A_renewal_that_has_expired_or_is_for_servers_only_is_not_used(bool isExpired, bool isForClients)
+    {
+        var a = await StartAsync(Write("a") + Tcp.Set("ssl.certificate.key-path = \"\"") + Root.Issue("a", "127.0.0.1"));
+
+        Root.Issue("a", "127.0.0.1", isExpired, isForClients);
+
+        await AssertConnectAsync(a, await StartAsync(Write("b")));
+        Assert.Contains("would refuse the new certificate", Assert.Single(a.Log.Messages), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task An_idle_node_warns_when_its_own_certificate_expires()
     {
