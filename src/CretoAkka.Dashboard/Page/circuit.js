@@ -8,7 +8,7 @@ export const positions = {
   half: { word: "Half-open", tone: "half" },
   suspected: { word: "Suspected", tone: "suspected" },
   detoured: { word: "Detour", tone: "half" },
-  losing: { word: "Losing", tone: "suspected" },
+  losing: { word: "Losses", tone: "suspected" },
   notHeard: { word: "No answer yet", tone: "idle" },
   quarantined: { word: "Quarantined", tone: "open" },
   forcedOpen: { word: "Forced open", tone: "open" },

@@ -76,7 +76,7 @@ internal static class CircuitText
     {
         { Mode: not "Automatic" } => $"{circuit.State} ({circuit.Mode})",
         { Suspected: true } => $"{circuit.State}, suspected",
-        { State: "Closed", Lately.Lost: > 0 } => "Closed, losing messages",
+        { State: "Closed", Lately.Lost: > 0 } => "Closed, lost messages",
         { Via: { } carrier } => $"{circuit.State}, via {carrier}",
         { Reach: "NotHeard" } => "no answer yet",
         _ => circuit.State,

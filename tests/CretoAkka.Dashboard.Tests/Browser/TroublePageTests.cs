@@ -82,7 +82,7 @@ public sealed class TroublePageTests(Chromium chromium)
 
         Send("node-2", 112);
         await Expect(page.Page.Locator("#troubles li")).ToContainTextAsync("112 messages lost", Patient);
-        await Expect(page.Page.Locator("#troubles .pill")).ToHaveTextAsync("Losing");
+        await Expect(page.Page.Locator("#troubles .pill")).ToHaveTextAsync("Losses");
         await Expect(page.Page.Locator(".verdict")).ToContainTextAsync("Degraded", Patient);
         await page.PictureAsync("lost");
 

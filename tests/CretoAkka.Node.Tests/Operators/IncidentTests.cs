@@ -57,7 +57,7 @@ public sealed class IncidentTests : IAsyncLifetime
         Circuits.UpdatePeer("b", VirtualNode.AddressOf("b") + "-misspelt");
         _misdirected = 112;
         var losing = await StepAsync(_misdirected, reached: 3, "MessagesLost");
-        Assert.Equal("Closed, losing messages", losing.Cell("b", "state"));
+        Assert.Equal("Closed, lost messages", losing.Cell("b", "state"));
         Circuits.UpdatePeer("b", VirtualNode.AddressOf("b"));
         _network.Pass(TimeSpan.FromMinutes(1));
         await StepAsync(messages: 5, reached: 3, alert: null);
