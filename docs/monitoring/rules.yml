@@ -132,14 +132,15 @@ groups:
           summary: "More members of {{ $labels.job }} are proven faulty than the protocol tolerates"
           runbook_url: '{{ with $externalLabels.runbook }}{{ . }}{{ else }}docs/runbook.md{{ end }}#safetyalarm'
 
-      # A node that is cut off counts here, because its messages are lost all the same. A new series has no increase
-      # to show a loss before its first scrape, so its value counts.
+      # A node that is cut off counts here, because its messages are lost all the same. An increase misses a loss
+      # before the first scrape of a process, so a value that is new counts too.
       - alert: MessagesLost
         expr: |
           sum by (job, peer_id) (
             increase(circuit_breaker_messages_lost_total[5m]) > 0
             or (circuit_breaker_messages_lost_total > 0
-              unless last_over_time(circuit_breaker_messages_lost_total[1h] offset 5m)))
+              unless circuit_breaker_messages_lost_total
+                == last_over_time(circuit_breaker_messages_lost_total[1h] offset 5m)))
         labels:
           severity: warning
         annotations:

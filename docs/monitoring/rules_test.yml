@@ -395,6 +395,20 @@ tests:
               summary: "Messages for node-2 were lost in the last five minutes"
               runbook_url: "docs/runbook.md#messageslost"
 
+  - name: MessagesLost fires for a loss before the first scrape after a restart
+    interval: 1m
+    input_series:
+      - series: 'circuit_breaker_messages_lost_total{job="circuits", instance="node-1", peer_id="node-2"}'
+        values: '0x20 stale _x10 112x10'
+    alert_rule_test:
+      - eval_time: 34m
+        alertname: MessagesLost
+        exp_alerts:
+          - exp_labels: {severity: warning, job: circuits, peer_id: node-2}
+            exp_annotations:
+              summary: "Messages for node-2 were lost in the last five minutes"
+              runbook_url: "docs/runbook.md#messageslost"
+
   - name: MessagesLost does not fire for an old loss, nor for a restart
     interval: 1m
     input_series:
