@@ -69,7 +69,7 @@ public sealed class RecordTests : VirtualNetworkTest
         Assert.Equal(["known"], b.Received.Messages);
         Assert.Equal(
             [
-                $"A Vote does not reach b: b does not know {typeof(Vote)} with these members. It needs the same type, and"
+                $"A Vote does not reach b: b does not know {typeof(Vote)} with these fields. It needs the same type, and"
                 + " if another assembly has it, RegisterMessage or creto.session.messages. Its log says more.",
             ],
             a.Warnings);

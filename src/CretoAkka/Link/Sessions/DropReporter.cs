@@ -179,7 +179,7 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
                 $"{Peer} cannot read a {NameOf(message.Message)}. It needs the same type, and a later version of"
                 + " CretoAkka than 1.0.0. Its log says more.",
             _ when message.Serializer == PayloadCodec.JsonMessage =>
-                $"{Peer} does not know {message.Manifest} with these members. It needs the same type, and if"
+                $"{Peer} does not know {message.Manifest} with these fields. It needs the same type, and if"
                 + " another assembly has it, RegisterMessage or creto.session.messages. Its log says more.",
             _ => $"{Peer} cannot read it: it needs the same type and the same serializer. Its log says more.",
         });
