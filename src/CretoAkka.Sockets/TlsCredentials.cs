@@ -125,7 +125,8 @@ internal sealed class TlsCredentials
         }
         catch (Exception e)
         {
-            throw new ConfigurationException(Describe(e), e);
+            // Callers recognize a problem with certificates by the inner exception, also if a file is missing.
+            throw new ConfigurationException(Describe(e), new CryptographicException(Describe(e), e));
         }
 
         string Describe(Exception failure) => $"{expectation} {failure.GetBaseException().Message}";
