@@ -3,6 +3,7 @@ using System.Diagnostics;
 using Akka.Actor;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Queues;
+using CretoAkka.Experiments.Proxies;
 
 namespace CretoAkka.Benchmarks.Links;
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net.NetworkInformation;
+using CretoAkka.Experiments.Proxies;
 using static System.FormattableString;
 
 namespace CretoAkka.Benchmarks.Links;

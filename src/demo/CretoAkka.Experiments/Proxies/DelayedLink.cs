@@ -1,15 +1,17 @@
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
-namespace CretoAkka.Benchmarks.Links;
+namespace CretoAkka.Experiments.Proxies;
 
 /// <summary>
 /// Delays the IP packets of 127.0.0.1 and limits their rate, so that TCP's own window counts. The link drops nothing,
 /// and lives as long as its process, which must have a network namespace of its own.
 /// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "The device is open until the process ends.")]
 internal sealed class DelayedLink
 {
     public const int SenderPort = 2551;
@@ -31,7 +33,8 @@ internal sealed class DelayedLink
         ip route add 127.0.0.1 dev far src 127.0.0.1
         """;
 
-    private readonly FileStream _device = new("/dev/net/tun", FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite, bufferSize: 0);
+    private readonly FileStream _device =
+        new("/dev/net/tun", FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite, bufferSize: 0);
 
     public DelayedLink()
     {
@@ -54,9 +57,11 @@ internal sealed class DelayedLink
     private static void StartThread(ThreadStart work) => new Thread(work) { IsBackground = true }.Start();
 
     private static bool IsFromSender(ReadOnlySpan<byte> tcp) =>
-        BinaryPrimitives.ReadUInt16BigEndian(tcp) == SenderPort || BinaryPrimitives.ReadUInt16BigEndian(tcp[2..]) == ReceiverPort;
+        BinaryPrimitives.ReadUInt16BigEndian(tcp) == SenderPort
+        || BinaryPrimitives.ReadUInt16BigEndian(tcp[2..]) == ReceiverPort;
 
     [DllImport("libc", EntryPoint = "ioctl")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int Control(SafeFileHandle file, nuint request, byte[] argument);
 
     private void Read()
@@ -70,6 +75,7 @@ internal sealed class DelayedLink
         }
     }
 
+    [SuppressMessage("Design", "CA1001", Justification = "Its thread reads the queue until the process ends.")]
     private sealed class Direction
     {
         private readonly BlockingCollection<(TimeSpan Due, byte[] Packet)> _packets = [];
@@ -84,7 +90,8 @@ internal sealed class DelayedLink
 
         public void Add(byte[] packet)
         {
-            _freeAt = (_freeAt > Now ? _freeAt : Now) + TimeSpan.FromMicroseconds(8.0 * packet.Length / _link.MegabitsPerSecond);
+            _freeAt = (_freeAt > Now ? _freeAt : Now)
+                + TimeSpan.FromMicroseconds(8.0 * packet.Length / _link.MegabitsPerSecond);
             _packets.Add((_freeAt + OneWayDelay, packet));
         }
 
