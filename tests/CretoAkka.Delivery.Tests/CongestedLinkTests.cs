@@ -29,6 +29,38 @@ public sealed class CongestedLinkTests : TwoNodes
     }
 
     [Theory]
+    [InlineData(false, 6, 0)]
+    [InlineData(true, 3, 3)]
+    [InlineData(true, 6, 6)]
+    public void Messages_of_the_peer_postpone_a_trip_for_up_to_the_request_timeout(bool sends, int timeout, int postponed)
+    {
+        Start($"creto.circuit-breaker.request-timeout = {timeout}s");
+        var (back, sent) = (Network.Wire("b", "a"), 0);
+        for (var outage = 0; outage < 2; outage++)
+        {
+            // The peer's backlog takes ten seconds to arrive, and its acknowledgements wait behind it.
+            for (var i = 0; sends && i < 50; i++)
+            {
+                back.Latency = Seconds(0.2 * i);
+                B.Circuits.Send("a", sent++);
+                Pass(0.002);
+            }
+            back.Latency = Seconds(10);
+            var start = Network.Now;
+            Send(outage, 1);
+            Network.PassUntil(() => State == CircuitState.Open, Seconds(20));
+
+            Assert.InRange(Network.Now - start, Seconds(postponed), Seconds(postponed + 2));
+            SetRoundTrip(0.01);
+            Pass(15);
+            Assert.Equal(CircuitState.Closed, State);
+        }
+
+        Assert.Equal([0, 1], Numbers);
+        Assert.Equal(Enumerable.Range(0, sent), A.Received.Messages.OfType<int>());
+    }
+
+    [Theory]
     [InlineData(true, CircuitState.Closed)]
     [InlineData(false, CircuitState.Open)]
     public void A_link_that_stalls_repeatedly_gets_more_time(bool stalls, CircuitState state)
