@@ -47,6 +47,9 @@ internal enum RemoteQuarantine { None, ByThisNode, ByPeer }
 /// <summary>Finds the local actors that a peer replies to. Thread-safe.</summary>
 internal interface IReplyTargets
 {
+    /// <summary>Whether a sender was ever removed to make room, although it may still have awaited a reply.</summary>
+    bool HasOverflowed { get; }
+
     /// <summary>Returns the recipient of a reply. Null if the recipient has ended or the token is unknown.</summary>
     IActorRef? ResolveRecipient(ulong token);
 }

@@ -147,6 +147,14 @@ internal sealed class MessageLog(ActorSystem system, NodeClock clock, Action<obj
                 count, peer);
     }
 
+    /// <summary>Reports a reply from a peer that is dropped, although its recipient may still wait.</summary>
+    public void ReplyDropped(PeerId peer, object reply, string reason, IActorRef circuit)
+    {
+        if (ShouldLog(_unread, peer.Value, "", nameof(ReplyDropped), out _))
+            _log.Warning("A reply of {Peer} is dropped: {Reason}", peer, reason);
+        Drop(reply, reason, circuit);
+    }
+
     /// <summary>Reports a target actor that has stopped processing its mailbox.</summary>
     public void Stuck(ActorPath target)
     {

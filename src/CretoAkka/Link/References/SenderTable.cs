@@ -53,6 +53,9 @@ internal sealed class SenderTable : IReplyTargets
     /// <summary>The number of senders.</summary>
     public int Count => _byToken.Count;
 
+
+    /// <inheritdoc/>
+    public bool HasOverflowed { get; private set; }
     /// <summary>Wraps a message in an envelope for its route, and assigns a token to its sender if necessary.</summary>
     public RoutedMessage Wrap(Outgoing message, Route route, string? path = null)
     {
@@ -136,7 +139,10 @@ internal sealed class SenderTable : IReplyTargets
         if (!_watcher.TryWatch(sender))
             entry.Unwatched = _unwatched.AddLast(entry);
         if (_unwatched.Count > MaxUnwatched)
+        {
             Remove(_unwatched.First!.Value.Actor);
+            HasOverflowed = true;
+        }
         return entry;
     }
 

@@ -191,6 +191,11 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
     public static string RecipientEnded(PeerId peer) =>
         $"It is a reply of {peer} to an actor or an Ask that has ended.";
 
+
+    /// <summary>The explanation for a reply without a recipient, after the table of senders has overflowed.</summary>
+    public static string RecipientForgotten { get; } =
+        Invariant($"Its recipient has ended, or is not among the latest {SenderTable.MaxUnwatched} senders")
+        + " whose messages this node has forwarded. Instead of Forward, use Ask and PipeTo.";
     /// <summary>Reports that the peer cannot deliver messages yet, so they stay in this node's queue.</summary>
     public void Deferred(Deferral why, string target) => node.MessageLog.Deferred(
         Peer,

@@ -128,12 +128,14 @@ internal sealed class TargetDispatcher(
     private void RefuseReply(object reply) =>
         node.MessageLog.Refuse(gate.Peer.Id, reply, DropReporter.ReplyToRelayed, gate.Peer.Actor);
 
-    // A reply whose recipient is gone is dropped without a warning. That is normal after an Ask has timed out.
+    // A reply whose recipient has ended is dropped without a warning. That is normal after an Ask has timed out.
     private Dispatched Reply(object message, IActorRef sender, ulong token)
     {
         var recipient = gate.Peer.Channel.ReplyTargets?.ResolveRecipient(token) ?? ResolveUnderOtherName(token);
         if (recipient is not null)
             recipient.Tell(AskFailures.Translate(message, recipient, gate.Peer.Id), sender);
+        else if (gate.Peer.Channel.ReplyTargets is { HasOverflowed: true })
+            node.MessageLog.ReplyDropped(gate.Peer.Id, message, DropReporter.RecipientForgotten, gate.Peer.Actor);
         else
             node.MessageLog.Drop(message, DropReporter.RecipientEnded(gate.Peer.Id), gate.Peer.Actor);
         return Dispatched.Elsewhere;
