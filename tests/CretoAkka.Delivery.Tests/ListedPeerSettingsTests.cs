@@ -19,4 +19,21 @@ public sealed class ListedPeerSettingsTests : TwoNodes
 
         Assert.Equal([10, 10], circuits.GetPeers().Select(peer => peer.Settings.Circuit.FailureThreshold));
     }
+
+    [Fact]
+    public void A_file_whose_change_does_not_apply_to_a_peer_that_was_tuned_in_code_says_so()
+    {
+        Start(nodes: "abc");
+        var circuits = A.Circuits;
+        circuits.UpdateSettings("b", circuits.GetSettings("b") with { RequestTimeout = Seconds(3) });
+        circuits.UpdateSettings(circuits.Settings with { Peers = circuits.Settings.Peers.Add("d", circuits.Settings.Default) });
+        Assert.DoesNotContain(A.Warnings, IsOfSkippedPeers);
+
+        circuits.UpdateSettings(circuits.Settings with { Default = circuits.Settings.Default with { RequestTimeout = Seconds(7) } });
+
+        Assert.Equal((Seconds(3), Seconds(7)), (circuits.GetSettings("b").RequestTimeout, circuits.GetSettings("c").RequestTimeout));
+        Assert.Contains("to 1 of the peers, such as b,", Assert.Single(A.Warnings, IsOfSkippedPeers), StringComparison.Ordinal);
+
+        static bool IsOfSkippedPeers(string line) => line.Contains("do not apply", StringComparison.Ordinal);
+    }
 }

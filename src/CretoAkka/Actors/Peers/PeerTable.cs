@@ -538,6 +538,7 @@ internal sealed class PeerTable : IPeerLookup, IPeerDirectory
             }
             foreach (var gate in Gates)
                 ApplyNodeSettings(gate, before);
+            WarnOfSkippedPeers(before);
             foreach (var peer in settings.SortedPeers)
             {
                 if (IsConfigured(peer) && (settings.Peers[peer].Address is null || !IsSelf(peer)))
@@ -563,6 +564,19 @@ internal sealed class PeerTable : IPeerLookup, IPeerDirectory
             return;
         next = next with { Address = isMoved ? next.Address : now.Address, Session = now.Session };
         Apply(gate, next, isOneOfMany: true);
+    }
+
+    private void WarnOfSkippedPeers(CretoSettings before)
+    {
+        var skipped = Gates.Select(gate => gate.Peer.Id)
+            .Where(peer => _peers[peer].HasOwnSettings
+                && before.For(peer) with { Address = null } != _settings.For(peer) with { Address = null })
+            .ToList();
+        if (skipped is [var first, ..])
+            _log.Warning(
+                "The changed settings do not apply to {Count} of the peers, such as {Peer}, which got their own in "
+                + "code. Change those with UpdateSettings(peer, settings)",
+                skipped.Count, first);
     }
 
     private bool Apply(CircuitGate gate, PeerSettings settings, bool isOneOfMany = false)
