@@ -126,6 +126,18 @@ public sealed class InterceptorTests : HttpTest, IDisposable
         Assert.Equal(("DeadlineExceeded CircuitTimeoutException", 1), (await hung, Stats.Timeouts));
     }
 
+    [Fact]
+    public async Task The_report_of_a_fast_peer_shows_the_base_timeout_that_its_calls_get()
+    {
+        var echo = Intercepted();
+        for (var i = 0; i < 20; i++)
+            await CallAsync(echo, Kind.Unary);
+        Pass(0.2);
+
+        var report = Circuits.FindPeer(Server.Peer)!;
+        Assert.Equal(report.Settings.AdaptiveTimeout!.BaseTimeout, report.NextCallTimeout);
+    }
+
     [Theory]
     [MemberData(nameof(UnaryKinds))]
     public async Task A_unary_call_with_a_deadline_gets_no_other_timeout(Kind kind) =>

@@ -144,8 +144,10 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
     private TimeSpan TimeoutOf(CircuitGate gate, LatencyRecorder samples, CallOptions? options, bool isClosed)
     {
         var settings = gate.Peer.Settings;
-        var needsBase = !isClosed || samples.Calls.NeedsBaseTimeout(settings)
-            || (options is { HasTimeoutFloor: true } && samples == gate.Latency);
+        var hasFloor = options is { HasTimeoutFloor: true } && samples == gate.Latency;
+        if (hasFloor)
+            samples.Calls.IncludesHttp = true;
+        var needsBase = hasFloor || !isClosed || samples.Calls.NeedsBaseTimeout(settings);
         var timeout = needsBase ? AtLeastBaseTimeout(gate, samples) : samples.Timeout;
         if (options is { WaitsForPeer: true })
             timeout = settings.AdaptiveTimeout?.MaxTimeout ?? timeout;

@@ -41,8 +41,9 @@ public sealed record PeerReport(
     public long LostMessages { get; init; }
 
     /// <summary>
-    /// The timeout of the next call without options. Unlike the timeout in <see cref="Latency"/>, it includes the
-    /// <c>base-timeout</c> that first calls and probes get.
+    /// The timeout of the next call that has neither a kind nor a timeout of its own. Unlike the timeout in
+    /// <see cref="Latency"/>, it includes the <c>base-timeout</c> that first calls and probes get. Once the peer has
+    /// had such a call over HTTP or gRPC, it is the timeout of those calls.
     /// </summary>
     public TimeSpan NextCallTimeout { get; init; }
 

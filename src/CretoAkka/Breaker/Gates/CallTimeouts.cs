@@ -24,6 +24,9 @@ internal sealed class CallTimeouts
     /// <summary>Whether even a quick answer must be recorded.</summary>
     public bool WantsAnswer => _answers < MaxAnswers || _floor.AwaitsAnswer;
 
+    /// <summary>Whether these calls include HTTP or gRPC calls, which get at least the base timeout.</summary>
+    public bool IncludesHttp { get; set; }
+
     public void CountAnswer()
     {
         if (Answers < MaxAnswers)

@@ -87,7 +87,8 @@ internal sealed class CircuitGate
 
     /// <inheritdoc cref="PeerReport.NextCallTimeout"/>
     public TimeSpan NextCallTimeout => Peer.Settings.AdaptiveTimeout is { } policy
-        && (Circuit.State != CircuitState.Closed || Latency.Calls.NeedsBaseTimeout(Peer.Settings))
+        && (Circuit.State != CircuitState.Closed || Latency.Calls.NeedsBaseTimeout(Peer.Settings)
+            || Latency.Calls.IncludesHttp)
         ? Core.Times.Max(CallTimeout, policy.BaseTimeout)
         : CallTimeout;
 
