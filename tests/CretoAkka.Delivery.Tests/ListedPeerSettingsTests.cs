@@ -21,7 +21,7 @@ public sealed class ListedPeerSettingsTests : TwoNodes
     }
 
     [Fact]
-    public void A_file_whose_change_does_not_apply_to_a_peer_that_was_tuned_in_code_says_so()
+    public void The_log_warns_if_new_settings_skip_a_peer_that_was_tuned_in_code()
     {
         Start(nodes: "abc");
         var circuits = A.Circuits;
